@@ -10,6 +10,7 @@ type internal LeaseKeyOrder =
     interface ITreeOrder<KeySlice, KeyBytes, KeyBytes> with
         member _.KeyOf key = key
         member _.Compare(probe, key) = KeyOrder.compare probe key
+        member _.CompareItem(probe, key) = KeyOrder.compare probe key
         member _.Weight _ = 1
 
 type internal LeaseKeyTree = SortedTree<KeySlice, KeyBytes, KeyBytes, LeaseKeyOrder>
@@ -25,25 +26,24 @@ type internal LeaseOrder =
     interface ITreeOrder<LeaseId, LeaseId, LeaseEntry> with
         member _.KeyOf entry = entry.Lease.Id
         member _.Compare(probe, key) = probe.CompareTo key
+        member _.CompareItem(probe, entry) = probe.CompareTo entry.Lease.Id
         member _.Weight _ = 1
 
 type internal LeaseTree = SortedTree<LeaseId, LeaseId, LeaseEntry, LeaseOrder>
 
 /// Attaches a key to an existing lease, or detaches it.
 [<Struct; NoEquality; NoComparison>]
-type private AttachEdit(key: byte[], isAttach: bool, token: EditToken) =
+type private AttachEdit(key: KeySlice, isAttach: bool, token: EditToken) =
     interface ITreeEdit<LeaseEntry> with
         member _.Insert() =
             broken "lease.attach" "a key names a lease that does not exist"
 
         member _.Replace entry =
-            let slice = KeySlice key
-
             let keys =
                 if isAttach then
-                    entry.Keys.Put(token, slice, KeyBytes key)
+                    entry.Keys.Put(token, key, KeyBytes(key.Span.ToArray()))
                 else
-                    entry.Keys.Remove(token, slice)
+                    entry.Keys.Remove(token, key)
 
             LeaseEntry(entry.Lease, keys)
 
@@ -63,7 +63,7 @@ module internal Leases =
     /// Moves the key from its old lease to the new one; 0 means no lease.
     let move
         (token: EditToken)
-        (key: byte[])
+        (key: KeySlice)
         (before: LeaseId)
         (after: LeaseId)
         (leases: LeaseTree)

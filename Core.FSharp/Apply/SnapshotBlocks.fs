@@ -100,7 +100,7 @@ type private RowBlockVisitor =
     val Known: Revision
     val Compacted: Revision
     /// Holds some versions of the current key.
-    val Buffer: List<Row>
+    val Buffer: List<RowRef>
     /// Index of the version to start with, for the first key visited.
     val mutable First: int
     val mutable Written: int64
@@ -152,7 +152,7 @@ type private RowBlockVisitor =
         )
 
         if not isSameKey then
-            writer.Bytes row.Key.Span
+            writer.Bytes row.KeyBytes.Span
 
         writer.Signed row.ModRevision
         writer.Signed row.SubRevision
@@ -178,25 +178,25 @@ type private RowBlockVisitor =
 
     interface ITreeVisitor<KeyEntry> with
         member this.Visit entry =
-            let count = Versions.count entry.Versions
-            let mutable next = max this.First (Versions.deadCount entry.Versions this.Compacted)
+            let count = Versions.count entry
+            let mutable next = max this.First (Versions.deadCount entry this.Compacted)
             let mutable isSameKey = false
             this.First <- 0
 
             while next < count && not this.IsFull do
                 this.Buffer.Clear()
-                Versions.copyTo this.Buffer 64 next entry.Versions
+                Versions.copyTo this.Buffer 64 next entry
                 let mutable i = 0
 
                 while i < this.Buffer.Count && not this.IsFull do
-                    this.Write(this.Buffer[i], isSameKey)
+                    this.Write(this.Buffer[i].Read(), isSameKey)
                     isSameKey <- true
                     i <- i + 1
 
                 next <- next + i
 
             if this.IsFull then
-                this.NextKey <- entry.Key
+                this.NextKey <- (Versions.newest entry).Key.Span.ToArray()
                 this.NextVersion <- next
 
             isNull this.NextKey
@@ -220,7 +220,7 @@ type private SnapshotStage =
 [<Sealed>]
 type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int64>, known: Revision)
     =
-    let buffer = List<Row>(64)
+    let buffer = List<RowRef>(64)
     let mutable stage = SnapshotStage.Position
     let mutable number = 0UL
     // Clients may also use negative lease ids.

@@ -157,21 +157,21 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
                 leases.Add(Lease(id, ttl, remaining))
 
     /// Returns the same row of the known state, or null.
-    let findKnown (key: byte[]) (main: Revision) (sub: int64) (length: int) (crc: uint32) : Row =
+    let findKnown (key: KeySlice) (main: Revision) (sub: int64) (length: int) (crc: uint32) : Row =
         let row = if isNull known then null else known.FindRow(main, sub)
 
         if
             not (isNull row)
             && row.ValueLength = length
             && row.AppendValue 0u = crc
-            && row.Key.Span.SequenceEqual(ReadOnlySpan<byte> key)
+            && row.Key.Span.SequenceEqual key.Span
         then
             row
         else
             null
 
     /// Reads the rest of a row after its key.
-    let readRow (reader: byref<FieldReader>) (flags: byte) (key: byte[]) : Row =
+    let readRow (reader: byref<FieldReader>) (flags: byte) (key: KeySlice) : Row =
         let main = reader.Signed()
         let sub = reader.Signed()
 
@@ -213,7 +213,7 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
                         null
                     else
                         let place = values.Find(file, offset, int length, crc)
-                        Row.OnDisk(key, place, int length, create, main, sub, version, lease)
+                        Row(key, place, 0, int length, create, main, sub, version, lease)
 
                 if isNull row then
                     reader.Fail()
@@ -237,34 +237,29 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
                 if not (isNull row) then
                     row
                 elif isNull place then
-                    // Copy the value: a slice would keep the whole block in memory for one row.
-                    let bytes = ReadOnlyMemory<byte>(value.ToArray())
+                    // The state keeps the array of a large value, and the host reuses that of the block.
+                    let bytes =
+                        if RowBytes.isLarge value.Length then
+                            ReadOnlyMemory<byte>(value.ToArray())
+                        else
+                            value
+
                     Row(key, bytes, create, main, sub, version, lease)
                 else
-                    Row.OnDisk(key, place, value.Length, create, main, sub, version, lease)
+                    Row(key, place, 0, value.Length, create, main, sub, version, lease)
 
     let readRows (reader: byref<FieldReader>) =
-        let mutable last: byte[] = null
+        let mutable key = Unchecked.defaultof<KeySlice>
 
         while reader.Left > 0 do
             let flags = reader.ByteUpTo 15uy
-            let isSameKey = flags &&& SnapshotFormat.SameKey <> 0uy
 
-            if isSameKey && isNull last then
+            if flags &&& SnapshotFormat.SameKey = 0uy then
+                key <- KeySlice.Of(reader.Bytes())
+            elif isNull key.Array then
                 reader.Fail()
 
-            if not isSameKey then
-                let key = reader.Bytes()
-                let known = builder.LastKey
-
-                // A key that continues from the previous block shares its array.
-                last <-
-                    if not (isNull known) && key.Span.SequenceEqual(ReadOnlySpan<byte> known) then
-                        known
-                    else
-                        key.ToArray()
-
-            let row = readRow &reader flags last
+            let row = readRow &reader flags key
 
             if not reader.IsFailed && not (builder.Add row) then
                 reader.Fail()

@@ -10,45 +10,52 @@ open Kv.Core.Mvcc
 /// Collects the rows of a snapshot and builds the key space from them.
 [<Sealed>]
 type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: LeaseId -> bool) =
-    let mutable rows: Row[] = Array.zeroCreate 1_024
-    let mutable count = 0
-    // Start of the current key's versions.
-    let mutable first = 0
-    let entries = List<KeyEntry>()
+    let pages = PageWriter Pages.Empty
+    // In key order, each row may refer to another file than the previous one.
+    let pagesByFile = Dictionary<IValueFile, PageWriter>(HashIdentity.Reference)
+    let keys = TreeBuilder<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>()
+    let history = RevisionSort revision
     let attached = Dictionary<LeaseId, List<KeyBytes>>()
+    // The versions of the current key, and the numbers of the newest one.
+    let versions = List<RowRef>()
+    let mutable newest: Row = null
+    let mutable count = 0
     let mutable sizeBytes = 0L
+    let mutable memoryBytes = 0L
     let mutable liveBytes = 0L
 
-    let attach (row: Row) =
+    let attach (lease: LeaseId) (key: KeySlice) =
         let mutable keys: List<KeyBytes> = null
 
-        if not (attached.TryGetValue(row.Lease, &keys)) then
+        if not (attached.TryGetValue(lease, &keys)) then
             keys <- List<KeyBytes>()
-            attached.Add(row.Lease, keys)
+            attached.Add(lease, keys)
 
-        keys.Add(KeyBytes row.KeyArray)
+        keys.Add(KeyBytes(key.Span.ToArray()))
 
     /// Finishes the current key; returns false if no state could contain its versions.
     let close () : bool =
-        if first = count then
+        if versions.Count = 0 then
             true
         else
-            let newest = rows[count - 1]
-            let versions = Versions.ofRows rows first (count - first)
-            entries.Add(KeyEntry(newest.KeyArray, versions))
-            first <- count
+            let entry =
+                if versions.Count = 1 then
+                    KeyEntry versions[0]
+                else
+                    Versions.ofRows (versions.ToArray())
+
+            keys.Add entry
 
             if not newest.IsTombstone then
                 liveBytes <- liveBytes + RowBytes.size newest
 
             if newest.Lease <> 0L && hasLease newest.Lease then
-                attach newest
+                attach newest.Lease versions[0].Key
 
-            Versions.deadCount versions compacted = 0
+            versions.Clear()
+
+            Versions.deadCount entry compacted = 0
             && (newest.Lease = 0L || hasLease newest.Lease)
-
-    let isAfter (row: Row) (previous: Row) =
-        (RevisionKey row).CompareTo(RevisionKey previous) > 0
 
     let isValid (row: Row) =
         row.ModRevision <= revision
@@ -59,42 +66,41 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
                 && row.CreateRevision > 1L
                 && row.CreateRevision <= row.ModRevision))
 
-    /// True if no two rows have the same revision.
-    let isAscending (history: Row[]) =
-        let mutable i = 1
+    let pagesFor (place: DiskValue) : PageWriter =
+        let mutable writer = pages
 
-        while i < count && isAfter history[i] history[i - 1] do
-            i <- i + 1
+        if not (isNull place || pagesByFile.TryGetValue(place.File, &writer)) then
+            writer <- PageWriter Pages.Empty
+            pagesByFile.Add(place.File, writer)
 
-        i >= count
+        writer
 
     let push (row: Row) =
-        if count = rows.Length then
-            Array.Resize(&rows, count * 2)
-
-        rows[count] <- row
+        let packed = (pagesFor row.Place).Add row
+        versions.Add packed
+        history.Add packed
+        newest <- row
         count <- count + 1
         sizeBytes <- sizeBytes + RowBytes.size row
-
-    /// The key of the last added row; null before the first.
-    member _.LastKey: byte[] = if count = 0 then null else rows[count - 1].KeyArray
+        memoryBytes <- memoryBytes + RowBytes.memory row
 
     member _.Count = count
 
     /// Adds the next row, which must have the same key or a later one. Returns false if it is out of order.
+    /// Uses the row's bytes after the call only if they are a large value.
     member _.Add(row: Row) : bool =
         let order =
-            if count = 0 then
+            if versions.Count = 0 then
                 1
             else
-                KeyOrder.compare (KeySlice row.KeyArray) (KeyBytes rows[count - 1].KeyArray)
+                KeyOrder.compareSlices row.KeyBytes versions[0].Key
 
         let isFitting =
             isValid row
             && (if order > 0 then
                     close ()
                 else
-                    order = 0 && isAfter row rows[count - 1])
+                    order = 0 && (RevisionKey row).CompareTo(RevisionKey newest) > 0)
 
         if isFitting then
             push row
@@ -115,21 +121,16 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
         if not (close ()) then
             ValueNone
         else
-            let history = RevisionSort.sort rows count
-
-            if not (isAscending history) then
-                ValueNone
-            else
-                let keys = KeyTree.Build(entries.ToArray(), entries.Count)
-                let items = Array.map HistoryItem history
-
-                ValueSome {
-                    Keys = keys
-                    History = HistoryTree.Build(items, count)
-                    Revision = revision
-                    CompactRevision = compacted
-                    SweepFrom = RevisionKey(compacted + 1L, 0L)
-                    SizeBytes = sizeBytes
-                    LiveBytes = liveBytes
-                    PutBytes = 0L
-                }
+            history.Build()
+            |> ValueOption.map (fun history -> {
+                Keys = KeyTree.Build keys
+                History = history
+                Pages = pages.Seal()
+                Revision = revision
+                CompactRevision = compacted
+                SweepFrom = RevisionKey(compacted + 1L, 0L)
+                SizeBytes = sizeBytes
+                MemoryBytes = memoryBytes
+                LiveBytes = liveBytes
+                PutBytes = 0L
+            })

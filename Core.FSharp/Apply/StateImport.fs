@@ -14,7 +14,7 @@ open Kv.Core.Auth
 type StateImport() =
     static let byKey =
         Comparer<Row>.Create(fun a b ->
-            let order = KeyOrder.compare (KeySlice a.KeyArray) (KeyBytes b.KeyArray)
+            let order = KeyOrder.compareSlices a.KeyBytes b.KeyBytes
 
             if order <> 0 then
                 order
@@ -42,10 +42,10 @@ type StateImport() =
 
     /// The position after the last row with the same key as the row at `first`.
     let endOf (first: int) : int =
-        let key = rows[first].KeyArray
+        let key = rows[first].KeyBytes
         let mutable stop = first + 1
 
-        while stop < count && rows[stop].Key.Span.SequenceEqual(ReadOnlySpan<byte> key) do
+        while stop < count && rows[stop].Key.Span.SequenceEqual key.Span do
             stop <- stop + 1
 
         stop
@@ -64,20 +64,12 @@ type StateImport() =
         else
             last
 
-    /// Replaces the row's key with the shared array, so that all versions use one copy.
-    let sharing (key: byte[]) (row: Row) : Row =
-        if Object.ReferenceEquals(row.KeyArray, key) then
-            row
-        else
-            row.WithKey key
-
     /// Passes the key at `first` to the builder; returns false if no state could contain its rows.
     let addKey (builder: SpaceBuilder) (first: int) (stop: int) : bool =
-        let key = rows[first].KeyArray
         let mutable isFitting = true
 
         for i in firstKept first stop .. stop - 1 do
-            isFitting <- isFitting && builder.Add(sharing key rows[i])
+            isFitting <- isFitting && builder.Add rows[i]
 
         isFitting
 
@@ -130,7 +122,7 @@ type StateImport() =
     member _.AuthRevisionAt(revision: uint64) : unit = authRevision <- max 1UL revision
 
     /// Adds the next row. Returns false if it is not newer than the previous row, or if no state could
-    /// contain it. Keeps a reference to the row's value.
+    /// contain it. Keeps a reference to the row's key and value.
     member _.AddRow(row: Row) : bool =
         let isFitting =
             row.ModRevision > 1L

@@ -92,10 +92,13 @@ type StoreState internal (data: StoreData) =
     member _.CompactRevision: Revision = space.CompactRevision
     member _.KeyCount: int64 = int64 space.Keys.Weight
 
-    /// Size of live keys and retained history in memory: keys, values and a fixed overhead per row. Includes
+    /// Size of live keys and retained history: keys, values and a fixed overhead per row. Includes
     /// compacted rows until they are removed, so members at the same index may briefly differ. Not part of
     /// any hash.
     member _.SizeBytes: int64 = space.SizeBytes
+
+    /// The memory that the rows of `SizeBytes` need, without values of 1 KiB and more.
+    member _.MemoryBytes: int64 = space.MemoryBytes
 
     /// Number of rows in memory, live and historical. Like `SizeBytes`, it can differ between members.
     member _.RowCount: int64 = int64 space.History.Weight
@@ -130,10 +133,10 @@ type StoreState internal (data: StoreData) =
 
     /// The change at this position in the history; null if there is none or it is no longer in memory.
     member _.FindRow(revision: Revision, subRevision: int64) : Row =
-        let mutable item = Unchecked.defaultof<HistoryItem>
+        let mutable row = RowRef.None
 
-        if space.History.TryFind(RevisionKey(revision, subRevision), &item) then
-            item.Row
+        if space.History.TryFind(RevisionKey(revision, subRevision), &row) then
+            row.Read()
         else
             null
 

@@ -30,12 +30,12 @@ type internal StoreEditor(start: StoreData) =
         let mutable previous: Row = null
         let row = space.Put(request, &previous)
         let before = if isNull previous then 0L else previous.Lease
-        leases <- Leases.move token row.KeyArray before row.Lease leases
+        leases <- Leases.move token row.KeyBytes before row.Lease leases
         PutReply(space.VisibleRevision, (if request.PreviousWanted then previous else null))
 
     let deleteRow (row: Row) : unit =
         space.Delete row
-        leases <- Leases.move token row.KeyArray row.Lease 0L leases
+        leases <- Leases.move token row.KeyBytes row.Lease 0L leases
 
     let delete (request: DeleteRequest) : DeleteReply =
         let rows = RangeRead.living space.View (KeyRange.Of(request.Key, request.RangeEnd))

@@ -113,8 +113,8 @@ type StoreMachine private () =
         |> Option.map (fun (outcome, _) -> outcome.Index)
         |> Option.defaultValue 0UL<index>
 
-    /// Removes up to `rowsMax` rows that compaction has made unreachable. Does not affect readers or hashes.
-    /// Returns the same object if nothing is left to remove.
+    /// Removes up to `rowsMax` rows that compaction has made unreachable, and frees their memory. Does not
+    /// affect readers or hashes. Returns the same object if nothing is left to do.
     static member CompactSlice(state: StoreState, rowsMax: int) : StoreState =
         let space = Sweep.slice rowsMax state.Data.Space
 
@@ -122,3 +122,16 @@ type StoreMachine private () =
             state
         else
             StoreState { state.Data with Space = space }
+
+    /// Replaces rows by the results of `Row.MovedTo`, unless they have been removed. Does not affect readers or
+    /// hashes.
+    static member MoveValues(state: StoreState, rows: IReadOnlyList<Row>) : StoreState =
+        let repack = Repack(state.Data.Space, EditToken())
+        repack.Replace rows
+        // A page becomes sparse after half of its rows have left, so this is more than enough on average.
+        repack.EmptySparsePages(2 * rows.Count)
+
+        StoreState {
+            state.Data with
+                Space = repack.Seal()
+        }

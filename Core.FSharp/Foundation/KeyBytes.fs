@@ -12,7 +12,7 @@ type internal KeyBytes =
     val Array: byte[]
     new(array) = { Array = array }
 
-/// A key to look up: bytes inside an array that belongs to the caller.
+/// A key inside an array that belongs to a caller or a page.
 [<Struct; NoEquality; NoComparison>]
 type internal KeySlice =
     val Array: byte[]
@@ -45,17 +45,13 @@ type internal KeySlice =
     member this.Span: ReadOnlySpan<byte> =
         ReadOnlySpan<byte>(this.Array, this.Offset, this.Length)
 
-    /// An array of exactly these bytes; the original array if it already is one.
-    member this.ToExact() : byte[] =
-        if this.Length = this.Array.Length then
-            this.Array
-        else
-            this.Span.ToArray()
-
 [<RequireQualifiedAccess>]
 module internal KeyOrder =
     let inline compare (slice: KeySlice) (key: KeyBytes) : int =
         MemoryExtensions.SequenceCompareTo(slice.Span, ReadOnlySpan<byte>(key.Array))
+
+    let inline compareSlices (left: KeySlice) (right: KeySlice) : int =
+        MemoryExtensions.SequenceCompareTo(left.Span, right.Span)
 
 /// A single key, or all keys from `Lower` (inclusive) to `Upper` (exclusive, if bounded).
 [<Struct; NoEquality; NoComparison>]

@@ -90,6 +90,8 @@ type Mutant =
     | DeleteKeptValues = 41
     /// A snapshot gets its name before the values that it refers to are durable.
     | NameBeforeValues = 42
+    /// Values leave the memory while their copies are still being written.
+    | DropUnwrittenValues = 43
 
 [<AbstractClass; Sealed>]
 type Mutants private () =

@@ -138,52 +138,21 @@ type internal SortedTree<'Probe, 'Key, 'Item, 'Order
         else
             this
 
-    /// Distributes `length` items evenly over `parts` nodes; returns where part `i` starts.
-    static member private PartStart(length: int, parts: int, i: int) : int =
-        int (int64 length * int64 i / int64 parts)
-
-    static member private Leaves(items: 'Item[], count: int) : TreeNode<'Key, 'Item>[] * 'Key[] =
-        let parts = (count + TreeNode.WidthMax - 1) / TreeNode.WidthMax
-        let nodes = Array.zeroCreate<TreeNode<'Key, 'Item>> parts
-        let keys = Array.zeroCreate<'Key> parts
-
-        for i in 0 .. parts - 1 do
-            let start = SortedTree<'Probe, 'Key, 'Item, 'Order>.PartStart(count, parts, i)
-            let stop = SortedTree<'Probe, 'Key, 'Item, 'Order>.PartStart(count, parts, i + 1)
-            let own = Array.sub items start (stop - start)
-            let weight = TreeSearch<'Probe, 'Key, 'Item, 'Order>.WeightOf(own, 0, own.Length)
-            nodes[i] <- TreeLeaf<'Key, 'Item>(null, own, own.Length, weight)
-            keys[i] <- Unchecked.defaultof<'Order>.KeyOf(own[0])
-
-        nodes, keys
+    static member Build
+        (builder: TreeBuilder<'Probe, 'Key, 'Item, 'Order>)
+        : SortedTree<'Probe, 'Key, 'Item, 'Order> =
+        SortedTree<'Probe, 'Key, 'Item, 'Order>(builder.Finish())
 
     static member Build(items: 'Item[], count: int) : SortedTree<'Probe, 'Key, 'Item, 'Order> =
         if count = 0 then
             SortedTree<'Probe, 'Key, 'Item, 'Order>(null)
         else
-            let leaves, firsts = SortedTree<'Probe, 'Key, 'Item, 'Order>.Leaves(items, count)
-            let mutable nodes = leaves
-            let mutable keys = firsts
+            let builder = TreeBuilder<'Probe, 'Key, 'Item, 'Order>()
 
-            while nodes.Length > 1 do
-                let length = nodes.Length
-                let parts = (length + TreeNode.WidthMax - 1) / TreeNode.WidthMax
-                let above = Array.zeroCreate<TreeNode<'Key, 'Item>> parts
-                let aboveKeys = Array.zeroCreate<'Key> parts
+            for i in 0 .. count - 1 do
+                builder.Add items[i]
 
-                for i in 0 .. parts - 1 do
-                    let start = SortedTree<'Probe, 'Key, 'Item, 'Order>.PartStart(length, parts, i)
-
-                    let stop =
-                        SortedTree<'Probe, 'Key, 'Item, 'Order>.PartStart(length, parts, i + 1)
-
-                    above[i] <- TreeNode.branchOf null keys nodes start (stop - start)
-                    aboveKeys[i] <- keys[start]
-
-                nodes <- above
-                keys <- aboveKeys
-
-            SortedTree<'Probe, 'Key, 'Item, 'Order>(nodes[0])
+            SortedTree<'Probe, 'Key, 'Item, 'Order>(builder.Finish())
 
     /// Depth of the node's leaves.
     static member private CheckNode(node: TreeNode<'Key, 'Item>) : int =

@@ -72,6 +72,10 @@ type internal SortedTree<'Probe, 'Key, 'Item, 'Order
     /// Removes the item with the probe's key, if there is one.
     member Remove: token: EditToken * probe: 'Probe -> SortedTree<'Probe, 'Key, 'Item, 'Order>
 
+    /// The tree with the builder's items.
+    static member Build:
+        builder: TreeBuilder<'Probe, 'Key, 'Item, 'Order> -> SortedTree<'Probe, 'Key, 'Item, 'Order>
+
     /// Builds a tree from items in strictly ascending order, in linear time.
     static member Build: items: 'Item[] * count: int -> SortedTree<'Probe, 'Key, 'Item, 'Order>
 

@@ -39,8 +39,7 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
     static member private PlaceInLeaf(leaf: TreeLeaf<'Key, 'Item>, probe: 'Probe, isEdge: bool) =
         let isAfterLast =
             isEdge
-            && (let key = Unchecked.defaultof<'Order>.KeyOf(leaf.Items[leaf.Length - 1])
-                Unchecked.defaultof<'Order>.Compare(probe, key) > 0)
+            && Unchecked.defaultof<'Order>.CompareItem(probe, leaf.Items[leaf.Length - 1]) > 0
 
         if isAfterLast then
             ~~~leaf.Length

@@ -11,9 +11,12 @@ type internal EditToken() = class end
 
 /// The order and weight of the items. Implemented by an empty struct, so that calls are inlined.
 type internal ITreeOrder<'Probe, 'Key, 'Item> =
+    /// The key for a branch, which may keep it after the item has been removed.
     abstract KeyOf: item: 'Item -> 'Key
     /// Negative if the probe sorts before the key, 0 if they are equal.
     abstract Compare: probe: 'Probe * key: 'Key -> int
+    /// Compares the probe with the item's key, without allocating memory.
+    abstract CompareItem: probe: 'Probe * item: 'Item -> int
     /// The item's contribution to the weight of its tree: 0 or 1.
     abstract Weight: item: 'Item -> int
 

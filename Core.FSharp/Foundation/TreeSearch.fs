@@ -28,8 +28,7 @@ type internal TreeSearch<'Probe, 'Key, 'Item, 'Order
 
         while low <= high do
             let middle = (low + high) >>> 1
-            let key = Unchecked.defaultof<'Order>.KeyOf(items[middle])
-            let order = Unchecked.defaultof<'Order>.Compare(probe, key)
+            let order = Unchecked.defaultof<'Order>.CompareItem(probe, items[middle])
 
             if order = 0 then
                 found <- middle

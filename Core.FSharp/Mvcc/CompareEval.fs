@@ -49,13 +49,13 @@ type private GuardVisitor =
 
     interface ITreeVisitor<KeyEntry> with
         member this.Visit entry =
-            let row = Versions.newest entry.Versions
+            let row = Versions.newest entry
 
             if row.IsTombstone then
                 true
             else
                 this.Seen <- true
-                Comparison.holds this.Guard row
+                Comparison.holds this.Guard (row.Read())
 
 [<RequireQualifiedAccess>]
 module internal CompareEval =

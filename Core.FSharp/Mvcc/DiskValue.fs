@@ -1,11 +1,11 @@
-// Large values that the host has moved from memory to files. Since a value never changes, a state remains
-// immutable for its readers when this happens.
+// Large values that the host has moved from memory to files.
 namespace Kv.Core.Mvcc
 
 open System
 open Kv.Core
 
 /// A file with values.
+[<AllowNullLiteral>]
 type IValueFile =
     /// Identifies the file in snapshots.
     abstract Number: int64
@@ -23,6 +23,9 @@ type IValueFile =
 /// The place and the checksum of a value in a file.
 [<Sealed; AllowNullLiteral>]
 type DiskValue(file: IValueFile, offset: int64, crc: uint32) =
+    /// Values of this size and more belong in a file.
+    static member LargeBytes = 1_024
+
     member _.File = file
     member _.Offset = offset
     member _.Crc = crc

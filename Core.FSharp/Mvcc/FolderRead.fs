@@ -75,13 +75,9 @@ type private KeysVisitor =
 
     interface ITreeVisitor<KeyEntry> with
         member this.Visit entry =
-            let row =
-                if this.At = Int64.MaxValue then
-                    Versions.newest entry.Versions
-                else
-                    Versions.at entry.Versions this.At
+            let row = (Versions.at entry this.At).ReadLive()
 
-            if isNull row || row.IsTombstone then
+            if isNull row then
                 true
             elif this.Items.Count < this.Request.Limit && this.FolderLength row.Key = 0 then
                 this.Items.Add(FolderItem(row, ReadOnlyMemory<byte>.Empty, 1))

@@ -12,9 +12,7 @@ type private AliveVisitor =
     new(at) = { At = at }
 
     interface ITreeVisitor<KeyEntry> with
-        member this.Visit entry =
-            let row = Versions.at entry.Versions this.At
-            isNull row || row.IsTombstone
+        member this.Visit entry = not (Versions.at entry this.At).IsLive
 
 /// Stops a scan at the first key of which a compaction at a revision keeps a row.
 [<Struct; NoEquality; NoComparison>]
@@ -24,8 +22,8 @@ type private KeptVisitor =
 
     interface ITreeVisitor<KeyEntry> with
         member this.Visit entry =
-            let row = Versions.at entry.Versions this.At
-            isNull row || (row.IsTombstone && row.ModRevision < this.At)
+            let row = Versions.at entry this.At
+            row.IsNone || (row.IsTombstone && row.ModRevision < this.At)
 
 /// Hashes the selected rows up to a revision: those of a HashKV request at that revision, or those that a
 /// compaction at that revision scans (in the key space before it).
@@ -51,7 +49,7 @@ type private HashVisitor =
 
     /// For a HashKV request, selects these rows up to the compact revision: those that exist at the hashed
     /// revision or, if there are none, all that compaction keeps except tombstones at the compact revision.
-    member private this.IsHashed(row: Row, versions) : bool =
+    member private this.IsHashed(row: RowRef, versions) : bool =
         let compacted = this.Space.CompactRevision
 
         if row.IsTombstone && (row.ModRevision = compacted || not this.IsEmpty) then
@@ -59,34 +57,34 @@ type private HashVisitor =
         elif this.IsEmpty then
             Versions.isRetained versions row compacted
         else
-            Object.ReferenceEquals(Versions.at versions this.At, row)
+            row.Is(Versions.at versions this.At)
 
     /// For a compaction, selects these rows up to the previous compact revision: those that this compaction
     /// keeps or, if there are none, those that the previous one kept. Never selects tombstones at the compact
     /// revision.
-    member private this.IsKept(row: Row, versions) : bool =
+    member private this.IsKept(row: RowRef, versions) : bool =
         let at = if this.IsEmpty then this.Space.CompactRevision else this.At
         not row.IsTombstone && Versions.isRetained versions row at
 
-    member private this.IsSelected(row: Row) : bool =
+    member private this.IsSelected(row: RowRef) : bool =
         if row.ModRevision > this.Space.CompactRevision then
             true
         else
             let mutable entry = Unchecked.defaultof<KeyEntry>
 
-            this.Space.Keys.TryFind(KeySlice row.KeyArray, &entry)
+            this.Space.Keys.TryFind(row.Key, &entry)
             && (if this.IsCompaction then
-                    this.IsKept(row, entry.Versions)
+                    this.IsKept(row, entry)
                 else
-                    this.IsHashed(row, entry.Versions))
+                    this.IsHashed(row, entry))
 
-    interface ITreeVisitor<HistoryItem> with
-        member this.Visit item =
-            if item.Row.ModRevision > this.At then
+    interface ITreeVisitor<RowRef> with
+        member this.Visit row =
+            if row.ModRevision > this.At then
                 false
             else
-                if this.IsSelected item.Row then
-                    this.Crc <- StoredRow.Append(this.Crc, this.Scratch, item.Row)
+                if this.IsSelected row then
+                    this.Crc <- StoredRow.Append(this.Crc, this.Scratch, row.Read())
 
                 true
 

@@ -17,6 +17,12 @@ type internal RevisionKey =
             Sub = row.SubRevision
         }
 
+    new(row: RowRef) =
+        {
+            Main = row.ModRevision
+            Sub = row.SubRevision
+        }
+
     /// The position after every change of revision `main`.
     static member EndOf(main: Revision) = RevisionKey(main, Int64.MaxValue)
 
@@ -26,30 +32,30 @@ type internal RevisionKey =
         else
             this.Sub.CompareTo other.Sub
 
-/// A row in the tree. It is a struct for the same reasons as `KeyBytes`.
-[<Struct; NoEquality; NoComparison>]
-type internal HistoryItem =
-    val Row: Row
-    new(row) = { Row = row }
-
 [<Struct; NoEquality; NoComparison>]
 type internal HistoryOrder =
-    interface ITreeOrder<RevisionKey, RevisionKey, HistoryItem> with
-        member _.KeyOf item = RevisionKey item.Row
+    interface ITreeOrder<RevisionKey, RevisionKey, RowRef> with
+        member _.KeyOf row = RevisionKey row
         member _.Compare(probe, key) = probe.CompareTo key
+
+        member _.CompareItem(probe, row) =
+            match probe.Main.CompareTo row.ModRevision with
+            | 0 -> probe.Sub.CompareTo row.SubRevision
+            | order -> order
+
         member _.Weight _ = 1
 
 /// Rows sorted by (main, sub) revision. The weight is the number of rows.
-type internal HistoryTree = SortedTree<RevisionKey, RevisionKey, HistoryItem, HistoryOrder>
+type internal HistoryTree = SortedTree<RevisionKey, RevisionKey, RowRef, HistoryOrder>
 
 /// Collects the rows of a scan in a list, up to a maximum number.
 [<Struct; NoEquality; NoComparison>]
 type internal RowCollector =
-    val Rows: Collections.Generic.List<Row>
+    val Rows: Collections.Generic.List<RowRef>
     val RowsMax: int
     new(rows, rowsMax) = { Rows = rows; RowsMax = rowsMax }
 
-    interface ITreeVisitor<HistoryItem> with
-        member this.Visit item =
-            this.Rows.Add item.Row
+    interface ITreeVisitor<RowRef> with
+        member this.Visit row =
+            this.Rows.Add row
             this.Rows.Count < this.RowsMax

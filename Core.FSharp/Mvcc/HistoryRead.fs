@@ -7,13 +7,13 @@ open Kv.Core
 [<RequireQualifiedAccess>]
 module internal Retained =
     /// True if compaction keeps the row. Other rows may still be in memory until they are removed.
-    let isKept (space: Keyspace) (row: Row) : bool =
+    let isKept (space: Keyspace) (row: RowRef) : bool =
         row.ModRevision > space.CompactRevision
         || space.IsSwept
         || (let mutable entry = Unchecked.defaultof<KeyEntry>
 
-            space.Keys.TryFind(KeySlice row.KeyArray, &entry)
-            && Versions.isRetained entry.Versions row space.CompactRevision)
+            space.Keys.TryFind(row.Key, &entry)
+            && Versions.isRetained entry row space.CompactRevision)
 
 /// Collects whole revisions until there are enough rows.
 [<Struct; NoEquality; NoComparison>]
@@ -36,10 +36,8 @@ type private HistoryVisitor =
             Next = 0L
         }
 
-    interface ITreeVisitor<HistoryItem> with
-        member this.Visit item =
-            let row = item.Row
-
+    interface ITreeVisitor<RowRef> with
+        member this.Visit row =
             if row.ModRevision <> this.Last && this.Taken >= this.RowsMax then
                 this.Next <- row.ModRevision
                 false
@@ -47,7 +45,7 @@ type private HistoryVisitor =
                 // At the compact revision itself, a row may already be unreachable because its key changed
                 // twice in that transaction. Skip it whether or not it has been removed yet.
                 if Retained.isKept this.Space row then
-                    this.Into.Add row
+                    this.Into.Add(row.Read())
                     this.Taken <- this.Taken + 1
                     this.Last <- row.ModRevision
 
@@ -67,10 +65,10 @@ type private RetainedVisitor =
             Into = into
         }
 
-    interface ITreeVisitor<HistoryItem> with
-        member this.Visit item =
-            if Retained.isKept this.Space item.Row then
-                this.Into.Add item.Row
+    interface ITreeVisitor<RowRef> with
+        member this.Visit row =
+            if Retained.isKept this.Space row then
+                this.Into.Add(row.Read())
 
             this.Into.Count < this.RowsMax
 

@@ -4,26 +4,22 @@ namespace Kv.Core.Mvcc
 
 open Kv.Core
 
-/// A key and its versions (see `Versions`).
-[<Struct; NoEquality; NoComparison>]
-type internal KeyEntry =
-    val Key: byte[]
-    val Versions: obj
-    new(key, versions) = { Key = key; Versions = versions }
-
 /// Sorts keys by their bytes. A live key has weight 1 and a deleted one 0, so that scans and counts of live
 /// keys can skip deleted ones.
 [<Struct; NoEquality; NoComparison>]
 type internal KeyEntryOrder =
     interface ITreeOrder<KeySlice, KeyBytes, KeyEntry> with
-        member _.KeyOf entry = KeyBytes entry.Key
+        // A slice would keep its page in memory, and the file of that page on disk.
+        member _.KeyOf entry =
+            KeyBytes((Versions.newest entry).Key.Span.ToArray())
+
         member _.Compare(probe, key) = KeyOrder.compare probe key
 
+        member _.CompareItem(probe, entry) =
+            KeyOrder.compareSlices probe (Versions.newest entry).Key
+
         member _.Weight entry =
-            if (Versions.newest entry.Versions).IsTombstone then
-                0
-            else
-                1
+            if (Versions.newest entry).IsTombstone then 0 else 1
 
 type internal KeyTree = SortedTree<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>
 
@@ -32,6 +28,7 @@ type internal KeyTree = SortedTree<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>
 type internal Keyspace = {
     Keys: KeyTree
     History: HistoryTree
+    Pages: Pages
     Revision: Revision
     /// The newest compacted revision. It is -1 before the first compaction, so that compacting at revision 0
     /// succeeds once, as in etcd.
@@ -39,8 +36,10 @@ type internal Keyspace = {
     /// Unreachable rows have been removed up to this position. Removal is complete when it is past
     /// `CompactRevision`.
     SweepFrom: RevisionKey
-    /// Bytes of all rows in memory, including unreachable ones not yet removed.
+    /// Bytes of all rows, including unreachable ones not yet removed.
     SizeBytes: int64
+    /// The memory that these rows need, without large values.
+    MemoryBytes: int64
     /// Bytes of the newest rows of live keys.
     LiveBytes: int64
     /// Bytes of all keys and values put since this member started, either empty or from a snapshot.
@@ -50,10 +49,12 @@ type internal Keyspace = {
     static member Empty: Keyspace = {
         Keys = KeyTree.Empty
         History = HistoryTree.Empty
+        Pages = Pages.Empty
         Revision = 1L
         CompactRevision = -1L
         SweepFrom = RevisionKey(1L, 0L)
         SizeBytes = 0L
+        MemoryBytes = 0L
         LiveBytes = 0L
         PutBytes = 0L
     }
@@ -87,8 +88,7 @@ type internal KeyspaceView =
         let mutable entry = Unchecked.defaultof<KeyEntry>
 
         if this.Keys.TryFind(key, &entry) then
-            let row = Versions.newest entry.Versions
-            if row.IsTombstone then null else row
+            (Versions.newest entry).ReadLive()
         else
             null
 
@@ -97,8 +97,7 @@ type internal KeyspaceView =
         let mutable entry = Unchecked.defaultof<KeyEntry>
 
         if this.Keys.TryFind(key, &entry) then
-            let row = Versions.at entry.Versions revision
-            if isNull row || row.IsTombstone then null else row
+            (Versions.at entry revision).ReadLive()
         else
             null
 

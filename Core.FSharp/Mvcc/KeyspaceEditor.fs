@@ -10,97 +10,90 @@ open Kv.Core
 type private PutEdit =
     val Key: KeySlice
     val Request: PutRequest
-    val Main: Revision
-    val Sub: int64
+    val At: RevisionKey
     val Token: EditToken
+    val Pages: PageWriter
     /// The replaced row; null if the key did not exist.
     val mutable Previous: Row
     val mutable Written: Row
+    val mutable Packed: RowRef
 
-    new(key, request, main, sub, token) =
+    new(key, request, at, token, pages) =
         {
             Key = key
             Request = request
-            Main = main
-            Sub = sub
+            At = at
             Token = token
+            Pages = pages
             Previous = null
             Written = null
+            Packed = RowRef.None
         }
 
-    member this.Create(key: byte[]) : Row =
-        let value = RowBytes.retained this.Request.Value
-        Row(key, value, this.Main, this.Main, this.Sub, 1L, this.Request.Lease)
-
-    member this.Overwrite(row: Row) : Row =
+    member this.Write(previous: Row) : RowRef =
         let request = this.Request
-        let lease = if request.IgnoreLease then row.Lease else request.Lease
+        let main = this.At.Main
+        let sub = this.At.Sub
+        this.Previous <- previous
 
-        if request.IgnoreValue then
-            row.Next(this.Main, this.Sub, lease)
-        else
-            let value = RowBytes.retained request.Value
+        this.Written <-
+            if isNull previous then
+                Row(this.Key, request.Value, main, main, sub, 1L, request.Lease)
+            else
+                let lease =
+                    if request.IgnoreLease then
+                        previous.Lease
+                    else
+                        request.Lease
 
-            Row(
-                row.KeyArray,
-                value,
-                row.CreateRevision,
-                this.Main,
-                this.Sub,
-                row.Version + 1L,
-                lease
-            )
+                if request.IgnoreValue then
+                    previous.Next(main, sub, lease)
+                else
+                    let version = previous.Version + 1L
+                    Row(this.Key, request.Value, previous.CreateRevision, main, sub, version, lease)
+
+        this.Packed <- this.Pages.Add this.Written
+        this.Packed
 
     interface ITreeEdit<KeyEntry> with
-        member this.Insert() =
-            let row = this.Create(this.Key.Span.ToArray())
-            this.Written <- row
-            KeyEntry(row.KeyArray, Versions.single row)
+        member this.Insert() = KeyEntry(this.Write null)
 
         member this.Replace entry =
-            let newest = Versions.newest entry.Versions
-
-            if newest.IsTombstone then
-                this.Written <- this.Create newest.KeyArray
-            else
-                this.Previous <- newest
-                this.Written <- this.Overwrite newest
-
-            KeyEntry(entry.Key, Versions.append this.Token this.Written entry.Versions)
+            Versions.append this.Token (this.Write((Versions.newest entry).ReadLive())) entry
 
 /// Appends a row to the versions of an existing key.
 [<Struct; NoEquality; NoComparison>]
-type private AppendEdit(row: Row, token: EditToken) =
+type private AppendEdit(row: RowRef, token: EditToken) =
     interface ITreeEdit<KeyEntry> with
-        member _.Insert() =
-            KeyEntry(row.KeyArray, Versions.single row)
-
-        member _.Replace entry =
-            KeyEntry(entry.Key, Versions.append token row entry.Versions)
+        member _.Insert() = KeyEntry row
+        member _.Replace entry = Versions.append token row entry
 
 /// A working copy of the key space. Use it for one batch, on one thread.
 [<Sealed>]
 type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
+    let pages = PageWriter start.Pages
     let mutable keys = start.Keys
     let mutable history = start.History
     let mutable revision = start.Revision
     let mutable compactRevision = start.CompactRevision
     let mutable sweepFrom = start.SweepFrom
     let mutable sizeBytes = start.SizeBytes
+    let mutable memoryBytes = start.MemoryBytes
     let mutable liveBytes = start.LiveBytes
     let mutable putBytes = start.PutBytes
     // Changes made since the last commit.
     let mutable changes = 0L
 
-    let record (row: Row) (previous: Row) =
-        history <- history.Put(token, RevisionKey row, HistoryItem row)
+    let record (packed: RowRef) (row: Row) (previous: Row) =
+        history <- history.Put(token, RevisionKey row, packed)
         changes <- changes + 1L
         let bytes = RowBytes.size row
         sizeBytes <- sizeBytes + bytes
+        memoryBytes <- memoryBytes + RowBytes.memory row
 
         if not row.IsTombstone then
             liveBytes <- liveBytes + bytes
-            putBytes <- putBytes + int64 row.KeyArray.Length + int64 row.ValueLength
+            putBytes <- putBytes + int64 row.KeyBytes.Length + int64 row.ValueLength
 
         if not (isNull previous) then
             liveBytes <- liveBytes - RowBytes.size previous
@@ -115,18 +108,22 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     /// this.
     member _.Put(request: PutRequest, previous: byref<Row>) : Row =
         let key = KeySlice.Of request.Key
-        let mutable edit = PutEdit(key, request, revision + 1L, changes, token)
+
+        let mutable edit =
+            PutEdit(key, request, RevisionKey(revision + 1L, changes), token, pages)
+
         keys <- keys.Update<PutEdit>(token, key, &edit)
-        record edit.Written edit.Previous
+        record edit.Packed edit.Written edit.Previous
         previous <- edit.Previous
         edit.Written
 
     /// Deletes a live key, given its newest row.
     member _.Delete(row: Row) : unit =
-        let tombstone = Row.Tombstone(row.KeyArray, revision + 1L, changes)
-        let mutable edit = AppendEdit(tombstone, token)
-        keys <- keys.Update<AppendEdit>(token, KeySlice row.KeyArray, &edit)
-        record tombstone row
+        let tombstone = Row.Tombstone(row.KeyBytes, revision + 1L, changes)
+        let packed = pages.Add tombstone
+        let mutable edit = AppendEdit(packed, token)
+        keys <- keys.Update<AppendEdit>(token, row.KeyBytes, &edit)
+        record packed tombstone row
 
     /// Turns the changes since the last commit into one revision. Without changes, no revision is created.
     member _.Commit() : unit =
@@ -153,10 +150,12 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     member _.Seal() : Keyspace = {
         Keys = keys
         History = history
+        Pages = pages.Seal()
         Revision = revision
         CompactRevision = compactRevision
         SweepFrom = sweepFrom
         SizeBytes = sizeBytes
+        MemoryBytes = memoryBytes
         LiveBytes = liveBytes
         PutBytes = putBytes
     }

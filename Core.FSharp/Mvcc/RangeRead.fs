@@ -73,23 +73,20 @@ type private RangeVisitor =
         this.Rows[this.Length] <- row
         this.Length <- this.Length + 1
 
-    member this.See(row: Row) : bool =
-        if isNull row || row.IsTombstone then
-            true
-        else
-            this.Count <- this.Count + 1L
-
-            if this.Length < this.RowsMax && (not this.IsFiltered || this.Filter.Passes row) then
-                this.Take row
-
-            this.CountsAll || this.Length < this.RowsMax
-
     interface ITreeVisitor<KeyEntry> with
         member this.Visit entry =
-            if this.At = Int64.MaxValue then
-                this.See(Versions.newest entry.Versions)
-            else
-                this.See(Versions.at entry.Versions this.At)
+            let packed = Versions.at entry this.At
+
+            if packed.IsLive then
+                this.Count <- this.Count + 1L
+
+                if this.Length < this.RowsMax then
+                    let row = packed.Read()
+
+                    if not this.IsFiltered || this.Filter.Passes row then
+                        this.Take row
+
+            this.CountsAll || this.Length < this.RowsMax
 
 [<RequireQualifiedAccess>]
 module internal RangeRead =
@@ -101,15 +98,7 @@ module internal RangeRead =
         : unit =
         let isNewest = visitor.At = Int64.MaxValue
 
-        if range.IsSingle then
-            let row =
-                if isNewest then
-                    view.Newest range.Lower
-                else
-                    view.At(range.Lower, visitor.At)
-
-            visitor.See row |> ignore
-        elif range.IsBounded then
+        if range.IsBounded then
             // An end that is not above the start makes the interval empty; it is not an error.
             if MemoryExtensions.SequenceCompareTo(range.Lower.Span, range.Upper.Span) < 0 then
                 if isBackward then
@@ -123,10 +112,7 @@ module internal RangeRead =
             view.Keys.ScanFrom(range.Lower, isNewest, &visitor) |> ignore
 
     let private compareKeys (a: Row) (b: Row) : int =
-        MemoryExtensions.SequenceCompareTo(
-            ReadOnlySpan<byte>(a.KeyArray),
-            ReadOnlySpan<byte>(b.KeyArray)
-        )
+        KeyOrder.compareSlices a.KeyBytes b.KeyBytes
 
     let private compareBy (target: SortTarget) (a: Row) (b: Row) : int =
         match target with
@@ -266,16 +252,19 @@ module internal RangeRead =
 
     /// The newest rows of the live keys in an interval, in key order.
     let living (view: KeyspaceView) (range: KeyRange) : Row[] =
-        let capacity = if range.IsSingle then 1 else view.Count range
+        if range.IsSingle then
+            match view.Newest range.Lower with
+            | null -> Array.Empty<Row>()
+            | row -> [| row |]
+        else
+            let mutable visitor =
+                RangeVisitor(
+                    Unchecked.defaultof<RevisionFilter>,
+                    Int64.MaxValue,
+                    Int32.MaxValue,
+                    false,
+                    view.Count range
+                )
 
-        let mutable visitor =
-            RangeVisitor(
-                Unchecked.defaultof<RevisionFilter>,
-                Int64.MaxValue,
-                Int32.MaxValue,
-                false,
-                capacity
-            )
-
-        scan view range false &visitor
-        trimmed visitor
+            scan view range false &visitor
+            trimmed visitor

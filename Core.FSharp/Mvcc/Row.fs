@@ -1,5 +1,4 @@
-// One change of one key, which etcd calls a KeyValue. Rows use most of a member's memory, so they contain
-// nothing that can be derived.
+// One change of one key, which etcd calls a KeyValue.
 namespace Kv.Core.Mvcc
 
 open System
@@ -18,13 +17,12 @@ module private ValueBytes =
         else
             ArraySegment<byte>(memory.ToArray())
 
-/// A key at one revision. Immutable; shared by the key index and the history.
+/// A key at one revision. Immutable. Each read creates a new object, because a state keeps its rows in pages.
 [<Sealed; AllowNullLiteral>]
 type Row =
-    val private key: byte[]
-    /// The array that contains the value, or a `DiskValue`. Replacing it is the only way to move a value, and
-    /// one atomic write: all states that share the row see the old or the new one.
-    val mutable private value: obj
+    val private key: KeySlice
+    /// The array that contains the value, or a `DiskValue`.
+    val private value: obj
     val private valueOffset: int
     val private valueLength: int
     val private createRevision: Revision
@@ -33,9 +31,9 @@ type Row =
     val private version: int64
     val private lease: LeaseId
 
-    private new
+    internal new
         (
-            key: byte[],
+            key: KeySlice,
             value: obj,
             valueOffset: int,
             valueLength: int,
@@ -57,10 +55,10 @@ type Row =
             lease = lease
         }
 
-    /// Stores `key` and `value` without copying; the key must fill its array exactly.
+    /// Stores `key` and `value` without copying.
     internal new
         (
-            key: byte[],
+            key: KeySlice,
             value: ReadOnlyMemory<byte>,
             createRevision,
             modRevision,
@@ -94,7 +92,7 @@ type Row =
             isTombstone: bool
         ) =
         Row(
-            (KeySlice.Of key).ToExact(),
+            KeySlice.Of key,
             value,
             (if isTombstone then 0L else createRevision),
             modRevision,
@@ -103,22 +101,8 @@ type Row =
             lease
         )
 
-    static member internal Tombstone(key: byte[], modRevision: Revision, subRevision: int64) =
+    static member internal Tombstone(key: KeySlice, modRevision: Revision, subRevision: int64) =
         Row(key, ReadOnlyMemory<byte>.Empty, 0L, modRevision, subRevision, 0L, 0L)
-
-    /// A row whose value is in a file.
-    static member internal OnDisk
-        (
-            key: byte[],
-            value: DiskValue,
-            valueLength,
-            createRevision,
-            modRevision,
-            subRevision,
-            version,
-            lease
-        ) =
-        Row(key, value, 0, valueLength, createRevision, modRevision, subRevision, version, lease)
 
     /// The next version of the key with the same value, which both rows share.
     member internal this.Next(modRevision: Revision, subRevision: int64, lease: LeaseId) : Row =
@@ -134,11 +118,11 @@ type Row =
             lease
         )
 
-    member private this.With(key: byte[], value: obj, valueOffset: int) : Row =
+    member private this.With(value: obj) : Row =
         Row(
-            key,
+            this.key,
             value,
-            valueOffset,
+            0,
             this.valueLength,
             this.createRevision,
             this.modRevision,
@@ -147,12 +131,10 @@ type Row =
             this.lease
         )
 
-    /// The same row with another copy of its key.
-    member internal this.WithKey(key: byte[]) : Row =
-        this.With(key, this.value, this.valueOffset)
+    member internal this.KeyBytes = this.key
 
-    member internal this.KeyArray = this.key
-    member this.Key: ReadOnlyMemory<byte> = ReadOnlyMemory<byte>(this.key)
+    member this.Key: ReadOnlyMemory<byte> =
+        ReadOnlyMemory<byte>(this.key.Array, this.key.Offset, this.key.Length)
 
     member private this.Read(place: DiskValue, into: Span<byte>) : unit =
         place.File.Read(place.Offset, place.Crc, this.modRevision, this.subRevision, into)
@@ -186,8 +168,8 @@ type Row =
         | :? DiskValue as place -> place
         | _ -> null
 
-    /// Replaces the value in memory, or another copy in a file, by this one.
-    member this.MoveTo(place: DiskValue) : unit = this.value <- place
+    /// This row with another copy of its value.
+    member this.MovedTo(place: DiskValue) : Row = this.With place
 
     /// This row with its value in memory. If `waits` is false, returns null instead of waiting for the disk.
     member this.Load(waits: bool) : Row =
@@ -205,7 +187,7 @@ type Row =
                 else
                     place.File.TryRead(place.Offset, place.Crc, Span<byte> bytes, false)
 
-            if isRead then this.With(this.key, bytes, 0) else null
+            if isRead then this.With bytes else null
 
     /// Copies the value into a span of exactly its length.
     member this.CopyValueTo(into: Span<byte>) : unit =
@@ -232,26 +214,39 @@ type Row =
             | :? DiskValue as place -> place.Crc <> Crc32C.Append(0u, other)
             | _ -> false)
 
-/// The memory use of rows.
+/// The size of rows.
 [<RequireQualifiedAccess>]
 module internal RowBytes =
-    /// Bytes per row in addition to key and value: the object, the headers of both arrays, and its entries in
-    /// the key tree and the history. Measured on a 64-bit runtime.
+    /// Bytes per row in addition to key and value, in the size that members report. All releases use this
+    /// number.
     [<Literal>]
     let Overhead = 160L
 
+    /// Bytes of memory per row in addition to key and value: its numbers, and its entries in the key tree and
+    /// the history.
+    [<Literal>]
+    let MemoryOverhead = 64L
+
+    let inline isLarge (valueLength: int) : bool = valueLength >= DiskValue.LargeBytes
+
     let size (row: Row) : int64 =
-        Overhead + int64 row.KeyArray.Length + int64 row.ValueLength
+        Overhead + int64 row.KeyBytes.Length + int64 row.ValueLength
+
+    /// The memory that a row needs once its value is in a file, if that is large.
+    let memory (row: Row) : int64 =
+        MemoryOverhead
+        + int64 row.KeyBytes.Length
+        + (if isLarge row.ValueLength then
+               0L
+           else
+               int64 row.ValueLength)
 
     /// Returns the value in a form that a row may keep permanently: the slice itself if it uses at least half
-    /// of its array, otherwise a copy. Without this, one small row could keep a whole network buffer or
-    /// snapshot block in memory.
+    /// of its array, otherwise a copy. Without this, one row could keep a whole network buffer in memory.
     let retained (value: ReadOnlyMemory<byte>) : ReadOnlyMemory<byte> =
         let mutable segment = Unchecked.defaultof<ArraySegment<byte>>
 
-        if value.Length = 0 then
-            ReadOnlyMemory<byte>.Empty
-        elif
+        if
             MemoryMarshal.TryGetArray(value, &segment)
             && int64 segment.Count * 2L >= segment.Array.LongLength
         then

@@ -52,7 +52,7 @@ type StoredRow private () =
             1 + FieldWriter.VarintSize(uint64 length) + length
 
     static let putUserKeyHead (into: Span<byte>) (at: int) (row: Row) : int =
-        putLength into at 0x0Auy row.KeyArray.Length
+        putLength into at 0x0Auy row.KeyBytes.Length
 
     /// Writes the fields between the user's key and the value, and the header of the value.
     static let putNumbers (into: Span<byte>) (at: int) (row: Row) : int =
@@ -79,7 +79,7 @@ type StoredRow private () =
             into[17] <- byte 't'
 
     static member ValueLength(row: Row) : int =
-        let keyLength = row.KeyArray.Length
+        let keyLength = row.KeyBytes.Length
 
         if keyLength = 0 then
             0
@@ -95,10 +95,10 @@ type StoredRow private () =
 
     /// Writes the KeyValue message into a span of exactly its length.
     static member WriteValue(row: Row, into: Span<byte>) : unit =
-        if row.KeyArray.Length > 0 then
+        if row.KeyBytes.Length > 0 then
             let at = putUserKeyHead into 0 row
-            row.KeyArray.CopyTo(into.Slice at)
-            let at = at + row.KeyArray.Length
+            row.KeyBytes.Span.CopyTo(into.Slice at)
+            let at = at + row.KeyBytes.Length
 
             if not row.IsTombstone then
                 let at = putNumbers into at row
@@ -112,12 +112,12 @@ type StoredRow private () =
         let crc =
             Crc32C.Append(crc, ReadOnlySpan<byte>(scratch, 0, StoredRow.KeyLength row))
 
-        if row.KeyArray.Length = 0 then
+        if row.KeyBytes.Length = 0 then
             crc
         else
             let at = putUserKeyHead (Span<byte> scratch) 0 row
             let crc = Crc32C.Append(crc, ReadOnlySpan<byte>(scratch, 0, at))
-            let crc = Crc32C.Append(crc, ReadOnlySpan<byte> row.KeyArray)
+            let crc = Crc32C.Append(crc, row.KeyBytes.Span)
 
             if row.IsTombstone then
                 crc

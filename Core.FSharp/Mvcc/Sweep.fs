@@ -14,44 +14,47 @@ type private SweepRun(start: Keyspace, token: EditToken) =
     let mutable history = start.History
     let mutable at = start.SweepFrom
     let mutable sizeBytes = start.SizeBytes
-    let dropped = List<Row>()
+    let mutable memoryBytes = start.MemoryBytes
+    let pages = PageWriter start.Pages
+    let dropped = List<RowRef>()
 
     /// Removes up to `most` of the key's unreachable rows, oldest first; returns their number.
-    let clean (entry: KeyEntry) (dead: int) (most: int) : int =
+    let clean (key: KeySlice) (entry: KeyEntry) (dead: int) (most: int) : int =
         let count = min dead most
 
         if count > 0 then
             dropped.Clear()
-            Versions.copyTo dropped count 0 entry.Versions
+            Versions.copyTo dropped count 0 entry
 
-            for row in dropped do
+            for packed in dropped do
+                let row = packed.Read()
                 history <- history.Remove(token, RevisionKey row)
+                pages.Release(packed.Page, row)
                 sizeBytes <- sizeBytes - RowBytes.size row
+                memoryBytes <- memoryBytes - RowBytes.memory row
 
-            let left = Versions.dropOldest token count entry.Versions
-            let key = KeySlice entry.Key
+            let left = Versions.dropOldest token count entry
 
-            if isNull left then
+            if left.IsEmpty then
                 keys <- keys.Remove(token, key)
             else
-                keys <- keys.Put(token, key, KeyEntry(entry.Key, left))
+                keys <- keys.Put(token, key, left)
 
         count
 
     /// Processes the key of the next change. Returns the number of rows visited or removed; 0 at the end.
     let step (most: int) : int =
-        let mutable item = Unchecked.defaultof<HistoryItem>
+        let mutable row = RowRef.None
 
-        if not (history.TryCeiling(at, &item)) || item.Row.ModRevision > compacted then
+        if not (history.TryCeiling(at, &row)) || row.ModRevision > compacted then
             at <- RevisionKey(compacted + 1L, 0L)
             0
         else
-            let row = item.Row
             let mutable entry = Unchecked.defaultof<KeyEntry>
-            let isKnown = keys.TryFind(KeySlice row.KeyArray, &entry)
+            let isKnown = keys.TryFind(row.Key, &entry)
             check "sweep.key" isKnown "a change in the history of a key that does not exist"
-            let dead = Versions.deadCount entry.Versions compacted
-            let count = clean entry dead most
+            let dead = Versions.deadCount entry compacted
+            let count = clean row.Key entry dead most
 
             if count = dead then
                 at <- RevisionKey(row.ModRevision, row.SubRevision + 1L)
@@ -68,15 +71,21 @@ type private SweepRun(start: Keyspace, token: EditToken) =
             start with
                 Keys = keys
                 History = history
+                Pages = pages.Seal()
                 SweepFrom = at
                 SizeBytes = sizeBytes
+                MemoryBytes = memoryBytes
         }
 
 [<RequireQualifiedAccess>]
 module internal Sweep =
-    /// Visits or removes up to `rowsMax` rows. Returns the same object if nothing is left to do.
+    /// Visits or removes up to `rowsMax` rows, and repacks about half as many. Returns the same object if
+    /// nothing is left to do.
     let slice (rowsMax: int) (keyspace: Keyspace) : Keyspace =
-        if keyspace.IsSwept then
+        if keyspace.IsSwept && keyspace.Pages.Sparse.IsEmpty then
             keyspace
         else
-            SweepRun(keyspace, EditToken()).Run rowsMax
+            let token = EditToken()
+            let repack = Repack(SweepRun(keyspace, token).Run rowsMax, token)
+            repack.EmptySparsePages(max 1 (rowsMax / 2))
+            repack.Seal()

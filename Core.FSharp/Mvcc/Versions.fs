@@ -1,6 +1,5 @@
 // The retained versions of one key, oldest first. Most keys have one version, so the representation grows
-// with their number: the row itself, then a small array, then a tree. The type is `obj` to save a wrapper per
-// key; only this file depends on the representation.
+// with their number: the row itself, then a small array, then a tree. Only this file depends on it.
 namespace Kv.Core.Mvcc
 
 open System
@@ -9,8 +8,36 @@ open Kv.Core
 
 /// The versions of a key that has many.
 [<Sealed; AllowNullLiteral>]
-type private VersionTree(tree: HistoryTree) =
+type private VersionTree(tree: HistoryTree, newest: RowRef) =
     member _.Tree = tree
+    member _.Newest = newest
+
+/// A key with its versions. The default value has none.
+[<Struct; NoEquality; NoComparison>]
+type internal KeyEntry =
+    /// The page of the only version, an array of `RowRef`, or a `VersionTree`.
+    val Holder: obj
+    val private keyOffset: int
+    val private keyLength: int
+
+    new(only: RowRef) =
+        {
+            Holder = only.Page
+            keyOffset = only.KeyOffset
+            keyLength = only.KeyLength
+        }
+
+    new(several: obj) =
+        {
+            Holder = several
+            keyOffset = 0
+            keyLength = 0
+        }
+
+    member this.IsEmpty = isNull this.Holder
+
+    member this.OnlyIn(page: RowPage) : RowRef =
+        RowRef(page, this.keyOffset, this.keyLength)
 
 [<RequireQualifiedAccess>]
 module internal Versions =
@@ -22,28 +49,30 @@ module internal Versions =
     [<Literal>]
     let private TreeMin = 16
 
-    let private treeOf (versions: obj) : HistoryTree = (versions :?> VersionTree).Tree
+    let private treeOf (entry: KeyEntry) : HistoryTree = (entry.Holder :?> VersionTree).Tree
 
-    let single (row: Row) : obj = row
+    let private ofTree (tree: HistoryTree) : KeyEntry =
+        let mutable newest = RowRef.None
+        tree.TryLast(&newest) |> ignore
+        KeyEntry(VersionTree(tree, newest))
 
     /// The newest version; a tombstone if the key is deleted.
-    let newest (versions: obj) : Row =
-        match versions with
-        | :? Row as row -> row
-        | :? (Row[]) as rows -> rows[rows.Length - 1]
-        | _ ->
-            let mutable item = Unchecked.defaultof<HistoryItem>
-            (treeOf versions).TryLast(&item) |> ignore
-            item.Row
+    let newest (entry: KeyEntry) : RowRef =
+        match entry.Holder with
+        | :? RowPage as page -> entry.OnlyIn page
+        | :? VersionTree as many -> many.Newest
+        | holder ->
+            let rows = holder :?> RowRef[]
+            rows[rows.Length - 1]
 
-    let count (versions: obj) : int =
-        match versions with
-        | :? Row -> 1
-        | :? (Row[]) as rows -> rows.Length
-        | _ -> (treeOf versions).Weight
+    let count (entry: KeyEntry) : int =
+        match entry.Holder with
+        | :? RowPage -> 1
+        | :? (RowRef[]) as rows -> rows.Length
+        | _ -> (treeOf entry).Weight
 
     /// Number of rows in the array at or before `revision`.
-    let private countAt (rows: Row[]) (revision: Revision) : int =
+    let private countAt (rows: RowRef[]) (revision: Revision) : int =
         let mutable low = 0
         let mutable high = rows.Length
 
@@ -57,116 +86,115 @@ module internal Versions =
 
         low
 
-    /// The newest version at or before `revision`, which may be a tombstone; null if there is none.
-    let at (versions: obj) (revision: Revision) : Row =
-        match versions with
-        | :? Row as row -> if row.ModRevision <= revision then row else null
-        | :? (Row[]) as rows ->
-            let known = countAt rows revision
-            if known = 0 then null else rows[known - 1]
-        | _ ->
-            let mutable item = Unchecked.defaultof<HistoryItem>
+    /// The newest version at or before `revision`, which may be a tombstone; no row if there is none.
+    let at (entry: KeyEntry) (revision: Revision) : RowRef =
+        let mutable row = newest entry
 
-            if (treeOf versions).TryFloor(RevisionKey.EndOf revision, &item) then
-                item.Row
-            else
-                null
+        if row.ModRevision > revision then
+            row <- RowRef.None
+
+            match entry.Holder with
+            | :? RowPage -> ()
+            | :? (RowRef[]) as rows ->
+                let known = countAt rows revision
+
+                if known > 0 then
+                    row <- rows[known - 1]
+            | _ -> (treeOf entry).TryFloor(RevisionKey.EndOf revision, &row) |> ignore
+
+        row
+
+    /// Creates the versions from rows in ascending order. Keeps the array.
+    let ofRows (rows: RowRef[]) : KeyEntry =
+        if rows.Length = 0 then Unchecked.defaultof<KeyEntry>
+        elif rows.Length = 1 then KeyEntry rows[0]
+        elif rows.Length <= ArrayMax then KeyEntry rows
+        else ofTree (HistoryTree.Build(rows, rows.Length))
 
     /// Appends a version, which must be newer than all others.
-    let append (token: EditToken) (row: Row) (versions: obj) : obj =
-        match versions with
-        | :? Row as first -> [| first; row |] :> obj
-        | :? (Row[]) as rows when rows.Length < ArrayMax ->
-            let longer = Array.zeroCreate<Row>(rows.Length + 1)
+    let append (token: EditToken) (row: RowRef) (entry: KeyEntry) : KeyEntry =
+        match entry.Holder with
+        | :? RowPage as page -> KeyEntry [| entry.OnlyIn page; row |]
+        | :? (RowRef[]) as rows ->
+            let longer = Array.zeroCreate<RowRef>(rows.Length + 1)
             Array.Copy(rows, longer, rows.Length)
             longer[rows.Length] <- row
-            longer :> obj
-        | :? (Row[]) as rows ->
-            let items = Array.zeroCreate<HistoryItem>(rows.Length + 1)
+            ofRows longer
+        | _ -> KeyEntry(VersionTree((treeOf entry).Put(token, RevisionKey row, row), row))
 
-            for i in 0 .. rows.Length - 1 do
-                items[i] <- HistoryItem rows[i]
+    /// Replaces the version at the same position in the history.
+    let replace (token: EditToken) (row: RowRef) (entry: KeyEntry) : KeyEntry =
+        match entry.Holder with
+        | :? RowPage -> KeyEntry row
+        | :? (RowRef[]) as rows ->
+            // A transaction can change a key more than once.
+            let mutable i = countAt rows row.ModRevision - 1
 
-            items[rows.Length] <- HistoryItem row
-            VersionTree(HistoryTree.Build(items, items.Length)) :> obj
-        | _ -> VersionTree((treeOf versions).Put(token, RevisionKey row, HistoryItem row)) :> obj
+            while rows[i].SubRevision <> row.SubRevision do
+                i <- i - 1
 
-    /// Creates the versions from at least one row, in ascending order.
-    let ofRows (rows: Row[]) (start: int) (count: int) : obj =
-        if count = 1 then
-            rows[start] :> obj
-        elif count <= ArrayMax then
-            Array.sub rows start count :> obj
-        else
-            let items = Array.init count (fun i -> HistoryItem rows[start + i])
-            VersionTree(HistoryTree.Build(items, count)) :> obj
+            KeyEntry(Array.updateAt i row rows)
+        | _ -> ofTree ((treeOf entry).Put(token, RevisionKey row, row))
 
     /// The number of versions that compaction at `compacted` makes unreachable: all before the newest one at
     /// or before `compacted`, and also that one if it is an older tombstone.
-    let deadCount (versions: obj) (compacted: Revision) : int =
-        let last = at versions compacted
+    let deadCount (entry: KeyEntry) (compacted: Revision) : int =
+        let last = at entry compacted
 
-        if isNull last then
+        if last.IsNone then
             0
         else
             let alive = not last.IsTombstone || last.ModRevision = compacted
 
             let before =
-                match versions with
-                | :? Row -> 0
-                | :? (Row[]) as rows -> countAt rows compacted - 1
-                | _ -> (treeOf versions).WeightBelow(RevisionKey last)
+                match entry.Holder with
+                | :? RowPage -> 0
+                | :? (RowRef[]) as rows -> countAt rows compacted - 1
+                | _ -> (treeOf entry).WeightBelow(RevisionKey last)
 
             if alive then before else before + 1
 
     /// True if compaction at `compacted` keeps this version.
-    let isRetained (versions: obj) (row: Row) (compacted: Revision) : bool =
+    let isRetained (entry: KeyEntry) (row: RowRef) (compacted: Revision) : bool =
         row.ModRevision > compacted
-        || (Object.ReferenceEquals(at versions compacted, row)
+        || (row.Is(at entry compacted)
             && (not row.IsTombstone || row.ModRevision = compacted))
 
     /// Adds the versions from index `first` (0: the oldest) on to `into`, until it holds `rowsMax`.
-    let copyTo (into: List<Row>) (rowsMax: int) (first: int) (versions: obj) : unit =
-        match versions with
-        | :? Row as row ->
+    let copyTo (into: List<RowRef>) (rowsMax: int) (first: int) (entry: KeyEntry) : unit =
+        match entry.Holder with
+        | :? RowPage as page ->
             if first = 0 && into.Count < rowsMax then
-                into.Add row
-        | :? (Row[]) as rows ->
+                into.Add(entry.OnlyIn page)
+        | :? (RowRef[]) as rows ->
             let mutable i = first
 
             while i < rows.Length && into.Count < rowsMax do
                 into.Add rows[i]
                 i <- i + 1
         | _ ->
-            let tree = treeOf versions
-            let mutable item = Unchecked.defaultof<HistoryItem>
+            let tree = treeOf entry
+            let mutable row = RowRef.None
 
             if first < tree.Weight && into.Count < rowsMax then
-                tree.TryAt(first, &item) |> ignore
+                tree.TryAt(first, &row) |> ignore
                 let mutable collector = RowCollector(into, rowsMax)
-                tree.ScanFrom(RevisionKey item.Row, false, &collector) |> ignore
+                tree.ScanFrom(RevisionKey row, false, &collector) |> ignore
 
-    /// Removes the `count` oldest versions; returns null if none are left.
-    let dropOldest (token: EditToken) (count: int) (versions: obj) : obj =
-        match versions with
-        | :? Row -> if count = 0 then versions else null
-        | :? (Row[]) as rows ->
-            let left = rows.Length - count
-            if left = 0 then null else ofRows rows count left
+    /// Removes the `count` oldest versions, at least one.
+    let dropOldest (token: EditToken) (count: int) (entry: KeyEntry) : KeyEntry =
+        match entry.Holder with
+        | :? RowPage -> ofRows [||]
+        | :? (RowRef[]) as rows -> ofRows rows[count..]
         | _ ->
-            let mutable tree = treeOf versions
-            let mutable item = Unchecked.defaultof<HistoryItem>
+            let mutable tree = treeOf entry
+            let mutable row = RowRef.None
 
             for _ in 1..count do
-                tree.TryAt(0, &item) |> ignore
-                tree <- tree.Remove(token, RevisionKey item.Row)
+                tree.TryAt(0, &row) |> ignore
+                tree <- tree.Remove(token, RevisionKey row)
 
-            if tree.IsEmpty then
-                null
-            elif tree.Weight > TreeMin then
-                VersionTree tree :> obj
+            if tree.Weight > TreeMin then
+                ofTree tree
             else
-                let rows = List<Row>(TreeMin)
-                let mutable collector = RowCollector(rows, Int32.MaxValue)
-                tree.ScanAll(false, &collector) |> ignore
-                ofRows (rows.ToArray()) 0 rows.Count
+                ofRows (tree.ToArray())

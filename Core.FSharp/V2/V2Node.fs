@@ -61,6 +61,10 @@ and [<Struct; NoEquality; NoComparison>] internal V2NameOrder =
     interface ITreeOrder<KeySlice, KeyBytes, V2Node> with
         member _.KeyOf node = KeyBytes node.NameBytes
         member _.Compare(probe, key) = KeyOrder.compare probe key
+
+        member _.CompareItem(probe, node) =
+            KeyOrder.compare probe (KeyBytes node.NameBytes)
+
         member _.Weight _ = 1
 
 and internal V2ChildTree = SortedTree<KeySlice, KeyBytes, V2Node, V2NameOrder>

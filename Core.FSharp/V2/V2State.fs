@@ -38,17 +38,18 @@ type internal V2Ending =
     val Path: byte[]
     new(atNs, path) = { AtNs = atNs; Path = path }
 
-/// Sorts by time, then by path, so that all members expire nodes in the same order.
+    /// Sorts by time, then by path, so that all members expire nodes in the same order.
+    member this.CompareTo(other: V2Ending) : int =
+        match this.AtNs.CompareTo other.AtNs with
+        | 0 -> KeyOrder.compare (KeySlice this.Path) (KeyBytes other.Path)
+        | order -> order
+
 [<Struct; NoEquality; NoComparison>]
 type internal V2EndingOrder =
     interface ITreeOrder<V2Ending, V2Ending, V2Ending> with
         member _.KeyOf ending = ending
-
-        member _.Compare(probe, key) =
-            match probe.AtNs.CompareTo key.AtNs with
-            | 0 -> KeyOrder.compare (KeySlice probe.Path) (KeyBytes key.Path)
-            | order -> order
-
+        member _.Compare(probe, key) = probe.CompareTo key
+        member _.CompareItem(probe, ending) = probe.CompareTo ending
         member _.Weight _ = 1
 
 type internal V2EndingTree = SortedTree<V2Ending, V2Ending, V2Ending, V2EndingOrder>
@@ -58,6 +59,7 @@ type internal V2EventOrder =
     interface ITreeOrder<uint64, uint64, V2Event> with
         member _.KeyOf event = event.Index
         member _.Compare(probe, key) = probe.CompareTo key
+        member _.CompareItem(probe, event) = probe.CompareTo event.Index
         member _.Weight _ = 1
 
 type internal V2EventTree = SortedTree<uint64, uint64, V2Event, V2EventOrder>

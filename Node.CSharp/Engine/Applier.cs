@@ -11,7 +11,8 @@ namespace Kv.Node.Engine;
 
 /// <summary>Applies committed entries in batches. Each batch publishes a new <see cref="StoreState"/> and then
 /// completes its callers.</summary>
-internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mailbox, ProposalTable proposals, ReadGate reads) : IWork
+internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mailbox, ProposalTable proposals, ReadGate reads, ValueMover values)
+    : IWork
 {
     /// <summary>Maximum number of entries applied before the state is published.</summary>
     private const int EntriesMax = 2_048;
@@ -104,7 +105,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         }
 
         ApplyCollected();
-        Volatile.Write(ref _state, _sweep.RemoveSlice(_state, Signal));
+        Volatile.Write(ref _state, values.Step(_sweep.RemoveSlice(_state, Signal), Signal));
     }
 
     private static long BytesOf(ReadOnlySpan<Entry> entries)
@@ -146,6 +147,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
                 || (entry.Kind == EntryKind.Normal && CommandCodec.IsCompaction(entry.Data)))
             {
                 ApplyCollected();
+                // A long backlog must not keep its values in memory.
+                Volatile.Write(ref _state, values.Step(_state, Signal));
             }
 
             _entries.Add(entry);
@@ -198,6 +201,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     {
         Volatile.Write(ref _state, batch.After);
         reads.Advance(batch.After);
+        values.OnApplied(batch);
         Published?.Invoke(batch);
     }
 }

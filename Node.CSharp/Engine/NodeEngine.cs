@@ -60,11 +60,11 @@ internal sealed class NodeEngine : IAsyncDisposable
 
         _proposals = new ProposalTable(host, Context.RequestTimeout);
         _reads = new ReadGate(_mailbox, host, Context.RequestTimeout, ReadRetryAfter);
-        _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads);
+        _values = new ValueMover(Context, storage.Values);
+        _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads, _values);
         var guard = new PromotionGuard(network.Send) { IsActive = IsUnproven };
         _log = new LogWriter(storage.Log, _mailbox, guard.Send, metrics);
         _snapshots = new SnapshotKeeper(Context, storage.Snapshots, _log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
-        _values = new ValueMover(Context, storage.Values);
         SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier);
         Leadership = new Leadership(Context, new LeadershipHistory(NameOf, clock));
         Raft = new RaftLoop(
@@ -118,8 +118,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _applier.Applying += Leases.OnApplying;
         _applier.Applying += v2.OnApplying;
         _applier.Published += batch => _members.Update(batch.After);
-        _applier.Published += _values.Consider;
-        _applier.Completed += _snapshots.Consider;
+        _applier.Completed += _snapshots.OnApplied;
 
         // Heartbeats have their own timer and thread, so that other work cannot delay them.
         _ticks = new PeriodicTasks(clock, options.HeartbeatInterval, OnFault);

@@ -1,39 +1,49 @@
+using System.Collections.Concurrent;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
 
-/// <summary>Moves large values from memory to files in the background, and reclaims the space of files with few used values.</summary>
-internal sealed class ValueMover
+/// <summary>Moves large values from memory to files, and reclaims the space of files with few used values. It works in rounds: a
+/// background task copies the values, and the applier then lets their rows refer to the copies.</summary>
+internal sealed class ValueMover(NodeContext node, ValueDirectory values)
 {
-    private const int BatchRows = 1_024;
+    /// <summary>Rows that the applier replaces between two batches of entries, which takes about a millisecond.</summary>
+    private const int SliceRows = 256;
+
+    /// <summary>If more slices than this are waiting, the applier replaces them at once, so that their memory is bounded.</summary>
+    private const int BacklogSlicesMax = 64;
 
     /// <summary>Pause after the disk was full. Until then, new values stay in memory.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
-    private readonly NodeContext _node;
-    private readonly ValueDirectory _values;
-    private readonly ValueOptions _options;
+    private readonly ValueOptions _options = values.Options;
 
     /// <summary>The newest large values, which are still in memory.</summary>
     private readonly Queue<Row> _fresh = new();
-    private ValueWriter _writer;
-    private Task _running = Task.CompletedTask;
 
-    /// <summary>The next state to process.</summary>
-    private StoreState? _due;
+    /// <summary>Rows with new places that the state does not have yet.</summary>
+    private readonly ConcurrentQueue<Row[]> _moved = new();
+    private ValueWriter _writer = values.NewWriter();
+    private Task _copying = Task.CompletedTask;
+    private volatile bool _isCopying;
+    private TaskCompletionSource? _round;
 
-    /// <summary>Total size of the large entries since the last time.</summary>
+    /// <summary>The first round deletes the files that are left from the previous run.</summary>
+    private bool _isFirst = true;
+    private bool _isReplaced;
+
+    /// <summary>Total size of the large entries since the last round.</summary>
     private long _newBytes;
     private long _freshBytes;
     private long _failedAt;
 
     /// <summary>Rows up to this one have been processed; null for none.</summary>
     private Row? _last;
-    private volatile bool _isReplaced;
 
     /// <summary>Size of the values on disk at the last cleaning.</summary>
     private long _usedBytes;
@@ -41,96 +51,62 @@ internal sealed class ValueMover
     /// <summary>The smallest total size of the files since the last cleaning.</summary>
     private long _checkedBytes;
 
-    public ValueMover(NodeContext node, ValueDirectory values)
-    {
-        (_node, _values, _options) = (node, values, values.Options);
-        _writer = values.NewWriter();
-        // Delete the files that are left from the previous run.
-        Run();
-    }
-
-    /// <summary>Moves values if there are enough new ones since the last time, or if a file is damaged. Called by the applier after each
-    /// batch.</summary>
-    public void Consider(AppliedBatch batch)
-    {
-        _newBytes += LargeBytes(batch);
-        if ((_newBytes < _options.StepBytes && !_values.HasDamage)
-            || (_failedAt != 0 && _node.Clock.GetElapsedTime(_failedAt) < RetryPause))
-        {
-            return;
-        }
-
-        _newBytes = 0;
-        Volatile.Write(ref _due, batch.After);
-        if (_running.IsCompleted)
-        {
-            Run();
-        }
-    }
-
-    /// <summary>Waits for the work in progress.</summary>
-    public Task FinishAsync() => _running;
-
-    /// <summary>Returns the total size of the entries that may contain large values. Stores without large values are never searched for
-    /// them.</summary>
-    private long LargeBytes(in AppliedBatch batch)
+    /// <summary>Counts the entries that may contain large values. Stores without large values are never searched for them.</summary>
+    public void OnApplied(in AppliedBatch batch)
     {
         if (batch.Entries.Length == 0)
         {
             // A received snapshot has replaced the state, so all of its rows have to be checked.
-            _isReplaced = true;
-            return _options.StepBytes;
+            (_isReplaced, _newBytes) = (true, _options.StepBytes);
         }
 
-        long bytes = 0;
         foreach (var entry in batch.Entries)
         {
-            bytes += entry.Data.Length >= _options.LargeBytes ? entry.Data.Length : 0;
+            _newBytes += entry.Data.Length >= _options.LargeBytes ? entry.Data.Length : 0;
         }
-
-        return bytes;
     }
 
-    /// <summary>Returns the rows from a position on, in the order of their revisions.</summary>
-    private static IEnumerable<Row> RowsAfter(StoreState state, Row? last)
+    /// <summary>Returns the state with the next values that were copied. Starts a round if there are enough new values since the last
+    /// one, or if a file is damaged.</summary>
+    /// <param name="next">Set when there is more to do.</param>
+    public StoreState Step(StoreState state, WorkSignal next)
     {
-        var rows = new List<Row>(BatchRows);
-        do
+        // Read this first: after the task has ended, the queue contains all of its rows.
+        var isCopying = _isCopying;
+        while (_moved.TryDequeue(out var rows))
         {
-            rows.Clear();
-            state.ReadRows(last, BatchRows, rows);
-            foreach (var row in rows)
+            state = StoreMachine.MoveValues(state, rows);
+            if (_moved.Count is > 0 and <= BacklogSlicesMax)
             {
-                yield return row;
-                last = row;
+                next.Set();
+                return state;
             }
         }
-        while (rows.Count > 0);
+
+        if (!isCopying)
+        {
+            _round?.SetResult();
+            _round = null;
+            if (IsDue())
+            {
+                Start(state, next);
+            }
+        }
+
+        return state;
     }
 
-    private void Run() => _running = _node.Host.Threads.Run(() =>
-    {
-        try
-        {
-            do
-            {
-                if (Interlocked.Exchange(ref _due, null) is { } state)
-                {
-                    Move(state);
-                    Clean(state);
-                }
+    /// <summary>Completes when the state contains the results of the current round.</summary>
+    public Task WhenMovedAsync() => Volatile.Read(ref _round)?.Task ?? Task.CompletedTask;
 
-                _values.DeleteUnused();
-            }
-            while (Volatile.Read(ref _due) is not null);
-        }
-        catch (Exception fault)
-        {
-            _node.OnFault(fault);
-        }
-    });
+    /// <summary>Waits until the files are no longer written.</summary>
+    public Task FinishAsync() => _copying;
 
-    private void Move(StoreState state)
+    private bool IsDue() =>
+        (_isFirst || _newBytes >= _options.StepBytes || values.HasDamage)
+        && (_failedAt == 0 || node.Clock.GetElapsedTime(_failedAt) >= RetryPause);
+
+    private void Start(StoreState state, WorkSignal next)
     {
         if (_isReplaced)
         {
@@ -138,7 +114,38 @@ internal sealed class ValueMover
             _fresh.Clear();
         }
 
-        foreach (var row in RowsAfter(state, _last))
+        var hasNew = _newBytes >= _options.StepBytes;
+        var cleans = hasNew || values.HasDamage;
+        (_isFirst, _isCopying, _round, _newBytes) = (false, true, Promise.New(), hasNew ? 0 : _newBytes);
+        _copying = node.Host.Threads.Run(() =>
+        {
+            try
+            {
+                // Clean first: afterwards, the new file would seem unused, because this state does not refer to it.
+                if (cleans)
+                {
+                    Clean(state, next);
+                }
+
+                if (hasNew)
+                {
+                    MoveFresh(state, next);
+                }
+
+                values.DeleteUnused();
+                _isCopying = false;
+                next.Set();
+            }
+            catch (Exception fault)
+            {
+                node.OnFault(fault);
+            }
+        });
+    }
+
+    private void MoveFresh(StoreState state, WorkSignal next)
+    {
+        foreach (var row in state.RowsAfter(_last))
         {
             _last = row;
             if (row.ValueLength >= _options.LargeBytes && row.Place is null)
@@ -155,7 +162,7 @@ internal sealed class ValueMover
             count++;
         }
 
-        if (TryMove(_fresh.Take(count), _writer))
+        if (TryMove(_fresh.Take(count), _writer, next))
         {
             _freshBytes = left;
             for (; count > 0; count--)
@@ -165,32 +172,31 @@ internal sealed class ValueMover
         }
     }
 
-    /// <summary>Copies values to a file, and then lets their rows refer to it.</summary>
+    /// <summary>Copies values to a file, and passes their rows to the applier.</summary>
     /// <returns>False if the disk is full.</returns>
-    private bool TryMove(IEnumerable<Row> rows, ValueWriter writer)
+    private bool TryMove(IEnumerable<Row> rows, ValueWriter writer, WorkSignal next)
     {
-        var moved = new List<(Row Row, DiskValue Place)>();
         try
         {
-            foreach (var row in rows)
+            foreach (var slice in rows.Chunk(SliceRows))
             {
-                if (writer.TryAdd(ValueOf(row)) is { } place)
-                {
-                    moved.Add((row, place));
-                }
+                Row[] moved = [.. slice.Select(row => writer.TryAdd(ValueOf(row)) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
+#if SIMULATION
+                if (!Core.Mutants.Has(Core.Mutant.DropUnwrittenValues))
+#endif
+                writer.Flush();
+                _moved.Enqueue(moved);
+                next.Set();
             }
 
-            writer.Flush();
+            return true;
         }
         catch (DiskFailureException failure) when (failure.IsShortage)
         {
-            _node.Logger.ValuesNotMoved();
-            (_failedAt, _writer) = (_node.Clock.GetTimestamp(), _values.NewWriter());
+            node.Logger.ValuesNotMoved();
+            (_failedAt, _writer) = (node.Clock.GetTimestamp(), values.NewWriter());
             return false;
         }
-
-        moved.ForEach(value => value.Row.MoveTo(value.Place));
-        return true;
     }
 
     /// <summary>Returns a value, or nothing if it is lost. Then its row continues to refer to the damaged file, so that readers get an error.</summary>
@@ -207,18 +213,18 @@ internal sealed class ValueMover
     }
 
     /// <summary>Copies the values out of sparse and damaged files. Those are deleted once nothing refers to them.</summary>
-    private void Clean(StoreState state)
+    private void Clean(StoreState state, WorkSignal next)
     {
-        _checkedBytes = Math.Min(_checkedBytes, _values.Bytes);
-        if (_values.Bytes - _checkedBytes < Math.Max(_options.WasteBytes, _usedBytes / 2) && !_values.HasDamage)
+        _checkedBytes = Math.Min(_checkedBytes, values.Bytes);
+        if (values.Bytes - _checkedBytes < Math.Max(_options.WasteBytes, _usedBytes / 2) && !values.HasDamage)
         {
             return;
         }
 
-        _values.HasDamage = false;
+        values.HasDamage = false;
 
         var used = new Dictionary<IValueFile, long>();
-        foreach (var row in RowsAfter(state, null))
+        foreach (var row in state.RowsAfter(null))
         {
             if (row.Place is { } place)
             {
@@ -227,25 +233,21 @@ internal sealed class ValueMover
         }
 
         var left = used.Keys.Cast<ValueFile>().Where(file => file.IsDamaged || used[file] < file.Length / 2).ToHashSet<IValueFile>();
-        // Fresh values go to other files, because they will be deleted at other times.
-        var writer = _values.NewWriter();
-        foreach (var rows in RowsAfter(state, null).Where(row => row.Place is { } place && left.Contains(place.File)).Chunk(BatchRows))
+        if (left.Count > 0)
         {
-            if (!TryMove(rows, writer))
-            {
-                break;
-            }
+            // Fresh values go to other files, because they will be deleted at other times.
+            TryMove(state.RowsAfter(null).Where(row => row.Place is { } place && left.Contains(place.File)), values.NewWriter(), next);
         }
 
-        (_usedBytes, _checkedBytes) = (used.Values.Sum(), _values.Bytes);
+        (_usedBytes, _checkedBytes) = (used.Values.Sum(), values.Bytes);
 #if SIMULATION
         if (Core.Mutants.Has(Core.Mutant.DeleteUsedValues))
         {
-            used.Keys.ToList().ForEach(file => _values.OnUnused((ValueFile)file));
+            used.Keys.ToList().ForEach(file => values.OnUnused((ValueFile)file));
         }
         else if (Core.Mutants.Has(Core.Mutant.DeleteKeptValues))
         {
-            left.ToList().ForEach(file => _values.OnUnused((ValueFile)file));
+            left.ToList().ForEach(file => values.OnUnused((ValueFile)file));
         }
 #else
         // Without this, unused files could stay for hours, because the runtime rarely collects old objects.

@@ -18,8 +18,10 @@ type private Walk =
 
 [<MemoryDiagnoser>]
 type TreeBenchmarks() =
+    let pages = PageWriter Pages.Empty
+
     let entry (key: byte[]) =
-        KeyEntry(key, Row(key, ReadOnlyMemory.Empty, 2L, 2L, 0L, 1L, 0L))
+        KeyEntry(pages.Add(Row(KeySlice key, ReadOnlyMemory.Empty, 2L, 2L, 0L, 1L, 0L)))
 
     let keys = Array.init Puts.Batch Puts.key
     let entries = Array.map entry keys

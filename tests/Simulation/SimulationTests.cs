@@ -122,6 +122,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(Mutant.DeleteUsedValues, "values")]
     [InlineData(Mutant.DeleteKeptValues, "values")]
     [InlineData(Mutant.NameBeforeValues, "values")]
+    [InlineData(Mutant.DropUnwrittenValues, null)]
     public void A_planted_bug_is_found(Mutant mutant, string? rule, int from = 1) =>
         MustFind(mutant, rule, MutantTable.Find(mutant, seedsMax: 300, from));
 

@@ -186,7 +186,7 @@ internal sealed class BackupArchive
             if (!isReached)
             {
                 (current, isReached) = Apply(current, await ReadAsync(piece, token), point);
-                current.Values?.MoveFrom(current.State);
+                current = current with { State = current.Values?.MoveFrom(current.State) ?? current.State };
             }
 
             if (isReached)

@@ -150,7 +150,7 @@ internal sealed class EtcdFileImport
         var row = RowReader.Read(key, value);
         if (_values?.TryAdd(row.Value.Span) is { } place)
         {
-            row.MoveTo(place);
+            row = row.MovedTo(place);
         }
 
         if (!_state.AddRow(row))

@@ -6,19 +6,6 @@ namespace Kv.Node.Storage.Snapshots;
 
 internal static class SnapshotFile
 {
-    /// <summary>Maximum compression ratio of LZ4.</summary>
-    private const long PackingMax = 255;
-
-    /// <summary>Returns the total size of all uncompressed blocks as recorded at the end of the file. It is not
-    /// verified, so use it only as an estimate.</summary>
-    public static long UnpackedBytes(IDiskFile file)
-    {
-        Span<byte> last = stackalloc byte[sizeof(long)];
-        return file.Length >= last.Length && file.Read(last, file.Length - last.Length) == last.Length
-            ? Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(last), 0, file.Length * PackingMax)
-            : 0;
-    }
-
     /// <summary>Returns the numbers of the files with values that a snapshot refers to, without verifying the snapshot.</summary>
     public static long[] ReadValueFiles(IDiskFile file)
     {

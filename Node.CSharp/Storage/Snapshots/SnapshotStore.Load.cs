@@ -88,7 +88,6 @@ internal sealed partial class SnapshotStore
         var decoder = new SnapshotDecoder(clusterId, reader.ReadBlock);
         long length;
         using (var file = disk.OpenRead(path))
-        using (new NoGCRegion(SnapshotFile.UnpackedBytes(file)))
         {
             length = SnapshotFile.Read(file, decoder);
         }

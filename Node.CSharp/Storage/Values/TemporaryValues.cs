@@ -10,10 +10,6 @@ namespace Kv.Node.Storage.Values;
 /// <param name="target">The file or directory to create from the state, which needs the same space. The values are next to it.</param>
 internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, IDisposable
 {
-    private const int BatchRows = 1_024;
-
-    private readonly int _largeBytes = new ValueOptions().LargeBytes;
-    private readonly List<Row> _rows = new(BatchRows);
     private IDiskFile? _file;
     private long _length;
 
@@ -25,7 +21,7 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>
     public DiskValue? TryAdd(ReadOnlySpan<byte> value)
     {
-        if (value.Length < _largeBytes)
+        if (value.Length < DiskValue.LargeBytes)
         {
             return null;
         }
@@ -42,23 +38,19 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
 
     /// <summary>Moves the large values that a state has in addition to those of the previous call.</summary>
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>
-    public void MoveFrom(StoreState state)
+    public StoreState MoveFrom(StoreState state)
     {
-        do
+        var moved = new List<Row>();
+        foreach (var row in state.RowsAfter(_last))
         {
-            _rows.Clear();
-            state.ReadRows(_last, BatchRows, _rows);
-            foreach (var row in _rows)
+            _last = row;
+            if (row.Place is null && TryAdd(row.Value.Span) is { } place)
             {
-                if (row.Place is null && TryAdd(row.Value.Span) is { } place)
-                {
-                    row.MoveTo(place);
-                }
-
-                _last = row;
+                moved.Add(row.MovedTo(place));
             }
         }
-        while (_rows.Count > 0);
+
+        return StoreMachine.MoveValues(state, moved);
     }
 
     /// <exception cref="DiskFailureException">The disk failed.</exception>

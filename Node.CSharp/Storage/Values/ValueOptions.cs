@@ -1,10 +1,12 @@
+using Kv.Core.Mvcc;
+
 namespace Kv.Node.Storage.Values;
 
 /// <summary>Determines which values are moved from memory to disk. Tests use small sizes.</summary>
 internal sealed record ValueOptions
 {
-    /// <summary>Smaller values stay in memory, because a reference to a file takes 40 bytes itself.</summary>
-    public int LargeBytes { get; init; } = 1_024;
+    /// <summary>Smaller values stay in memory.</summary>
+    public int LargeBytes { get; init; } = DiskValue.LargeBytes;
 
     /// <summary>The newest values of this total size stay in memory. The end of the log contains the same
     /// arrays, so this costs nothing.</summary>

@@ -20,6 +20,7 @@ type internal PairOrder =
     interface ITreeOrder<int, int, Pair> with
         member _.KeyOf item = item.Key
         member _.Compare(probe, key) = probe.CompareTo key
+        member _.CompareItem(probe, item) = probe.CompareTo item.Key
         member _.Weight item = if item.Value % 2 = 0 then 1 else 0
 
 type internal PairTree = SortedTree<int, int, Pair, PairOrder>

@@ -3,6 +3,7 @@ module Kv.Core.Tests.Mvcc.DiskValueTests
 
 open System
 open System.Collections.Generic
+open System.Runtime.CompilerServices
 open Xunit
 open Kv.Core
 open Kv.Core.Mvcc
@@ -49,10 +50,14 @@ let private rows (state: StoreState) : Row list =
     state.ReadRows(null, Int32.MaxValue, rows)
     List.ofSeq rows
 
-let private moveAll (file: MemoryFile) (state: StoreState) =
-    for row in rows state do
-        if not row.IsTombstone then
-            row.MoveTo(file.Add row.Value.Span)
+let private moveAll (file: MemoryFile) (store: TestStore) =
+    let moved = [|
+        for row in rows store.State do
+            if not row.IsTombstone then
+                row.MovedTo(file.Add row.Value.Span)
+    |]
+
+    store.State <- StoreMachine.MoveValues(store.State, moved)
 
 let private filled (seed: int) : TestStore =
     let random = Random seed
@@ -75,9 +80,9 @@ let private filled (seed: int) : TestStore =
 let ``hashes, snapshots and reads are the same`` () =
     for seed in 1..20 do
         let store = filled seed
-        let state = store.State
 
         let facts () =
+            let state = store.State
             let hashes = [ for at in state.CompactRevision .. state.Revision -> state.HashKv at ]
             let values = [ for row in rows state -> Text.ofBytes row.Value ]
             let byValue = Ask.range "k" "l"
@@ -86,15 +91,54 @@ let ``hashes, snapshots and reads are the same`` () =
             hashes, values, store.Keys byValue, state.StateHash(), Snapshot.blocks state
 
         let before = facts ()
-        moveAll (MemoryFile()) state
+        moveAll (MemoryFile()) store
+        Assert.All(rows store.State, fun row -> Assert.Equal(row.IsTombstone, isNull row.Place))
         Assert.Equal(before, facts ())
+
+[<MethodImpl(MethodImplOptions.NoInlining)>]
+let private moveTwice (store: TestStore) : WeakReference =
+    let first = MemoryFile()
+    moveAll first store
+    moveAll (MemoryFile()) store
+    WeakReference first
+
+[<Fact>]
+let ``a state does not keep a file whose values have moved`` () =
+    let store = TestStore()
+
+    for i in 1..5_000 do
+        store.Put($"k{i % 2_000}", string i) |> ignore
+
+    let file = moveTwice store
+    GC.Collect()
+
+    Assert.False file.IsAlive
+    Assert.Equal("5000", Text.ofBytes (store.State.Get(Text.bytes "k1000", 0L)).Value)
+
+[<Fact>]
+let ``a value that is removed while it is copied stays removed`` () =
+    let store = TestStore()
+    store.Put("a", "old") |> ignore
+
+    let copied = [|
+        for row in rows store.State -> row.MovedTo(MemoryFile().Add row.Value.Span)
+    |]
+
+    store.Put("a", "new") |> ignore
+    store.Compact store.State.Revision
+    store.Sweep()
+
+    let state = StoreMachine.MoveValues(store.State, copied)
+
+    Assert.Equal<string list>([ "new" ], [ for row in rows state -> Text.ofBytes row.Value ])
+    Assert.Equal(1L, state.RowCount)
 
 [<Fact>]
 let ``comparisons read a value only if the checksum cannot decide`` () =
     let store = TestStore()
     store.Put("a", "value") |> ignore
     let file = MemoryFile()
-    moveAll file store.State
+    moveAll file store
 
     let holds result value =
         (store.Txn [ Ask.value "a" result value ] [] []).Succeeded
@@ -113,7 +157,7 @@ let ``a put that keeps the value does not read it`` () =
     let store = TestStore()
     store.Put("a", "value") |> ignore
     let file = MemoryFile()
-    moveAll file store.State
+    moveAll file store
     let request = PutRequest(Text.bytes "a", Text.bytes "", 0L)
     request.IgnoreValue <- true
     store.Get<PutReply>(Command.Put request) |> ignore
@@ -139,7 +183,7 @@ let ``loading a reply leaves the state as it is`` () =
     let store = TestStore()
     store.Put("a", "value") |> ignore
     let file = MemoryFile(IsCached = false)
-    moveAll file store.State
+    moveAll file store
     let reply = store.Range(Ask.range "a" "")
     Assert.False reply.IsInMemory
     Assert.Null(reply.Rows[0].Load false)
@@ -179,7 +223,6 @@ let ``a receiver takes the values that it has from its own state`` () =
 
     Assert.Equal(ahead.StateHash(), received.StateHash())
     Assert.InRange(Array.sumBy Array.length blocks, 10_000, 20_000)
-    Assert.Same(behind.FindRow(50L, 0L), received.FindRow(50L, 0L))
     // A value is missing, or another one.
     Assert.Null(read (filledUpTo 99).State blocks)
     let other = TestStore()

@@ -255,11 +255,13 @@ let ``a change that its own transaction overwrote is gone once compacted, swept 
     Assert.Equal((3L, [ "a+2.1" ]), history store 2L 10)
 
 [<Fact>]
-let ``a row keeps a value's slice only if it does not hold much else in memory`` () =
+let ``a row keeps a large value's slice only if it does not hold much else in memory`` () =
     let store = TestStore()
-    let big = String('x', 1_000)
+    let big = String('x', DiskValue.LargeBytes)
     store.Put("big", big) |> ignore
-    store.Put("small", "y") |> ignore
+
+    store.Txn [] [ for key in [ "a"; "b"; "c" ] -> Operation.Put(Ask.put key big) ] []
+    |> ignore
 
     let held (key: string) =
         let mutable segment = Unchecked.defaultof<ArraySegment<byte>>
@@ -269,5 +271,5 @@ let ``a row keeps a value's slice only if it does not hold much else in memory``
 
         segment.Array.Length
 
-    Assert.Equal(1, held "small")
+    Assert.Equal(big.Length, held "b")
     Assert.Equal(store.Entries[0].Data.Length, held "big")

@@ -9,20 +9,30 @@ open Kv.Core.Mvcc
 let private row (main: int64) (sub: int64) =
     Row(ReadOnlyMemory<byte>.Empty, ReadOnlyMemory<byte>.Empty, 1L, main, sub, 1L, 0L, false)
 
-let private place (row: Row) = row.ModRevision, row.SubRevision
-
 /// Revisions of all magnitudes, including some that differ in only one digit.
 [<Property>]
-let ``rows come in order of revision`` (places: (int64 * uint8 * uint16)[]) =
-    let rows =
-        places
+let ``rows come in order of revision, and none may have the position of another``
+    (numbers: (int64 * uint8 * uint16)[])
+    =
+    let places =
+        numbers
         |> Array.map (fun (main, digits, sub) ->
-            row ((main &&& Int64.MaxValue) >>> int (digits % 63uy)) (int64 sub))
+            (main &&& Int64.MaxValue) >>> int (digits % 63uy), int64 sub)
 
-    let expected = rows |> Array.map place |> Array.sort
-    let padded = Array.append rows [| null |]
+    let sorted (places: (int64 * int64)[]) =
+        let sort = RevisionSort(Array.fold (fun last (main, _) -> max last main) 1L places)
+        let pages = PageWriter Pages.Empty
 
-    Assert.Equal<(int64 * int64)[]>(
-        expected,
-        RevisionSort.sort padded rows.Length |> Array.map place
-    )
+        for main, sub in places do
+            sort.Add(pages.Add(row main sub))
+
+        sort.Build()
+        |> ValueOption.map (fun history -> [
+            for row in history.ToArray() -> row.ModRevision, row.SubRevision
+        ])
+
+    let distinct = Array.distinct places
+    Assert.Equal(ValueSome(List.ofArray (Array.sort distinct)), sorted distinct)
+
+    if distinct.Length > 0 then
+        Assert.True((sorted (Array.append distinct [| distinct[0] |])).IsNone)

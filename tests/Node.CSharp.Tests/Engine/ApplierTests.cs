@@ -30,7 +30,8 @@ public sealed class ApplierTests
             StoreState.Create(1, [new Member(7, "a", ["http://127.0.0.1:1"], [], false)]),
             _mailbox,
             _proposals,
-            new ReadGate(_mailbox, HostServices.OfProcess, timeout, timeout));
+            new ReadGate(_mailbox, HostServices.OfProcess, timeout, timeout),
+            TestNode.Values());
         _applier.Published += batch => _published.Add(batch.After);
     }
 

@@ -4,6 +4,7 @@ using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Leases;
 using Xunit;
@@ -32,7 +33,7 @@ public sealed class ValueMoverTests
         var state = State(Puts, ValueBytes);
         var hash = state.StateHash();
 
-        await ConsiderAsync(state, 2_000);
+        state = await ConsiderAsync(state, 2_000);
 
         Assert.Equal(Enumerable.Range(0, Puts).Select(i => i < 15), Rows(state).Select(row => row.Place is not null));
         Assert.Equal(2, _disk.Paths().Length);
@@ -46,7 +47,7 @@ public sealed class ValueMoverTests
     {
         var state = State(Puts, valueBytes);
 
-        await ConsiderAsync(state, appliedBytes);
+        state = await ConsiderAsync(state, appliedBytes);
 
         Assert.All(Rows(state), row => Assert.Null(row.Place));
         Assert.Empty(_disk.Paths());
@@ -59,14 +60,14 @@ public sealed class ValueMoverTests
     {
         var state = State(Puts, ValueBytes);
         _disk.Full = what;
-        await ConsiderAsync(state, 2_000);
+        state = await ConsiderAsync(state, 2_000);
         Assert.All(Rows(state), row => Assert.Null(row.Place));
 
         _disk.Full = FullFor.Nothing;
-        await ConsiderAsync(state, 1_000);
+        state = await ConsiderAsync(state, 1_000);
         Assert.All(Rows(state), row => Assert.Null(row.Place));
         _clock.Advance(TimeSpan.FromSeconds(10));
-        await ConsiderAsync(state, 1_000);
+        state = await ConsiderAsync(state, 1_000);
 
         Assert.Equal(15, Rows(state).Count(row => row.Place is not null));
     }
@@ -77,8 +78,8 @@ public sealed class ValueMoverTests
         await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var received = State(Puts, ValueBytes);
 
-        _mover.Consider(new AppliedBatch(received, received, [], []));
-        await _mover.FinishAsync();
+        _mover.OnApplied(new AppliedBatch(received, received, [], []));
+        received = await RunRoundAsync(_mover, received);
 
         Assert.Equal(15, Rows(received).Count(row => row.Place is not null));
     }
@@ -89,7 +90,7 @@ public sealed class ValueMoverTests
         await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory);
 
-        await new ValueMover(TestNode.Context(), values).FinishAsync();
+        await RunRoundAsync(new ValueMover(TestNode.Context(), values), State(0));
 
         Assert.Empty(_disk.Paths());
     }
@@ -118,16 +119,24 @@ public sealed class ValueMoverTests
         values.DeleteUnused();
     }
 
-    private static List<Row> Rows(StoreState state)
+    private static IEnumerable<Row> Rows(StoreState state) => state.RowsAfter(null);
+
+    /// <summary>Acts as the applier until the mover is done.</summary>
+    private static async Task<StoreState> RunRoundAsync(ValueMover mover, StoreState state)
     {
-        var rows = new List<Row>();
-        state.ReadRows(null, int.MaxValue, rows);
-        return rows;
+        using var signal = new WorkSignal();
+        do
+        {
+            await mover.FinishAsync();
+            state = mover.Step(state, signal);
+        }
+        while (!mover.WhenMovedAsync().IsCompleted);
+        return state;
     }
 
-    private Task ConsiderAsync(StoreState state, int appliedBytes)
+    private Task<StoreState> ConsiderAsync(StoreState state, int appliedBytes)
     {
-        _mover.Consider(new AppliedBatch(state, state, [new Entry(1, 1, EntryKind.Normal, new byte[appliedBytes])], []));
-        return _mover.FinishAsync();
+        _mover.OnApplied(new AppliedBatch(state, state, [new Entry(1, 1, EntryKind.Normal, new byte[appliedBytes])], []));
+        return RunRoundAsync(_mover, state);
     }
 }

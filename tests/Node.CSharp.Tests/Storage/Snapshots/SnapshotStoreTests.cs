@@ -32,17 +32,8 @@ public sealed class SnapshotStoreTests
     }
 
     [Fact]
-    public void TheEndOfAFileTellsHowLongItIsUnpacked()
-    {
-        var disk = new FaultDisk();
-        var info = Store(disk).Save(State(300, 3000, isRandom: false));
-        using var file = disk.OpenRead(info.Path);
-
-        var bytes = SnapshotFile.UnpackedBytes(file);
-
-        Assert.True(info.SizeBytes < 300 * 3000, "the snapshot must be compressed");
-        Assert.InRange(bytes, 300 * 3000, 300 * 3100);
-    }
+    public void FilesAreCompressed() =>
+        Assert.InRange(Store(new FaultDisk()).Save(State(300, 3000, isRandom: false)).SizeBytes, 1, 300 * 3000 - 1);
 
     [Fact]
     public void FileNameHasTermAndIndex()

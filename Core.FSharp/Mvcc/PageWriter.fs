@@ -1,0 +1,90 @@
+// Decides which page a new row goes to, and which pages are too empty to keep.
+namespace Kv.Core.Mvcc
+
+open System
+open Kv.Core
+
+/// The pages that a state has to remember. All others are reachable only through their rows.
+[<Struct; NoEquality; NoComparison>]
+type internal Pages = {
+    /// Receives the rows that contain their values; can be null.
+    InMemory: RowPage
+    /// Receives the rows whose values are in the file of this page; can be null.
+    OnDisk: RowPage
+    /// Pages that have lost more than half of their rows. `Repack` moves the others.
+    Sparse: Fifo<RowPage>
+} with
+
+    static member Empty: Pages = {
+        InMemory = null
+        OnDisk = null
+        Sparse = Fifo<RowPage>.Empty
+    }
+
+/// Adds rows to pages and releases them. Use it for one batch, on one thread.
+[<Sealed>]
+type internal PageWriter(start: Pages) =
+    [<Literal>]
+    static let PageBytesMax = 32_768
+
+    let mutable inMemory = start.InMemory
+    let mutable onDisk = start.OnDisk
+    let mutable sparse = start.Sparse
+
+    static let write (page: RowPage) (offset: int) (size: int) (row: Row) : RowRef =
+        let packed = RowRef.Write(page, offset, row)
+        page.Publish(offset + size)
+        page.LiveBytes <- page.LiveBytes + size
+        packed
+
+    /// Each page is twice as large as the content of the previous one, so that small stores stay small.
+    static let append (page: byref<RowPage>) (file: IValueFile) (size: int) (row: Row) : RowRef =
+        let isFitting = not (isNull page) && Object.ReferenceEquals(page.File, file)
+        let mutable offset = if isFitting then page.TryClaim size else -1
+
+        if offset < 0 then
+            let capacity = if isFitting then min PageBytesMax (2 * page.Length) else 0
+            page <- RowPage(max size capacity, file, ReadOnlyMemory<byte>.Empty)
+            offset <- page.TryClaim size
+
+        write page offset size row
+
+    /// Copies a row into a page. Keeps a reference to its value only if that is large.
+    member _.Add(row: Row) : RowRef =
+        let size = RowRef.SizeOf row
+
+        if not (isNull row.Place) then
+            append &onDisk row.Place.File size row
+        elif RowBytes.isLarge row.ValueLength then
+            // The value will move to a file, which must free its memory.
+            let page = RowPage(size, null, RowBytes.retained row.Value)
+            write page (page.TryClaim size) size row
+        else
+            append &inMemory null size row
+
+    /// Called for each row that leaves the state, or its page.
+    member _.Release(page: RowPage, row: Row) : unit =
+        page.LiveBytes <- page.LiveBytes - RowRef.SizeOf row
+
+        if
+            2L * int64 page.LiveBytes < int64 page.Length
+            && page.Close()
+            && page.LiveBytes > 0
+        then
+            sparse <- sparse.Enqueue page
+
+    /// Removes the oldest sparse page from the queue; null if there is none.
+    member _.TakeSparse() : RowPage =
+        if sparse.IsEmpty then
+            null
+        else
+            let page = sparse.Oldest
+            sparse <- sparse.Dequeue()
+            page
+
+    member _.Seal() : Pages = {
+        InMemory = inMemory
+        // A closed page would keep its file from being deleted.
+        OnDisk = if isNull onDisk || onDisk.IsClosed then null else onDisk
+        Sparse = sparse
+    }

@@ -1,0 +1,26 @@
+using Kv.Core.Apply;
+using Kv.Core.Mvcc;
+
+namespace Kv.Node.Storage.Values;
+
+internal static class StateRows
+{
+    private const int BatchRows = 1_024;
+
+    /// <summary>Returns the retained rows in the order of their revisions.</summary>
+    /// <param name="last">The row to continue after; null to start at the first.</param>
+    public static IEnumerable<Row> RowsAfter(this StoreState state, Row? last)
+    {
+        var rows = new List<Row>();
+        do
+        {
+            rows.Clear();
+            state.ReadRows(last, BatchRows, rows);
+            foreach (var row in rows)
+            {
+                yield return last = row;
+            }
+        }
+        while (rows.Count > 0);
+    }
+}
