@@ -31,7 +31,6 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     private int _waiting;
     private long _waitingBytes;
     private int _restoring;
-    private long _appliedBytes;
 
     public WorkSignal Signal { get; } = new();
 
@@ -54,9 +53,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     /// <summary>2. Raised after a state is published, and before its callers are completed.</summary>
     public event Action<AppliedBatch>? Published;
 
-    /// <summary>3. Raised after the callers of a batch are completed, with the state and the total bytes of entries applied since
-    /// startup.</summary>
-    public event Action<StoreState, long>? Completed;
+    /// <summary>3. Raised after the callers of a batch are completed, with the size of its entries in bytes.</summary>
+    public event Action<AppliedBatch, long>? Completed;
 
     /// <summary>Completes when no compacted rows are left in memory.</summary>
     public Task WhenSweptAsync() => _sweep.WhenDoneAsync();
@@ -178,8 +176,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
 
         Observe(took);
         var bytes = BytesOf(entries);
-        _appliedBytes += bytes;
-        Completed?.Invoke(next, _appliedBytes);
+        Completed?.Invoke(batch, bytes);
         mailbox.Post(Input.NewApplied(next.AppliedIndex));
         Interlocked.Add(ref _waiting, -_entries.Count);
         Interlocked.Add(ref _waitingBytes, -bytes);

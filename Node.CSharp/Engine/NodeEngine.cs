@@ -133,6 +133,10 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, mixed.Check);
         _housekeeping.Every(5 * HousekeepingInterval, EtcdComparison.Check);
         _housekeeping.Every(5 * HousekeepingInterval, () => _members.NotifyRemoved(Store.State));
+        _housekeeping.Every(5 * HousekeepingInterval, () => _snapshots.Consider(Store.State));
+#if !SIMULATION
+        _housekeeping.Every(5 * HousekeepingInterval, HeapGuard.Check);
+#endif
         _housekeeping.Every(ValueRepair.CheckInterval, Values.CheckNext);
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         _housekeeping.Every(RevisionRecorder.Interval, RecordRevision);
@@ -238,8 +242,8 @@ internal sealed class NodeEngine : IAsyncDisposable
                 await Store.ProposeOwnAsync(publish, token).AsTask().WaitAsync(token);
                 if (_recoveredBytes > RecoveredBytesMax)
                 {
-                    await _values.FinishAsync();
-                    GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+                    await _values.WhenMovedAsync().WaitAsync(token);
+                    HeapGuard.CollectAfterStart(Store.State.MemoryBytes);
                 }
 
                 break;

@@ -8,7 +8,8 @@ using Kv.Node.Storage.Snapshots;
 namespace Kv.Node.Engine;
 
 /// <summary>Takes snapshots in the background, one at a time, and truncates the log after each. A snapshot is due when the
-/// log since the last one has outgrown the state, which keeps disk writes within a small factor of client writes.</summary>
+/// log since the last one has outgrown the state, which keeps disk writes within a small factor of client writes. In a large store, it is
+/// also due when a start would need long to apply the log.</summary>
 internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogWriter log, ulong lastIndex, long lastBytes)
 {
     /// <summary>Number of snapshots kept, together with the log that follows the oldest one.</summary>
@@ -20,55 +21,97 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>Approximate ratio of a state's size in memory to its size in the log.</summary>
     private const int MemoryFactor = 2;
 
+    /// <summary>A start needs a few seconds to apply this many changes to a large store.</summary>
+    private const long ChangesMax = 300_000;
+
+    /// <summary>Snapshots that only shorten the start take at most this share of the time.</summary>
+    private const int TimeShare = 20;
+
+    /// <summary>Approximate speed of a snapshot.</summary>
+    private const double BytesPerSecond = 200e6;
+
     /// <summary>Pause after a failed snapshot. The log keeps all data until the next one succeeds.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
     /// <summary>Reduces the index up to which the log may be deleted, if something else still needs the log.</summary>
     public Func<ulong, ulong> LimitRelease { get; set; } = index => index;
 
+    private readonly Lock _lock = new();
     private long _failedAt;
     private ulong _lastIndex = lastIndex;
     private long _lastBytes = lastBytes;
-    private long _bytesAtLast;
+
+    /// <summary>Start and duration of the last snapshot; an estimate until one was taken.</summary>
+    private (long At, TimeSpan Took) _last = (node.Clock.GetTimestamp(), TimeSpan.FromSeconds(lastBytes / BytesPerSecond));
+
+    /// <summary>Index of the last applied entry. A state with another index was received as a snapshot.</summary>
+    private ulong _appliedIndex;
+
+    /// <summary>Size of the entries, and number of changed keys, since startup.</summary>
+    private (long Bytes, long Changes) _applied;
+
+    /// <summary>The same when the last snapshot was started.</summary>
+    private (long Bytes, long Changes) _saved;
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Takes a snapshot if due. Called by the applier after each batch.</summary>
-    /// <param name="appliedBytes">Bytes of entries applied since startup.</param>
-    public void Consider(StoreState state, long appliedBytes)
+    /// <summary>Called by the applier after each batch.</summary>
+    /// <param name="bytes">Size of its entries.</param>
+    public void OnApplied(AppliedBatch batch, long bytes)
     {
-        var logBytes = appliedBytes - _bytesAtLast;
-        if ((state.AppliedIndex - Volatile.Read(ref _lastIndex) < node.Options.SnapshotCount && logBytes < LogBytesMax)
-            || logBytes < Volatile.Read(ref _lastBytes) / MemoryFactor
-            || !_running.IsCompleted
-            || (_failedAt != 0 && node.Clock.GetElapsedTime(_failedAt) < RetryPause))
+        lock (_lock)
         {
-            return;
+            _applied = (_applied.Bytes + bytes, _applied.Changes + batch.After.RowCount - batch.Before.RowCount);
+            _appliedIndex = batch.After.AppliedIndex;
         }
 
-        var before = _bytesAtLast;
-        _bytesAtLast = appliedBytes;
-        _running = node.Host.Threads.Run(() =>
+        Consider(batch.After);
+    }
+
+    /// <summary>Takes a snapshot of the latest state if one is due, which can also happen after the last write.</summary>
+    public void Consider(StoreState state)
+    {
+        lock (_lock)
         {
-            try
+            if (_running.IsCompleted && IsDue(state))
             {
-                Take(state);
-                _failedAt = 0;
+                var saved = _applied;
+                _running = node.Host.Threads.Run(() => Run(state, saved));
             }
-            catch (SnapshotNotWrittenException failure)
-            {
-                _bytesAtLast = before;
-                _failedAt = node.Clock.GetTimestamp();
-                node.Logger.SnapshotFailed(failure.Message);
-            }
-            catch (Exception fault)
-            {
-                node.OnFault(fault);
-            }
-        });
+        }
     }
 
     /// <summary>Waits for the snapshot in progress.</summary>
     public Task FinishAsync() => _running;
+
+    private bool IsDue(StoreState state)
+    {
+        var logBytes = _applied.Bytes - _saved.Bytes;
+        var isLong = state.AppliedIndex - _lastIndex >= node.Options.SnapshotCount || logBytes >= LogBytesMax;
+        var isSlow = _applied.Changes - _saved.Changes >= ChangesMax && node.Clock.GetElapsedTime(_last.At) >= TimeShare * _last.Took;
+        return state.AppliedIndex == _appliedIndex
+            && state.AppliedIndex > _lastIndex
+            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || isSlow)
+            && (_failedAt == 0 || node.Clock.GetElapsedTime(_failedAt) >= RetryPause);
+    }
+
+    private void Run(StoreState state, (long Bytes, long Changes) saved)
+    {
+        try
+        {
+            var started = node.Clock.GetTimestamp();
+            Take(state);
+            (_saved, _last, _failedAt) = (saved, (started, node.Clock.GetElapsedTime(started)), 0);
+        }
+        catch (SnapshotNotWrittenException failure)
+        {
+            _failedAt = node.Clock.GetTimestamp();
+            node.Logger.SnapshotFailed(failure.Message);
+        }
+        catch (Exception fault)
+        {
+            node.OnFault(fault);
+        }
+    }
 
     private void Take(StoreState state)
     {
@@ -76,8 +119,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         var info = store.Save(state);
         node.Metrics.SnapshotSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
         node.Metrics.SnapshotFsyncDuration.Observe(info.SyncTime.TotalSeconds);
-        Volatile.Write(ref _lastIndex, state.AppliedIndex);
-        Volatile.Write(ref _lastBytes, store.CurrentBytes);
+        (_lastIndex, _lastBytes) = (state.AppliedIndex, store.CurrentBytes);
         log.Enqueue(state.Mark, LimitRelease(store.Prune(KeptCount)));
         node.Logger.SnapshotTaken(state.AppliedIndex, info.SizeBytes);
         node.Recorder?.Note(NoteKind.SnapshotTaken, numbers: [state.AppliedIndex, (ulong)info.SizeBytes]);

@@ -5,6 +5,7 @@ using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
+using Kv.Node.Tests.Leases;
 using Kv.Node.Tests.Storage.Log;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -33,9 +34,37 @@ public sealed class SnapshotKeeperTests
             TestNode.Context(new NodeOptions { SnapshotCount = SnapshotCount }), Store(_disk),
             new LogWriter(log, new Mailbox(), send: null!, new NodeMetrics()), lastIndex: 0, lastStateBytes);
 
-        keeper.Consider(State(entries), logBytes);
+        keeper.OnApplied(new AppliedBatch(State(0), State(entries), [], []), logBytes);
         await keeper.FinishAsync();
 
         Assert.Equal(isDue, _disk.Paths().Contains(PathOf((ulong)entries)));
+    }
+
+    [Fact]
+    public async Task A_large_store_gets_a_snapshot_some_time_after_many_changes_even_if_no_write_follows()
+    {
+        using var log = WalFixture.Create(_disk);
+        var clock = new ManualClock();
+        var keeper = new SnapshotKeeper(
+            TestNode.Context(clock: clock), Store(_disk), new LogWriter(log, new Mailbox(), send: null!, new NodeMetrics()), lastIndex: 0,
+            lastBytes: 2_000_000_000);
+        var batch = new AppliedBatch(State(0), State(1_000), [], []);
+        for (var i = 0; i < 300; i++)
+        {
+            keeper.OnApplied(batch, bytes: 100_000);
+        }
+
+        await keeper.FinishAsync();
+        Assert.DoesNotContain(PathOf(1_000), _disk.Paths());
+
+        clock.Advance(TimeSpan.FromMinutes(5));
+        // A state that was not applied here came from the leader, together with its snapshot.
+        keeper.Consider(State(2_000));
+        await keeper.FinishAsync();
+        keeper.Consider(batch.After);
+        await keeper.FinishAsync();
+
+        Assert.Contains(PathOf(1_000), _disk.Paths());
+        Assert.DoesNotContain(PathOf(2_000), _disk.Paths());
     }
 }
