@@ -25,67 +25,31 @@ internal static class LargeStore
     private static readonly byte[] Content = RandomBytes(1 << 20);
 
     /// <param name="gigabytes">Total size of the values.</param>
-    /// <param name="memory">Memory limit of each member in GB.</param>
+    /// <param name="memory">Memory limit of each member in GiB.</param>
     public static async Task<int> RunAsync(int gigabytes, int memory)
     {
         var count = (int)(gigabytes * 1_000_000_000L / ValueBytes);
-        using var cluster = TestCluster.Plan(1, "--quota-backend-bytes", "1T");
-        cluster.PlanJoiner("--quota-backend-bytes", "1T");
-        var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
-        foreach (var node in cluster.Nodes)
-        {
-            // The share of its memory that .NET uses in a container.
-            node.Environment["DOTNET_GCHeapHardLimit"] = (memory * 1_000_000_000L * 3 / 4).ToString("x", CultureInfo.InvariantCulture);
-        }
-
-        Console.WriteLine(
-            $"""
-            {count:N0} values of {ValueBytes:N0} bytes, {memory} GB of memory
-
-            | step                              |      s |  MB/s | p50, ms | p99, ms | memory, MB |
-            | --------------------------------- | -----: | ----: | ------: | ------: | ---------: |
-            """);
-        await StepAsync("start without data", first, _ => StartAsync(first));
+        using var cluster = StepTable.Plan(memory);
+        var (first, second, table) = (cluster.Nodes[0], cluster.Nodes[1], new StepTable("MB"));
+        table.PrintHead($"{count:N0} values of {ValueBytes:N0} bytes, {memory} GiB of memory");
+        await table.RunAsync("start without data", first, _ => StepTable.StartAsync(first));
         using var client = new Client(first.ClientUrl);
-        await StepAsync("write all", first, times => WriteAsync(client, 0, count, times));
-        await StepAsync("kill and restart", first, _ => RestartAsync(first));
+        await table.RunAsync("write all", first, times => WriteAsync(client, 0, count, times));
+        await table.RunAsync("kill and restart", first, _ => StepTable.RestartAsync(first));
         var random = new Random(1);
-        await StepAsync("read the newest 1,000 often", first, times => ReadAsync(client, () => count - 1 - random.Next(1_000), times));
-        await StepAsync("read any", first, times => ReadAsync(client, () => random.Next(count), times));
-        await StepAsync("watch the last tenth again", first, _ => WatchAsync(client, count / 10));
-        await StepAsync("save a snapshot", first, _ => SaveAsync(client));
+        await table.RunAsync("read the newest 1,000 often", first, times => ReadAsync(client, () => count - 1 - random.Next(1_000), times));
+        await table.RunAsync("read any", first, times => ReadAsync(client, () => random.Next(count), times));
+        await table.RunAsync("watch the last tenth again", first, _ => WatchAsync(client, count / 10));
+        await table.RunAsync("save a snapshot", first, _ => SaveAsync(client));
         using (var stop = new CancellationTokenSource())
         {
             var load = LoadAsync(client, count, stop.Token);
-            await StepAsync($"a member joins, {LoadBytes / 1_000_000} MB/s written", second, _ => JoinAsync(first, second));
+            await table.RunAsync($"a member joins, {LoadBytes / 1_000_000} MB/s written", second, _ => JoinAsync(first, second));
             await stop.CancelAsync();
             await load;
         }
 
         return 0;
-    }
-
-    private static async Task StepAsync(string what, Node node, Func<List<double>, Task<long>> step)
-    {
-        var (times, clock) = (new List<double>(), Stopwatch.StartNew());
-        var bytes = await step(times);
-        var seconds = clock.Elapsed.TotalSeconds;
-        times.Sort();
-        string At(double share) => times.Count == 0 ? "" : $"{times[(int)(times.Count * share)]:F2}";
-        Console.WriteLine(
-            $"| {what,-33} | {seconds,6:F1} | {(bytes == 0 ? "" : $"{bytes / seconds / 1e6:F0}"),5} | {At(0.5),7} | {At(0.99),7} | {PeakBytes(node) / 1_000_000,10:N0} |");
-    }
-
-    private static async Task<long> StartAsync(Node node)
-    {
-        await node.Start().WhenReadyAsync();
-        return 0;
-    }
-
-    private static Task<long> RestartAsync(Node node)
-    {
-        node.Kill();
-        return StartAsync(node);
     }
 
     private static async Task<long> WriteAsync(Client client, int from, int to, List<double> times)
@@ -229,11 +193,6 @@ internal static class LargeStore
 
     private static ByteString Value(int number) =>
         ByteString.CopyFrom(Content, (int)(number * 7919L % (Content.Length - ValueBytes)), ValueBytes);
-
-    /// <summary>The largest resident memory of the node's process since its start.</summary>
-    private static long PeakBytes(Node node) => long.Parse(
-        File.ReadLines($"/proc/{node.Process!.Pid}/status").First(line => line.StartsWith("VmHWM:", StringComparison.Ordinal))
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
 
     private static byte[] RandomBytes(int count)
     {
