@@ -35,7 +35,7 @@ internal sealed class ClusterFigures(
             Revision: state.Revision,
             Keys: state.KeyCount,
             Bytes: StoreQuota.BytesOf(state),
-            Quota: quota.Bytes,
+            Quota: quota.LimitFor(state),
             Alarms: [.. state.Alarms.Select(alarm => new AlarmView(
                 PeerHeaders.Hex(alarm.Item1), alarm.Item2 == AlarmKind.NoSpace ? "NOSPACE" : "CORRUPT"))],
             Members: [.. state.Members.Select(member => View(state, member, since))],

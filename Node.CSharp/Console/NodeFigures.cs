@@ -3,6 +3,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Peers;
+using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Console;
@@ -91,21 +92,8 @@ internal sealed class NodeFigures : IAsyncDisposable
             return known;
         }
 
-        var (free, size) = ReadDisk();
+        var (free, size) = DiskSpace.Of(_options.DataDir);
         return _use = new(_rows.Last, Environment.WorkingSet, free, size);
-    }
-
-    private (long Free, long Size) ReadDisk()
-    {
-        try
-        {
-            var disk = new DriveInfo(OperatingSystem.IsWindows() ? Path.GetPathRoot(Path.GetFullPath(_options.DataDir))! : _options.DataDir);
-            return (disk.AvailableFreeSpace, disk.TotalSize);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return (0, 0);
-        }
     }
 
     private sealed record ProcessUse(long Second, long Memory, long DiskFree, long DiskSize);

@@ -40,6 +40,10 @@ internal static partial class Log
         "the store uses {Bytes} bytes, more than its quota of {Quota}: raised the alarm NOSPACE. Delete keys or compact, then run `kvctl alarm disarm`")]
     public static partial void QuotaExceeded(this ILogger logger, long bytes, long quota);
 
+    [LoggerMessage(238, LogLevel.Warning,
+        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: raised the alarm NOSPACE. Add memory, or delete keys and compact, then run `kvctl alarm disarm`")]
+    public static partial void MemoryExceeded(this ILogger logger, long bytes, long limit);
+
     [LoggerMessage(215, LogLevel.Information,
         "the store uses {Bytes} bytes, less than its quota of {Quota}: cleared the alarm NOSPACE")]
     public static partial void QuotaRespected(this ILogger logger, long bytes, long quota);
@@ -49,7 +53,7 @@ internal static partial class Log
     public static partial void QuotaOfMemory(this ILogger logger, long bytes, long memory);
 
     [LoggerMessage(230, LogLevel.Warning,
-        "--quota-backend-bytes={Bytes} is more than a third of the available memory of {Memory} bytes: the node may run out of memory before its store is full, because only values of 1 KiB and more are on disk")]
+        "--quota-backend-bytes={Bytes} is more than a third of the available memory of {Memory} bytes: the node may run out of memory before its store is full")]
     public static partial void QuotaAboveMemory(this ILogger logger, long bytes, long memory);
 
     [LoggerMessage(216, LogLevel.Error,

@@ -59,6 +59,11 @@ internal sealed record MetricsReading
     /// <summary>The effective quota.</summary>
     public long QuotaBytes { get; init; }
 
+    /// <summary>Memory for keys, history and small values.</summary>
+    public long StoreMemoryBytes { get; init; }
+
+    public long MemoryLimitBytes { get; init; }
+
     /// <summary>Seconds since the latest restorable point of the backup; 0 without backups.</summary>
     public double BackupAge { get; init; }
 

@@ -142,11 +142,13 @@ internal sealed class StateMetrics
         Gauge(factory, "etcd_server_snapshot_apply_in_progress_total", "1 if a received snapshot is being applied.",
             r => r.SnapshotsApplying > 0 ? 1 : 0);
         Gauge(factory, "etcd_server_quota_backend_bytes", "Quota of the store, in bytes.", r => r.QuotaBytes);
+        Gauge(factory, "kv_store_memory_bytes", "Memory for keys, history and values under 1 KiB, in bytes.", r => r.StoreMemoryBytes);
+        Gauge(factory, "kv_store_memory_limit_bytes", "Limit of this memory, in bytes; 0 for none.", r => r.MemoryLimitBytes);
     }
 
     private void AddStore(MetricFactory factory)
     {
-        Gauge(factory, "etcd_mvcc_db_total_size_in_bytes", "Size of keys, values and history in memory, in bytes. The quota applies to this size.", r => r.StoreBytes);
+        Gauge(factory, "etcd_mvcc_db_total_size_in_bytes", "Size of keys, values and history, in bytes. The quota applies to this size.", r => r.StoreBytes);
         // The store has no free pages, so all of it is in use.
         Gauge(factory, "etcd_mvcc_db_total_size_in_use_in_bytes", "The same as etcd_mvcc_db_total_size_in_bytes, because the store has no free space.", r => r.StoreBytes);
         Gauge(factory, "etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values written since the state was loaded.", r => r.PutBytes);

@@ -397,6 +397,8 @@ internal sealed class NodeEngine : IAsyncDisposable
             StoreBytes = StoreQuota.BytesOf(state),
             PutBytes = state.PutBytes,
             QuotaBytes = Quota.Bytes,
+            StoreMemoryBytes = state.MemoryBytes,
+            MemoryLimitBytes = Quota.MemoryBytes,
             BackupAge = Backups?.Age.TotalSeconds ?? 0,
             Keys = state.KeyCount,
             Revision = state.Revision,

@@ -31,7 +31,7 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
         var state = store.State;
         if (node.Options.QuotaAutoClear
             && state.HasAlarm(node.MemberId, AlarmKind.NoSpace)
-            && (quota.Bytes == 0 || state.SizeBytes < quota.Bytes - quota.Bytes / FreeShare))
+            && (quota.Bytes == 0 || state.SizeBytes < quota.LimitFor(state) - quota.LimitFor(state) / FreeShare))
         {
             _proposing.Start(() => ProposeAsync(Command.NewAlarmClear(node.MemberId, AlarmKind.NoSpace), isRaised: false));
         }
@@ -41,9 +41,14 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
     {
         try
         {
-            if (isRaised)
+            var state = store.State;
+            if (isRaised && quota.LimitFor(state) < quota.Bytes)
             {
-                node.Logger.QuotaExceeded(store.State.SizeBytes, quota.Bytes);
+                node.Logger.MemoryExceeded(state.MemoryBytes, quota.MemoryBytes);
+            }
+            else if (isRaised)
+            {
+                node.Logger.QuotaExceeded(state.SizeBytes, quota.Bytes);
             }
 
             await store.ProposeOwnAsync(command, CancellationToken.None);

@@ -219,7 +219,7 @@ internal sealed class ReplicatedStore(
     private ValueTask<Outcome> ProposeNow(Command command, Caller caller, long cost, CallToken token)
     {
         // While the cluster has etcd members, their quotas apply instead (MemberQuotas).
-        if (cost > 0 && quota.Bytes != 0 && State is { Etcd: null } state && state.SizeBytes + cost >= quota.Bytes)
+        if (cost > 0 && quota.Bytes != 0 && State is { Etcd: null } state && state.SizeBytes + cost >= quota.LimitFor(state))
         {
             QuotaExceeded?.Invoke();
             throw EtcdErrors.NoSpace;

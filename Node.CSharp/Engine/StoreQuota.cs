@@ -1,9 +1,10 @@
-// The quota limits the store's size in memory: live keys and retained history, plus a fixed overhead per row. Deleting
-// and compacting frees space immediately, so defragmentation is not needed. The default depends on the available
-// memory: all members hold the same data, so they would run out of memory simultaneously, and again after each restart.
+// Two limits bound a store: the quota for all keys, values and history, and a share of the memory for what does not move to
+// disk. All members hold the same data, so they would run out of memory simultaneously, and again after each restart.
+// Deleting and compacting frees space immediately, so defragmentation is not needed.
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 
 namespace Kv.Node.Engine;
 
@@ -20,23 +21,32 @@ internal sealed class StoreQuota
     /// and JSON omits zero values.</summary>
     private const long EmptyStoreBytes = 704;
 
-    private const long DefaultBytes = 2L << 30;
+    /// <summary>The default of etcd and of older releases, whose stores must not become full by an upgrade.</summary>
+    private const long DefaultBytesMin = 2L << 30;
 
-    /// <summary>The default quota is at most a third of the memory: a store under write load uses up to twice its
-    /// size, and the node needs memory for other work.</summary>
-    private const long MemoryShare = 3;
+    /// <summary>Sending this much to a new member takes about a minute.</summary>
+    private const long DefaultBytesMax = 8L << 30;
+
+    /// <summary>With less memory, the log and the values that wait for the disk could use up the rest.</summary>
+    private const long LargeStoreMemoryMin = 1_500_000_000;
+
+    /// <summary>The default quota is at most a third of the disk, or of a small memory: the log and snapshots need the rest.</summary>
+    private const long DefaultShare = 3;
 
     public StoreQuota(NodeOptions options, ILogger logger)
     {
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-        Bytes = options.QuotaBackendBytes == 0
-            ? Math.Min(DefaultBytes, memory / MemoryShare)
-            : Math.Max(0, options.QuotaBackendBytes);
-        if (options.QuotaBackendBytes == 0 && Bytes < DefaultBytes)
+        var isSmall = memory < LargeStoreMemoryMin;
+        Bytes = options.QuotaBackendBytes != 0 ? Math.Max(0, options.QuotaBackendBytes)
+            : isSmall ? memory / DefaultShare
+            : Math.Clamp(DiskSpace.Of(options.DataDir).Size / DefaultShare, DefaultBytesMin, DefaultBytesMax);
+        // Pages can be half empty, and the garbage collector needs room.
+        MemoryBytes = Bytes == 0 ? 0 : memory / 2;
+        if (isSmall && options.QuotaBackendBytes == 0)
         {
             logger.QuotaOfMemory(Bytes, memory);
         }
-        else if (Bytes > memory / MemoryShare)
+        else if (isSmall && Bytes > memory / DefaultShare)
         {
             logger.QuotaAboveMemory(Bytes, memory);
         }
@@ -45,8 +55,15 @@ internal sealed class StoreQuota
     /// <summary>The quota in bytes; 0 for no limit.</summary>
     public long Bytes { get; }
 
+    /// <summary>The limit of <see cref="StoreState.MemoryBytes"/>; 0 for none.</summary>
+    public long MemoryBytes { get; }
+
     /// <summary>The store size reported to clients and dashboards.</summary>
     public static long BytesOf(StoreState state) => EmptyStoreBytes + state.SizeBytes;
 
-    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, Bytes, state.Revision);
+    /// <summary>The size at which a store with this mix of keys and values reaches one of the limits; 0 for no limit.</summary>
+    public long LimitFor(StoreState state) =>
+        state.MemoryBytes == 0 ? Bytes : (long)Math.Min(Bytes, (double)state.SizeBytes / state.MemoryBytes * MemoryBytes);
+
+    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, LimitFor(state), state.Revision);
 }

@@ -184,7 +184,7 @@ public sealed partial class MetricsTests : IAsyncLifetime, IDisposable
         Assert.Equal(1, seen["etcd_debugging_lease_granted_total"]);
         Assert.Equal(1, seen["etcd_debugging_lease_revoked_total"]);
         Assert.Equal(1, seen["etcd_server_has_leader"]);
-        Assert.Equal(2L << 30, seen["etcd_server_quota_backend_bytes"]);
+        Assert.InRange(seen["etcd_server_quota_backend_bytes"], 2L << 30, 8L << 30);
         Assert.Equal(5, seen["etcd_server_apply_duration_seconds_count{op=\"Put\",success=\"true\",version=\"v3\"}"]);
         Assert.True(seen["etcd_disk_wal_fsync_duration_seconds_count"] > 0);
         Assert.True(seen["etcd_debugging_mvcc_db_compaction_keys_total"] > 0);

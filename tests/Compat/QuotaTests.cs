@@ -107,15 +107,16 @@ public sealed class QuotaTests : IDisposable
         }
     }
 
-    [Fact]
-    public async Task Unless_told_otherwise_a_store_is_full_before_the_memory_is()
+    [Theory]
+    [InlineData("0", "a third of the available memory")]
+    [InlineData("100G", "half of the available memory")]
+    public async Task A_store_is_full_before_the_memory_is(string quota, string reason)
     {
         const int LimitBytes = 256 << 20;
         const int PutsAtOnce = 100;
         using var server = await SingleServer.StartAsync(
             Tools.KvNode, Path.Combine(_directory.FullName, "small"),
-            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{LimitBytes:X}" });
-        Assert.Contains($"a third of the available memory of {LimitBytes}", server.Log, StringComparison.Ordinal);
+            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{LimitBytes:X}", ["ETCD_QUOTA_BACKEND_BYTES"] = quota });
         var written = 0;
 
         // Small values have the greatest relative overhead.
@@ -133,6 +134,7 @@ public sealed class QuotaTests : IDisposable
         var counted = await server.Client.Kv.RangeAsync(
             new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l"), CountOnly = true });
         Assert.InRange(counted.Count, written, LimitBytes);
+        await Eventually.Holds(() => server.Log.Contains(reason, StringComparison.Ordinal), "the log names the limit");
     }
 
     private static async Task CompactAsync(string url)

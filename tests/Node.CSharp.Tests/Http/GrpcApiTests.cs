@@ -181,7 +181,7 @@ public sealed class GrpcApiTests(NodeFixture fixture) : IClassFixture<NodeFixtur
         Assert.Equal(_node.Engine.Context.MemberId, status.Leader);
         Assert.Matches(@"^3\.\d+\.\d+$", status.Version);
         Assert.True(status.RaftIndex > 0 && status.RaftAppliedIndex > 0 && status.DbSize > 0);
-        Assert.Equal(2L << 30, status.DbSizeQuota);
+        Assert.InRange(status.DbSizeQuota, 2L << 30, 8L << 30);
         Assert.Empty(status.Errors);
     }
 
