@@ -3,7 +3,6 @@
 namespace Kv.Core.Mvcc
 
 open System
-open System.Collections.Generic
 open Kv.Core
 
 /// The revision filters of a request. 0 means unset; bounds are inclusive.
@@ -111,32 +110,54 @@ module internal RangeRead =
         else
             view.Keys.ScanFrom(range.Lower, isNewest, &visitor) |> ignore
 
-    let private compareKeys (a: Row) (b: Row) : int =
-        KeyOrder.compareSlices a.KeyBytes b.KeyBytes
+    /// Memory for the beginnings of values while rows are sorted by them.
+    [<Literal>]
+    let private SortBytesMax = 67_108_864
 
-    let private compareBy (target: SortTarget) (a: Row) (b: Row) : int =
-        match target with
-        | SortTarget.Version -> a.Version.CompareTo b.Version
-        | SortTarget.Create -> a.CreateRevision.CompareTo b.CreateRevision
-        | SortTarget.Mod -> a.ModRevision.CompareTo b.ModRevision
-        | SortTarget.Value -> MemoryExtensions.SequenceCompareTo(a.Value.Span, b.Value.Span)
-        | _ -> compareKeys a b
+    /// Compares values by their beginnings, and reads them again only if those are equal. All values together
+    /// may not fit in memory.
+    let private compareValues (rows: Row[]) : Comparison<int> =
+        let headBytes = max 16 (SortBytesMax / max 1 rows.Length)
 
-    /// Rows with equal sort values stay in key order, so that all members return the same result.
-    let private sort (rows: Row[]) (target: SortTarget) (isDescending: bool) : unit =
-        if target = SortTarget.Value then
-            for i in 0 .. rows.Length - 1 do
-                rows[i] <- rows[i].Load true
+        let heads =
+            rows
+            |> Array.map (fun row ->
+                if isNull row.Place || row.ValueLength <= headBytes then
+                    row.Value.Slice(0, min headBytes row.ValueLength)
+                else
+                    ReadOnlyMemory<byte>(row.Value.Slice(0, headBytes).ToArray()))
+
+        Comparison<int>(fun a b ->
+            match MemoryExtensions.SequenceCompareTo(heads[a].Span, heads[b].Span) with
+            | 0 when heads[a].Length = headBytes ->
+                MemoryExtensions.SequenceCompareTo(rows[a].Value.Span, rows[b].Value.Span)
+            | order -> order)
+
+    /// Sorts rows that are in key order. Those with equal sort values stay so, which makes the result the same
+    /// on all members.
+    let private sorted (rows: Row[]) (target: SortTarget) (isDescending: bool) : Row[] =
+        let by (number: Row -> int64) =
+            Comparison<int>(fun a b -> (number rows[a]).CompareTo(number rows[b]))
 
         let comparison =
-            Comparison<Row>(fun a b ->
-                let order = compareBy target a b
+            match target with
+            | SortTarget.Version -> by _.Version
+            | SortTarget.Create -> by _.CreateRevision
+            | SortTarget.Mod -> by _.ModRevision
+            | SortTarget.Value -> compareValues rows
+            | _ -> Comparison<int>(fun a b -> a - b)
 
-                if order = 0 then compareKeys a b
-                elif isDescending then -order
-                else order)
+        let order = Array.init rows.Length id
 
-        Array.Sort(rows, Comparer<Row>.Create comparison)
+        Array.Sort(
+            order,
+            Comparison<int>(fun a b ->
+                match comparison.Invoke(a, b) with
+                | 0 -> a - b
+                | result -> if isDescending then -result else result)
+        )
+
+        order |> Array.map (fun i -> rows[i])
 
     let private rowsMaxOf (limit: int64) : int =
         // One extra row shows whether there are more.
@@ -182,11 +203,13 @@ module internal RangeRead =
             RangeVisitor(filter, revision, rowsMax, not isNewest, capacity)
 
         scan view range isBackward &visitor
-        let rows = trimmed visitor
 
         // If the request has a sort target but no order, sort the rows left by the limit.
-        if not isByKey then
-            sort rows request.SortTarget (request.SortOrder = SortOrder.Descend)
+        let rows =
+            if isByKey then
+                trimmed visitor
+            else
+                sorted (trimmed visitor) request.SortTarget (request.SortOrder = SortOrder.Descend)
 
         let count = if isNewest then int64 known else visitor.Count
         let struct (rows, more) = cut rows request.Limit

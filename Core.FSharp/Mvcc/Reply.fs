@@ -49,22 +49,20 @@ type StoreError =
 
 [<RequireQualifiedAccess>]
 module private ReplyRows =
-    let areInMemory (rows: Row[]) : bool =
-        let mutable i = 0
-
-        while i < rows.Length && isNull rows[i].Place do
-            i <- i + 1
-
-        i = rows.Length
+    let diskBytes (row: Row) : int64 =
+        if isNull row || isNull row.Place then
+            0L
+        else
+            int64 row.ValueLength
 
 [<AbstractClass; AllowNullLiteral>]
 type Reply(revision: Revision) =
     /// The store's revision after the operation. Within a transaction: after this operation.
     member _.Revision = revision
 
-    /// False if a value has to be read from a file.
-    abstract IsInMemory: bool
-    default _.IsInMemory = true
+    /// Size of the values that have to be read from files.
+    abstract DiskBytes: int64
+    default _.DiskBytes = 0L
 
     /// This reply with each row replaced.
     abstract Map: replace: Func<Row, Row> -> Reply
@@ -83,7 +81,7 @@ type RangeReply(revision: Revision, rows: Row[], count: int64, more: bool) =
     member _.Count = count
     /// True if the limit removed rows.
     member _.More = more
-    override _.IsInMemory = ReplyRows.areInMemory rows
+    override _.DiskBytes = Array.sumBy ReplyRows.diskBytes rows
 
     override _.Map replace =
         RangeReply(revision, Array.map replace.Invoke rows, count, more)
@@ -93,7 +91,7 @@ type PutReply(revision: Revision, previous: Row) =
     inherit Reply(revision)
     /// The replaced row if requested; null if there was none.
     member _.Previous = previous
-    override _.IsInMemory = isNull previous || isNull previous.Place
+    override _.DiskBytes = ReplyRows.diskBytes previous
 
     override this.Map replace =
         if isNull previous then
@@ -107,7 +105,7 @@ type DeleteReply(revision: Revision, deleted: int64, previous: Row[]) =
     member _.Deleted = deleted
     /// The deleted rows in key order if requested; otherwise empty.
     member _.Previous = previous
-    override _.IsInMemory = ReplyRows.areInMemory previous
+    override _.DiskBytes = Array.sumBy ReplyRows.diskBytes previous
 
     override _.Map replace =
         DeleteReply(revision, deleted, Array.map replace.Invoke previous)
@@ -118,7 +116,7 @@ type TxnReply(revision: Revision, succeeded: bool, replies: Reply[]) =
     member _.Succeeded = succeeded
     /// The replies of the selected branch's operations, in order.
     member _.Replies = replies
-    override _.IsInMemory = Array.forall (fun (reply: Reply) -> reply.IsInMemory) replies
+    override _.DiskBytes = Array.sumBy (fun (reply: Reply) -> reply.DiskBytes) replies
 
     override _.Map replace =
         TxnReply(revision, succeeded, Array.map (fun (reply: Reply) -> reply.Map replace) replies)

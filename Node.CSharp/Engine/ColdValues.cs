@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Kv.Core.Mvcc;
+using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Values;
@@ -10,15 +11,33 @@ namespace Kv.Node.Engine;
 /// disk. If the operating system has the data in memory, this completes synchronously.</summary>
 internal static class ColdValues
 {
+    /// <summary>Larger replies are not read on the caller's thread, and only if there is enough memory.</summary>
+    private const long SmallBytesMax = 16 << 20;
+
+    /// <summary>Total size of the large replies that are being read.</summary>
+    private static long _loadingBytes;
+
     /// <summary>Returns the reply with all values in memory.</summary>
+    /// <exception cref="EtcdException">They do not fit, or one is lost.</exception>
     public static ValueTask<T> LoadAsync<T>(this IThreads threads, T reply)
         where T : Reply
     {
-        if (reply.IsInMemory)
+        var bytes = reply.DiskBytes;
+        if (bytes == 0)
         {
             return new(reply);
         }
 
+        return bytes > SmallBytesMax ? new(ReadLargeAsync(threads, reply, bytes)) : LoadSmallAsync(threads, reply);
+    }
+
+    /// <summary>Returns the row with its value in memory.</summary>
+    public static ValueTask<Row> LoadAsync(this IThreads threads, Row row) =>
+        row.Load(waits: false) is { } loaded ? new(loaded) : new(threads.ReadAsync(() => Read(row)));
+
+    private static ValueTask<T> LoadSmallAsync<T>(IThreads threads, T reply)
+        where T : Reply
+    {
         var isComplete = true;
         var loaded = reply.Map(row =>
         {
@@ -29,9 +48,19 @@ internal static class ColdValues
         return isComplete ? new((T)loaded) : new(threads.ReadAsync(() => (T)loaded.Map(Read)));
     }
 
-    /// <summary>Returns the row with its value in memory.</summary>
-    public static ValueTask<Row> LoadAsync(this IThreads threads, Row row) =>
-        row.Load(waits: false) is { } loaded ? new(loaded) : new(threads.ReadAsync(() => Read(row)));
+    private static async Task<T> ReadLargeAsync<T>(IThreads threads, T reply, long bytes)
+        where T : Reply
+    {
+        var loading = Interlocked.Add(ref _loadingBytes, bytes);
+        try
+        {
+            return await threads.ReadAsync(() => HeapGuard.HasRoomFor(loading) ? (T)reply.Map(Read) : throw EtcdErrors.ResponseTooLarge);
+        }
+        finally
+        {
+            Interlocked.Add(ref _loadingBytes, -bytes);
+        }
+    }
 
     private static Row Read(Row row)
     {

@@ -28,6 +28,10 @@ internal static class HeapGuard
         }
     }
 
+    /// <summary>True if a response of this size fits into the free memory twice: it may be copied when it is encoded.</summary>
+    public static bool HasRoomFor(long bytes) =>
+        2 * bytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
+
     /// <summary>Frees the garbage of the start. Returns its memory to the operating system if that is quick.</summary>
     /// <param name="liveBytes">Approximate size of what remains.</param>
     public static void CollectAfterStart(long liveBytes)

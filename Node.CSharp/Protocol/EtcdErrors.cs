@@ -54,6 +54,10 @@ internal static class EtcdErrors
     public static EtcdException NoSpace =>
         new(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
 
+    public static EtcdException ResponseTooLarge => new(
+        StatusCode.ResourceExhausted,
+        "etcdserver: not enough memory for the response; request fewer values at once (any writes in the request were applied)");
+
     /// <summary>etcd declares this as ResourceExhausted, but its server sends Unknown.</summary>
     public static EtcdException TooManyRequests => new(StatusCode.Unknown, "etcdserver: too many requests");
 

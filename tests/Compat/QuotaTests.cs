@@ -137,6 +137,26 @@ public sealed class QuotaTests : IDisposable
         await Eventually.Holds(() => server.Log.Contains(reason, StringComparison.Ordinal), "the log names the limit");
     }
 
+    [Fact]
+    public async Task A_range_that_exceeds_the_memory_is_refused_and_can_be_read_in_parts()
+    {
+        using var server = await SingleServer.StartAsync(
+            Tools.KvNode, Path.Combine(_directory.FullName, "small"),
+            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{768 << 20:X}", ["ETCD_QUOTA_BACKEND_BYTES"] = "1G" });
+        var value = ByteString.CopyFrom(new byte[500_000]);
+        for (var i = 0; i < 1_600; i++)
+        {
+            await server.Client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"k{i:0000}"), Value = value });
+        }
+
+        var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l") };
+        var refused = await Assert.ThrowsAsync<RpcException>(async () => await server.Client.Kv.RangeAsync(all));
+
+        Assert.Contains("not enough memory for the response", refused.Status.Detail, StringComparison.Ordinal);
+        all.Limit = 5;
+        Assert.Equal(Enumerable.Repeat(value, 5), (await server.Client.Kv.RangeAsync(all)).Kvs.Select(row => row.Value));
+    }
+
     private static async Task CompactAsync(string url)
     {
         using var client = new Client(url);

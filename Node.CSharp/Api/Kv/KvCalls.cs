@@ -136,7 +136,7 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
         var (error, reply) = state.Range(range);
         _metrics.TimeRange(started, error == StoreError.None);
         StoreErrors.ThrowIfAny(error);
-        return range.KeysOnly || reply.IsInMemory
+        return range.KeysOnly || reply.DiskBytes == 0
             ? new(KvMessages.ToProto(reply, headers.At(reply.Revision), range.KeysOnly))
             : LoadAsync(reply);
     }

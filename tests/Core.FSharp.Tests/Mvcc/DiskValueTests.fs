@@ -153,6 +153,23 @@ let ``comparisons read a value only if the checksum cannot decide`` () =
     Assert.Equal(3, file.Reads)
 
 [<Fact>]
+let ``values that are too large to keep in memory are still sorted by all of their bytes`` () =
+    let store = TestStore()
+    let start = String('v', 700_000)
+
+    for i in 0..99 do
+        store.Put($"k%02d{i}", start + $"%02d{i * 37 % 100}") |> ignore
+
+    let byValue = Ask.range "k" "l"
+    byValue.SortTarget <- SortTarget.Value
+    byValue.SortOrder <- SortOrder.Ascend
+
+    Assert.Equal<string list>(
+        [ for i in List.sortBy (fun i -> i * 37 % 100) [ 0..99 ] -> $"k%02d{i}" ],
+        store.Keys byValue
+    )
+
+[<Fact>]
 let ``a put that keeps the value does not read it`` () =
     let store = TestStore()
     store.Put("a", "value") |> ignore
@@ -185,12 +202,12 @@ let ``loading a reply leaves the state as it is`` () =
     let file = MemoryFile(IsCached = false)
     moveAll file store
     let reply = store.Range(Ask.range "a" "")
-    Assert.False reply.IsInMemory
+    Assert.Equal(5L, reply.DiskBytes)
     Assert.Null(reply.Rows[0].Load false)
 
     let loaded = reply.Map(fun row -> row.Load true) :?> RangeReply
 
-    Assert.True loaded.IsInMemory
+    Assert.Equal(0L, loaded.DiskBytes)
     Assert.Equal("value", Text.ofBytes loaded.Rows[0].Value)
     Assert.NotNull reply.Rows[0].Place
     Assert.Equal(1, file.Reads)

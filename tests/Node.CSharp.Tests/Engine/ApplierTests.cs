@@ -30,8 +30,7 @@ public sealed class ApplierTests
             StoreState.Create(1, [new Member(7, "a", ["http://127.0.0.1:1"], [], false)]),
             _mailbox,
             _proposals,
-            new ReadGate(_mailbox, HostServices.OfProcess, timeout, timeout),
-            TestNode.Values());
+            new ReadGate(_mailbox, HostServices.OfProcess, timeout, timeout));
         _applier.Published += batch => _published.Add(batch.After);
     }
 

@@ -19,7 +19,7 @@ public sealed class ReadGateTests
         var reads = new ReadGate(mailbox, HostServices.OfProcess, timeout, timeout);
         var proposals = new ProposalTable(HostServices.OfProcess, timeout);
         var applier = new Applier(
-            TestNode.Context(), StoreState.Create(1, []), mailbox, proposals, reads, TestNode.Values());
+            TestNode.Context(), StoreState.Create(1, []), mailbox, proposals, reads);
         var put = CommandCodec.Encode(0, Command.NewPut(new PutRequest("k"u8.ToArray(), new byte[1], 0)));
         using var together = new Barrier(2);
         var applying = new Thread(() =>

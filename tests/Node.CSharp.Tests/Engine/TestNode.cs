@@ -4,7 +4,6 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
-using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Tests.Engine;
 
@@ -14,7 +13,4 @@ internal static class TestNode
     public static NodeContext Context(NodeOptions? options = null, TimeProvider? clock = null) => new(
         MemberId: 1, ClusterId: 1, options ?? new NodeOptions(), HostServices.OfProcess with { Clock = clock ?? TimeProvider.System }, new NodeMetrics(),
         NullLogger.Instance, fault => Assert.Fail(fault.ToString()), CancellationToken.None);
-
-    /// <summary>For an applier whose values are small.</summary>
-    public static ValueMover Values() => new(Context(), new ValueDirectory(new NullDisk(), "values"));
 }
