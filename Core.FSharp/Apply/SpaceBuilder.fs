@@ -125,7 +125,10 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
             |> ValueOption.map (fun history -> {
                 Keys = KeyTree.Build keys
                 History = history
-                Pages = pages.Seal()
+                Pages = {
+                    pages.Seal() with
+                        DiskBytes = pagesByFile.Values |> Seq.sumBy _.Seal().DiskBytes
+                }
                 Revision = revision
                 CompactRevision = compacted
                 SweepFrom = RevisionKey(compacted + 1L, 0L)

@@ -100,6 +100,9 @@ type StoreState internal (data: StoreData) =
     /// The memory that the rows of `SizeBytes` need, without values of 1 KiB and more.
     member _.MemoryBytes: int64 = space.MemoryBytes
 
+    /// The part of `SizeBytes` that consists of values in files.
+    member _.DiskBytes: int64 = space.Pages.DiskBytes
+
     /// Number of rows in memory, live and historical. Like `SizeBytes`, it can differ between members.
     member _.RowCount: int64 = int64 space.History.Weight
 

@@ -13,12 +13,15 @@ type internal Pages = {
     OnDisk: RowPage
     /// Pages that have lost more than half of their rows. `Repack` moves the others.
     Sparse: Fifo<RowPage>
+    /// Size of the values that are in files.
+    DiskBytes: int64
 } with
 
     static member Empty: Pages = {
         InMemory = null
         OnDisk = null
         Sparse = Fifo<RowPage>.Empty
+        DiskBytes = 0L
     }
 
 /// Adds rows to pages and releases them. Use it for one batch, on one thread.
@@ -30,6 +33,7 @@ type internal PageWriter(start: Pages) =
     let mutable inMemory = start.InMemory
     let mutable onDisk = start.OnDisk
     let mutable sparse = start.Sparse
+    let mutable diskBytes = start.DiskBytes
 
     static let write (page: RowPage) (offset: int) (size: int) (row: Row) : RowRef =
         let packed = RowRef.Write(page, offset, row)
@@ -54,6 +58,7 @@ type internal PageWriter(start: Pages) =
         let size = RowRef.SizeOf row
 
         if not (isNull row.Place) then
+            diskBytes <- diskBytes + int64 row.ValueLength
             append &onDisk row.Place.File size row
         elif RowBytes.isLarge row.ValueLength then
             // The value will move to a file, which must free its memory.
@@ -65,6 +70,9 @@ type internal PageWriter(start: Pages) =
     /// Called for each row that leaves the state, or its page.
     member _.Release(page: RowPage, row: Row) : unit =
         page.LiveBytes <- page.LiveBytes - RowRef.SizeOf row
+
+        if not (isNull page.File) then
+            diskBytes <- diskBytes - int64 row.ValueLength
 
         if
             2L * int64 page.LiveBytes < int64 page.Length
@@ -87,4 +95,5 @@ type internal PageWriter(start: Pages) =
         // A closed page would keep its file from being deleted.
         OnDisk = if isNull onDisk || onDisk.IsClosed then null else onDisk
         Sparse = sparse
+        DiskBytes = diskBytes
     }

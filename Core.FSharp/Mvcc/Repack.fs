@@ -42,6 +42,7 @@ type internal Repack(start: Keyspace, token: EditToken) =
                 let entry = entryOf packed
 
                 if Versions.isRetained entry packed start.CompactRevision then
+                    pages.Release(page, row)
                     put entry row
                     visits <- visits + VisitsPerMove
 

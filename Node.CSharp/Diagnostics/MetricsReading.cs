@@ -56,6 +56,14 @@ internal sealed record MetricsReading
     /// <summary>Total size of keys and values written since the state was loaded.</summary>
     public long PutBytes { get; init; }
 
+    /// <summary>Size of the values that are in files.</summary>
+    public long DiskValueBytes { get; init; }
+
+    /// <summary>Size of these files, including unused space.</summary>
+    public long ValueFileBytes { get; init; }
+
+    public long DamagedValues { get; init; }
+
     /// <summary>The effective quota.</summary>
     public long QuotaBytes { get; init; }
 

@@ -144,6 +144,9 @@ internal sealed class StateMetrics
         Gauge(factory, "etcd_server_quota_backend_bytes", "Quota of the store, in bytes.", r => r.QuotaBytes);
         Gauge(factory, "kv_store_memory_bytes", "Memory for keys, history and values under 1 KiB, in bytes.", r => r.StoreMemoryBytes);
         Gauge(factory, "kv_store_memory_limit_bytes", "Limit of this memory, in bytes; 0 for none.", r => r.MemoryLimitBytes);
+        Gauge(factory, "kv_values_on_disk_bytes", "Size of the values that are in files, in bytes.", r => r.DiskValueBytes);
+        Gauge(factory, "kv_value_files_bytes", "Size of the files with values, including unused space, in bytes.", r => r.ValueFileBytes);
+        Counter(factory, "kv_values_damaged_total", "Reads that found a damaged value on this member's disk.", r => r.DamagedValues);
     }
 
     private void AddStore(MetricFactory factory)

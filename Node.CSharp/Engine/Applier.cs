@@ -11,8 +11,7 @@ namespace Kv.Node.Engine;
 
 /// <summary>Applies committed entries in batches. Each batch publishes a new <see cref="StoreState"/> and then
 /// completes its callers.</summary>
-internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mailbox, ProposalTable proposals, ReadGate reads, ValueMover values)
-    : IWork
+internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mailbox, ProposalTable proposals, ReadGate reads) : IWork
 {
     /// <summary>Maximum number of entries applied before the state is published.</summary>
     private const int EntriesMax = 2_048;
@@ -32,7 +31,9 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     private long _waitingBytes;
     private int _restoring;
 
-    public WorkSignal Signal { get; } = new();
+    public WorkSignal Signal => Copies.Signal;
+
+    public ValueCopies Copies { get; } = new(node);
 
     /// <summary>The latest published state. Reading it costs one volatile read.</summary>
     public StoreState State => Volatile.Read(ref _state);
@@ -103,7 +104,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         }
 
         ApplyCollected();
-        Volatile.Write(ref _state, values.Step(_sweep.RemoveSlice(_state, Signal), Signal));
+        Volatile.Write(ref _state, Copies.Apply(_sweep.RemoveSlice(_state, Signal)));
     }
 
     private static long BytesOf(ReadOnlySpan<Entry> entries)
@@ -146,7 +147,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
             {
                 ApplyCollected();
                 // A long backlog must not keep its values in memory.
-                Volatile.Write(ref _state, values.Step(_state, Signal));
+                Volatile.Write(ref _state, Copies.Apply(_state));
             }
 
             _entries.Add(entry);
@@ -198,7 +199,6 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     {
         Volatile.Write(ref _state, batch.After);
         reads.Advance(batch.After);
-        values.OnApplied(batch);
         Published?.Invoke(batch);
     }
 }

@@ -37,6 +37,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly Applier _applier;
     private readonly SnapshotKeeper _snapshots;
     private readonly ValueMover _values;
+    private readonly ValueCleaner _cleaner;
     private readonly MemberList _members;
     private readonly RevisionRecorder _revisions;
     private readonly CancellationTokenSource _stopping = new();
@@ -60,11 +61,12 @@ internal sealed class NodeEngine : IAsyncDisposable
 
         _proposals = new ProposalTable(host, Context.RequestTimeout);
         _reads = new ReadGate(_mailbox, host, Context.RequestTimeout, ReadRetryAfter);
-        _values = new ValueMover(Context, storage.Values);
-        _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads, _values);
+        _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads);
         var guard = new PromotionGuard(network.Send) { IsActive = IsUnproven };
         _log = new LogWriter(storage.Log, _mailbox, guard.Send, metrics);
         _snapshots = new SnapshotKeeper(Context, storage.Snapshots, _log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
+        _values = new ValueMover(Context, storage.Values, _applier.Copies);
+        _cleaner = new ValueCleaner(Context, storage.Values, _applier.Copies, _values, _snapshots, () => _ = TryPublishAsync(Context.Stopping));
         SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier);
         Leadership = new Leadership(Context, new LeadershipHistory(NameOf, clock));
         Raft = new RaftLoop(
@@ -72,7 +74,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             _mailbox, _proposals, _reads, _log, _applier, SnapshotExchange, network, guard, Leadership);
 
         Quota = new StoreQuota(options, logger);
-        Store = new ReplicatedStore(Context, Quota, _mailbox, _proposals, _reads, _applier, _log, Raft)
+        Store = new ReplicatedStore(Context, Quota, _mailbox, _proposals, _reads, _applier, _values, _log, Raft)
         {
             RecoveredIndex = storage.Entries is [.., var last] ? last.Index : storage.State.AppliedIndex,
         };
@@ -118,6 +120,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _applier.Applying += Leases.OnApplying;
         _applier.Applying += v2.OnApplying;
         _applier.Published += batch => _members.Update(batch.After);
+        _applier.Published += _values.OnApplied;
         _applier.Completed += _snapshots.OnApplied;
 
         // Heartbeats have their own timer and thread, so that other work cannot delay them.
@@ -126,6 +129,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping = new PeriodicTasks(clock, HousekeepingInterval, OnFault);
         _housekeeping.Every(HousekeepingInterval, Leases.Tick);
         _housekeeping.Every(HousekeepingInterval, () => upgrades.Check(Store));
+        _housekeeping.Every(HousekeepingInterval, () => _cleaner.Check(Store.State));
         _housekeeping.Every(2 * HousekeepingInterval, ExpireProposals);
         _housekeeping.Every(5 * HousekeepingInterval, quotaAlarm.ClearIfRoom);
         _housekeeping.Every(5 * HousekeepingInterval, quotas.Check);
@@ -134,9 +138,11 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, EtcdComparison.Check);
         _housekeeping.Every(5 * HousekeepingInterval, () => _members.NotifyRemoved(Store.State));
         _housekeeping.Every(5 * HousekeepingInterval, () => _snapshots.Consider(Store.State));
+        _housekeeping.Every(5 * HousekeepingInterval, () => _values.Consider(() => Store.State));
 #if !SIMULATION
         _housekeeping.Every(5 * HousekeepingInterval, HeapGuard.Check);
 #endif
+        _housekeeping.Every(storage.Values.Options.ReleaseInterval, _cleaner.Release);
         _housekeeping.Every(ValueRepair.CheckInterval, Values.CheckNext);
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         _housekeeping.Every(RevisionRecorder.Interval, RecordRevision);
@@ -231,28 +237,23 @@ internal sealed class NodeEngine : IAsyncDisposable
     /// member as started, so it could not rejoin if it crashed before that.</summary>
     public async Task PublishAsync(CancellationToken token)
     {
-        var urls = Context.Options.AdvertiseClientUrls.Select(u => u.OriginalString.TrimEnd('/')).ToArray();
-        var publish = Command.NewMemberPublish(Context.MemberId, Context.Options.Name, urls);
         await _log.Begun.WaitAsync(token);
-        while (true)
+        while (await TryPublishAsync(token) is { } error)
         {
-            token.ThrowIfCancellationRequested();
-            try
+            if (Store.IsStopped)
             {
-                await Store.ProposeOwnAsync(publish, token).AsTask().WaitAsync(token);
-                if (_recoveredBytes > RecoveredBytesMax)
-                {
-                    await _values.WhenMovedAsync().WaitAsync(token);
-                    HeapGuard.CollectAfterStart(Store.State.MemoryBytes);
-                }
+                throw error;
+            }
 
-                break;
-            }
-            catch (EtcdException error) when (!Store.IsStopped)
-            {
-                Context.Logger.PublishRetried(error.Message);
-                await Context.PauseAsync(token);
-            }
+            Context.Logger.PublishRetried(error.Message);
+            await Context.PauseAsync(token);
+        }
+
+        if (_recoveredBytes > RecoveredBytesMax)
+        {
+            await _values.FinishAsync();
+            await _applier.Copies.WhenAppliedAsync().WaitAsync(token);
+            HeapGuard.CollectAfterStart(Store.State.MemoryBytes);
         }
     }
 
@@ -290,8 +291,25 @@ internal sealed class NodeEngine : IAsyncDisposable
         _revisions.Flush();
         await _snapshots.FinishAsync();
         await _values.FinishAsync();
+        await _cleaner.FinishAsync();
         _storage.Dispose();
         _stopping.Dispose();
+    }
+
+    /// <summary>Returns null if the member was published, otherwise the error.</summary>
+    private async Task<EtcdException?> TryPublishAsync(CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        var urls = Context.Options.AdvertiseClientUrls.Select(u => u.OriginalString.TrimEnd('/')).ToArray();
+        try
+        {
+            await Store.ProposeOwnAsync(Command.NewMemberPublish(Context.MemberId, Context.Options.Name, urls), token).AsTask().WaitAsync(token);
+            return null;
+        }
+        catch (EtcdException error)
+        {
+            return error;
+        }
     }
 
     /// <summary>True for a learner that follows an untested etcd release, until its data has matched that of the etcd
@@ -396,6 +414,9 @@ internal sealed class NodeEngine : IAsyncDisposable
             Features = [.. FeatureGates.Of(Context.Options)],
             StoreBytes = StoreQuota.BytesOf(state),
             PutBytes = state.PutBytes,
+            DiskValueBytes = state.DiskBytes,
+            ValueFileBytes = _storage.Values.Bytes,
+            DamagedValues = _storage.Values.DamagedCount,
             QuotaBytes = Quota.Bytes,
             StoreMemoryBytes = state.MemoryBytes,
             MemoryLimitBytes = Quota.MemoryBytes,

@@ -12,8 +12,8 @@ namespace Kv.Node.Engine;
 /// <summary>Provides the applied state, proposals and linearizable reads to services and engine components.
 /// Thread-safe.</summary>
 internal sealed class ReplicatedStore(
-    NodeContext node, StoreQuota quota, Mailbox mailbox, ProposalTable proposals, ReadGate reads, Applier applier, LogWriter log,
-    RaftLoop loop)
+    NodeContext node, StoreQuota quota, Mailbox mailbox, ProposalTable proposals, ReadGate reads, Applier applier, ValueMover values,
+    LogWriter log, RaftLoop loop)
 {
     /// <summary>If fewer callers than this are waiting, a proposal is appended on the caller's thread.</summary>
     private const int FewCallers = 4;
@@ -228,6 +228,11 @@ internal sealed class ReplicatedStore(
         if (log.Shortage is { } shortage && !command.IsMemberPublish)
         {
             throw shortage.IsForWantOfRoom ? EtcdErrors.NoSpace : EtcdErrors.Unhealthy;
+        }
+
+        if (cost > DiskValue.LargeBytes && values.IsBehind)
+        {
+            throw EtcdErrors.TooManyRequests;
         }
 
         var part = Tracing.StartPart("propose");

@@ -37,6 +37,8 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     public Func<ulong, ulong> LimitRelease { get; set; } = index => index;
 
     private readonly Lock _lock = new();
+    private volatile bool _isRequested;
+    private ulong _oldestIndex;
     private long _failedAt;
     private ulong _lastIndex = lastIndex;
     private long _lastBytes = lastBytes;
@@ -53,6 +55,12 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>The same when the last snapshot was started.</summary>
     private (long Bytes, long Changes) _saved;
     private Task _running = Task.CompletedTask;
+
+    /// <summary>Index of the oldest snapshot on disk; 0 until one was taken.</summary>
+    public ulong OldestIndex => Volatile.Read(ref _oldestIndex);
+
+    /// <summary>Takes a snapshot as soon as there is an entry after the last one.</summary>
+    public void Request() => _isRequested = true;
 
     /// <summary>Called by the applier after each batch.</summary>
     /// <param name="bytes">Size of its entries.</param>
@@ -75,6 +83,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
             if (_running.IsCompleted && IsDue(state))
             {
                 var saved = _applied;
+                _isRequested = false;
                 _running = node.Host.Threads.Run(() => Run(state, saved));
             }
         }
@@ -90,7 +99,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         var isSlow = _applied.Changes - _saved.Changes >= ChangesMax && node.Clock.GetElapsedTime(_last.At) >= TimeShare * _last.Took;
         return state.AppliedIndex == _appliedIndex
             && state.AppliedIndex > _lastIndex
-            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || isSlow)
+            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || isSlow || _isRequested)
             && (_failedAt == 0 || node.Clock.GetElapsedTime(_failedAt) >= RetryPause);
     }
 
@@ -120,7 +129,8 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         node.Metrics.SnapshotSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
         node.Metrics.SnapshotFsyncDuration.Observe(info.SyncTime.TotalSeconds);
         (_lastIndex, _lastBytes) = (state.AppliedIndex, store.CurrentBytes);
-        log.Enqueue(state.Mark, LimitRelease(store.Prune(KeptCount)));
+        Volatile.Write(ref _oldestIndex, store.Prune(KeptCount));
+        log.Enqueue(state.Mark, LimitRelease(_oldestIndex));
         node.Logger.SnapshotTaken(state.AppliedIndex, info.SizeBytes);
         node.Recorder?.Note(NoteKind.SnapshotTaken, numbers: [state.AppliedIndex, (ulong)info.SizeBytes]);
     }

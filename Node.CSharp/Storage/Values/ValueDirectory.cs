@@ -22,6 +22,7 @@ internal sealed class ValueDirectory
     private readonly ConcurrentDictionary<string, IValueFile[]> _kept = new(StringComparer.Ordinal);
     private long _last;
     private long _bytes;
+    private long _damaged;
 
     public ValueDirectory(IDisk disk, string directory, ValueOptions? options = null)
     {
@@ -43,6 +44,12 @@ internal sealed class ValueDirectory
 
     /// <summary>True after a damaged value was found. <see cref="ValueFile.IsDamaged"/> names the file.</summary>
     public bool HasDamage { get; set; }
+
+    /// <summary>Number of reads that found a damaged value.</summary>
+    public long DamagedCount => Interlocked.Read(ref _damaged);
+
+    /// <summary>True if <see cref="DeleteUnused"/> has something to do.</summary>
+    public bool HasUnused => !_unused.IsEmpty || _found.Count > 0;
 
     /// <summary>Returns a damaged value from another member; null if none has it. May block.</summary>
     public Func<DamagedValue, byte[]?> FindElsewhere { get; set; } = _ => null;
@@ -145,6 +152,7 @@ internal sealed class ValueDirectory
     /// <exception cref="DamagedValueException">No other member has it.</exception>
     internal void Restore(ValueFile file, DamagedValue value, Span<byte> into)
     {
+        Interlocked.Increment(ref _damaged);
         (FindElsewhere(value) ?? throw new DamagedValueException(value)).CopyTo(into);
         (file.IsDamaged, HasDamage) = (true, true);
     }

@@ -19,4 +19,10 @@ internal sealed record ValueOptions
 
     /// <summary>Unused space that is not worth reclaiming.</summary>
     public long WasteBytes { get; init; } = 1L << 30;
+
+    /// <summary>If values of this total size are waiting for the disk, further large ones are rejected.</summary>
+    public long BacklogBytes { get; init; } = Math.Max(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
+
+    /// <summary>Time between the snapshots that are taken only to release files.</summary>
+    public TimeSpan ReleaseInterval { get; init; } = TimeSpan.FromSeconds(30);
 }

@@ -18,6 +18,9 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     private DiskValue? _previous;
 #endif
 
+    /// <summary>The file that receives the next values; null before the first one.</summary>
+    public ValueFile? File => _file;
+
     /// <summary>Total size of the values that were found in files or written to one.</summary>
     public long ValueBytes { get; private set; }
 

@@ -113,6 +113,12 @@ let ``a state does not keep a file whose values have moved`` () =
     GC.Collect()
 
     Assert.False file.IsAlive
+
+    Assert.Equal(
+        rows store.State |> List.sumBy (fun row -> int64 row.ValueLength),
+        store.State.DiskBytes
+    )
+
     Assert.Equal("5000", Text.ofBytes (store.State.Get(Text.bytes "k1000", 0L)).Value)
 
 [<Fact>]

@@ -4,7 +4,6 @@ using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Platform;
-using Kv.Node.Platform.Threads;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Leases;
 using Xunit;
@@ -21,11 +20,16 @@ public sealed class ValueMoverTests
 
     private readonly FaultDisk _disk = new();
     private readonly ManualClock _clock = new();
+    private readonly ValueCopies _copies;
     private readonly ValueMover _mover;
 
-    public ValueMoverTests() => _mover = new ValueMover(
-        TestNode.Context(clock: _clock),
-        new ValueDirectory(_disk, Directory, new ValueOptions { LargeBytes = ValueBytes, FreshBytes = 500, StepBytes = 1_000, FileBytes = 1_000 }));
+    public ValueMoverTests()
+    {
+        var node = TestNode.Context(clock: _clock);
+        var options = new ValueOptions { LargeBytes = ValueBytes, FreshBytes = 500, StepBytes = 1_000, FileBytes = 1_000, BacklogBytes = 2_500 };
+        _copies = new ValueCopies(node);
+        _mover = new ValueMover(node, new ValueDirectory(_disk, Directory, options), _copies);
+    }
 
     [Fact]
     public async Task All_large_values_move_except_the_newest()
@@ -66,9 +70,12 @@ public sealed class ValueMoverTests
         _disk.Full = FullFor.Nothing;
         state = await ConsiderAsync(state, 1_000);
         Assert.All(Rows(state), row => Assert.Null(row.Place));
+        Assert.True(_mover.IsBehind);
         _clock.Advance(TimeSpan.FromSeconds(10));
-        state = await ConsiderAsync(state, 1_000);
+        _mover.Consider(() => state);
+        state = await ApplyAsync(state);
 
+        Assert.False(_mover.IsBehind);
         Assert.Equal(15, Rows(state).Count(row => row.Place is not null));
     }
 
@@ -79,7 +86,7 @@ public sealed class ValueMoverTests
         var received = State(Puts, ValueBytes);
 
         _mover.OnApplied(new AppliedBatch(received, received, [], []));
-        received = await RunRoundAsync(_mover, received);
+        received = await ApplyAsync(received);
 
         Assert.Equal(15, Rows(received).Count(row => row.Place is not null));
     }
@@ -90,7 +97,9 @@ public sealed class ValueMoverTests
         await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory);
 
-        await RunRoundAsync(new ValueMover(TestNode.Context(), values), State(0));
+        var cleaner = new ValueCleaner(TestNode.Context(), values, _copies, _mover, snapshots: null!, write: null!);
+        cleaner.Check(State(0));
+        await cleaner.FinishAsync();
 
         Assert.Empty(_disk.Paths());
     }
@@ -121,22 +130,15 @@ public sealed class ValueMoverTests
 
     private static IEnumerable<Row> Rows(StoreState state) => state.RowsAfter(null);
 
-    /// <summary>Acts as the applier until the mover is done.</summary>
-    private static async Task<StoreState> RunRoundAsync(ValueMover mover, StoreState state)
-    {
-        using var signal = new WorkSignal();
-        do
-        {
-            await mover.FinishAsync();
-            state = mover.Step(state, signal);
-        }
-        while (!mover.WhenMovedAsync().IsCompleted);
-        return state;
-    }
-
     private Task<StoreState> ConsiderAsync(StoreState state, int appliedBytes)
     {
         _mover.OnApplied(new AppliedBatch(state, state, [new Entry(1, 1, EntryKind.Normal, new byte[appliedBytes])], []));
-        return RunRoundAsync(_mover, state);
+        return ApplyAsync(state);
+    }
+
+    private async Task<StoreState> ApplyAsync(StoreState state)
+    {
+        await _mover.FinishAsync();
+        return _copies.Apply(state);
     }
 }

@@ -17,7 +17,15 @@ internal sealed class RunningNode : IAsyncDisposable
     public static readonly TimeSpan Patience = Eventually.Patience;
 
     /// <summary>All values move to small files immediately, so that every test of the API also reads from disk.</summary>
-    private static readonly ValueOptions ValuesOnDisk = new() { LargeBytes = 1, FreshBytes = 0, StepBytes = 1, FileBytes = 100_000, WasteBytes = 400_000 };
+    private static readonly ValueOptions ValuesOnDisk = new()
+    {
+        LargeBytes = 1,
+        FreshBytes = 0,
+        StepBytes = 1,
+        FileBytes = 100_000,
+        WasteBytes = 400_000,
+        ReleaseInterval = TimeSpan.FromSeconds(1),
+    };
 
     private readonly DirectoryInfo _directory;
     private readonly NodeParts _parts;

@@ -56,11 +56,29 @@ public sealed class ValuesOnDiskTests
                     await node.CallAsync<CompactionRequest, CompactionResponse>("KV", "Compact", new CompactionRequest { Revision = revision });
                 }
 
-                return Files(node).Sum(file => file.Length) < written / 4;
+                return FileBytes(node) < written / 4;
             },
             "deleted files");
 
         Assert.Equal(Value(0), (await GetAsync(node, "kept")).Kvs[0].Value);
+    }
+
+    [Fact]
+    public async Task Deleting_and_compacting_frees_the_disk_without_further_writes()
+    {
+        await using var node = await RunningNode.StartAsync(configure: options => options with { SnapshotCount = 100 });
+        for (var i = 0; i < 300; i++)
+        {
+            await PutAsync(node, i % 10 == 0 ? $"kept/{i}" : $"old/{i}", i);
+        }
+
+        await MovedAsync(node, "old/299");
+        var deleted = await node.CallAsync<DeleteRangeRequest, DeleteRangeResponse>(
+            "KV", "DeleteRange", new DeleteRangeRequest { Key = Text("old/"), RangeEnd = Text("old0") });
+        await node.CallAsync<CompactionRequest, CompactionResponse>("KV", "Compact", new CompactionRequest { Revision = deleted.Header.Revision });
+
+        await Eventually.Holds(() => FileBytes(node) < 100 * ValueBytes, "deleted files");
+        Assert.Equal(Value(150), (await GetAsync(node, "kept/150")).Kvs[0].Value);
     }
 
     [Fact]
@@ -99,6 +117,9 @@ public sealed class ValuesOnDiskTests
             return node.Engine.Store.State.Get(Text(key).Memory, 0).Place is not null;
         },
         "a value on disk");
+
+    /// <summary>A file can be deleted while the directory is read.</summary>
+    private static long FileBytes(RunningNode node) => Files(node).Sum(file => file.Exists ? file.Length : 0);
 
     private static FileInfo[] Files(RunningNode node) =>
         new DirectoryInfo(Path.Combine(node.DataDirectory, "member", "values")).GetFiles("*.values");

@@ -1,0 +1,122 @@
+// Reclaiming the space of a file takes three steps: its remaining values are copied, new snapshots replace those that refer to it,
+// and a garbage collection finds that no state refers to it either.
+using Kv.Core.Apply;
+using Kv.Core.Mvcc;
+using Kv.Node.Storage.Values;
+
+namespace Kv.Node.Engine;
+
+/// <summary>Empties and deletes the files with values that are mostly unused or damaged. Its methods are called by one thread.</summary>
+/// <param name="write">Starts a write that changes nothing. Each snapshot needs a new log index.</param>
+internal sealed class ValueCleaner(
+    NodeContext node, ValueDirectory values, ValueCopies copies, ValueMover mover, SnapshotKeeper snapshots, Action write)
+{
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>Completes with the index from which states no longer refer to the emptied files; null if none have to be released.</summary>
+    private volatile Task<ulong>? _emptied;
+
+    /// <summary>The smallest size of the unused space since the last cleaning.</summary>
+    private long _checkedWaste;
+
+    /// <summary>Cleans the files if enough space has become unused, or if one is damaged.</summary>
+    public void Check(StoreState state)
+    {
+        if (!_running.IsCompleted || _emptied is { IsCompleted: false })
+        {
+            return;
+        }
+
+        var waste = values.Bytes - state.DiskBytes;
+        _checkedWaste = Math.Min(_checkedWaste, waste);
+        var cleans = (values.HasDamage || waste - _checkedWaste >= Math.Max(values.Options.WasteBytes, state.DiskBytes / 2)) && !copies.IsPausing;
+        if (cleans || values.HasUnused)
+        {
+            _running = node.Host.Threads.Run(() => Run(cleans ? state : null, waste));
+        }
+    }
+
+    /// <summary>Replaces a snapshot that still refers to emptied files. Without writes, that would never happen.</summary>
+    public void Release()
+    {
+        if (!_running.IsCompleted || _emptied is not { IsCompleted: true } emptied)
+        {
+            return;
+        }
+
+        if (snapshots.OldestIndex > emptied.Result)
+        {
+            _emptied = null;
+            Collect();
+        }
+        else
+        {
+            snapshots.Request();
+            write();
+        }
+    }
+
+    /// <summary>Waits for the work in progress.</summary>
+    public Task FinishAsync() => _running;
+
+    /// <summary>Without this, unused files could stay for hours, because the runtime rarely collects old objects.</summary>
+    private static void Collect()
+    {
+#if !SIMULATION
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+#endif
+    }
+
+    private void Run(StoreState? state, long waste)
+    {
+        try
+        {
+            values.DeleteUnused();
+            if (state is not null)
+            {
+                _checkedWaste = waste + Clean(state);
+                _emptied = copies.WhenAppliedAsync();
+                Collect();
+            }
+        }
+        catch (Exception fault)
+        {
+            node.OnFault(fault);
+        }
+    }
+
+    /// <summary>Copies the values out of sparse and damaged files, and returns their size.</summary>
+    private long Clean(StoreState state)
+    {
+        values.HasDamage = false;
+        var open = mover.OpenFile;
+        var used = new Dictionary<IValueFile, long>();
+        foreach (var row in state.RowsAfter(null))
+        {
+            if (row.Place is { } place)
+            {
+                used[place.File] = used.GetValueOrDefault(place.File) + row.ValueLength;
+            }
+        }
+
+        var left = used.Keys.Cast<ValueFile>().Where(file => file.IsDamaged || (file != open && used[file] < file.Length / 2)).ToHashSet<IValueFile>();
+        // Fresh values go to other files, because they will be deleted at other times.
+        var writer = values.NewWriter();
+        if (left.Count > 0)
+        {
+            copies.TryCopy(state.RowsAfter(null).Where(row => row.Place is { } place && left.Contains(place.File)), writer);
+        }
+
+#if SIMULATION
+        if (Core.Mutants.Has(Core.Mutant.DeleteUsedValues))
+        {
+            used.Keys.ToList().ForEach(file => values.OnUnused((ValueFile)file));
+        }
+        else if (Core.Mutants.Has(Core.Mutant.DeleteKeptValues))
+        {
+            left.ToList().ForEach(file => values.OnUnused((ValueFile)file));
+        }
+#endif
+        return writer.ValueBytes;
+    }
+}
