@@ -11,7 +11,7 @@ using Xunit.Abstractions;
 namespace Kv.Simulation;
 
 /// <remarks>All tests are in one class, because a planted bug affects the whole process.</remarks>
-public sealed class SimulationTests(ITestOutputHelper output)
+public sealed partial class SimulationTests(ITestOutputHelper output)
 {
     private const ulong FirstSeed = 7_000_000;
 

@@ -24,6 +24,9 @@ internal sealed class BackupIdentity
     private readonly AppliedLog _log;
     private readonly string _cluster;
 
+    /// <summary>The names that other members reported. They can differ if several members began a backup.</summary>
+    private readonly HashSet<string> _reported = [];
+
     public BackupIdentity(ulong clusterId, IDisk disk, string path, AppliedLog log)
     {
         (_cluster, _disk, _path, _log) = (clusterId.ToString("x", CultureInfo.InvariantCulture), disk, path, log);
@@ -38,9 +41,18 @@ internal sealed class BackupIdentity
     /// <summary>The name of the cluster's backup; empty if unknown.</summary>
     public string Backup { get; private set; } = "";
 
+    /// <summary>This cluster as the owner of its backup; null if it is not known to have one.</summary>
+    public BackupOwner? Owner => Backup.Length > 0 ? new BackupOwner(_cluster, Backup) : null;
+
     /// <summary>Returns this cluster as the owner of a new backup; null if its log has no suitable entry yet.</summary>
     public BackupOwner? NewOwner(StoreState state)
     {
+        if (Owner is { } known)
+        {
+            // Members that are down now recognize only this name.
+            return known;
+        }
+
         foreach (var count in Searched)
         {
             var first = state.AppliedIndex > count ? state.AppliedIndex - count + 1 : 1;
@@ -57,7 +69,7 @@ internal sealed class BackupIdentity
     /// <summary>Returns true if a backup belongs to this cluster.</summary>
     public bool Owns(BackupOwner owner)
     {
-        if (owner.Cluster != _cluster || (owner.Backup != Backup && !HasEntry(owner.Backup)))
+        if (owner.Cluster != _cluster || (owner != Owner && !_reported.Contains(owner.Backup) && !HasEntry(owner.Backup)))
         {
             return false;
         }
@@ -66,8 +78,17 @@ internal sealed class BackupIdentity
         return true;
     }
 
-    /// <summary>Stores the name of the cluster's backup, as another member knows it.</summary>
-    public void Remember(string backup)
+    /// <summary>Notes the name of the cluster's backup as another member reports it.</summary>
+    public void Learn(string backup)
+    {
+        if (backup.Length > 0)
+        {
+            _reported.Add(backup);
+            Remember(Backup.Length > 0 ? Backup : backup);
+        }
+    }
+
+    private void Remember(string backup)
     {
         if (backup == Backup || backup.Length is 0 or > BytesMax)
         {

@@ -23,6 +23,10 @@ internal sealed class BackupKeeper
     /// <summary>Number of times that no member may report uploads before another one takes over.</summary>
     private const int MissedMax = 2;
 
+    /// <summary>Number of upload intervals after which a first backup begins even if most members do not report on it. They may
+    /// run without <c>--backup-to</c>.</summary>
+    private const int UnansweredMax = 6;
+
     /// <summary>A member counts as failed if it has not stored anything, or had nothing to store, for this long.</summary>
     private static readonly TimeSpan FailedAfter = TimeSpan.FromSeconds(20);
 
@@ -57,6 +61,7 @@ internal sealed class BackupKeeper
     private bool _isUploading;
     private long _uploadedAt;
     private int _missed;
+    private int _unanswered;
     private BackupReport _report;
 
     public BackupKeeper(
@@ -157,11 +162,6 @@ internal sealed class BackupKeeper
             _missed = mustUpload || other is not null ? 0 : _missed + 1;
             if (mustUpload || _missed >= MissedMax || (_isUploading && other is null))
             {
-                if (_identity.Backup.Length == 0)
-                {
-                    await AskAllAsync(ulong.MaxValue - 1);
-                }
-
                 await UploadAsync();
             }
             else if (_isUploading)
@@ -192,6 +192,16 @@ internal sealed class BackupKeeper
             await _store.ReadAsync(_node.Stopping);
         }
 
+        if (_identity.Owner is null || Report.Problem.Length > 0)
+        {
+            // A new member must not mistake a share that is not mounted for the cluster's first destination.
+            var hasMajority = await LearnFromOthersAsync();
+            if (_identity.Owner is null && !hasMajority && !(hasLeader && ++_unanswered > UnansweredMax))
+            {
+                return;
+            }
+        }
+
         if (await _writer.UploadAsync(TimesAfterAsync, _node.Stopping) is not { } state)
         {
             return;
@@ -211,6 +221,26 @@ internal sealed class BackupKeeper
         {
             _snapshot.Start(() => UploadSnapshotAsync(state));
         }
+    }
+
+    /// <summary>Adopts the name of the backup from the other members, and their progress if it is ahead.</summary>
+    /// <returns>True if a majority of the voters responded, including this member.</returns>
+    private async Task<bool> LearnFromOthersAsync()
+    {
+        var state = _store.State;
+        var answers = await Task.WhenAll(state.Members.Where(member => member.Id != _node.MemberId)
+            .Select(async member => (member.Id, Report: await AskAsync(member, ulong.MaxValue - 1))));
+        var voters = state.Configuration.Voters.Where(id => id == _node.MemberId || _network.IsOfEtcd(id) is not true).ToArray();
+        foreach (var other in answers.Select(answer => answer.Report).OfType<BackupReport>())
+        {
+            _identity.Learn(other.Backup);
+            if (other.IsUploading && other.Latest > Report.Latest)
+            {
+                Volatile.Write(ref _report, Report with { Uploader = other.Uploader, Index = other.Index, Latest = other.Latest });
+            }
+        }
+
+        return voters.Count(id => id == _node.MemberId || answers.Any(answer => answer.Id == id && answer.Report is not null)) > voters.Length / 2;
     }
 
     /// <summary>Runs next to the uploads of the log, which must not wait for a large snapshot.</summary>
@@ -239,7 +269,9 @@ internal sealed class BackupKeeper
                 return (true, null);
             }
 
-            if (await AskAsync(member, ulong.MaxValue - 1) is { IsUploading: true } report)
+            var report = await AskAsync(member, ulong.MaxValue - 1);
+            _identity.Learn(report?.Backup ?? "");
+            if (report is { IsUploading: true })
             {
                 return (false, report);
             }
@@ -250,13 +282,11 @@ internal sealed class BackupKeeper
 
     private async Task<EntryTimes> TimesAfterAsync(ulong index)
     {
-        var others = (await AskAllAsync(index)).OfType<BackupReport>().SelectMany(answer => answer.Times.Chunk(3))
+        var answers = await Task.WhenAll(_store.State.Members.Where(member => member.Id != _node.MemberId).Select(member => AskAsync(member, index)));
+        var others = answers.OfType<BackupReport>().SelectMany(answer => answer.Times.Chunk(3))
             .Where(mark => mark.Length == 3).Select(mark => new TimeMark((long)mark[0], mark[1], mark[2]));
         return new EntryTimes(_times.After(index), others);
     }
-
-    private Task<BackupReport?[]> AskAllAsync(ulong after) =>
-        Task.WhenAll(_store.State.Members.Where(member => member.Id != _node.MemberId).Select(member => AskAsync(member, after)));
 
     private async Task<BackupReport?> AskAsync(Member member, ulong after)
     {
@@ -265,13 +295,7 @@ internal sealed class BackupKeeper
             return null;
         }
 
-        var report = await LimitAsync(token => _calls.AskAsync(member, (peers, address, limit) => peers.BackupAsync(address, after, limit), token));
-        if (_identity.Backup.Length == 0 && report is not null)
-        {
-            _identity.Remember(report.Backup);
-        }
-
-        return report;
+        return await LimitAsync(token => _calls.AskAsync(member, (peers, address, limit) => peers.BackupAsync(address, after, limit), token));
     }
 
     private Task<KeySpaceHash?> HashOfAsync(Member member, long revision) =>

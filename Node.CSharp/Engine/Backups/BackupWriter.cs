@@ -170,11 +170,10 @@ internal sealed class BackupWriter(
         var owner = await destination.ReadOwnerAsync(token);
         if (owner is null)
         {
-            if (Index > 0)
+            // If there are snapshots, only the file with the owner is lost.
+            if (identity.Owner is not null && (await destination.ListAsync(BackupNames.Snapshots, token)).Count == 0)
             {
-                throw new BackupStoreException(
-                    $"{destination.Address} no longer contains the backup: check that the right file system is mounted there, or restart this "
-                    + "member to begin a new backup");
+                throw BackupStoreException.Missing(destination.Address);
             }
 
             if (identity.NewOwner(store.State) is not { } own)
@@ -189,7 +188,7 @@ internal sealed class BackupWriter(
         var archive = await BackupArchive.OpenAsync(destination, token);
         if (!isOurs && archive.Snapshots.Count == 0 && identity.NewOwner(store.State) is { } next)
         {
-            // The member that claimed the destination failed before it stored anything.
+            // An operator has prepared the destination, or the member that claimed it failed before it stored anything.
             isOurs = identity.Owns(await destination.ClaimAsync(next, token, replaces: true));
         }
 

@@ -9,13 +9,13 @@ using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Hosting.Commands;
 
-/// <summary><c>kvnode backup</c>: commands that read a backup made with <c>--backup-to</c>.</summary>
+/// <summary><c>kvnode backup</c>: commands for a backup made with <c>--backup-to</c>.</summary>
 internal static class BackupCommand
 {
     public const string Name = "backup";
 
     private const string Help = """
-        kvnode backup: reads a backup made with --backup-to.
+        kvnode backup: manages a backup made with --backup-to.
 
         Usage: kvnode backup COMMAND DIR|s3://BUCKET/PREFIX [flags]
 
@@ -23,6 +23,7 @@ internal static class BackupCommand
           list      Show which points in time can be restored.
           verify    Restore everything temporarily and compare it with the hashes of the cluster.
           keys      Print keys at a point in time as JSON.
+          init      Let a cluster that already has a backup begin a new one in an empty destination.
 
         kvnode backup COMMAND --help shows the flags of a command. To restore a cluster, use
         kvnode snapshot restore --from.
@@ -44,11 +45,13 @@ internal static class BackupCommand
                 return VerifyAsync(rest);
             case "keys":
                 return PrintKeysAsync(rest);
+            case "init":
+                return InitAsync(rest);
             case null or "help" or "--help" or "-help" or "-h":
                 System.Console.Out.Write(Help);
                 return Task.FromResult(0);
             case var other:
-                throw new OptionsException($"unknown command \"{other}\" for kvnode backup: expected list, verify or keys");
+                throw new OptionsException($"unknown command \"{other}\" for kvnode backup: expected list, verify, keys or init");
         }
     }
 
@@ -133,6 +136,26 @@ internal static class BackupCommand
         json.WriteEndArray();
         json.WriteString("count", Text(found.Count));
         json.WriteEndObject();
+        return 0;
+    }
+
+    private static async Task<int> InitAsync(string[] arguments)
+    {
+        var source = new BackupSource();
+        const string summary = """
+            Prepares an empty destination for a new backup. A cluster that already has a backup does not
+            write to an empty destination, because it may be a share that is not mounted. Run this as the
+            user of kvnode after you have deleted the backup or changed --backup-to. The first backup of a
+            cluster does not need it.
+            """;
+        if (!TryParse(source, "init", summary, [], arguments))
+        {
+            return 0;
+        }
+
+        using var store = source.OpenStore();
+        await store.PrepareAsync(CancellationToken.None);
+        System.Console.Out.WriteLine($"{store.Address} is ready for a new backup");
         return 0;
     }
 

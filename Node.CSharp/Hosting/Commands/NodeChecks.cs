@@ -46,7 +46,7 @@ internal static class NodeChecks
 
         if (options.Backup.To.Length > 0)
         {
-            yield return await BackupAsync(options.Backup, token);
+            yield return await BackupAsync(options.Backup, File.Exists(DataDirectory.Backup(options)), token);
         }
 
         yield return Data(options, out var isNew);
@@ -108,13 +108,20 @@ internal static class NodeChecks
     }
 
     /// <summary>Checks that the destination of the backup can be read. The node also starts without it.</summary>
-    private static async Task<CheckResult> BackupAsync(BackupOptions options, CancellationToken token)
+    /// <param name="hasBackup">Whether the member's cluster already has a backup.</param>
+    private static async Task<CheckResult> BackupAsync(BackupOptions options, bool hasBackup, CancellationToken token)
     {
         const string What = "backup";
         try
         {
             using var store = BackupStores.Open(options.To, options.KeyFile);
-            return new(CheckGrade.Ok, What, await store.ReadOwnerAsync(token) is { } owner
+            var owner = await store.ReadOwnerAsync(token);
+            if (owner is null && hasBackup)
+            {
+                return new(CheckGrade.Warning, What, BackupStoreException.Missing(options.ShownTo).Message);
+            }
+
+            return new(CheckGrade.Ok, What, owner is not null && owner != BackupOwner.None
                 ? $"{options.ShownTo} has the backup of cluster {owner.Cluster}"
                 : $"{options.ShownTo} has no backup yet");
         }

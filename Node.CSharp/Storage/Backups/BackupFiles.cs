@@ -40,6 +40,18 @@ internal static class BackupFiles
             ?? throw new BackupStoreException($"{store.Address} did not return {BackupNames.Owner} after it was written");
     }
 
+    /// <summary>Lets a cluster that already has a backup begin a new one in an empty destination.</summary>
+    /// <exception cref="BackupStoreException">The store failed or contains a backup.</exception>
+    public static async Task PrepareAsync(this IBackupStore store, CancellationToken token)
+    {
+        if ((await store.ListAsync(BackupNames.Snapshots, token)).Count + (await store.ListAsync(BackupNames.Log, token)).Count > 0)
+        {
+            throw new BackupStoreException($"{store.Address} already contains a backup: choose an empty directory or prefix");
+        }
+
+        await store.TryCreateAsync(BackupNames.Owner, JsonSerializer.SerializeToUtf8Bytes(BackupOwner.None, BackupJson.Default.BackupOwner), token);
+    }
+
     /// <summary>Stores a snapshot of a state. It counts as part of the backup only when this completes.</summary>
     /// <param name="put">Stores an object.</param>
     /// <param name="check">Called before the snapshot counts. May throw.</param>
@@ -130,7 +142,11 @@ internal static class BackupFiles
 /// cluster id, so the members also remember this name.</param>
 internal sealed record BackupOwner(
     [property: JsonPropertyName("cluster")] string Cluster,
-    [property: JsonPropertyName("backup")] string Backup);
+    [property: JsonPropertyName("backup")] string Backup)
+{
+    /// <summary>Marks a destination that any cluster may claim.</summary>
+    public static BackupOwner None { get; } = new("0", "");
+}
 
 /// <summary>Completes a snapshot.</summary>
 /// <param name="Hash">The hash of the state, equal on all members of the cluster.</param>

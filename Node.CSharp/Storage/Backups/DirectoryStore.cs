@@ -3,7 +3,8 @@ using Kv.Node.Platform;
 namespace Kv.Node.Storage.Backups;
 
 /// <summary>Stores a backup in a directory, usually on another disk or a network share. Files are complete and durable
-/// before they get their names.</summary>
+/// before they get their names. A directory without <see cref="BackupNames.Owner"/> accepts no other file, because it may be the
+/// mount point of a share that has just disappeared.</summary>
 internal sealed class DirectoryStore(string directory) : IBackupStore
 {
     /// <summary>Prefix of incomplete files. <see cref="ListAsync"/> skips them.</summary>
@@ -94,6 +95,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         var part = Path.Combine(folder, PartPrefix + Guid.NewGuid().ToString("N"));
         try
         {
+            RequireOwner(name);
             PrivateFiles.CreateDirectory(folder);
             await using (var file = PrivateFiles.Open(part, FileMode.CreateNew, FileAccess.Write, FileShare.None))
             {
@@ -101,6 +103,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 file.Flush(flushToDisk: true);
             }
 
+            RequireOwner(name);
             if (!replaces && File.Exists(path))
             {
                 File.Delete(part);
@@ -113,12 +116,20 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         catch (Exception failure) when (IsFailure(failure) || failure is OperationCanceledException)
         {
             TryDelete(part);
-            if (failure is OperationCanceledException)
+            if (failure is OperationCanceledException or BackupStoreException)
             {
                 throw;
             }
 
             return !replaces && File.Exists(path) ? false : throw Failure("write", name, failure);
+        }
+    }
+
+    private void RequireOwner(string name)
+    {
+        if (name != BackupNames.Owner && !File.Exists(PathOf(BackupNames.Owner)))
+        {
+            throw BackupStoreException.Missing(directory);
         }
     }
 

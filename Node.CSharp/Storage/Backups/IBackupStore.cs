@@ -27,7 +27,12 @@ internal interface IBackupStore : IDisposable
 }
 
 /// <summary>Thrown when the destination of a backup cannot be used. The message is one line without credentials.</summary>
-internal sealed class BackupStoreException(string message, Exception? cause = null) : IOException(message, cause);
+internal sealed class BackupStoreException(string message, Exception? cause = null) : IOException(message, cause)
+{
+    /// <summary>The error for an empty destination of a cluster that already has a backup.</summary>
+    public static BackupStoreException Missing(string address) => new(
+        $"{address} does not contain the cluster's backup: mount its file system, or run \"kvnode backup init\" to begin a new backup there");
+}
 
 /// <summary>Thrown when a backup is damaged, incomplete or does not contain the requested point in time. The message
 /// names the affected time range.</summary>

@@ -57,6 +57,7 @@ public sealed partial class BackupDocsTests : IDisposable
 
     private string Adapt(string command) => (command.StartsWith("kvnode --", StringComparison.Ordinal) ? "start " + command : command)
         .Replace("/mnt/backup/kv", $"{_directory}/backup/kv", StringComparison.Ordinal)
+        .Replace("/mnt/backup/new", $"{_directory}/backup/new", StringComparison.Ordinal)
         .Replace("s3://bucket/kv", $"{_directory}/backup/kv", StringComparison.Ordinal)
         .Replace("/data/kv", $"{_directory}/volume/kv", StringComparison.Ordinal)
         .Replace(Time, "$time", StringComparison.Ordinal);

@@ -11,6 +11,8 @@ namespace Compat.Backups;
 
 public sealed partial class BackupTests : IDisposable
 {
+    private const string Missing = "does not contain the cluster's backup";
+
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-backups-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
@@ -149,9 +151,7 @@ public sealed partial class BackupTests : IDisposable
 
         // This is how an unmounted file system looks.
         Directory.Move(backup, backup + ".lost");
-        await Eventually.Holds(
-            async () => ((string)(await StatusAsync(node))!["problem"]!).Contains("no longer contains the backup", StringComparison.Ordinal),
-            "the member reports the outage");
+        await WhenMissingAsync(node);
         var oldest = OldestLogOf(node);
         for (var i = 0; OldestLogOf(node) == oldest; i++)
         {
@@ -180,6 +180,44 @@ public sealed partial class BackupTests : IDisposable
         Assert.Matches("^damaged: the log from [0-9TZ:-]+ to [0-9TZ:-]+ is missing", (await TryKvNodeAsync("backup", "verify", backup)).Output);
         using var restored = await RestoreAsync("--from", backup);
         Assert.Equal("after\n2\nbefore\n1\n", await EtcdCtl.RunAsync(restored.ClientUrl, "get", "a", "c"));
+    }
+
+    [Fact]
+    public async Task A_member_that_starts_without_its_share_waits_for_it_or_for_the_operator()
+    {
+        var backup = Path.Combine(_directory, "backup");
+        using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
+        var node = cluster.Nodes[0];
+        await WhenUploadedAsync(node);
+        await EtcdCtl.RunAsync(cluster.Endpoints, "put", "before", "1");
+        node.Kill();
+        Directory.Move(backup, backup + ".share");
+        Directory.CreateDirectory(backup);
+        var check = await TryKvNodeAsync(
+            "check", "--data-dir", node.DataDirectory, "--backup-to", backup, "--listen-client-urls", node.ClientUrl,
+            "--advertise-client-urls", node.ClientUrl, "--listen-peer-urls", node.PeerUrl, "--initial-advertise-peer-urls", node.PeerUrl);
+        Assert.Contains(Missing, check.Output + check.Error, StringComparison.Ordinal);
+        await node.Start().WhenReadyAsync();
+        await WhenMissingAsync(node);
+        await EtcdCtl.RunAsync(cluster.Endpoints, "put", "during", "2");
+        await Eventually.Holds(() => node.Process!.Log.Contains(Missing, StringComparison.Ordinal), "the log has the problem");
+        using var http = new HttpClient();
+        Assert.Matches(@"(?m)^kv_backup_age_seconds [0-9.]*[1-9]", await http.GetStringAsync($"{node.ClientUrl}/metrics"));
+        Assert.Contains("the latest restorable point is ", await http.GetStringAsync($"{node.ClientUrl}/readyz?verbose"), StringComparison.Ordinal);
+
+        // This fails unless the mount point is empty.
+        Directory.Delete(backup);
+        Directory.Move(backup + ".share", backup);
+        await WhenUploadedAsync(node);
+        Assert.Contains("ok: the log and all snapshots (1)", await KvNodeAsync("backup", "verify", backup), StringComparison.Ordinal);
+        Assert.Contains("\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup), StringComparison.Ordinal);
+        Assert.Contains("already contains a backup", (await TryKvNodeAsync("backup", "init", backup)).Error, StringComparison.Ordinal);
+
+        Directory.Move(backup, backup + ".deleted");
+        await WhenMissingAsync(node);
+        await KvNodeAsync("backup", "init", backup);
+        await WhenUploadedAsync(node);
+        Assert.Contains("\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup), StringComparison.Ordinal);
     }
 
     /// <summary>The values have three times the size of the memory that the commands may use. One half is in a snapshot, the other in
@@ -275,6 +313,10 @@ public sealed partial class BackupTests : IDisposable
         using var http = new HttpClient();
         return JsonNode.Parse(await http.GetStringAsync($"{node.ClientUrl}/kv/backup"));
     }
+
+    private static Task WhenMissingAsync(Node node) => Eventually.Holds(
+        async () => ((string)(await StatusAsync(node))!["problem"]!).Contains(Missing, StringComparison.Ordinal),
+        "the member reports the empty destination");
 
     /// <summary>Waits until the backup has everything that is in the cluster now.</summary>
     private static async Task WhenUploadedAsync(Node node)

@@ -15,6 +15,11 @@ internal sealed class Bucket(World world, Chance chance)
     /// <summary>Objects by name.</summary>
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The members whose share is not mounted. They see <see cref="MountPoint"/> instead of the objects.</summary>
+    public HashSet<SimMember> Unmounted { get; } = [];
+
+    public SortedDictionary<string, byte[]> MountPoint { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Number of members killed during an upload.</summary>
     public int Kills { get; private set; }
 
@@ -56,41 +61,46 @@ internal sealed class Bucket(World world, Chance chance)
 }
 
 /// <summary>Access to the bucket, for a process or for a check after the run.</summary>
+/// <param name="objects">Returns the objects that are visible now.</param>
 /// <param name="requestAsync">Runs a request. The flag is true for uploads.</param>
-internal sealed class BucketStore(Bucket bucket, Func<bool, Func<object?>, Task<object?>> requestAsync) : IBackupStore
+internal sealed class BucketStore(
+    Func<SortedDictionary<string, byte[]>> objects, Func<bool, Func<object?>, Task<object?>> requestAsync) : IBackupStore
 {
     public string Address => "bucket";
 
     /// <summary>Reads without delays and faults.</summary>
-    public static BucketStore Of(Bucket bucket) => new(bucket, (_, work) => Task.FromResult(work()));
+    public static BucketStore Of(Bucket bucket) => new(() => bucket.Objects, (_, work) => Task.FromResult(work()));
 
-    public static BucketStore Of(Bucket bucket, SimMember member, SimProcess process) =>
-        new(bucket, (isUpload, work) => bucket.RequestAsync(member, process, isUpload, work));
+    public static BucketStore Of(Bucket bucket, SimMember member, SimProcess process) => new(
+        () => bucket.Unmounted.Contains(member) ? bucket.MountPoint : bucket.Objects,
+        (isUpload, work) => bucket.RequestAsync(member, process, isUpload, work));
 
-    public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    /// <summary>Like a directory, accepts other objects only after the one with the owner.</summary>
+    public async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         var copy = content.ToArray();
-        return requestAsync(true, () => bucket.Objects[name] = copy);
+        _ = await requestAsync(true, () => name == BackupNames.Owner || objects().ContainsKey(BackupNames.Owner) ? objects()[name] = copy : null)
+            ?? throw BackupStoreException.Missing(Address);
     }
 
     public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         var copy = content.ToArray();
-        return (bool)(await requestAsync(true, () => bucket.Objects.TryAdd(name, copy)))!;
+        return (bool)(await requestAsync(true, () => objects().TryAdd(name, copy)))!;
     }
 
     public async Task<byte[]?> GetAsync(string name, CancellationToken token) =>
-        (byte[]?)await requestAsync(false, () => bucket.Objects.GetValueOrDefault(name));
+        (byte[]?)await requestAsync(false, () => objects().GetValueOrDefault(name));
 
     public async Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) =>
-        (IReadOnlyList<string>)(await requestAsync(false, () => bucket.Objects.Keys
+        (IReadOnlyList<string>)(await requestAsync(false, () => objects().Keys
             .Where(name => name.StartsWith(folder, StringComparison.Ordinal))
             .Select(name => name[folder.Length..])
             .Select(name => name.IndexOf('/', StringComparison.Ordinal) is >= 0 and var end ? name[..(end + 1)] : name)
             .Distinct().ToArray()))!;
 
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token) =>
-        requestAsync(false, () => names.Count(bucket.Objects.Remove));
+        requestAsync(false, () => names.Count(objects().Remove));
 
     public void Dispose()
     {

@@ -74,6 +74,7 @@ public sealed class BackupArchiveTests : IDisposable
     {
         byte[] old = RandomNumberGenerator.GetBytes(32), current = RandomNumberGenerator.GetBytes(32);
         var inner = new DirectoryStore(_directory);
+        await inner.PrepareAsync(default);
         await new EncryptedStore(inner, [old]).PutAsync("a", "secret"u8.ToArray(), default);
         var rotated = new EncryptedStore(inner, [current, old]);
         await rotated.PutAsync("b", "secret"u8.ToArray(), default);
@@ -84,6 +85,22 @@ public sealed class BackupArchiveTests : IDisposable
         await Assert.ThrowsAsync<BackupStoreException>(() => new EncryptedStore(inner, [old]).GetAsync("b", default));
         File.Move(Path.Combine(_directory, "a"), Path.Combine(_directory, "b"), overwrite: true);
         await Assert.ThrowsAsync<InvalidDataException>(() => rotated.GetAsync("b", default));
+    }
+
+    [Fact]
+    public async Task Nothing_is_written_to_the_mount_point_of_a_share_that_disappears_during_an_upload()
+    {
+        var share = Path.Combine(_directory, "share");
+        using var store = BackupStores.Open(share, "");
+        await store.ClaimAsync(new BackupOwner("c1", "1"), default);
+        await store.PutVerifiedAsync("parts/a/1", new byte[1], default);
+        Directory.Move(share, share + ".unmounted");
+        Directory.CreateDirectory(share);
+
+        var refused = await Assert.ThrowsAsync<BackupStoreException>(() => store.PutVerifiedAsync("parts/a/2", new byte[1], default));
+
+        Assert.Contains("mount its file system", refused.Message, StringComparison.Ordinal);
+        Assert.Empty(Directory.EnumerateFileSystemEntries(share));
     }
 
     [Fact]
