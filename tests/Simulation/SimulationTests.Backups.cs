@@ -120,4 +120,59 @@ public sealed partial class SimulationTests
 
         await cluster.AssertCompleteAsync();
     }
+
+    [Theory]
+    [InlineData(1, BackupNames.Log, false)]
+    [InlineData(1, BackupNames.Log, true)]
+    [InlineData(3, BackupNames.Log, false)]
+    [InlineData(1, BackupNames.Snapshots, false)]
+    [InlineData(1, BackupNames.Owner, false)]
+    [InlineData(1, BackupNames.Owner, true)]
+    public async Task A_backup_that_loses_its_newest_file_heals_itself(int members, string folder, bool restarts)
+    {
+        var cluster = new BackupScenario(members, FirstSeed);
+        var (uploader, index) = (cluster.Uploader, KeeperOf(cluster.Uploader).Report.Index);
+        cluster.RunUntil(() => KeeperOf(uploader).Report.Index > index);
+        cluster.Run(3);
+
+        cluster.Bucket.Objects.Remove(cluster.Bucket.Objects.Keys.Last(name => name.StartsWith(folder, StringComparison.Ordinal)));
+        if (restarts)
+        {
+            uploader.Kill(cutsPower: true);
+            uploader.Start();
+        }
+
+        await cluster.AssertCompleteAsync();
+    }
+
+    [Fact]
+    public async Task A_snapshot_that_loses_a_part_during_its_upload_is_not_added_to_the_backup()
+    {
+        var cluster = new BackupScenario(1, FirstSeed);
+        var known = cluster.Bucket.Objects.Keys.ToHashSet();
+        string? NewPart() => cluster.Bucket.Objects.Keys.FirstOrDefault(name => name.StartsWith(BackupNames.Parts, StringComparison.Ordinal) && !known.Contains(name));
+        cluster.RunUntil(() => NewPart() is not null);
+        var part = NewPart()!;
+        cluster.RunUntil(() => cluster.Bucket.LastRead == part);
+
+        cluster.Bucket.Objects.Remove(part);
+
+        await cluster.AssertCompleteAsync();
+    }
+
+    [Fact]
+    public void A_running_member_does_not_write_to_the_backup_of_another_cluster()
+    {
+        var (cluster, other) = (new BackupScenario(1, FirstSeed), new BackupScenario(1, FirstSeed + 1));
+        var member = cluster.Uploader;
+        // Replace the share between two uploads.
+        cluster.RunUntil(() => KeeperOf(member).Age > TimeSpan.FromSeconds(3) && KeeperOf(member).Age < TimeSpan.FromSeconds(4));
+        other.Bucket.Objects.ToList().ForEach(found => cluster.Bucket.MountPoint.Add(found.Key, found.Value));
+        cluster.Bucket.Unmounted.Add(member);
+
+        cluster.Run(30);
+
+        Assert.Equal(other.Bucket.Objects.Keys, cluster.Bucket.MountPoint.Keys);
+        Assert.Contains("has the backup of another cluster", KeeperOf(member).Report.Problem, StringComparison.Ordinal);
+    }
 }

@@ -64,6 +64,9 @@ internal sealed class BackupKeeper
     private int _unanswered;
     private BackupReport _report;
 
+    /// <summary>The end of the backup before its latest upload. The log after it is kept in case that upload is lost.</summary>
+    private ulong _confirmed;
+
     public BackupKeeper(
         NodeContext node, ReplicatedStore store, Leadership leadership, PeerCalls calls, IPeerNetwork network, IBackupStore destination,
         AppliedLog log, BackupIdentity identity)
@@ -98,7 +101,7 @@ internal sealed class BackupKeeper
     /// <returns>The index up to which the log may be deleted.</returns>
     public ulong LimitRelease(ulong index)
     {
-        var uploaded = Report.Index;
+        var uploaded = _confirmed;
         return uploaded >= index || _log.BytesFrom(uploaded + 1) > _node.Options.Backup.BacklogBytes ? index : uploaded;
     }
 
@@ -155,7 +158,7 @@ internal sealed class BackupKeeper
             var (mustUpload, other) = await FindUploaderAsync();
             if (other is not null)
             {
-                Volatile.Write(ref _report, other with { Destination = _destination.Address, Times = [] });
+                Advance(other with { Destination = _destination.Address, Times = [] });
             }
 
             // At first, the other members may not have started yet.
@@ -213,7 +216,7 @@ internal sealed class BackupKeeper
         }
 
         (_warnedAt, _uploadedAt) = (0, _node.Clock.GetTimestamp());
-        Volatile.Write(ref _report, new BackupReport(
+        Advance(new BackupReport(
             _destination.Address, _identity.Backup, _node.MemberId.ToString("x"), true, _writer.Index,
             hasLeader ? now.ToUnixTimeMilliseconds() : Report.Latest, "", []));
         if (_writer.IsSnapshotDue && state.AppliedIndex == _writer.Index
@@ -221,6 +224,16 @@ internal sealed class BackupKeeper
         {
             _snapshot.Start(() => UploadSnapshotAsync(state));
         }
+    }
+
+    private void Advance(BackupReport report)
+    {
+        if (report.Index != Report.Index)
+        {
+            _confirmed = Math.Min(Report.Index, report.Index);
+        }
+
+        Volatile.Write(ref _report, report);
     }
 
     /// <summary>Adopts the name of the backup from the other members, and their progress if it is ahead.</summary>
@@ -236,7 +249,7 @@ internal sealed class BackupKeeper
             _identity.Learn(other.Backup);
             if (other.IsUploading && other.Latest > Report.Latest)
             {
-                Volatile.Write(ref _report, Report with { Uploader = other.Uploader, Index = other.Index, Latest = other.Latest });
+                Advance(Report with { Uploader = other.Uploader, Index = other.Index, Latest = other.Latest });
             }
         }
 

@@ -20,6 +20,9 @@ internal sealed class BackupWriter(
     private bool _isAttached;
     private SnapshotName? _snapshot;
 
+    /// <summary>The piece of the log that ends with <see cref="Index"/>; null if a snapshot does.</summary>
+    private LogPieceName? _newest;
+
     /// <summary>The last entry in the backup whose successor is missing here, and since when this is known.</summary>
     private ulong _missing = ulong.MaxValue;
     private long _missingSince;
@@ -47,7 +50,7 @@ internal sealed class BackupWriter(
     public async Task<StoreState?> UploadAsync(Func<ulong, Task<EntryTimes>> times, CancellationToken token)
     {
         // Even without new entries, notice if the destination is lost.
-        _isAttached = (_isAttached && await destination.ReadOwnerAsync(token) is not null) || await AttachAsync(token);
+        _isAttached = (_isAttached && await IsUnchangedAsync(token)) || await AttachAsync(token);
         if (!_isAttached)
         {
             return null;
@@ -85,11 +88,26 @@ internal sealed class BackupWriter(
     public async Task UploadSnapshotAsync(StoreState state, CancellationToken token)
     {
         var name = new SnapshotName(_second, state.AppliedIndex, state.AppliedTerm, state.Revision);
-        await BackupFiles.PutSnapshotAsync(name, state, (part, content) => PutAsync(part, content, token), () => CompareAsync(state));
+        await BackupFiles.PutSnapshotAsync(name, state, (part, content) => PutAsync(part, content, token), async parts =>
+        {
+            await CompareAsync(state);
+            // The destination may have lost a part, and another cluster may claim it until it has a snapshot.
+            if ((await destination.ListAsync(name.Parts, token)).Count < parts || await destination.ReadOwnerAsync(token) != identity.Owner)
+            {
+                throw new BackupStoreException($"snapshot not used: {destination.Address} lost a part of it or changed its owner during the upload");
+            }
+        });
         _snapshot = name;
         node.Logger.BackupSnapshotTaken(destination.Address, state.Revision);
         await BackupRetention.PruneAsync(destination, node.Options.Backup, Now, token);
     }
+
+    /// <summary>Returns true if the destination still belongs to this cluster and has the newest objects. Otherwise the next
+    /// piece would follow a gap.</summary>
+    private async Task<bool> IsUnchangedAsync(CancellationToken token) =>
+        await destination.ReadOwnerAsync(token) == identity.Owner
+        && (_snapshot is not { } snapshot || await destination.ExistsAsync(snapshot.Path, token))
+        && (_newest is null || await destination.ExistsAsync(_newest.Path, token));
 
     /// <summary>Checks that this member has the same data as another one.</summary>
     private async Task CompareAsync(StoreState state)
@@ -125,7 +143,7 @@ internal sealed class BackupWriter(
     /// <summary>Continues with a new snapshot, because the log before it is not available.</summary>
     private async Task StartAgainAsync(StoreState state, CancellationToken token)
     {
-        (Index, _term, _second) = (state.AppliedIndex, state.AppliedTerm, Math.Max(_second, Now));
+        (Index, _term, _second, _newest) = (state.AppliedIndex, state.AppliedTerm, Math.Max(_second, Now), null);
         _snapshot = null;
         await UploadSnapshotAsync(state, token);
     }
@@ -154,7 +172,7 @@ internal sealed class BackupWriter(
         var name = _piece.Name!;
         await PutAsync(name.Path, _piece.Encode(), token);
         _piece.Clear();
-        (Index, _term) = (name.Last, name.LastTerm);
+        (Index, _term, _newest) = (name.Last, name.LastTerm, name);
     }
 
     private async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
@@ -194,12 +212,12 @@ internal sealed class BackupWriter(
 
         _snapshot = archive.Snapshots is [.., var newest] ? newest : null;
         ulong last = 0;
-        (Index, _term, _second) = (0, 0, 0);
+        (Index, _term, _second, _newest) = (0, 0, 0, null);
         if (_snapshot is not null)
         {
             var pieces = await archive.ListLogAsync(_snapshot.Index, _snapshot.Second, until: null, token);
             last = pieces.Select(piece => piece.Last).Append(_snapshot.Index).Max();
-            (Index, _term, _second) = EndAfter(_snapshot, pieces);
+            (Index, _term, _second, _newest) = EndAfter(_snapshot, pieces);
         }
 
         // Every entry in the backup was committed before, so a linearizable read includes it.
@@ -226,15 +244,15 @@ internal sealed class BackupWriter(
             var end = EndAfter(previous, await archive.ListLogAsync(previous.Index, previous.Second, until: null, token));
             if (end.Index < newest.Index && log.Find(end.Index + 1, state.AppliedIndex, state.AppliedTerm, out _) == LogCoverage.Complete)
             {
-                (Index, _term, _second) = end;
+                (Index, _term, _second, _newest) = end;
             }
         }
 
         return true;
     }
 
-    private static (ulong Index, ulong Term, long Second) EndAfter(SnapshotName snapshot, List<LogPieceName> pieces) =>
+    private static (ulong Index, ulong Term, long Second, LogPieceName? Piece) EndAfter(SnapshotName snapshot, List<LogPieceName> pieces) =>
         BackupArchive.Follow(pieces, snapshot.Index).LastOrDefault() is { } last
-            ? (last.Last, last.LastTerm, last.LastSecond)
-            : (snapshot.Index, snapshot.Term, snapshot.Second);
+            ? (last.Last, last.LastTerm, last.LastSecond, last)
+            : (snapshot.Index, snapshot.Term, snapshot.Second, null);
 }

@@ -54,8 +54,8 @@ internal static class BackupFiles
 
     /// <summary>Stores a snapshot of a state. It counts as part of the backup only when this completes.</summary>
     /// <param name="put">Stores an object.</param>
-    /// <param name="check">Called before the snapshot counts. May throw.</param>
-    public static async Task PutSnapshotAsync(SnapshotName name, StoreState state, Func<string, ReadOnlyMemory<byte>, Task> put, Func<Task> check)
+    /// <param name="check">Called with the number of parts before the snapshot counts. May throw.</param>
+    public static async Task PutSnapshotAsync(SnapshotName name, StoreState state, Func<string, ReadOnlyMemory<byte>, Task> put, Func<int, Task> check)
     {
         var encoder = SnapshotEncoder.Of(state, packs: true);
         var part = new MemoryStream(PartBytes);
@@ -72,7 +72,7 @@ internal static class BackupFiles
         }
 
         await PutPartAsync();
-        await check();
+        await check(parts);
         var content = new SnapshotContent(parts, length, state.StateHash().ToString("x16"));
         await put(name.Path, JsonSerializer.SerializeToUtf8Bytes(content, BackupJson.Default.SnapshotContent));
 

@@ -34,6 +34,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         }
     }
 
+    public Task<bool> ExistsAsync(string name, CancellationToken token) => Task.FromResult(File.Exists(PathOf(name)));
+
     public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token)
     {
         var path = PathOf(folder);

@@ -48,6 +48,8 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     public async Task<byte[]?> GetAsync(string name, CancellationToken token) =>
         await store.GetAsync(name, token) is { } content ? Decrypt(name, content) : null;
 
+    public Task<bool> ExistsAsync(string name, CancellationToken token) => store.ExistsAsync(name, token);
+
     public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) => store.ListAsync(folder, token);
 
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token) => store.DeleteAsync(names, token);

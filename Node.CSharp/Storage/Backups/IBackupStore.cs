@@ -17,6 +17,8 @@ internal interface IBackupStore : IDisposable
     /// <summary>Returns the content of an object; null if it does not exist.</summary>
     Task<byte[]?> GetAsync(string name, CancellationToken token);
 
+    Task<bool> ExistsAsync(string name, CancellationToken token);
+
     /// <summary>Returns the names directly in a folder in ordinal order, without the folder's own name. Names of
     /// folders end with a slash.</summary>
     /// <param name="folder">Ends with a slash; empty for the whole destination.</param>

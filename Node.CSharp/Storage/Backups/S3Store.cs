@@ -111,6 +111,19 @@ internal sealed class S3Store : IBackupStore
         }
     });
 
+    public Task<bool> ExistsAsync(string name, CancellationToken token) => TryAsync("read", name, async () =>
+    {
+        try
+        {
+            await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token);
+            return true;
+        }
+        catch (AmazonS3Exception missing) when (missing.StatusCode == HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    });
+
     public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) => TryAsync<IReadOnlyList<string>>("list", folder, async () =>
     {
         var names = new List<string>();

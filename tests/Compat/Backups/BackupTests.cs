@@ -120,7 +120,7 @@ public sealed partial class BackupTests : IDisposable
         var pieces = Directory.GetFiles(Path.Combine(backup, "log"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).ToArray();
         Assert.True(pieces.Length >= 3, string.Join('\n', pieces));
 
-        // Without the newest file, the backup ends earlier.
+        // Without the newest file and a cluster that uploads it again, the backup ends earlier.
         File.Delete(pieces[^1]);
         Assert.Contains("ok: ", await KvNodeAsync("backup", "verify", backup), StringComparison.Ordinal);
 

@@ -20,6 +20,9 @@ internal sealed class Bucket(World world, Chance chance)
 
     public SortedDictionary<string, byte[]> MountPoint { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The name of the object that was read last.</summary>
+    public string LastRead { get; set; } = "";
+
     /// <summary>Number of members killed during an upload.</summary>
     public int Kills { get; private set; }
 
@@ -64,15 +67,15 @@ internal sealed class Bucket(World world, Chance chance)
 /// <param name="objects">Returns the objects that are visible now.</param>
 /// <param name="requestAsync">Runs a request. The flag is true for uploads.</param>
 internal sealed class BucketStore(
-    Func<SortedDictionary<string, byte[]>> objects, Func<bool, Func<object?>, Task<object?>> requestAsync) : IBackupStore
+    Bucket bucket, Func<SortedDictionary<string, byte[]>> objects, Func<bool, Func<object?>, Task<object?>> requestAsync) : IBackupStore
 {
     public string Address => "bucket";
 
     /// <summary>Reads without delays and faults.</summary>
-    public static BucketStore Of(Bucket bucket) => new(() => bucket.Objects, (_, work) => Task.FromResult(work()));
+    public static BucketStore Of(Bucket bucket) => new(bucket, () => bucket.Objects, (_, work) => Task.FromResult(work()));
 
     public static BucketStore Of(Bucket bucket, SimMember member, SimProcess process) => new(
-        () => bucket.Unmounted.Contains(member) ? bucket.MountPoint : bucket.Objects,
+        bucket, () => bucket.Unmounted.Contains(member) ? bucket.MountPoint : bucket.Objects,
         (isUpload, work) => bucket.RequestAsync(member, process, isUpload, work));
 
     /// <summary>Like a directory, accepts other objects only after the one with the owner.</summary>
@@ -90,7 +93,9 @@ internal sealed class BucketStore(
     }
 
     public async Task<byte[]?> GetAsync(string name, CancellationToken token) =>
-        (byte[]?)await requestAsync(false, () => objects().GetValueOrDefault(name));
+        (byte[]?)await requestAsync(false, () => objects().GetValueOrDefault(bucket.LastRead = name));
+
+    public async Task<bool> ExistsAsync(string name, CancellationToken token) => await GetAsync(name, token) is not null;
 
     public async Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) =>
         (IReadOnlyList<string>)(await requestAsync(false, () => objects().Keys

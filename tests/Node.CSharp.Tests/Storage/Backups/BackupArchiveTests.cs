@@ -120,7 +120,7 @@ public sealed class BackupArchiveTests : IDisposable
 
     private static Task PutSnapshotAsync(IBackupStore store, StoreState state, long second) => BackupFiles.PutSnapshotAsync(
         new SnapshotName(second, state.AppliedIndex, state.AppliedTerm, state.Revision), state,
-        (name, content) => store.PutVerifiedAsync(name, content, default), () => Task.CompletedTask);
+        (name, content) => store.PutVerifiedAsync(name, content, default), _ => Task.CompletedTask);
 
     private static async Task<List<string>> ToListAsync(IAsyncEnumerable<string> items)
     {
