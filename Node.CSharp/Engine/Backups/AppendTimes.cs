@@ -1,4 +1,5 @@
 using Kv.Core.Raft;
+using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Engine.Backups;
 
@@ -72,7 +73,7 @@ internal sealed class EntryTimes(TimeMark[] own, IEnumerable<TimeMark> others)
 
     /// <summary>Returns the leader's time if it is known, otherwise the time at which this member received the
     /// entry; null if that is unknown as well.</summary>
-    public long? SecondOf(Entry entry) =>
+    public long? SecondOf(EntryView entry) =>
         (_byTerm.TryGetValue(entry.Term, out var marks) ? Find(marks, entry.Index) : null) ?? Find(own, entry.Index);
 
     private static long? Find(TimeMark[] marks, ulong index)

@@ -57,7 +57,7 @@ internal sealed class BackupIdentity
         {
             var first = state.AppliedIndex > count ? state.AppliedIndex - count + 1 : 1;
             if (_log.Find(first, state.AppliedIndex, state.AppliedTerm, out var entries) == LogCoverage.Complete
-                && entries.LastOrDefault(IsUnique) is { } chosen)
+                && entries.Select(entry => entry.Copy()).LastOrDefault(IsUnique) is { } chosen)
             {
                 return new BackupOwner(_cluster, NameOf(chosen));
             }
@@ -118,5 +118,5 @@ internal sealed class BackupIdentity
         && BackupNames.TryParseHex(index, out var at)
         && BackupNames.TryParseHex(term, out var since)
         && _log.Find(at, at, since, out var entries) == LogCoverage.Complete
-        && entries.All(entry => NameOf(entry) == backup);
+        && entries.All(entry => NameOf(entry.Copy()) == backup);
 }

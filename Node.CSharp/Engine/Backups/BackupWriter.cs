@@ -1,5 +1,4 @@
 using Kv.Core.Apply;
-using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
@@ -148,13 +147,14 @@ internal sealed class BackupWriter(
         await UploadSnapshotAsync(state, token);
     }
 
-    private async Task UploadAsync(IEnumerable<Entry> entries, EntryTimes times, CancellationToken token)
+    private async Task UploadAsync(IEnumerable<EntryView> entries, EntryTimes times, CancellationToken token)
     {
         _piece.Clear();
+        var now = Now;
         foreach (var entry in entries)
         {
             // Clocks of members differ, but the times in a backup never decrease.
-            var second = Math.Max(Math.Min(times.SecondOf(entry) ?? Now, Now), _second);
+            var second = Math.Max(Math.Min(times.SecondOf(entry) ?? now, now), _second);
             if (_piece.IsFullFor(entry, second))
             {
                 await PutPieceAsync(token);

@@ -20,6 +20,8 @@ internal static class BackupNames
 
     public const string DayFormat = "yyyy-MM-dd";
 
+    public const int DaySeconds = 86_400;
+
     /// <summary>The folder with the log of the day that contains this second.</summary>
     public static string LogOf(long second) => $"{Log}{Text(second, DayFormat)}/";
 

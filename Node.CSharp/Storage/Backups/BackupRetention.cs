@@ -5,8 +5,6 @@ namespace Kv.Node.Storage.Backups;
 /// <summary>Deletes what a backup no longer needs. Lists folders, never the log itself unless its day is deleted.</summary>
 internal static class BackupRetention
 {
-    private const int DaySeconds = 86_400;
-
     /// <param name="now">Seconds since 1970.</param>
     public static async Task PruneAsync(IBackupStore store, BackupOptions options, long now, CancellationToken token)
     {
@@ -45,7 +43,7 @@ internal static class BackupRetention
         var kept = snapshots.Where(snapshot => snapshot.Second >= now - (long)options.KeepSnapshots.TotalSeconds).ToHashSet();
         kept.UnionWith(snapshots
             .Where(snapshot => snapshot.Second >= now - (long)options.KeepDaily.TotalSeconds)
-            .GroupBy(snapshot => snapshot.Second / DaySeconds)
+            .GroupBy(snapshot => snapshot.Second / BackupNames.DaySeconds)
             .Select(day => day.Last()));
         kept.UnionWith(snapshots.Where(snapshot => snapshot.Second >= Base(snapshots, options, now).Second));
         return kept;
@@ -65,7 +63,7 @@ internal static class BackupRetention
     {
         foreach (var folder in await store.ListAsync(BackupNames.Parts, token))
         {
-            if (SnapshotName.Parse(folder) is { } snapshot && !kept.Contains(snapshot) && snapshot.Second < now - DaySeconds)
+            if (SnapshotName.Parse(folder) is { } snapshot && !kept.Contains(snapshot) && snapshot.Second < now - BackupNames.DaySeconds)
             {
                 var names = await store.ListAsync(snapshot.Parts, token);
                 await store.DeleteAsync([.. names.Select(name => snapshot.Parts + name)], token);

@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using K4os.Compression.LZ4;
 using Kv.Core;
 using Kv.Core.Raft;
+using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Storage.Backups;
 
@@ -26,41 +27,43 @@ internal sealed class LogPiece(ulong clusterId)
     private byte[] _encoded = [];
     private ulong _first;
     private long _firstSecond;
+    private (ulong Index, ulong Term, long Second) _last;
 
     /// <summary>The last digit is the format version.</summary>
     private static ReadOnlySpan<byte> Magic => "kvblog\n1"u8;
 
-    public LogPieceName? Name { get; private set; }
+    /// <summary>Null while the piece is empty.</summary>
+    public LogPieceName? Name => IsEmpty ? null : new LogPieceName(_firstSecond, _last.Second, _first, _last.Index, _last.Term);
+
+    private bool IsEmpty => _block.WrittenCount == 0;
 
     /// <summary>True if the entry belongs into the next piece.</summary>
-    public bool IsFullFor(Entry entry, long second) =>
-        Name is not null
-        && (_block.WrittenCount + EntryHeaderBytes + entry.Data.Length > BytesMax || BackupNames.LogOf(second) != BackupNames.LogOf(_firstSecond));
+    public bool IsFullFor(EntryView entry, long second) =>
+        !IsEmpty
+        && (_block.WrittenCount + EntryHeaderBytes + entry.Data.Length > BytesMax
+            || second / BackupNames.DaySeconds != _firstSecond / BackupNames.DaySeconds);
 
     /// <param name="second">When the entry was written, in seconds since 1970.</param>
-    public void Add(Entry entry, long second)
+    public void Add(EntryView entry, long second)
     {
-        if (Name is null)
+        if (IsEmpty)
         {
             (_first, _firstSecond) = (entry.Index, second);
         }
 
-        Span<byte> header = stackalloc byte[EntryHeaderBytes];
-        BinaryPrimitives.WriteUInt64LittleEndian(header, entry.Term);
-        BinaryPrimitives.WriteInt64LittleEndian(header[8..], second);
-        header[16] = (byte)entry.Kind;
-        BinaryPrimitives.WriteInt32LittleEndian(header[17..], entry.Data.Length);
-        _block.Write(header);
-        _block.Write(entry.Data.Span);
-        Name = new LogPieceName(_firstSecond, second, _first, entry.Index, entry.Term);
+        var length = EntryHeaderBytes + entry.Data.Length;
+        var target = _block.GetSpan(length);
+        BinaryPrimitives.WriteUInt64LittleEndian(target, entry.Term);
+        BinaryPrimitives.WriteInt64LittleEndian(target[8..], second);
+        target[16] = (byte)entry.Kind;
+        BinaryPrimitives.WriteInt32LittleEndian(target[17..], entry.Data.Length);
+        entry.Data.Span.CopyTo(target[EntryHeaderBytes..]);
+        _block.Advance(length);
+        _last = (entry.Index, entry.Term, second);
     }
 
     /// <summary>Starts the next piece with the same memory.</summary>
-    public void Clear()
-    {
-        _block.ResetWrittenCount();
-        Name = null;
-    }
+    public void Clear() => _block.ResetWrittenCount();
 
     /// <summary>Returns the object, which is valid until the next call.</summary>
     public ReadOnlyMemory<byte> Encode()

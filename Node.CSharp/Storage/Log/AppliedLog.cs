@@ -16,7 +16,7 @@ internal sealed class AppliedLog(IDisk disk, string directory)
     /// <summary>Finds entries. They can be read once, before the log deletes them.</summary>
     /// <param name="last">An applied entry.</param>
     /// <param name="term">The term of the last entry.</param>
-    public LogCoverage Find(ulong first, ulong last, ulong term, out IEnumerable<Entry> entries)
+    public LogCoverage Find(ulong first, ulong last, ulong term, out IEnumerable<EntryView> entries)
     {
         entries = [];
         var files = FilesFrom(first, out var isCovered);
@@ -112,7 +112,7 @@ internal sealed class AppliedLog(IDisk disk, string directory)
         return LogCoverage.Pending;
     }
 
-    private IEnumerable<Entry> Read(List<string> files, Position? start, ulong first, ulong last, List<(long Number, ulong Index)> replacements)
+    private IEnumerable<EntryView> Read(List<string> files, Position? start, ulong first, ulong last, List<(long Number, ulong Index)> replacements)
     {
         using var records = new RecordSequence(disk, files, start);
         for (var next = first; next <= last;)
@@ -137,6 +137,7 @@ internal sealed class AppliedLog(IDisk disk, string directory)
         private int _nextFile;
         private BufferedFileReader? _file;
         private SegmentScanner? _scanner;
+        private byte[] _data = [];
 
         /// <summary>Number of the current record.</summary>
         public long Number { get; private set; }
@@ -167,17 +168,17 @@ internal sealed class AppliedLog(IDisk disk, string directory)
         }
 
         /// <summary>Returns the final version of an entry; null if the files no longer contain it.</summary>
-        public Entry? NextEntry(ulong index, List<(long Number, ulong Index)> replacements)
+        public EntryView? NextEntry(ulong index, List<(long Number, ulong Index)> replacements)
         {
             while (TryNext(out var type, out var payload))
             {
-                if (type == RecordType.Entry
-                    && BinaryPrimitives.ReadUInt64LittleEndian(payload) == index
-                    && !replacements.Exists(replacement => replacement.Number > Number && replacement.Index <= index))
+                if (type == RecordType.Entry && BinaryPrimitives.ReadUInt64LittleEndian(payload) == index && !IsReplaced(index, replacements))
                 {
-                    return new Entry(
-                        index, BinaryPrimitives.ReadUInt64LittleEndian(payload[8..]), (EntryKind)payload[16],
-                        payload[WalFormat.EntryHeaderBytes..].ToArray());
+                    var data = payload[WalFormat.EntryHeaderBytes..];
+                    _data = _data.Length >= data.Length ? _data : new byte[data.Length];
+                    data.CopyTo(_data);
+                    return new EntryView(
+                        index, BinaryPrimitives.ReadUInt64LittleEndian(payload[8..]), (EntryKind)payload[16], _data.AsMemory(0, data.Length));
                 }
             }
 
@@ -185,6 +186,19 @@ internal sealed class AppliedLog(IDisk disk, string directory)
         }
 
         public void Dispose() => _file?.Dispose();
+
+        private bool IsReplaced(ulong index, List<(long Number, ulong Index)> replacements)
+        {
+            foreach (var replacement in replacements)
+            {
+                if (replacement.Number > Number && replacement.Index <= index)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
 
         private bool OpenNext()
         {
@@ -213,6 +227,13 @@ internal sealed class AppliedLog(IDisk disk, string directory)
             return true;
         }
     }
+}
+
+/// <summary>An entry whose data is valid until the next one is read. A backup reads every entry, and a copy of each would cause
+/// garbage collections that stop all requests.</summary>
+internal readonly record struct EntryView(ulong Index, ulong Term, EntryKind Kind, ReadOnlyMemory<byte> Data)
+{
+    public Entry Copy() => new(Index, Term, Kind, Data.ToArray());
 }
 
 /// <summary>Whether the log's files contain certain entries.</summary>

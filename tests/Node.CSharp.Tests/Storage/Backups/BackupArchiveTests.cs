@@ -4,6 +4,7 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Options;
 using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Log;
 using Xunit;
 using Caller = Kv.Core.Auth.Caller;
 
@@ -32,8 +33,8 @@ public sealed class BackupArchiveTests : IDisposable
         foreach (var command in SampleCommands.OfEveryKind(1))
         {
             var second = Start + hashes.Count;
-            var entry = new Entry(state.AppliedIndex + 1, 1, EntryKind.Normal, CommandCodec.Encode(0, command, Caller.Node));
-            state = StoreMachine.Apply(state, [entry], []);
+            var entry = new EntryView(state.AppliedIndex + 1, 1, EntryKind.Normal, CommandCodec.Encode(0, command, Caller.Node));
+            state = StoreMachine.Apply(state, [entry.Copy()], []);
             hashes.Add(state.StateHash());
             if (piece.IsFullFor(entry, second) || hashes.Count % 7 == 0)
             {

@@ -1,4 +1,5 @@
 using Kv.Core.Raft;
+using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 using Xunit;
 using static Kv.Node.Tests.Storage.Log.WalFixture;
@@ -33,13 +34,43 @@ public sealed class AppliedLogTests
 
             var last = all[random.Next((int)read, all.Count)];
             Assert.Equal(LogCoverage.Complete, reader.Find(read + 1, last.Index, last.Term, out var entries));
-            Assert.Equal(Describe(all.Skip((int)read).Take((int)(last.Index - read))), Describe(entries));
+            Assert.Equal(Describe(all.Skip((int)read).Take((int)(last.Index - read))), Describe(entries.Select(entry => entry.Copy())));
             read = last.Index;
         }
 
         Assert.True(read > 100);
         Assert.Equal(LogCoverage.Complete, new AppliedLog(_disk, WalDirectory).Find(1, read, all[(int)read - 1].Term, out var whole));
-        Assert.Equal(Describe(all.Take((int)read)), Describe(whole));
+        Assert.Equal(Describe(all.Take((int)read)), Describe(whole.Select(entry => entry.Copy())));
+    }
+
+    [Fact]
+    public void Copying_entries_into_a_backup_allocates_nothing_per_entry()
+    {
+        const int count = 20_000;
+        using var log = Create(_disk, SmallSegments with { SegmentBytes = 8 << 20 });
+        log.Append(Batch(Entries(1, count, dataBytes: 100)));
+        log.Flush(sync: true);
+        var piece = new LogPiece(1);
+        AllocatedBy(count);
+
+        Assert.InRange(AllocatedBy(count) - AllocatedBy(1), long.MinValue, count);
+
+        long AllocatedBy(ulong last)
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            new AppliedLog(_disk, WalDirectory).Find(1, last, 1, out var entries);
+            piece.Clear();
+            foreach (var entry in entries)
+            {
+                if (!piece.IsFullFor(entry, 0))
+                {
+                    piece.Add(entry, 0);
+                }
+            }
+
+            Assert.Equal(last, piece.Name!.Last);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 
     [Fact]
