@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Kv.Core.Apply;
@@ -12,16 +13,22 @@ internal static class BackupFiles
     /// <summary>Size of the parts of a snapshot. A store of any size is uploaded with little memory.</summary>
     private const int PartBytes = 8 << 20;
 
-    /// <summary>Stores an object, reads it back and compares it.</summary>
-    /// <exception cref="BackupStoreException">The store failed or returned something else.</exception>
-    public static async Task PutVerifiedAsync(this IBackupStore store, string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    /// <summary>Size of the buffer with which objects are read back.</summary>
+    private const int ComparedBytes = 256 << 10;
+
+    /// <summary>Returns true if a stream has exactly this content. Uses a small buffer, because an array for each large object
+    /// would cause full garbage collections.</summary>
+    public static async Task<bool> MatchesAsync(Stream stored, ReadOnlyMemory<byte> content, CancellationToken token)
     {
-        await store.PutAsync(name, content, token);
-        var stored = await store.GetAsync(name, token);
-        if (stored is null || !stored.AsSpan().SequenceEqual(content.Span))
+        var buffer = ArrayPool<byte>.Shared.Rent(ComparedBytes);
+        int count;
+        while ((count = await stored.ReadAsync(buffer, token)) > 0 && content.Span.StartsWith(buffer.AsSpan(0, count)))
         {
-            throw new BackupStoreException($"{store.Address} did not return {name} as it was written");
+            content = content[count..];
         }
+
+        ArrayPool<byte>.Shared.Return(buffer);
+        return count == 0 && content.IsEmpty;
     }
 
     /// <summary>Returns the owner of a backup; null if the destination is empty.</summary>

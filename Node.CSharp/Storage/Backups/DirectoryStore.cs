@@ -15,6 +15,25 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
         WriteAsync(name, content, replaces: true, token);
 
+    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        await PutAsync(name, content, token);
+        try
+        {
+            await using var stored = new FileStream(PathOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
+            if (await BackupFiles.MatchesAsync(stored, content, token))
+            {
+                return;
+            }
+        }
+        catch (Exception failure) when (IsFailure(failure))
+        {
+            throw Failure("read", name, failure);
+        }
+
+        throw BackupStoreException.Changed(Address, name);
+    }
+
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
         WriteAsync(name, content, replaces: false, token);
 

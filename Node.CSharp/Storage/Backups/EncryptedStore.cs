@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
@@ -42,6 +43,27 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
 
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) => store.PutAsync(name, Encrypt(name, content), token);
 
+    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        if (keys.Count == 0)
+        {
+            await store.PutVerifiedAsync(name, content, token);
+            return;
+        }
+
+        // Not returned after a failure, because the store may still read it.
+        var buffer = ArrayPool<byte>.Shared.Rent(HeaderBytes + content.Length);
+        var bytes = Encrypt(name, content, buffer);
+        await store.PutVerifiedAsync(name, bytes, token);
+        Decrypt(name, bytes.Span, bytes.Span[HeaderBytes..]);
+        var isEqual = bytes.Span[HeaderBytes..].SequenceEqual(content.Span);
+        ArrayPool<byte>.Shared.Return(buffer);
+        if (!isEqual)
+        {
+            throw BackupStoreException.Changed(Address, name);
+        }
+    }
+
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
         store.TryCreateAsync(name, Encrypt(name, content), token);
 
@@ -60,7 +82,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     {
         var key = new byte[KeyBytes];
         var isKey = text.Length == 2 * KeyBytes
-            ? Convert.FromHexString(text, key, out _, out var length) == System.Buffers.OperationStatus.Done
+            ? Convert.FromHexString(text, key, out _, out var length) == OperationStatus.Done
             : Convert.TryFromBase64String(text, key, out length);
         return isKey && length == KeyBytes ? key : throw new FormatException("expected keys of 32 bytes, as from \"openssl rand -base64 32\"");
     }
@@ -68,21 +90,20 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     /// <summary>Identifies a key without revealing it.</summary>
     private static ulong IdOf(byte[] key) => BinaryPrimitives.ReadUInt64LittleEndian(HMACSHA256.HashData(key, Magic));
 
-    private ReadOnlyMemory<byte> Encrypt(string name, ReadOnlyMemory<byte> content)
-    {
-        if (keys.Count == 0)
-        {
-            return content;
-        }
+    private ReadOnlyMemory<byte> Encrypt(string name, ReadOnlyMemory<byte> content) =>
+        keys.Count == 0 ? content : Encrypt(name, content, new byte[HeaderBytes + content.Length]);
 
-        var bytes = new byte[HeaderBytes + content.Length];
+    /// <summary>Returns the part of the buffer that contains the encrypted object.</summary>
+    private Memory<byte> Encrypt(string name, ReadOnlyMemory<byte> content, byte[] bytes)
+    {
         Magic.CopyTo(bytes);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes.AsSpan(KeyIdAt), IdOf(keys[0]));
         var nonce = bytes.AsSpan(NonceAt, TagAt - NonceAt);
         RandomNumberGenerator.Fill(nonce);
         using var cipher = new AesGcm(keys[0], HeaderBytes - TagAt);
-        cipher.Encrypt(nonce, content.Span, bytes.AsSpan(HeaderBytes), bytes.AsSpan(TagAt, HeaderBytes - TagAt), Encoding.UTF8.GetBytes(name));
-        return bytes;
+        cipher.Encrypt(
+            nonce, content.Span, bytes.AsSpan(HeaderBytes, content.Length), bytes.AsSpan(TagAt, HeaderBytes - TagAt), Encoding.UTF8.GetBytes(name));
+        return bytes.AsMemory(0, HeaderBytes + content.Length);
     }
 
     private byte[] Decrypt(string name, byte[] bytes)
@@ -92,17 +113,21 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
             return bytes;
         }
 
-        var id = BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(KeyIdAt));
+        var content = new byte[bytes.Length - HeaderBytes];
+        Decrypt(name, bytes, content);
+        return content;
+    }
+
+    /// <param name="content">May be the part of the object after its header.</param>
+    private void Decrypt(string name, ReadOnlySpan<byte> bytes, Span<byte> content)
+    {
+        var id = BinaryPrimitives.ReadUInt64LittleEndian(bytes[KeyIdAt..]);
         var key = keys.FirstOrDefault(known => IdOf(known) == id) ?? throw new BackupStoreException(
             keys.Count == 0 ? $"{name} is encrypted: --backup-key-file is required" : $"{name} is encrypted with a key that is not in the key file");
-        var content = new byte[bytes.Length - HeaderBytes];
         using var cipher = new AesGcm(key, HeaderBytes - TagAt);
         try
         {
-            cipher.Decrypt(
-                bytes.AsSpan(NonceAt, TagAt - NonceAt), bytes.AsSpan(HeaderBytes), bytes.AsSpan(TagAt, HeaderBytes - TagAt), content,
-                Encoding.UTF8.GetBytes(name));
-            return content;
+            cipher.Decrypt(bytes[NonceAt..TagAt], bytes[HeaderBytes..], bytes[TagAt..HeaderBytes], content, Encoding.UTF8.GetBytes(name));
         }
         catch (AuthenticationTagMismatchException)
         {

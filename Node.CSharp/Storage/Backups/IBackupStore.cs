@@ -10,6 +10,10 @@ internal interface IBackupStore : IDisposable
     /// <summary>Stores an object. It becomes visible only when it is complete, and replaces an existing one.</summary>
     Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token);
 
+    /// <summary>Stores an object, reads it back and compares it.</summary>
+    /// <exception cref="BackupStoreException">The store failed or returned something else.</exception>
+    Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token);
+
     /// <summary>Stores an object unless the name exists.</summary>
     /// <returns>False if it exists. A store without conditional writes may replace it.</returns>
     Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token);
@@ -31,6 +35,9 @@ internal interface IBackupStore : IDisposable
 /// <summary>Thrown when the destination of a backup cannot be used. The message is one line without credentials.</summary>
 internal sealed class BackupStoreException(string message, Exception? cause = null) : IOException(message, cause)
 {
+    /// <summary>The error for an object that was read back with other content.</summary>
+    public static BackupStoreException Changed(string address, string name) => new($"{address} did not return {name} as it was written");
+
     /// <summary>The error for an empty destination of a cluster that already has a backup.</summary>
     public static BackupStoreException Missing(string address) => new(
         $"{address} does not contain the cluster's backup: mount its file system, or run \"kvnode backup init\" to begin a new backup there");

@@ -76,6 +76,20 @@ internal sealed class S3Store : IBackupStore
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
         TryAsync("write", name, () => _client.PutObjectAsync(Request(name, content), token));
 
+    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        await PutAsync(name, content, token);
+        var isEqual = await TryAsync("read", name, async () =>
+        {
+            using var response = await _client.GetObjectAsync(_bucket, _prefix + name, token);
+            return await BackupFiles.MatchesAsync(response.ResponseStream, content, token);
+        });
+        if (!isEqual)
+        {
+            throw BackupStoreException.Changed(Address, name);
+        }
+    }
+
     public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         try

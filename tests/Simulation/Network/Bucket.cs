@@ -86,6 +86,15 @@ internal sealed class BucketStore(
             ?? throw BackupStoreException.Missing(Address);
     }
 
+    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        await PutAsync(name, content, token);
+        if (await GetAsync(name, token) is not { } stored || !stored.AsSpan().SequenceEqual(content.Span))
+        {
+            throw BackupStoreException.Changed(Address, name);
+        }
+    }
+
     public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         var copy = content.ToArray();

@@ -78,7 +78,7 @@ public sealed class BackupArchiveTests : IDisposable
         await inner.PrepareAsync(default);
         await new EncryptedStore(inner, [old]).PutAsync("a", "secret"u8.ToArray(), default);
         var rotated = new EncryptedStore(inner, [current, old]);
-        await rotated.PutAsync("b", "secret"u8.ToArray(), default);
+        await rotated.PutVerifiedAsync("b", "secret"u8.ToArray(), default);
 
         Assert.Equal("secret"u8.ToArray(), await rotated.GetAsync("a", default));
         Assert.Equal("secret"u8.ToArray(), await rotated.GetAsync("b", default));
@@ -86,6 +86,22 @@ public sealed class BackupArchiveTests : IDisposable
         await Assert.ThrowsAsync<BackupStoreException>(() => new EncryptedStore(inner, [old]).GetAsync("b", default));
         File.Move(Path.Combine(_directory, "a"), Path.Combine(_directory, "b"), overwrite: true);
         await Assert.ThrowsAsync<InvalidDataException>(() => rotated.GetAsync("b", default));
+    }
+
+    [Fact]
+    public async Task Reading_back_notices_changed_missing_and_additional_bytes_without_a_copy_of_the_object()
+    {
+        var content = new byte[4 << 20];
+        new Random(1).NextBytes(content);
+        var changed = content.ToArray();
+        changed[^1] ^= 1;
+        Assert.False(await BackupFiles.MatchesAsync(new MemoryStream(changed), content, default));
+        Assert.False(await BackupFiles.MatchesAsync(new MemoryStream(content[..^1]), content, default));
+        Assert.False(await BackupFiles.MatchesAsync(new MemoryStream(content), content.AsMemory(..^1), default));
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.True(await BackupFiles.MatchesAsync(new MemoryStream(content), content, default));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, content.Length / 8);
     }
 
     [Fact]
