@@ -4,6 +4,7 @@ using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Kv.Node.Options;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Kv.Node.Storage.Backups;
@@ -70,7 +71,8 @@ internal sealed class S3Store : IBackupStore
         }
 
         // The host of a Uri is in lower case, as bucket names must be.
-        return new S3Store(NewClient(config, address), address, url.Host, Uri.UnescapeDataString(url.AbsolutePath).Trim('/'));
+        var shown = new BackupOptions { To = address }.ShownTo;
+        return new S3Store(NewClient(config, shown), shown, url.Host, Uri.UnescapeDataString(url.AbsolutePath).Trim('/'));
     }
 
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>

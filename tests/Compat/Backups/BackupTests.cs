@@ -79,6 +79,18 @@ public sealed partial class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task A_password_in_the_endpoint_is_not_revealed()
+    {
+        using var cluster = TestCluster.Plan(1, "--backup-to", $"s3://bucket/kv?endpoint=http://me:hunter2@127.0.0.1:{Ports.Free(1)[0]}");
+        var node = cluster.Nodes[0];
+        AddTo(node.Environment, ObjectStore.Credentials());
+        await cluster.StartAllAsync();
+        await Eventually.Holds(() => node.Process!.Log.Contains("backup failed", StringComparison.Ordinal), "the member reports the problem");
+
+        Assert.DoesNotContain("hunter2", node.Process!.Log + await StatusAsync(node), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_full_file_system_delays_the_backup_but_no_writes()
     {
         using var disk = await SmallDisk.MountAsync("ext4", Path.Combine(_directory, "disk"));
