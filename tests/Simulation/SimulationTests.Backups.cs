@@ -146,6 +146,20 @@ public sealed partial class SimulationTests
     }
 
     [Fact]
+    public async Task A_backup_has_no_gap_after_a_hundred_kills_during_uploads()
+    {
+        var cluster = new BackupScenario(3, FirstSeed);
+        cluster.Bucket.KillPermille = 750;
+        for (var kills = 1; kills <= 100; kills++)
+        {
+            cluster.RunUntil(() => cluster.Bucket.Kills >= kills);
+        }
+
+        cluster.Bucket.KillPermille = 0;
+        await cluster.AssertCompleteAsync();
+    }
+
+    [Fact]
     public async Task A_snapshot_that_loses_a_part_during_its_upload_is_not_added_to_the_backup()
     {
         var cluster = new BackupScenario(1, FirstSeed);

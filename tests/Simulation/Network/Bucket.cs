@@ -23,6 +23,9 @@ internal sealed class Bucket(World world, Chance chance)
     /// <summary>The name of the object that was read last.</summary>
     public string LastRead { get; set; } = "";
 
+    /// <summary>Probability that an upload kills its process.</summary>
+    public int KillPermille { get; set; } = world.Swarm.UploadKillPermille;
+
     /// <summary>Number of members killed during an upload.</summary>
     public int Kills { get; private set; }
 
@@ -33,7 +36,7 @@ internal sealed class Bucket(World world, Chance chance)
         var done = new TaskCompletionSource<T>();
         var isHealed = world.Links.IsHealed;
         var isDown = world.Events.Now >= _downFrom && world.Events.Now < DownUntil;
-        var isKilled = isUpload && !isHealed && !isDown && chance.Permille(world.Swarm.UploadKillPermille);
+        var isKilled = isUpload && !isHealed && !isDown && chance.Permille(KillPermille);
         var isFailed = isDown || (!isHealed && chance.Permille(world.Swarm.UploadKillPermille));
         var hasEffect = !(isKilled || isFailed) || (!isDown && chance.Permille(500));
         world.Events.After(chance.Between(0, world.Swarm.StoreDelayMax), () =>

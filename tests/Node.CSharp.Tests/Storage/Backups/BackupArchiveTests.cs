@@ -135,6 +135,30 @@ public sealed class BackupArchiveTests : IDisposable
         Assert.Equal("2026-12-22", BackupRetention.FirstDay(snapshots[..1], new BackupOptions(), now));
     }
 
+    [Fact]
+    public async Task Pruning_deletes_expired_days_and_snapshots_with_their_parts()
+    {
+        using var store = BackupStores.Open(_directory, "");
+        await store.ClaimAsync(new BackupOwner("c1", "1"), default);
+        var names = Enumerable.Range(0, 6).Select(day => new SnapshotName(Start + (day * BackupNames.DaySeconds), (ulong)day, 1, day)).ToArray();
+        foreach (var name in names)
+        {
+            foreach (var path in new[] { name.Part(1), name.Path, BackupNames.LogOf(name.Second) + "piece" })
+            {
+                await store.PutAsync(path, new byte[1], default);
+            }
+        }
+
+        var day = TimeSpan.FromDays(1);
+        var options = new BackupOptions { SnapshotInterval = day, KeepSnapshots = day, KeepDaily = 3 * day };
+        await BackupRetention.PruneAsync(store, options, names[^1].Second, default);
+
+        var archive = await BackupArchive.OpenAsync(store, default);
+        Assert.Equal(names[2..], archive.Snapshots);
+        Assert.Equal(names[2..], (await store.ListAsync(BackupNames.Parts, default)).Select(SnapshotName.Parse));
+        Assert.Equal(["2026-12-25", "2026-12-26", "2026-12-27"], archive.Days);
+    }
+
     private static Task PutSnapshotAsync(IBackupStore store, StoreState state, long second) => BackupFiles.PutSnapshotAsync(
         new SnapshotName(second, state.AppliedIndex, state.AppliedTerm, state.Revision), state,
         (name, content) => store.PutVerifiedAsync(name, content, default), _ => Task.CompletedTask);
