@@ -61,8 +61,18 @@ public sealed class EtcdEntryTests
     public void Every_member_hashes_a_password_alike()
     {
         var hash = EtcdPasswords.Hash("secret", [.. Enumerable.Range(100, 16).Select(i => (byte)i)]);
-        Assert.Equal(hash, EtcdPasswords.Hash("secret", [.. Enumerable.Range(100, 16).Select(i => (byte)i)]));
+        Assert.StartsWith("$2a$10$XETkX0fnYkrqZU3taFDwau", hash, StringComparison.Ordinal);
         Assert.True(BCrypt.Net.BCrypt.Verify("secret", hash));
+    }
+
+    [Fact]
+    public void The_password_of_a_resent_entry_is_hashed_only_once()
+    {
+        var salt = Guid.NewGuid().ToByteArray();
+        var hash = EtcdPasswords.Hash("secret", salt);
+
+        Assert.Same(hash, EtcdPasswords.Hash("secret", [.. salt]));
+        Assert.True(BCrypt.Net.BCrypt.Verify("other", EtcdPasswords.Hash("other", Guid.NewGuid().ToByteArray())));
     }
 
     private static InternalRaftRequest Written(Command command)
