@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates the release packages in artifacts/packages: self-contained archives, a .NET tool package, the PowerShell module's
+# Creates the release packages in artifacts/packages: self-contained archives, .NET tool packages, the PowerShell module's
 # package and, optionally, a container image.
 # usage: package.sh [--image] [RID...]      RIDs as linux-x64 (default), linux-arm64, win-x64, osx-arm64
 #   --image  create an image archive for docker load or podman load, based on Microsoft's .NET image (or KV_BASE_IMAGE)
@@ -41,10 +41,13 @@ if [ $image = yes ]; then
   echo "created $packages/kvnode-$version-image.tar"
 fi
 
-for tool in kvnode:$project kvctl:Ctl.CSharp/Ctl.CSharp.csproj; do
-  dotnet pack "${tool#*:}" "${quiet[@]}" -p:AsTool=true -p:RunAnalyzers=false -o $packages
-  echo "created $packages/${tool%%:*}.$version.nupkg"
-done
+pack_tool() { # package id, project, dotnet pack options...
+  dotnet pack "${@:2}" "${quiet[@]}" -p:AsTool=true -p:RunAnalyzers=false -o $packages
+  echo "created $packages/$1.$version.nupkg"
+}
+pack_tool kvnode $project
+pack_tool kvctl Ctl.CSharp/Ctl.CSharp.csproj
+pack_tool kvctl-etcdctl Ctl.CSharp/Ctl.CSharp.csproj -p:AsEtcdctl=true
 
 dotnet tool restore >/dev/null
 dotnet pwsh -NoProfile -File scripts/package-module.ps1

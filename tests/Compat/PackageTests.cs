@@ -73,12 +73,16 @@ public sealed class PackageTests : IDisposable
     private async Task ToolRuns(string version)
     {
         var tools = Path.Combine(_directory, "tools");
-        foreach (var tool in new[] { "kvnode", "kvctl" })
+        foreach (var tool in new[] { "kvnode", "kvctl", "kvctl-etcdctl" })
         {
             await Command.RunAsync("dotnet", "tool", "install", tool, "--tool-path", tools, "--source", Packages, "--version", version);
         }
 
-        Assert.Contains($"kvctl version: {version}", await Command.RunAsync(Path.Combine(tools, "kvctl"), "version"), StringComparison.Ordinal);
+        foreach (var client in new[] { "kvctl", "etcdctl" })
+        {
+            Assert.Contains($"kvctl version: {version}", await Command.RunAsync(Path.Combine(tools, client), "version"), StringComparison.Ordinal);
+        }
+
         Assert.Contains($"kvnode Version: {version}", await Command.RunAsync(Path.Combine(tools, "kvnode"), "--version"), StringComparison.Ordinal);
     }
 
