@@ -46,7 +46,7 @@ internal static class V2Commands
         [
             .. V2Keys.Commands, V2Members.Health, V2Members.Group, V2Users.Users, V2Users.RoleGroup, V2Users.Auth,
             new V2Command("backup", "Not supported: use snapshot save.", "", _ => throw V2Run.Fail(
-                $"backup is not supported: '{Application.Name} snapshot save FILE' saves all keys of both APIs while the node runs")),
+                $"backup is not supported: '{Application.Name} snapshot save FILE' saves the keys of the v3 API, but not those of the v2 API")),
         ])
         {
             root.Subcommands.Add(command);

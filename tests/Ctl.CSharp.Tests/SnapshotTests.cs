@@ -53,6 +53,15 @@ public sealed class SnapshotTests(Servers servers) : IDisposable
         }
     }
 
+    [Fact]
+    public async Task The_backup_command_of_v2_names_its_replacement_and_what_that_omits()
+    {
+        var result = await InProcess.RunAsync("", ["--peers", servers.KvUrl, "backup"]);
+
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.Contains("snapshot save FILE' saves the keys of the v3 API, but not those of the v2 API", result.Error, StringComparison.Ordinal);
+    }
+
     private static async Task<string> RunAsync(params string[] arguments)
     {
         var result = await Command.TryAsync(Cli.Program, Environment, arguments);
