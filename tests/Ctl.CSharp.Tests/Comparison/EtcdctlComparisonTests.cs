@@ -23,7 +23,9 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
         "txn |mod(\"{f}\") > \"0\"\n\nput {f} yes\nget {f}\ndel k/none\n\nput {f} no\n\n", "txn |value(\"{f}\") = \"other\"\n\n\nput {f} no --prev-kv\nget k --prefix\n\n",
         "del k/{f} --prev-kv", "del none", "lease grant 600", "lease grant 600 -w simple", "put leased-{f} 1 --lease={lease}", "lease timetolive {lease}",
         "lease timetolive {lease} --keys", "lease list", "lease keep-alive {lease} --once", "lease revoke {lease}", "lease timetolive {lease}",
-        "member list", "mem li --hex", "endpoint health", "endpoint status", "endpoint hashkv --rev=5", "alarm list",
+        "put w-{f} 1", "watch w-{f} --rev=3 --prev-kv -- false",
+        "member add l --learner --peer-urls=http://127.0.0.1:1", "member list -w simple",
+        "member remove {learner}", "member list", "mem li --hex", "endpoint health", "endpoint status", "endpoint hashkv --rev=5", "alarm list",
         "auth status", "role add r-{f}", "role grant-permission r-{f} read a", "role grant-permission r-{f} write a b",
         "role grant-permission r-{f} readwrite k --prefix", "role grant-permission r-{f} read z --from-key", "role get r-{f}", "role list",
         "user add u-{f}:pw", "user passwd u-{f} --interactive=false |secret\n", "user grant-role u-{f} r-{f}", "user get u-{f}", "user get u-{f} --detail",
@@ -77,7 +79,7 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
 
         foreach (var pair in new[] { first, new Pair(first.Kvctl, first.Etcdctl) })
         {
-            foreach (var format in pair == first ? ["simple", "json", "fields", "protobuf", "table"] : new[] { "simple", "json" })
+            foreach (var format in new[] { "simple", "json", "fields", "protobuf", "table" })
             {
                 foreach (var command in Commands.Where(command => Exists(command, format)))
                 {
@@ -177,6 +179,7 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
     private string Neutral(string text)
     {
         text = Number().Replace(servers.Neutral(text), "ID");
+        text = FailedProgram().Replace(text, "FAILED");
         text = Left().Replace(text, "$1LEFT");
         text = Changing().Replace(text, "$1N");
         text = HeaderTerm().Replace(text, "$1 4:TERM");
@@ -185,6 +188,10 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
 
     [GeneratedRegex(@"\b[0-9]{15,20}\b")]
     private static partial Regex Number();
+
+    /// <summary>The error after the program of a watch has failed, which is how these tests end a watch.</summary>
+    [GeneratedRegex(@"command \[""false""\] error \(exit status 1\)|Error: command false failed with exit code 1")]
+    private static partial Regex FailedProgram();
 
     /// <summary>The remaining seconds of a lease of 600 seconds.</summary>
     [GeneratedRegex("(remaining\\(|\"ttl\":|\"TTL\" : )5[0-9][0-9]")]
@@ -230,6 +237,9 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
                     break;
                 case ["member", "add", ..] when ids.Count > 0:
                     _ids["{learner}"] = ids[0];
+                    break;
+                case ["member", "list", ..] when output.Split('\n').FirstOrDefault(row => row.Contains(", unstarted,", StringComparison.Ordinal)) is { } row:
+                    _ids["{learner}"] = row.Split(',')[0];
                     break;
             }
         }

@@ -15,6 +15,7 @@ public sealed partial class V2ComparisonTests(Servers servers) : IClassFixture<S
     [
         "member list", "cluster-health", "ls", "ls /nothing", "set /a 1", "set /a 2 --ttl 1000", "get /a", "get /a --quorum", "get /nothing", "get",
         "-o extended set /ext 1", "mk /a 3", "mk /b 3", "mkdir /dir", "mkdir /dir", "mkdir /dir/sub/deep", "setdir /dir2 --ttl 1000", "get /dir",
+        "watch /a --after-index 1", "watch / --recursive --after-index 1",
         "ls --sort --recursive -p /", "-o json get /b", "-o extended get /b", "-o json get /nothing", "update /a 4", "update /nothing 4",
         "set /b 5 --swap-with-value 3", "set /b 6 --swap-with-value 3", "set /b 6 --swap-with-index 1", "rm /b --with-value 9", "rm /b --with-value 5",
         "rm /nothing", "rm /dir", "rm --dir /dir", "rmdir /dir", "rmdir /dir/sub/deep", "rm --recursive /dir", "rmdir /dir2", "ls --sort /", "rm /a", "rm /ext",
