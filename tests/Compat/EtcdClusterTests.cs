@@ -57,6 +57,21 @@ public sealed class EtcdClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task As_the_leader_it_raises_the_cluster_version_after_an_upgrade()
+    {
+        await StartAsync(2);
+        var id = await Membership.IdOfAsync(_etcds[0].ClientUrl, _own);
+        var endpoints = string.Join(',', _etcds.Append(_own).Select(node => node.ClientUrl));
+        await Eventually.Holds(async () => (await EtcdCtl.TryAsync(endpoints, "move-leader", id)).ExitCode == 0, "the member leads");
+
+        await UpgradeAsync();
+
+        await Eventually.Holds(
+            async () => (await _http.GetStringAsync($"{_etcds[0].ClientUrl}/version")).Contains("\"etcdcluster\":\"3.5.0\"", StringComparison.Ordinal),
+            "the cluster has the new version");
+    }
+
+    [Fact]
     public async Task A_member_that_missed_an_upgrade_serves_no_data_that_may_be_wrong()
     {
         await StartAsync(2);

@@ -69,6 +69,19 @@ public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
         await EtcdCtl.RunAsync(_own.ClientUrl, "put", "k", "by a voter");
     }
 
+    /// <summary>Takes a minute, because shorter failures are normal.</summary>
+    [Fact]
+    public async Task Comparisons_that_keep_failing_are_logged_and_counted()
+    {
+        await _own.Start("--accept-etcd-release", "3.8").WhenReadyAsync();
+
+        await _own.Process!.WhenLoggedAsync("cannot compare the data with the etcd members, so differences would go unnoticed: e1: no response");
+
+        var metrics = await Scrape.OfAsync(_http, _own.ClientUrl);
+        Assert.True(metrics.Sum("kv_etcd_comparisons_total", "failed") >= 1);
+        Assert.Equal(0, metrics.Sum("kv_etcd_comparisons_total", "equal"));
+    }
+
     /// <summary>Forwards a request to the peer port of etcd.</summary>
     private async Task PassAsync(HttpContext http)
     {
