@@ -1,6 +1,7 @@
 // Tests limited resources, a start in the background by a script, and a log without a reader.
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
@@ -104,6 +105,40 @@ public sealed class EnvironmentTests
         await Command.RunAsync("kill", "-INT", $"{node.Process!.Pid}");
 
         Assert.Equal(0, await node.Process.WhenExitedAsync());
+    }
+
+    [Fact]
+    public async Task A_node_with_few_threads_serves_many_clients_and_stops_cleanly()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        // The limit counts all threads of a user, and does not apply to root.
+        var user = Random.Shared.Next(100_000, 1_000_000);
+        await Command.RunAsync("chown", $"{user}", cluster.Directory);
+        node.Launcher = ["prlimit", "--nproc=45", "setpriv", $"--reuid={user}", "--inh-caps=+dac_read_search", "--ambient-caps=+dac_read_search"];
+        node.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
+        await node.Start().WhenReadyAsync();
+        using var http = new HttpClient { Timeout = Eventually.Patience };
+        await Task.WhenAll(Enumerable.Range(0, 200).Select(async _ =>
+        {
+            using var put = new StringContent("""{"key":"aw=="}""");
+            using var response = await http.PostAsync($"{node.ClientUrl}/v3/kv/put", put);
+            response.EnsureSuccessStatusCode();
+        }));
+
+        node.Process!.Terminate();
+
+        Assert.Equal(0, await node.Process.WhenExitedAsync());
+    }
+
+    /// <summary>With other settings, collections take long enough on a starved machine for a leader to miss its heartbeats.</summary>
+    [Fact]
+    public async Task The_garbage_collector_is_set_up_for_short_pauses()
+    {
+        var settings = JsonNode.Parse(await File.ReadAllTextAsync($"{Tools.KvNode}.runtimeconfig.json"))!["runtimeOptions"]!["configProperties"]!;
+
+        Assert.False((bool)settings["System.GC.Server"]!);
+        Assert.Equal(16 << 20, (int)settings["System.GC.Gen0MaxBudget"]!);
     }
 
     private static PutRequest Put(string key, int valueBytes) =>
