@@ -111,8 +111,6 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>Calls a method that may change something. It is never repeated.</summary>
-    /// <param name="call">The method.</param>
-    /// <param name="request">The request.</param>
     /// <param name="limit">The time limit, if it is not that of all commands.</param>
     /// <param name="failure">The message of a failure, with {0} for the reason.</param>
     public async Task<TResponse> WriteAsync<TRequest, TResponse>(
@@ -132,7 +130,6 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>Returns the options of a call that runs until it is stopped.</summary>
-    /// <param name="stop">Stops the call.</param>
     /// <param name="needsLeader">Whether the server ends the call when it has no leader.</param>
     public CallOptions Streaming(CancellationToken stop, bool needsLeader = false) =>
         new(needsLeader ? [.. _headers, new Metadata.Entry("hasleader", "true")] : _headers, cancellationToken: stop);

@@ -18,7 +18,6 @@ internal sealed record Endpoint(string Text, bool IsTls, string Host, int Port, 
         : new DnsEndPoint(Host, Port);
 
     /// <summary>Parses host:port, a URL, or unix:// with a path.</summary>
-    /// <param name="text">The endpoint.</param>
     /// <param name="hasTls">Whether an endpoint without a scheme uses TLS.</param>
     /// <exception cref="CtlException">The text is not an endpoint.</exception>
     public static Endpoint Parse(string text, bool hasTls)

@@ -18,7 +18,6 @@ internal sealed class HttpApi : IDisposable
         _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
-    /// <summary>Sends a GET request.</summary>
     /// <exception cref="CtlException">The endpoint cannot be reached.</exception>
     public async Task<(HttpStatusCode Status, string Body)> GetAsync(Endpoint endpoint, string path)
     {

@@ -32,7 +32,6 @@ internal sealed class Session : IAsyncDisposable
         return new Session(connection, await connection.WriteAsync(leases.LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }));
     }
 
-    /// <summary>Renews a lease once.</summary>
     /// <returns>The response, whose time to live is 0 if the lease does not exist.</returns>
     public static async Task<LeaseKeepAliveResponse> RenewOnceAsync(Connection connection, long lease, CancellationToken stop = default)
     {
@@ -57,7 +56,6 @@ internal sealed class Session : IAsyncDisposable
         }
     }
 
-    /// <summary>Revokes the lease.</summary>
     public async ValueTask DisposeAsync()
     {
         await _closed.CancelAsync();

@@ -7,7 +7,6 @@ namespace Kv.Ctl.Client;
 internal static class SrvDiscovery
 {
     /// <summary>Looks up _etcd-client-ssl._tcp or, if there is none and plain text is accepted, _etcd-client._tcp.</summary>
-    /// <param name="domain">The domain.</param>
     /// <param name="suffix">A suffix of the service name; may be empty.</param>
     /// <param name="isInsecure">Whether endpoints without TLS are accepted.</param>
     /// <exception cref="CtlException">There are no records, or the name server cannot be reached.</exception>

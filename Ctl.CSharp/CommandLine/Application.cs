@@ -42,7 +42,6 @@ internal static class Application
         }
     }
 
-    /// <summary>Parses the arguments of a command.</summary>
     /// <exception cref="CtlException">A flag is unknown or has an invalid value.</exception>
     public static ParseResult Parse(Command root, IReadOnlyList<string> arguments)
     {

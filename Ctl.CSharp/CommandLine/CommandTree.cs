@@ -3,7 +3,6 @@ using Kv.Ctl.Commands;
 
 namespace Kv.Ctl.CommandLine;
 
-/// <summary>All commands.</summary>
 internal static class CommandTree
 {
     private static readonly (string Name, Func<Command> Create)[] Commands =

@@ -6,7 +6,6 @@ namespace Kv.Ctl.CommandLine;
 /// <summary>A command that can be run, as opposed to a group.</summary>
 internal abstract class LeafCommand : Command
 {
-    /// <param name="name">The name.</param>
     /// <param name="help">The summary in the list of commands.</param>
     /// <param name="usage">The arguments in the help text.</param>
     protected LeafCommand(string name, string help, string usage)
@@ -24,7 +23,6 @@ internal abstract class LeafCommand : Command
     /// <summary>More lines for the help text; empty for none.</summary>
     public virtual string Details => "";
 
-    /// <summary>Adds flags.</summary>
     protected void Add(params Option[] flags)
     {
         foreach (var flag in flags)
@@ -40,7 +38,6 @@ internal abstract class CtlCommand(string name, string help, string usage = "") 
     /// <summary>The formats that the command does not have. <see cref="Invocation.ConnectAsync"/> refuses them.</summary>
     public virtual IReadOnlyList<OutputFormat> Missing => [OutputFormat.Table];
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="CtlException">The command failed.</exception>
     public abstract Task RunAsync(Invocation run);
 }

@@ -45,7 +45,6 @@ internal abstract class Flag : Option<string>
     };
 }
 
-/// <summary>A flag with a value of a type.</summary>
 internal sealed class Flag<T>(string name, string help, T value, Func<string, T> parse, string defaultText, string? letter)
     : Flag(name, help, defaultText, letter)
 {
@@ -55,8 +54,6 @@ internal sealed class Flag<T>(string name, string help, T value, Func<string, T>
         ? Parse(parsed.GetValue(this)!, $"\"{string.Join(", ", Aliases.Append(Name))}\" flag")
         : value;
 
-    /// <summary>Parses a value.</summary>
-    /// <param name="text">The value.</param>
     /// <param name="source">The flag or variable, for errors.</param>
     /// <exception cref="CtlException">The value is invalid.</exception>
     public T Parse(string text, string source)

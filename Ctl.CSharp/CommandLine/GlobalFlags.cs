@@ -42,7 +42,6 @@ internal sealed class GlobalFlags
         _keepAliveTime, _keepAliveTimeout, _requestMax, _responseMax, _domain, _domainService, _insecureDiscovery, _format, _hex, _color, _compatibility, _debug, Help,
     ];
 
-    /// <summary>Returns the output format.</summary>
     /// <exception cref="CtlException">There is no such format.</exception>
     public OutputFormat Format(ParseResult parsed) => Value(parsed, _format) switch
     {
@@ -54,7 +53,6 @@ internal sealed class GlobalFlags
         _ => throw new CtlException(ExitCode.BadFeature, "unsupported output format"),
     };
 
-    /// <summary>Opens standard output.</summary>
     public Out Open(ParseResult parsed) => new(
         StandardStreams.OpenOutput(), Value(parsed, _hex), HasColor(parsed), Is36(parsed));
 

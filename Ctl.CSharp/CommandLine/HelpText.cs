@@ -13,9 +13,7 @@ internal static class HelpText
     /// <summary>Returns the words that select a command.</summary>
     public static string PathOf(Command command) => string.Join(' ', Path(command).Select(part => part.Name));
 
-    /// <summary>Writes the help.</summary>
     /// <param name="root">All commands.</param>
-    /// <param name="command">The command, or a group.</param>
     public static void Write(Command root, Command command, Out output)
     {
         var path = PathOf(command);

@@ -15,7 +15,6 @@ internal sealed record Invocation(
     /// <summary>The time limit of a command that may take long: none, unless the user gives one.</summary>
     public TimeSpan? Unlimited => Global.HasCommandTimeout(Parsed) ? null : Timeout.InfiniteTimeSpan;
 
-    /// <summary>Connects to the cluster.</summary>
     /// <exception cref="CtlException">A setting is invalid, or the login failed.</exception>
     public async Task<Connection> ConnectAsync() => await Connection.OpenAsync(await SettingsAsync());
 

@@ -4,7 +4,6 @@ using Kv.Node.Platform;
 
 namespace Kv.Ctl.CommandLine;
 
-/// <summary>Reads passwords.</summary>
 internal static class Secret
 {
     /// <summary>Reads a password from the terminal, or a line of standard input if that is not a terminal.</summary>
@@ -17,7 +16,6 @@ internal static class Secret
     }
 
     /// <summary>Reads a new password, which must be typed twice on a terminal.</summary>
-    /// <param name="user">The user's name.</param>
     /// <param name="isInteractive">False to read a line of standard input in any case.</param>
     /// <exception cref="CtlException">The password is empty, or the two entries differ.</exception>
     public static string ReadNew(string user, bool isInteractive)

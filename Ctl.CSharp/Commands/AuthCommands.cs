@@ -7,7 +7,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>auth enable</c> and <c>auth disable</c>.</summary>
 internal sealed class AuthCommand(string name) : CtlCommand(name, $"{(name == "enable" ? "Enables" : "Disables")} authentication.")
 {
     public override IReadOnlyList<OutputFormat> Missing => [];
@@ -51,7 +50,6 @@ internal sealed class AuthCommand(string name) : CtlCommand(name, $"{(name == "e
     }
 }
 
-/// <summary><c>auth status</c>: shows whether authentication is enabled.</summary>
 internal sealed class AuthStatusCommand() : CtlCommand("status", "Shows whether authentication is enabled.")
 {
     public override async Task RunAsync(Invocation run)
@@ -71,7 +69,6 @@ internal sealed class AuthStatusCommand() : CtlCommand("status", "Shows whether 
     }
 }
 
-/// <summary><c>user add</c>: creates a user.</summary>
 internal sealed class UserAddCommand : CtlCommand
 {
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Read the password from the terminal; false: a line of standard input.", true);
@@ -103,7 +100,6 @@ internal sealed class UserAddCommand : CtlCommand
     }
 }
 
-/// <summary><c>user delete</c>: deletes a user.</summary>
 internal sealed class UserDeleteCommand() : CtlCommand("delete", "Deletes a user.", "<user name>")
 {
     public override async Task RunAsync(Invocation run)
@@ -115,7 +111,6 @@ internal sealed class UserDeleteCommand() : CtlCommand("delete", "Deletes a user
     }
 }
 
-/// <summary><c>user get</c>: shows the roles of a user.</summary>
 internal sealed class UserGetCommand : CtlCommand
 {
     private readonly Flag<bool> _detail = Flag.Switch("detail", "Also show the permissions of the roles.");
@@ -149,7 +144,6 @@ internal sealed class UserGetCommand : CtlCommand
     }
 }
 
-/// <summary><c>user list</c>: lists the users.</summary>
 internal sealed class UserListCommand() : CtlCommand("list", "Lists the users.")
 {
     public override async Task RunAsync(Invocation run)
@@ -161,7 +155,6 @@ internal sealed class UserListCommand() : CtlCommand("list", "Lists the users.")
     }
 }
 
-/// <summary><c>user passwd</c>: changes a password.</summary>
 internal sealed class UserPasswordCommand : CtlCommand
 {
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Read the password from the terminal; false: a line of standard input.", true);
@@ -179,7 +172,6 @@ internal sealed class UserPasswordCommand : CtlCommand
     }
 }
 
-/// <summary><c>user grant-role</c> and <c>user revoke-role</c>.</summary>
 internal sealed class UserRoleCommand(string name) : CtlCommand(
     name, name == "grant-role" ? "Grants a role to a user." : "Revokes a role from a user.", "<user name> <role name>")
 {
@@ -203,7 +195,6 @@ internal sealed class UserRoleCommand(string name) : CtlCommand(
     }
 }
 
-/// <summary><c>role add</c>: creates a role.</summary>
 internal sealed class RoleAddCommand() : CtlCommand("add", "Creates a role.", "<role name>")
 {
     public override async Task RunAsync(Invocation run)
@@ -215,7 +206,6 @@ internal sealed class RoleAddCommand() : CtlCommand("add", "Creates a role.", "<
     }
 }
 
-/// <summary><c>role delete</c>: deletes a role.</summary>
 internal sealed class RoleDeleteCommand() : CtlCommand("delete", "Deletes a role.", "<role name>")
 {
     public override async Task RunAsync(Invocation run)
@@ -227,7 +217,6 @@ internal sealed class RoleDeleteCommand() : CtlCommand("delete", "Deletes a role
     }
 }
 
-/// <summary><c>role get</c>: shows the permissions of a role.</summary>
 internal sealed class RoleGetCommand() : CtlCommand("get", "Shows the permissions of a role.", "<role name>")
 {
     public override async Task RunAsync(Invocation run)
@@ -240,7 +229,6 @@ internal sealed class RoleGetCommand() : CtlCommand("get", "Shows the permission
     }
 }
 
-/// <summary><c>role list</c>: lists the roles.</summary>
 internal sealed class RoleListCommand() : CtlCommand("list", "Lists the roles.")
 {
     public override async Task RunAsync(Invocation run)
@@ -252,7 +240,6 @@ internal sealed class RoleListCommand() : CtlCommand("list", "Lists the roles.")
     }
 }
 
-/// <summary><c>role grant-permission</c>: lets a role access keys.</summary>
 internal sealed class RoleGrantCommand : CtlCommand
 {
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "All keys that start with the given key.");
@@ -280,7 +267,6 @@ internal sealed class RoleGrantCommand : CtlCommand
     }
 }
 
-/// <summary><c>role revoke-permission</c>: ends the access of a role to keys.</summary>
 internal sealed class RoleRevokeCommand : CtlCommand
 {
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "All keys that start with the given key.");
@@ -335,7 +321,6 @@ internal static class RoleReply
         }
     }, fields => fields.Field(field, string.Join(' ', names.Select(GoText.Quote))));
 
-    /// <summary>Returns the range of a permission.</summary>
     /// <exception cref="CtlException">The arguments are invalid.</exception>
     public static (ByteString Key, ByteString End) Range(Invocation run, string[] words, bool isPrefix, bool isFromKey)
     {

@@ -92,7 +92,6 @@ internal abstract class LoadCheckCommand : CtlCommand
     }
 }
 
-/// <summary><c>check perf</c>: checks whether the cluster sustains a rate of puts for a minute.</summary>
 internal sealed class CheckPerfCommand() : LoadCheckCommand("perf", "Checks whether the cluster sustains a rate of writes for a minute.")
 {
     private const int KeySize = 256;
@@ -133,7 +132,6 @@ internal sealed class CheckPerfCommand() : LoadCheckCommand("perf", "Checks whet
     }
 }
 
-/// <summary><c>check datascale</c>: measures how much memory a number of keys takes.</summary>
 internal sealed class CheckDatascaleCommand() : LoadCheckCommand("datascale", "Measures how much memory of a member a number of keys takes.")
 {
     private const int PairSize = 1024;

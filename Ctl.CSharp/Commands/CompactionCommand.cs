@@ -4,7 +4,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>compaction</c>: deletes the history before a revision.</summary>
 internal sealed class CompactionCommand : CtlCommand
 {
     private readonly Flag<bool> _physical = Flag.Switch("physical", "Wait until the old revisions are removed.");

@@ -5,7 +5,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>del</c>: deletes keys.</summary>
 internal sealed class DeleteCommand : CtlCommand
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);

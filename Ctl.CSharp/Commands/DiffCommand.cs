@@ -7,7 +7,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>diff</c>: prints which keys differ between two revisions.</summary>
 internal sealed class DiffCommand : CtlCommand
 {
     private const int PageSize = 1000;

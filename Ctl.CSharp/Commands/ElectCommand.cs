@@ -8,7 +8,6 @@ using Kv.Node.Protos.Elections;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>elect</c>: runs for an election, or prints who wins it.</summary>
 internal sealed class ElectCommand : CtlCommand
 {
     private const int LifeSeconds = 60;

@@ -179,7 +179,6 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
     private sealed record Check(string Endpoint, string Took, string Error);
 }
 
-/// <summary><c>endpoint status</c>: shows version, size and Raft state of each member.</summary>
 internal sealed class EndpointStatusCommand(Flag<bool> cluster)
     : EndpointCommand("status", "Shows the version, size and Raft state of each member.", cluster)
 {

@@ -5,7 +5,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>get</c>: prints keys and their values.</summary>
 internal sealed class GetCommand : CtlCommand
 {
     private readonly Flag<string> _consistency = Flag.Text("consistency", "l: linearizable; s: serializable, which is faster and may be outdated.", "l");

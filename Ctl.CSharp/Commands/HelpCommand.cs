@@ -3,7 +3,6 @@ using Kv.Ctl.Output;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>help</c>: shows the help of a command.</summary>
 internal sealed class HelpCommand() : CtlCommand("help", "Shows the help of a command.", "[command]")
 {
     public override IReadOnlyList<OutputFormat> Missing => [];

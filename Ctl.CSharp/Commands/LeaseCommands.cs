@@ -6,7 +6,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>lease grant</c>: creates a lease.</summary>
 internal sealed class LeaseGrantCommand() : CtlCommand("grant", "Creates a lease.", "<ttl>")
 {
     public override async Task RunAsync(Invocation run)
@@ -29,7 +28,6 @@ internal sealed class LeaseGrantCommand() : CtlCommand("grant", "Creates a lease
     }
 }
 
-/// <summary><c>lease revoke</c>: deletes a lease and its keys.</summary>
 internal sealed class LeaseRevokeCommand() : CtlCommand("revoke", "Revokes a lease, and deletes its keys.", "<leaseID>")
 {
     public override async Task RunAsync(Invocation run)
@@ -43,7 +41,6 @@ internal sealed class LeaseRevokeCommand() : CtlCommand("revoke", "Revokes a lea
     }
 }
 
-/// <summary><c>lease timetolive</c>: shows how long a lease lives.</summary>
 internal sealed class LeaseTimeToLiveCommand : CtlCommand
 {
     private readonly Flag<bool> _keys = Flag.Switch("keys", "Also print the keys attached to the lease.");
@@ -82,7 +79,6 @@ internal sealed class LeaseTimeToLiveCommand : CtlCommand
                 + (hasKeys ? $", attached keys([{string.Join(' ', response.Keys.Select(key => key.ToStringUtf8()))}])" : "");
 }
 
-/// <summary><c>lease list</c>: lists all leases.</summary>
 internal sealed class LeaseListCommand() : CtlCommand("list", "Lists all leases.")
 {
     public override async Task RunAsync(Invocation run)
@@ -110,7 +106,6 @@ internal sealed class LeaseListCommand() : CtlCommand("list", "Lists all leases.
     }
 }
 
-/// <summary><c>lease keep-alive</c>: renews a lease until it is stopped.</summary>
 internal sealed class LeaseKeepAliveCommand : CtlCommand
 {
     private readonly Flag<bool> _once = Flag.Switch("once", "Renew the lease once, and exit.");
@@ -156,13 +151,11 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
     }
 }
 
-/// <summary>Parses the id of a lease.</summary>
 internal static class LeaseId
 {
     /// <exception cref="CtlException">The text is not an id.</exception>
     public static long Parse(string text) => Number(() => GoText.ParseLease(text), "bad lease ID arg ({0}), expecting ID in Hex");
 
-    /// <summary>Parses a number.</summary>
     /// <param name="parse">Parses it, or throws a <see cref="FormatException"/>.</param>
     /// <param name="message">The error, with {0} for the reason.</param>
     /// <exception cref="CtlException">The text is not a number.</exception>

@@ -34,9 +34,7 @@ internal sealed class LoadRun(Connection[] clients, string prefix, int keySize, 
         Task.WhenAll(Enumerable.Range(0, count).Select(_ => Connection.OpenAsync(settings)));
 
     /// <summary>Runs until the number of puts is reached or the time is over.</summary>
-    /// <param name="count">The number of puts.</param>
     /// <param name="rate">Maximum number of puts per second; 0 for no limit.</param>
-    /// <param name="stop">Ends the run.</param>
     public async Task RunAsync(long count, double rate, CancellationToken stop)
     {
         var clock = Stopwatch.StartNew();

@@ -9,7 +9,6 @@ using LockService = Kv.Node.Protos.Locks.Lock;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>lock</c>: holds a lock until it is stopped, or while a program runs.</summary>
 internal sealed class LockCommand : CtlCommand
 {
     private readonly Flag<long> _life = Flag.Number("ttl", "Seconds after which the lock is released if kvctl or its connection fails.", 10);

@@ -6,7 +6,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>alarm list</c> and <c>alarm disarm</c>.</summary>
 internal sealed class AlarmCommand(string name) : CtlCommand(name, name == "list" ? "Lists the alarms." : "Clears all alarms.")
 {
     public static string Text(AlarmType alarm) => alarm switch
@@ -55,7 +54,6 @@ internal sealed class AlarmCommand(string name) : CtlCommand(name, name == "list
     }
 }
 
-/// <summary><c>defrag</c>: releases unused space of members.</summary>
 internal sealed class DefragCommand : CtlCommand
 {
     private readonly Flag<bool> _cluster = Flag.Switch("cluster", "Use the endpoints of all members instead of --endpoints.");
@@ -102,7 +100,6 @@ internal sealed class DefragCommand : CtlCommand
     }
 }
 
-/// <summary><c>downgrade validate</c>, <c>enable</c> and <c>cancel</c>.</summary>
 internal sealed class DowngradeCommand(string name) : CtlCommand(
     name,
     name switch
@@ -134,7 +131,6 @@ internal sealed class DowngradeCommand(string name) : CtlCommand(
     }
 }
 
-/// <summary><c>version</c>: prints the versions of kvctl and of the compatible etcdctl.</summary>
 internal sealed class VersionCommand() : CtlCommand("version", "Prints the version.")
 {
     public override IReadOnlyList<OutputFormat> Missing => [];

@@ -6,7 +6,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>member list</c>: lists the members.</summary>
 internal sealed class MemberListCommand : CtlCommand
 {
     private readonly Flag<string> _consistency = Flag.Text("consistency", "l: linearizable; s: serializable, which works without a leader.", "l");
@@ -61,7 +60,6 @@ internal sealed class MemberListCommand : CtlCommand
     }
 }
 
-/// <summary><c>member add</c>: adds a member, and prints the settings it starts with.</summary>
 internal sealed class MemberAddCommand : CtlCommand
 {
     private readonly Flag<string> _peerUrls = Flag.Text("peer-urls", "Comma-separated peer URLs of the new member.");
@@ -94,7 +92,6 @@ internal sealed class MemberAddCommand : CtlCommand
     }
 }
 
-/// <summary><c>member remove</c>: removes a member.</summary>
 internal sealed class MemberRemoveCommand() : CtlCommand("remove", "Removes a member.", "<memberID>")
 {
     public override async Task RunAsync(Invocation run)
@@ -107,7 +104,6 @@ internal sealed class MemberRemoveCommand() : CtlCommand("remove", "Removes a me
     }
 }
 
-/// <summary><c>member update</c>: changes the peer URLs of a member.</summary>
 internal sealed class MemberUpdateCommand : CtlCommand
 {
     private readonly Flag<string> _peerUrls = Flag.Text("peer-urls", "Comma-separated new peer URLs of the member.");
@@ -126,7 +122,6 @@ internal sealed class MemberUpdateCommand : CtlCommand
     }
 }
 
-/// <summary><c>member promote</c>: gives a learner a vote.</summary>
 internal sealed class MemberPromoteCommand() : CtlCommand("promote", "Makes a learner a voting member.", "<memberID>")
 {
     public override async Task RunAsync(Invocation run)
@@ -139,7 +134,6 @@ internal sealed class MemberPromoteCommand() : CtlCommand("promote", "Makes a le
     }
 }
 
-/// <summary><c>move-leader</c>: hands leadership to another member.</summary>
 internal sealed class MoveLeaderCommand() : CtlCommand("move-leader", "Transfers leadership to another member.", "<transferee-member-id>")
 {
     public override async Task RunAsync(Invocation run)

@@ -5,7 +5,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>make-mirror</c>: copies keys to another cluster, and then every change.</summary>
 internal sealed class MirrorCommand : CtlCommand
 {
     private const int PageSize = 1000;

@@ -5,7 +5,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>put</c>: stores a value.</summary>
 internal sealed class PutCommand : CtlCommand
 {
     private readonly Flag<string> _lease = Flag.Text("lease", "ID of the lease to attach the key to, in hexadecimal.", "0");
@@ -22,7 +21,6 @@ internal sealed class PutCommand : CtlCommand
         """;
 
     /// <summary>Creates the request, also for a transaction.</summary>
-    /// <param name="run">The arguments.</param>
     /// <param name="hasInput">Whether standard input may have the value.</param>
     /// <exception cref="CtlException">The arguments are invalid.</exception>
     public PutRequest Request(Invocation run, bool hasInput = true)

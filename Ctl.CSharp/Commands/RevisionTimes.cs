@@ -9,7 +9,6 @@ namespace Kv.Ctl.Commands;
 internal static class RevisionTimes
 {
     /// <summary>Returns the revision that was current at a time.</summary>
-    /// <param name="connection">The connection.</param>
     /// <param name="text">A date and time, a time of today, or a duration before now.</param>
     /// <exception cref="CtlException">The text is not a time, or the server does not know the revision.</exception>
     public static async Task<long> FindAsync(Connection connection, string text)

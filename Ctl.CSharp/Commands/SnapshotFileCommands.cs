@@ -8,7 +8,6 @@ using Kv.Node.Options;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>snapshot status</c>: shows the content of a snapshot.</summary>
 internal sealed class SnapshotStatusCommand() : CtlCommand("status", "Shows a summary of a snapshot.", "<filename>")
 {
     public override IReadOnlyList<OutputFormat> Missing => [OutputFormat.Protobuf];

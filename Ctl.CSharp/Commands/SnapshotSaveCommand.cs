@@ -8,7 +8,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>snapshot save</c>: downloads a snapshot in etcd's file format.</summary>
 internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapshot of a member to a file.", "<filename>")
 {
     public override async Task RunAsync(Invocation run)

@@ -8,7 +8,6 @@ internal static class Subprocess
 {
     /// <summary>Runs a program with additional environment variables, and returns its exit code.</summary>
     /// <param name="program">The program and its arguments.</param>
-    /// <param name="variables">The variables.</param>
     /// <param name="hasInput">Whether the program may read kvctl's standard input.</param>
     /// <exception cref="CtlException">The program cannot be started.</exception>
     public static async Task<int> RunAsync(string[] program, IReadOnlyDictionary<string, string> variables, bool hasInput)

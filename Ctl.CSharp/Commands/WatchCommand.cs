@@ -7,7 +7,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
-/// <summary><c>watch</c>: prints changes to keys, or runs a program for each.</summary>
 internal sealed class WatchCommand : CtlCommand
 {
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Read watch commands from standard input.", letter: "i");

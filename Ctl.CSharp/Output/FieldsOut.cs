@@ -33,7 +33,6 @@ internal sealed class FieldsOut(Out output)
     /// <summary>Writes the id of a cluster or member.</summary>
     public void Id(string name, ulong id) => Field(name, HasHexIds ? $"{id:x}" : id);
 
-    /// <summary>Writes the id of a lease.</summary>
     public void Lease(string name, long id) => Field(name, HasHexIds ? $"{id:x16}" : id);
 
     public void Field(string name, object value) =>

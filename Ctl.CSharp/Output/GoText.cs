@@ -82,11 +82,9 @@ internal static class GoText
             ? Parse<long>("ParseInt", text, text.AsSpan(2), NumberStyles.AllowHexSpecifier, long.TryParse)
             : Parse<long>("ParseInt", text, text, NumberStyles.AllowLeadingSign, long.TryParse);
 
-    /// <summary>Parses the id of a lease.</summary>
     public static long ParseLease(string text) =>
         Parse<long>("ParseInt", text, text, NumberStyles.AllowHexSpecifier, long.TryParse);
 
-    /// <summary>Parses the id of a member.</summary>
     public static ulong ParseMember(string text) =>
         Parse<ulong>("ParseUint", text, text, NumberStyles.AllowHexSpecifier, ulong.TryParse);
 

@@ -3,7 +3,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.Output;
 
-/// <summary>Replies with keys and values.</summary>
 internal static class KeyReplies
 {
     public static Reply Of(RangeResponse response, bool hasKeys = true) => Reply.Of(

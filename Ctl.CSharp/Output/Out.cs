@@ -33,7 +33,6 @@ internal sealed class Out(Stream stream, bool isHex = false, bool hasColor = fal
     /// <summary>Returns the text with color codes if standard output is a terminal.</summary>
     public string Paint(string text, Color color) => hasColor ? $"\e[{(int)color}m{text}{Reset}" : text;
 
-    /// <summary>Writes a key.</summary>
     public void Key(ByteString key)
     {
         if (hasColor)
@@ -63,7 +62,6 @@ internal sealed class Out(Stream stream, bool isHex = false, bool hasColor = fal
         }
     }
 
-    /// <summary>Flushes standard output.</summary>
     /// <exception cref="IOException">Standard output is closed.</exception>
     public void Flush()
     {

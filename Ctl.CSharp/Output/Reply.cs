@@ -30,7 +30,6 @@ internal sealed record Reply
         Protobuf = output => output.Write(message.ToByteArray()),
     };
 
-    /// <summary>Writes the reply.</summary>
     /// <exception cref="CtlException">The command does not have this format.</exception>
     public void Write(Out output, OutputFormat format)
     {

@@ -14,6 +14,5 @@ internal sealed record Table(IReadOnlyList<string> Headings, IReadOnlyList<IRead
         }
     }
 
-    /// <summary>Writes the framed table.</summary>
     public void Write(Out output) => output.Write(GoTable.Show(Headings, Rows));
 }

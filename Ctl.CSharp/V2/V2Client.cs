@@ -35,7 +35,6 @@ internal sealed class V2Client : IDisposable
     public string Index { get; private set; } = "0";
 
     /// <summary>Sends a request and returns the body, which may be empty.</summary>
-    /// <param name="method">The method.</param>
     /// <param name="target">Path and query.</param>
     /// <param name="content">Creates the body; null for none.</param>
     /// <param name="isWatch">Whether the response may take any time.</param>

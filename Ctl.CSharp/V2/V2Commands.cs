@@ -10,14 +10,12 @@ internal sealed record V2Run(ParseResult Parsed, string[] Words, V2Client Client
     /// <summary>Returns the value of a flag of this command.</summary>
     public T Get<T>(string name) => ((Flag<T>)Parsed.CommandResult.Command.Options.First(flag => flag.Name == name)).Get(Parsed);
 
-    /// <summary>Returns an argument.</summary>
     /// <exception cref="CtlException">It is missing.</exception>
     public string Word(int index, string missing) => index < Words.Length ? Words[index] : throw Fail(missing);
 
     public static CtlException Fail(string message) => new(ExitCode.Error, message);
 }
 
-/// <summary>A command of the v2 API.</summary>
 internal sealed class V2Command : LeafCommand
 {
     public V2Command(string name, string help, string usage, Func<V2Run, Task> run, params Option[] flags)
@@ -30,7 +28,6 @@ internal sealed class V2Command : LeafCommand
     public Func<V2Run, Task> Run { get; }
 }
 
-/// <summary>All commands of the v2 API.</summary>
 internal static class V2Commands
 {
     public static Command Create(V2Flags flags)

@@ -6,7 +6,6 @@ using Kv.Ctl.Output;
 
 namespace Kv.Ctl.V2;
 
-/// <summary>The commands for keys and directories of the v2 API.</summary>
 internal static class V2Keys
 {
     private const string Path = "/v2/keys";

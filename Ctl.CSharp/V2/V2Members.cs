@@ -8,7 +8,6 @@ using Kv.Node.Protos;
 
 namespace Kv.Ctl.V2;
 
-/// <summary>The commands for members of the v2 API.</summary>
 internal static class V2Members
 {
     private const string Path = "/v2/members";

@@ -5,7 +5,6 @@ using Kv.Ctl.CommandLine;
 
 namespace Kv.Ctl.V2;
 
-/// <summary>The commands for users and roles of the v2 API.</summary>
 internal static class V2Users
 {
     private const string Path = "/v2/auth";

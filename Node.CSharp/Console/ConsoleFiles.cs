@@ -50,7 +50,6 @@ internal static class ConsoleFiles
     }
 }
 
-/// <summary>A file of the console.</summary>
 /// <param name="Tag">The ETag, which changes with the content.</param>
 /// <param name="Compressed">The content compressed with gzip.</param>
 internal sealed record ConsoleFile(string ContentType, string Tag, byte[] Content, byte[] Compressed);

@@ -21,7 +21,6 @@ internal sealed record YamlAnswer(long Line, string? Problem, string? Formatted)
 
 /// <summary>The cluster as one member sees it. IDs are hexadecimal, and times are milliseconds since 1970.</summary>
 /// <param name="Self">The ID of the responding member.</param>
-/// <param name="Cluster">The cluster ID.</param>
 /// <param name="Time">The responding member's clock.</param>
 /// <param name="Leader">Null if there is no known leader.</param>
 /// <param name="LeaderSince">When the responding member learned of the leader.</param>

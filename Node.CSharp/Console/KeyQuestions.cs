@@ -52,7 +52,6 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     /// <summary>Maximum number of revisions in a request for their times.</summary>
     private const int TimesMax = 1_000;
 
-    /// <summary>Serves a request.</summary>
     /// <returns>Null if the path is unknown.</returns>
     public Task? TryServe(HttpContext context, string path) => path switch
     {

@@ -8,7 +8,6 @@ namespace Kv.Node.Diagnostics;
 /// forge log messages. Only a stack trace takes more lines.</summary>
 internal sealed class ConsoleLogFormat : LogFormat
 {
-    /// <inheritdoc/>
     public override void Write(in LogLine line, IBufferWriter<byte> output)
     {
         var text = new StringBuilder(128)

@@ -18,7 +18,6 @@ internal sealed class JsonLogFormat : LogFormat
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <inheritdoc/>
     public override void Write(in LogLine line, IBufferWriter<byte> output)
     {
         using (var json = new Utf8JsonWriter(output, WriterOptions))

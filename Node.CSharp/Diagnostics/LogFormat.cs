@@ -19,7 +19,6 @@ internal abstract class LogFormat
     public abstract void Write(in LogLine line, IBufferWriter<byte> output);
 }
 
-/// <summary>A log message.</summary>
 /// <param name="Time">In UTC.</param>
 /// <param name="Area">The part of the node that logged the message.</param>
 /// <param name="Event">The event ID; 0 for messages of libraries.</param>

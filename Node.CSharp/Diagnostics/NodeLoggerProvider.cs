@@ -14,7 +14,6 @@ internal sealed class NodeLoggerProvider(LogFormat format, Stream output, TimePr
 
     private readonly Lock _writing = new();
 
-    /// <inheritdoc/>
     public ILogger CreateLogger(string categoryName) =>
         _loggers.GetOrAdd(categoryName, name => new NodeLogger(this, AreaOf(name)));
 
@@ -63,14 +62,12 @@ internal sealed class NodeLoggerProvider(LogFormat format, Stream output, TimePr
 
 internal sealed class NodeLogger(NodeLoggerProvider log, string area) : ILogger
 {
-    /// <inheritdoc/>
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
     // The factory filters by level.
     public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
-    /// <inheritdoc/>
     public void Log<TState>(
         LogLevel logLevel,
         EventId eventId,

@@ -42,7 +42,6 @@ internal sealed class ProcessMetrics
             .Set(start.ToUnixTimeMilliseconds() / 1000.0);
     }
 
-    /// <summary>Updates the metrics.</summary>
     public void Refresh()
     {
         using var process = Process.GetCurrentProcess();

@@ -43,7 +43,6 @@ internal interface IPeerNetwork
 /// <summary>Sends snapshots to other members, on separate connections.</summary>
 internal interface ISnapshotSender
 {
-    /// <param name="installSnapshot">The message that announces the snapshot.</param>
     /// <param name="state">The state, read while sending.</param>
     /// <returns>True when the peer has installed the snapshot; false on any failure.</returns>
     Task<bool> SendAsync(Message installSnapshot, StoreState state, CancellationToken token);

@@ -7,7 +7,6 @@ namespace Kv.Node.Engine;
 /// <summary>Sends short requests to other members; the simulator replaces it. Requests may fail.</summary>
 internal interface IPeerQuestions
 {
-    /// <summary>Renews leases at the leader.</summary>
     /// <returns>The granted TTL of each lease in seconds, 0 if the lease does not exist. Null if the member did not
     /// respond or is not the leader.</returns>
     Task<long[]?> RenewLeasesAsync(PeerAddress leader, long[] ids, CancellationToken token);
@@ -21,7 +20,6 @@ internal interface IPeerQuestions
     /// <returns>The hash with its revision; null if the member did not respond or has compacted the revision.</returns>
     Task<KeySpaceHash?> HashKvAsync(PeerAddress member, long revision, CancellationToken token);
 
-    /// <summary>Requests a membership change from the leader.</summary>
     /// <returns>Null if nothing changed because the member was unreachable or is not the leader.</returns>
     /// <exception cref="EtcdException">The leader refused the change, or did not respond and the outcome is unknown.</exception>
     Task<MembershipResult?> ChangeMembershipAsync(PeerAddress leader, MembershipRequest change, CancellationToken token);

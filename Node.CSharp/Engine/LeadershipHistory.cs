@@ -42,7 +42,6 @@ internal sealed class LeadershipHistory(Func<ulong, string> nameOf, TimeProvider
     };
 }
 
-/// <summary>A leadership event of a member.</summary>
 /// <param name="Time">Milliseconds since 1970.</param>
 /// <param name="Term">The term after the event.</param>
 /// <param name="Text">The event and its reason.</param>

@@ -5,7 +5,6 @@ using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Engine;
 
-/// <summary>A proposal for the Raft loop.</summary>
 /// <param name="LeaderTerm">If not 0, append only while this member is the leader in this term. Otherwise a deposed
 /// leader's lease expiries could be forwarded to its successor.</param>
 internal readonly record struct LoopProposal(ReadOnlyMemory<byte> Payload, ulong LeaderTerm = 0);

@@ -16,7 +16,6 @@ internal enum MembershipAction
     Promote = 3,
 }
 
-/// <summary>A requested membership change.</summary>
 /// <param name="Id">The member to change. For an addition, the preferred id, or 0 for any.</param>
 /// <param name="PeerUrls">The member's peer URLs, for additions and updates.</param>
 /// <param name="IsLearner">Whether to add the member as a learner.</param>
@@ -43,7 +42,6 @@ internal sealed record MembershipRequest(
     public static MembershipRequest Promote(ulong id) => new(MembershipAction.Promote, id, []);
 }
 
-/// <summary>The result of a membership change.</summary>
 /// <param name="Members">The members after the change.</param>
 /// <param name="AddedId">The id assigned to an added member; 0 for other changes.</param>
 internal sealed record MembershipResult(IReadOnlyList<Member> Members, ulong AddedId);

@@ -83,7 +83,6 @@ internal static class ClientApi
             .AddSingleton<ClientHttp>();
     }
 
-    /// <summary>Listens on the client URLs.</summary>
     /// <returns>The ports. Their addresses are known once the server has started.</returns>
     public static IReadOnlyList<ListeningPort> ListenClients(
         this KestrelServerOptions kestrel, NodeOptions options, TlsSource? tls, ILogger logger)
@@ -147,7 +146,6 @@ internal static class ClientApi
         limits.MaxRequestBodySize = BodyBytesMax(options);
     }
 
-    /// <summary>Maps the routes.</summary>
     /// <param name="isGrpcOnly">True if another application serves all requests that are not gRPC.</param>
     public static void MapClientApi(this WebApplication app, bool isGrpcOnly)
     {

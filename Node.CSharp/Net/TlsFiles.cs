@@ -11,7 +11,6 @@ namespace Kv.Node.Net;
 /// <param name="prefix">The prefix of the port's flags: empty or <c>peer-</c>.</param>
 internal sealed class TlsFiles(TlsOptions options, string prefix)
 {
-    /// <summary>Reads all files.</summary>
     /// <param name="stamp">The <see cref="Stamp"/> of the files before they were read.</param>
     /// <exception cref="OptionsException">A file cannot be read, or has invalid content.</exception>
     public TlsMaterial Read(out string stamp)

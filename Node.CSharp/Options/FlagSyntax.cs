@@ -29,7 +29,6 @@ internal static class FlagSyntax
         : at + 1 < arguments.Count ? arguments[++at]
         : throw new OptionsException($"flag --{name} needs a value");
 
-    /// <summary>Appends a flag to a help text.</summary>
     /// <param name="flag">The flag with its placeholder.</param>
     /// <param name="defaultText">Empty if there is no default.</param>
     /// <param name="column">Column at which descriptions start.</param>

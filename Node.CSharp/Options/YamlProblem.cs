@@ -2,7 +2,6 @@ using YamlDotNet.Core;
 
 namespace Kv.Node.Options;
 
-/// <summary>An error in a YAML text.</summary>
 internal sealed record YamlProblem(long Line, string Text)
 {
     /// <summary>Prefers characters that are invisible in editors, because the parser's message would be misleading.</summary>

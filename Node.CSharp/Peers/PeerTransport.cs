@@ -48,10 +48,8 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
     /// usually reuse an open connection.</summary>
     public HttpClient Probes => _prober.Client;
 
-    /// <inheritdoc/>
     public ISnapshotSender Snapshots => _snapshots;
 
-    /// <inheritdoc/>
     public void Start(IPeerHandler handler)
     {
         if (Interlocked.CompareExchange(ref _handler, handler, null) is not null)
@@ -63,7 +61,6 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
         _probing = Task.Run(ProbeAsync);
     }
 
-    /// <inheritdoc/>
     public void Send(Message message)
     {
         if (_links.TryGetValue(message.To, out var link))
@@ -72,7 +69,6 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
         }
     }
 
-    /// <inheritdoc/>
     public void SetPeers(IReadOnlyList<PeerAddress> peers)
     {
         lock (_changes)
@@ -107,17 +103,13 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
         }
     }
 
-    /// <inheritdoc/>
     public TimeSpan? ConnectedFor(ulong peerId) => _links.GetValueOrDefault(peerId)?.ConnectedFor;
 
-    /// <inheritdoc/>
     public ulong? ClockOf(ulong peerId) => _links.GetValueOrDefault(peerId)?.Clock;
 
-    /// <inheritdoc/>
     public bool? IsOfEtcd(ulong peerId) =>
         _options.Etcd.Contains(peerId) ? true : ConnectedFor(peerId) is null ? null : false;
 
-    /// <inheritdoc/>
     public string? EtcdReleaseOf(ulong peerId) => (_links.GetValueOrDefault(peerId) as EtcdLink)?.Release;
 
     /// <summary>Records that a peer has connected, which means that it is reachable again. A peer that is not in the

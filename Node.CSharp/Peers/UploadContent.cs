@@ -17,7 +17,6 @@ internal sealed class UploadContent(Func<Stream, Task> write) : HttpContent
     /// function when a request fails.</summary>
     public Task Finished => WasAccepted ? _finished.Task : Task.CompletedTask;
 
-    /// <inheritdoc/>
     protected override async Task SerializeToStreamAsync(Stream stream, TransportContext? context)
     {
         Volatile.Write(ref _started, 1);
@@ -31,7 +30,6 @@ internal sealed class UploadContent(Func<Stream, Task> write) : HttpContent
         }
     }
 
-    /// <inheritdoc/>
     protected override bool TryComputeLength(out long length)
     {
         length = 0;

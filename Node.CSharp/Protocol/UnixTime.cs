@@ -3,6 +3,5 @@ namespace Kv.Node.Protocol;
 /// <summary>Converts times to the format of the v2 API.</summary>
 internal static class UnixTime
 {
-    /// <summary>Returns the nanoseconds since 1970.</summary>
     public static long ToUnixTimeNanoseconds(this DateTimeOffset time) => (time - DateTimeOffset.UnixEpoch).Ticks * 100;
 }

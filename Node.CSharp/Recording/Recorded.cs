@@ -8,7 +8,6 @@ internal readonly record struct RecordPlace(string File, long Offset)
     public override string ToString() => $"{File} at offset {Offset}";
 }
 
-/// <summary>A record of a recording.</summary>
 internal abstract record Recorded(RecordPlace Place);
 
 /// <summary>The start of a segment.</summary>
@@ -19,7 +18,6 @@ internal sealed record RecordedSegment(RecordPlace Place, RecordingIdentity Iden
 /// <param name="Step">The number of the previous step.</param>
 internal sealed record RecordedCheckpoint(RecordPlace Place, long WallClock, ulong Step, RaftState State) : Recorded(Place);
 
-/// <summary>A step of Raft.</summary>
 /// <param name="Elapsed">Microseconds since the previous record.</param>
 /// <param name="Fingerprint">The fingerprint of the result.</param>
 internal sealed record RecordedStep(RecordPlace Place, long Elapsed, uint Fingerprint, Input Input) : Recorded(Place);

@@ -74,7 +74,6 @@ internal sealed class Recorder : IDisposable
         PutNotes();
     }
 
-    /// <summary>Records a step.</summary>
     /// <param name="state">The state after the step.</param>
     /// <param name="output">The output, before it is processed.</param>
     public void Stepped(Input input, RaftState state, StepOutput output)

@@ -11,7 +11,6 @@ internal abstract record Replayed(DateTimeOffset Time, RecordPlace Place);
 internal sealed record ReplayedStart(
     DateTimeOffset Time, RecordPlace Place, RecordingIdentity Identity, RaftState State, bool IsNewRun) : Replayed(Time, Place);
 
-/// <summary>A step.</summary>
 /// <param name="Number">Counted from the start of the process.</param>
 /// <param name="Output">Its events and effects, which the next step overwrites.</param>
 internal sealed record ReplayedStep(

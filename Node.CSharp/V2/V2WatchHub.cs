@@ -32,7 +32,6 @@ internal sealed class V2WatchHub
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>Starts a watch.</summary>
     /// <param name="path">The canonical path.</param>
     /// <param name="isRecursive">True to include all nodes below the path.</param>
     /// <param name="isStream">True to continue after the first event.</param>

@@ -36,7 +36,6 @@ internal sealed class V2Watcher
 
     public ulong StartIndex { get; }
 
-    /// <summary>Adds an event.</summary>
     /// <returns>False if the buffer is full.</returns>
     public bool TryAdd(V2Event change) => _events.Writer.TryWrite(change);
 

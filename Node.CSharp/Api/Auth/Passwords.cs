@@ -38,7 +38,6 @@ internal sealed class Passwords : IDisposable
             ? throw EtcdErrors.PasswordTooLong
             : _thread.RunAsync(() => BCrypt.Net.BCrypt.HashPassword(password, _cost), token);
 
-    /// <summary>Verifies a password.</summary>
     /// <param name="hash">The bcrypt hash; null for an unknown user, which takes as long to check as a known one.</param>
     /// <exception cref="EtcdException">Too many requests are waiting.</exception>
     public async Task<bool> VerifyAsync(string password, string? hash, CancellationToken token)

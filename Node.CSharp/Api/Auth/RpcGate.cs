@@ -96,7 +96,6 @@ internal sealed class RpcGate(
     /// <summary>Cancelled when this member's data is found to be damaged.</summary>
     public CancellationToken Fence => health.Fence;
 
-    /// <summary>True if authentication is enabled.</summary>
     public bool IsAuthEnabled => store.State.Auth.IsEnabled;
 
     /// <inheritdoc cref="ReplicatedStore.HearCallerAsync"/>

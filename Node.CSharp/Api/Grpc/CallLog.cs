@@ -61,7 +61,6 @@ internal sealed class CallLog : IDisposable
 
     public bool IsSlow(TimeSpan took) => _slow > TimeSpan.Zero && took > _slow;
 
-    /// <summary>Logs a completed call.</summary>
     public void Write(in CallReport call, bool isTimed = false)
     {
         if (isTimed && IsSlow(call.Took) && _slowLines.TryTake(out var untold))

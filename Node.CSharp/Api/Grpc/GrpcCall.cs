@@ -213,7 +213,6 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
         return true;
     }
 
-    /// <summary>Ends the call.</summary>
     /// <param name="error">Null if the call succeeded.</param>
     protected void End(Exception? error)
     {
@@ -348,7 +347,6 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
     }
 }
 
-/// <summary>A call that is refused with an error.</summary>
 internal sealed class RefusedCall(int id, GrpcHeaders headers, StreamTable streams, RpcException reason, int httpStatus)
     : GrpcCall(id, headers, streams)
 {

@@ -55,7 +55,6 @@ internal sealed class MessageEncoding(string name, Func<Stream, CompressionMode,
         return bytes;
     }
 
-    /// <summary>Decompresses a message.</summary>
     /// <exception cref="RpcException">The data is invalid or the message is too large.</exception>
     public byte[] Decode(ReadOnlySpan<byte> message, int messageBytesMax)
     {

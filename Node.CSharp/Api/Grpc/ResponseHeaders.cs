@@ -6,7 +6,6 @@ namespace Kv.Node.Api.Grpc;
 /// <summary>Creates response headers, which contain the cluster, the member, the revision and the term.</summary>
 internal sealed class ResponseHeaders(ReplicatedStore store, NodeContext node, Leadership leadership)
 {
-    /// <summary>Creates a header.</summary>
     /// <param name="revision">The store's revision; 0 omits it, as in the Cluster service.</param>
     public ResponseHeader At(long revision) => new()
     {

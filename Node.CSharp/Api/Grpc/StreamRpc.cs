@@ -19,7 +19,6 @@ internal interface IMessageStream
     /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
     ValueTask<bool> ReadAsync(IMessage request, CancellationToken token);
 
-    /// <summary>Sends a message.</summary>
     /// <param name="isFollowed">True if another message follows soon, so that both can be flushed together.</param>
     /// <returns>Completes when the message has been sent.</returns>
     /// <exception cref="OperationCanceledException">The client has disconnected.</exception>
@@ -307,7 +306,6 @@ internal sealed class StreamScope(RpcGate gate, LeaderMonitor leader, string typ
 
     public RpcMetrics Metrics { get; } = new(gate.Metrics, type, info);
 
-    /// <summary>Runs a stream.</summary>
     /// <param name="request">The request of a server stream; null if the client sends several.</param>
     /// <exception cref="RpcException">The stream was refused, or ended with an error.</exception>
     public async Task RunAsync(

@@ -48,7 +48,6 @@ internal sealed class FloodGuard(TimeSpan pingMinTime, TimeProvider clock)
         }
     }
 
-    /// <summary>Counts a ping.</summary>
     /// <exception cref="Http2Exception">The client has sent too many.</exception>
     public void CountPing()
     {

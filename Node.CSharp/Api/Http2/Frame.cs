@@ -49,7 +49,6 @@ internal readonly record struct Frame(int Length, FrameType Type, FrameFlags Fla
         (FrameFlags)header[4],
         BinaryPrimitives.ReadInt32BigEndian(header[5..]) & int.MaxValue);
 
-    /// <summary>Writes the header.</summary>
     /// <returns>The rest of the target.</returns>
     public Span<byte> Write(Span<byte> target)
     {

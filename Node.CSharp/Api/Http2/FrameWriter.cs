@@ -76,7 +76,6 @@ internal sealed class FrameWriter(PipeWriter output, FloodGuard guard, Action<lo
         }
     }
 
-    /// <summary>Sends a ping.</summary>
     /// <param name="payload">Eight bytes, which the client returns.</param>
     public void Ping(ReadOnlySpan<byte> payload)
     {
@@ -184,7 +183,6 @@ internal sealed class FrameWriter(PipeWriter output, FloodGuard guard, Action<lo
         }
     }
 
-    /// <summary>Writes a GOAWAY frame.</summary>
     /// <param name="lastStream">The client may safely retry requests on later streams. The maximum value only announces that the
     /// connection will close soon (RFC 9113 §6.8).</param>
     /// <param name="reason">The same in words.</param>

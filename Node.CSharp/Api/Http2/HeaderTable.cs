@@ -84,7 +84,6 @@ internal sealed class HeaderTable
         }
     }
 
-    /// <summary>Changes the table's capacity.</summary>
     /// <returns>False if the capacity exceeds the limit.</returns>
     public bool TryResize(int capacity)
     {

@@ -56,7 +56,6 @@ internal static class Hpack
         return isCoded ? Decode(bytes) : Encoding.Latin1.GetString(bytes);
     }
 
-    /// <summary>Writes a field.</summary>
     /// <param name="isKept">True if the receiver should add the field to its table.</param>
     public static void WriteField(IBufferWriter<byte> block, string name, string value, bool isKept = false)
     {

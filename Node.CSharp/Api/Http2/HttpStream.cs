@@ -63,7 +63,6 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
 
     public void Abort() => Streams.Reset(this, Http2Error.Internal);
 
-    /// <summary>Sends the headers of the response.</summary>
     /// <param name="isAll">True if there is no body.</param>
     /// <returns>False if the stream has been closed.</returns>
     public bool SendHeaders(int status, IEnumerable<(string Name, string Value)> fields, bool isAll)

@@ -39,7 +39,6 @@ internal sealed partial class JsonGateway(
     /// <exception cref="RpcException">The stream ended with an error.</exception>
     private delegate Task Exchange(IJsonExchange exchange, CallOrigin origin, CancellationToken token);
 
-    /// <summary>Serves a request.</summary>
     /// <param name="path">The path, in which <c>/v3beta/</c> has been rewritten.</param>
     public Task ServeAsync(HttpContext context, string path)
     {

@@ -42,7 +42,6 @@ internal enum WatcherFlags : byte
 {
     None = 0,
 
-    /// <summary>Ignore puts.</summary>
     NoPut = 1,
 
     /// <summary>Ignore deletions.</summary>

@@ -17,7 +17,6 @@ internal sealed class BackupSource
     /// <summary>The backup as given; empty for none.</summary>
     public string From { get; set; } = "";
 
-    /// <summary>Whether a backup was given.</summary>
     public bool IsGiven => From.Length > 0;
 
     /// <summary>Whether there are flags that only apply to a backup.</summary>

@@ -42,7 +42,6 @@ internal sealed class CertificateCommand
     {
     }
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments are invalid, or the authority cannot be used.</exception>
     /// <exception cref="IOException">A file already exists, or cannot be read or written.</exception>
     public static int Run(IReadOnlyList<string> arguments)

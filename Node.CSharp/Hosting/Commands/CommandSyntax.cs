@@ -97,7 +97,6 @@ internal sealed record CommandSyntax(string Command, string Summary, IReadOnlyLi
     }
 }
 
-/// <summary>A flag of a command.</summary>
 /// <param name="Name">The name without dashes.</param>
 /// <param name="Placeholder">Represents the value in the help text; empty for a flag without a value.</param>
 /// <param name="Apply">Applies the value. Throws a <see cref="FormatException"/> that describes the expected format.</param>

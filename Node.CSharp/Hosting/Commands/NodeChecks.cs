@@ -269,5 +269,4 @@ internal enum CheckGrade
 
 /// <summary>One line of the output of <c>kvnode check</c>.</summary>
 /// <param name="What">The subject of the check.</param>
-/// <param name="Text">The details.</param>
 internal sealed record CheckResult(CheckGrade Grade, string What, string Text);

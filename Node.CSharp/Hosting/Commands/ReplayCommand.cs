@@ -22,7 +22,6 @@ internal static class ReplayCommand
         than on the node, and 1 if part of the recording cannot be read.
         """;
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments are invalid, or there is no recording.</exception>
     /// <exception cref="StorageException">The recording cannot be read.</exception>
     public static int Run(IReadOnlyList<string> arguments) => Run(arguments, System.Console.In, System.Console.Out);

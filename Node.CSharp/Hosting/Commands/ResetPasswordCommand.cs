@@ -20,7 +20,6 @@ internal static class ResetPasswordCommand
         keep running. Nothing else is changed.
         """;
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments or the password are invalid.</exception>
     /// <exception cref="DataDirectoryException">The directory is not the data directory of a node, or the node is
     /// running.</exception>

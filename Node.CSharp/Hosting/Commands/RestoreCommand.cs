@@ -33,7 +33,6 @@ internal sealed class RestoreCommand
     {
     }
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments are invalid.</exception>
     /// <exception cref="DataDirectoryException">The data directory is in use, or the file is incomplete.</exception>
     /// <exception cref="StorageException">The file is damaged, or the disk failed.</exception>

@@ -34,7 +34,6 @@ internal sealed class SalvageCommand
     {
     }
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments are invalid.</exception>
     /// <exception cref="DataDirectoryException">The directory is not damaged or cannot be recovered, or its node is
     /// running.</exception>

@@ -16,7 +16,6 @@ internal static class SaveCommand
 
     private const string PartSuffix = ".part";
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments are invalid.</exception>
     /// <exception cref="IOException">The node could not be reached, or the download was interrupted.</exception>
     /// <exception cref="StorageException">The file could not be written.</exception>

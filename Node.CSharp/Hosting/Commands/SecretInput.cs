@@ -8,7 +8,6 @@ namespace Kv.Node.Hosting.Commands;
 /// Passwords are never accepted on the command line, which other users can see.</summary>
 internal static class SecretInput
 {
-    /// <summary>Reads a new password for a user.</summary>
     /// <exception cref="OptionsException">The password is empty, there is more than one line, or the two entries
     /// differ.</exception>
     public static string ReadNewPassword(string whose)

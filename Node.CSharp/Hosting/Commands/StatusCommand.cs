@@ -18,7 +18,6 @@ internal static class StatusCommand
 
     private static readonly string[] Headings = ["hash", "revision", "total keys", "total size", "storage version"];
 
-    /// <summary>Runs the command.</summary>
     /// <exception cref="OptionsException">The arguments are invalid.</exception>
     /// <exception cref="StorageException">The file cannot be read, or is damaged.</exception>
     public static int Run(IReadOnlyList<string> arguments)

@@ -23,7 +23,6 @@ internal interface IRegistry : IDisposable
     Task WaitAsync(ulong revision, CancellationToken token);
 }
 
-/// <summary>A registered member.</summary>
 /// <param name="MemberId">The member's id in hexadecimal.</param>
 /// <param name="Value">The member's part of the initial cluster: <c>name=url</c> pairs separated by commas or ampersands.</param>
 /// <param name="Order">The revision of the registration, which determines the order of members.</param>

@@ -11,7 +11,6 @@ internal static class SrvLookup
     /// <param name="dns">The name servers.</param>
     /// <param name="name">The name, such as _etcd-client._tcp.example.com.</param>
     /// <param name="problems">Receives the reason for each name without records.</param>
-    /// <param name="token">Stops the search.</param>
     public static async Task<SrvRecord[]> SearchAsync(ILookupClient dns, string name, List<string> problems, CancellationToken token)
     {
         foreach (var full in ResolverConfiguration.NamesFor(name))

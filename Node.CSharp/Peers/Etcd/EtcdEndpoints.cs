@@ -23,7 +23,6 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
     /// <summary>Whether this cluster has etcd members, whose requests do not identify the sender.</summary>
     private bool HasEtcd => context.Handler.State.Etcd is not null;
 
-    /// <summary>Returns true for a lease request from an etcd member.</summary>
     public bool IsLeaseQuestion(HttpContext http) => HasEtcd && http.Request.ContentType == Protobuf;
 
     /// <summary>Returns true for a request without a sender id, if the cluster has etcd members.</summary>

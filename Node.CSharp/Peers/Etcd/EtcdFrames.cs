@@ -55,7 +55,6 @@ internal sealed class EtcdFrameWriter(EtcdStreamKind kind)
     }
 }
 
-/// <summary>Reads the frames of an etcd stream.</summary>
 /// <param name="from">The peer's id.</param>
 /// <param name="to">This member's id.</param>
 /// <param name="bytesMax">Maximum size of a message.</param>

@@ -125,7 +125,7 @@ internal static class EtcdMessages
 #if SIMULATION
             entry.Term = Core.Mutants.Has(Core.Mutant.LoseEntryTerm) ? wire.Term : entry.Term;
 #endif
-            // Whether a membership change is refused depends on the preceding log, which EntryForm checks later.
+            // Whether a membership change is refused depends on the preceding log, which RefusedChanges checks later.
             entries.Add(EtcdEntry.Import(
                 entry.Index, entry.Term, isChange, entry.Data.Memory, isRefused: false, EtcdPasswords.Hash));
         }

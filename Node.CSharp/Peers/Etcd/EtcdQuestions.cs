@@ -35,7 +35,6 @@ internal sealed class EtcdQuestions(HttpClient client, PeerOptions options)
         };
     }
 
-    /// <summary>Promotes a learner.</summary>
     /// <exception cref="EtcdException">The leader refused the promotion.</exception>
     public async Task<MembershipResult?> PromoteAsync(Uri url, ulong leader, ulong id, CancellationToken token)
     {

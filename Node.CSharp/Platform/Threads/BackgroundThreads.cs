@@ -10,7 +10,6 @@ internal sealed class BackgroundThreads : IDisposable
     private readonly BlockingCollection<Action> _work;
 
     /// <param name="waitingMax">Maximum number of queued work items.</param>
-    /// <param name="count">Number of threads.</param>
     public BackgroundThreads(string name, int waitingMax, int count = 1)
     {
         _work = new BlockingCollection<Action>(waitingMax);

@@ -6,7 +6,6 @@ namespace Kv.Node.Platform.Threads;
 /// Pool threads also keep looking for work for a while after each item, which caused most of an idle node's CPU usage.</summary>
 internal sealed class BeatClock : TimeProvider
 {
-    /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         period > TimeSpan.Zero
             ? new Beat(() => callback(state), dueTime, period)
@@ -30,7 +29,6 @@ internal sealed class BeatClock : TimeProvider
 
         private static TimeSpan Now => Stopwatch.GetElapsedTime(0);
 
-        /// <inheritdoc/>
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
             lock (_lock)

@@ -5,7 +5,6 @@ internal interface IThreads
 {
     /// <summary>Runs work whenever its signal is set, until the result is disposed, and then once more for remaining
     /// work.</summary>
-    /// <param name="name">Name of the thread.</param>
     /// <param name="onFault">Called if the work throws. It does not run again after that.</param>
     IDisposable Serve(string name, IWork work, Action<Exception> onFault);
 

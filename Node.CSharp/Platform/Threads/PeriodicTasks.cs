@@ -1,7 +1,6 @@
 namespace Kv.Node.Platform.Threads;
 
 /// <summary>Runs short tasks with different periods on one timer. Separate timers would keep waking an idle node.</summary>
-/// <param name="interval">Interval of the timer.</param>
 /// <param name="onFault">Called if a task throws.</param>
 internal sealed class PeriodicTasks(TimeProvider clock, TimeSpan interval, Action<Exception> onFault) : IAsyncDisposable
 {

@@ -25,7 +25,6 @@ internal sealed class ClusterPairs
 
     public void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => _pairs.Add((bucket, key.ToArray(), value.ToArray()));
 
-    /// <summary>Decodes the pairs.</summary>
     /// <returns>Null if the cluster version is below 3.6: its members decide by the v2 store, which may differ from the
     /// file.</returns>
     /// <exception cref="FormatException">The pairs are invalid.</exception>

@@ -32,13 +32,11 @@ internal sealed class V2AuthStore(ReplicatedStore store)
     public V2Role[] AllRoles() =>
         [.. Names(Roles).Select(FindRole).OfType<V2Role>().Append(V2Role.Root).OrderBy(role => role.Name, StringComparer.Ordinal)];
 
-    /// <summary>Stores a new user.</summary>
     /// <returns>False if the name is already in use.</returns>
     public Task<bool> TryCreateAsync(V2User user, CancellationToken token) => WriteAsync(
         V2Operation.Create, PathOf(Users, user.Name), 0,
         JsonSerializer.SerializeToUtf8Bytes(UserDocument.Stored(user), V2AuthJson.Plain.UserDocument), token);
 
-    /// <summary>Stores a new role.</summary>
     /// <returns>False if the name is already in use.</returns>
     public Task<bool> TryCreateAsync(V2Role role, CancellationToken token) => WriteAsync(
         V2Operation.Create, PathOf(Roles, role.Name), 0,

@@ -1,6 +1,5 @@
 namespace Kv.Node.V2.Auth;
 
-/// <summary>A user of the v2 API.</summary>
 /// <param name="PasswordHash">The bcrypt hash, which is never sent to clients.</param>
 /// <param name="Roles">The sorted names of the user's roles, which may not exist.</param>
 internal sealed record V2User(string Name, string PasswordHash, string[] Roles)

@@ -21,7 +21,6 @@ internal sealed class UserRequest
     public string? Role { get; set; }
 }
 
-/// <summary>Options of user/add.</summary>
 internal sealed class UserOptions
 {
     [JsonProperty("no_password")]

@@ -35,7 +35,6 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Selected(), Change);
 
-    /// <summary>Changes one member.</summary>
     private protected abstract void Change(KvMember member);
 
     private IEnumerable<KvMember> Selected()
