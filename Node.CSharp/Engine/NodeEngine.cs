@@ -166,6 +166,8 @@ internal sealed class NodeEngine : IAsyncDisposable
 
     public RaftLoop Raft { get; }
 
+    public Applier Applier => _applier;
+
     public Leadership Leadership { get; }
 
     public LeadershipTransfer Transfer { get; }

@@ -26,20 +26,6 @@ internal sealed class ReplicatedStore(
     /// <summary>Index of the last log entry recovered at startup.</summary>
     public required ulong RecoveredIndex { get; init; }
 
-    /// <inheritdoc cref="Applier.Applying"/>
-    public event Action<AppliedBatch> Applying
-    {
-        add => applier.Applying += value;
-        remove => applier.Applying -= value;
-    }
-
-    /// <inheritdoc cref="Applier.Published"/>
-    public event Action<AppliedBatch> Published
-    {
-        add => applier.Published += value;
-        remove => applier.Published -= value;
-    }
-
     /// <summary>Raised when a write is refused because it would exceed the quota.</summary>
     public event Action? QuotaExceeded;
 

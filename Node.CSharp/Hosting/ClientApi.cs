@@ -40,6 +40,7 @@ internal static class ClientApi
             .AddSingleton(engine.Context)
             .AddSingleton(engine.Store)
             .AddSingleton(engine.Raft)
+            .AddSingleton(engine.Applier)
             .AddSingleton(engine.Leadership)
             .AddSingleton(engine.Transfer)
             .AddSingleton(engine.Leases)
@@ -53,7 +54,7 @@ internal static class ClientApi
             .AddSingleton<WatchHub>(NewHub)
             .AddSingleton<ResponseHeaders>()
             .AddSingleton(_ => new Passwords(options.BcryptCost))
-            .AddSingleton(_ => NewTokens(engine.Store, options))
+            .AddSingleton(_ => NewTokens(engine.Store, engine.Applier, options))
             .AddSingleton<AuthCalls>()
             .AddSingleton(services => new CallLog(options, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))
             .AddSingleton<RpcGate>()
@@ -173,17 +174,26 @@ internal static class ClientApi
 
     private static long BodyBytesMax(NodeOptions options) => GrpcMessage.ReceiveBytesMax(options) + BodyLimit.Default;
 
-    private static ITokens NewTokens(ReplicatedStore store, NodeOptions options) =>
-        JwtOptions.Parse(options.AuthToken) is { } jwt
-            ? new JwtTokens(jwt, JwtKey.Load(jwt), TimeProvider.System)
-            : new SimpleTokens(store, options);
+    private static ITokens NewTokens(ReplicatedStore store, Applier applier, NodeOptions options)
+    {
+        if (JwtOptions.Parse(options.AuthToken) is { } jwt)
+        {
+            return new JwtTokens(jwt, JwtKey.Load(jwt), TimeProvider.System);
+        }
+
+        var tokens = new SimpleTokens(store, options);
+        // Runs before the state is published, so that a member that has applied the entry knows the token.
+        applier.Applying += tokens.OnApplying;
+        applier.Published += tokens.OnPublished;
+        return tokens;
+    }
 
     private static WatchHub NewHub(IServiceProvider services)
     {
-        var (store, node) = (services.GetRequiredService<ReplicatedStore>(), services.GetRequiredService<NodeContext>());
-        var hub = new WatchHub(() => store.State, services.GetRequiredService<WatchSettings>(), HostServices.OfProcess, node.Metrics, node.OnFault);
+        var (applier, node) = (services.GetRequiredService<Applier>(), services.GetRequiredService<NodeContext>());
+        var hub = new WatchHub(() => applier.State, services.GetRequiredService<WatchSettings>(), HostServices.OfProcess, node.Metrics, node.OnFault);
         hub.Start();
-        store.Published += batch => hub.Publish(batch.After);
+        applier.Published += batch => hub.Publish(batch.After);
         return hub;
     }
 }

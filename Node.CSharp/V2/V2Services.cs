@@ -1,3 +1,4 @@
+using Kv.Node.Engine;
 using Kv.Node.V2.Auth;
 
 namespace Kv.Node.V2;
@@ -18,7 +19,7 @@ internal static class V2Services
     public static IServiceCollection AddV2Keys(this IServiceCollection services) =>
         services
             .AddSingleton<V2Responses>()
-            .AddSingleton<V2WatchHub>()
+            .AddSingleton(static provider => V2WatchHub.Start(provider.GetRequiredService<Applier>()))
             .AddSingleton<V2ReadCounts>()
             .AddSingleton<V2Keys>()
             .AddSingleton<V2AuthStore>()

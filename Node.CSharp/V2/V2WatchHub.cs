@@ -7,7 +7,7 @@ namespace Kv.Node.V2;
 
 /// <summary>Notifies the watchers of the v2 tree. The hub processes every batch before the writes in it are acknowledged, so a
 /// watch that starts after the response to a write never reports that write.</summary>
-internal sealed class V2WatchHub
+internal sealed class V2WatchHub(Applier applier)
 {
     /// <summary>Maximum time to wait until the hub has processed a published state. This normally takes much less.</summary>
     private static readonly TimeSpan CatchUpMax = TimeSpan.FromSeconds(1);
@@ -16,21 +16,23 @@ internal sealed class V2WatchHub
 
     // Keys are paths as Latin-1 text, with one character per byte, so that parts of a path can be looked up.
     private readonly Dictionary<string, List<V2Watcher>> _watchers = new(StringComparer.Ordinal);
-    private volatile V2State _state;
-    private readonly ReplicatedStore _store;
+    private volatile V2State _state = applier.State.V2;
     private int _count;
 
-    public V2WatchHub(ReplicatedStore store)
-    {
-        _store = store;
-        lock (_lock)
-        {
-            store.Published += OnPublished;
-            _state = store.State.V2;
-        }
-    }
-
     public int Count => Volatile.Read(ref _count);
+
+    /// <summary>Creates a hub that receives all batches after the current state.</summary>
+    public static V2WatchHub Start(Applier applier)
+    {
+        var hub = new V2WatchHub(applier);
+        lock (hub._lock)
+        {
+            applier.Published += hub.OnPublished;
+            hub._state = applier.State.V2;
+        }
+
+        return hub;
+    }
 
     /// <param name="path">The canonical path.</param>
     /// <param name="isRecursive">True to include all nodes below the path.</param>
@@ -72,7 +74,7 @@ internal sealed class V2WatchHub
     /// that has read it must not receive its changes again.</summary>
     private void WaitForPublishedState()
     {
-        var published = _store.State.V2.Index;
+        var published = applier.State.V2.Index;
         SpinWait.SpinUntil(() => _state.Index >= published, CatchUpMax);
     }
 

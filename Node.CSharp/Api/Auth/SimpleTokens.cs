@@ -14,7 +14,7 @@ namespace Kv.Node.Api.Auth;
 
 /// <summary>etcd's simple tokens: random letters followed by the index of the log entry that issued them. The log contains only a
 /// digest of the letters. Each member tracks independently how long a token has been unused.</summary>
-internal sealed class SimpleTokens : ITokens
+internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) : ITokens
 {
     private const int Letters = 16;
 
@@ -23,19 +23,9 @@ internal sealed class SimpleTokens : ITokens
     /// <summary>Milliseconds between removals of expired tokens.</summary>
     private const long SweepEvery = 30_000;
 
-    private readonly ReplicatedStore _store;
-    private readonly long _ttl;
+    private readonly long _ttl = (long)options.AuthTokenTtl.TotalMilliseconds;
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private long _swept;
-
-    public SimpleTokens(ReplicatedStore store, NodeOptions options)
-    {
-        _store = store;
-        _ttl = (long)options.AuthTokenTtl.TotalMilliseconds;
-        // Runs before the state is published, so that a member that has applied the entry knows the token.
-        store.Applying += OnApplying;
-        store.Published += OnPublished;
-    }
 
     public bool CarryRevision => false;
 
@@ -43,9 +33,9 @@ internal sealed class SimpleTokens : ITokens
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, Letters);
         // etcd members need the letters themselves.
-        var etcd = _store.State.Etcd;
+        var etcd = store.State.Etcd;
         var known = etcd is null ? Digest(letters) : Encoding.ASCII.GetBytes(letters);
-        var outcome = await _store.ProposeOwnAsync(Command.NewTokenIssue(user, revision, known), token);
+        var outcome = await store.ProposeOwnAsync(Command.NewTokenIssue(user, revision, known), token);
         StoreErrors.ThrowIfAny(outcome.Error);
         var index = etcd is null || EtcdReleases.IsOldest(etcd) ? outcome.Index : outcome.Index - 1;
         return string.Create(CultureInfo.InvariantCulture, $"{letters}.{index}");
@@ -59,12 +49,12 @@ internal sealed class SimpleTokens : ITokens
             return null;
         }
 
-        var state = _store.State;
+        var state = store.State;
         var key = Convert.ToHexString(Digest(text[..dot]));
         if (!_entries.TryGetValue(key, out var entry) && state.AppliedIndex <= index)
         {
             // Another member issued the token, and this member has not applied the entry yet.
-            state = await _store.ReadAsync(token);
+            state = await store.ReadAsync(token);
             _entries.TryGetValue(key, out entry);
         }
 
@@ -90,7 +80,7 @@ internal sealed class SimpleTokens : ITokens
 
     private static byte[] Digest(string letters) => SHA256.HashData(Encoding.ASCII.GetBytes(letters));
 
-    private void OnPublished(AppliedBatch batch)
+    public void OnPublished(AppliedBatch batch)
     {
         if (!batch.After.Auth.IsEnabled && !_entries.IsEmpty)
         {
@@ -99,11 +89,11 @@ internal sealed class SimpleTokens : ITokens
     }
 
     /// <summary>Skips entries from before this member started: their tokens are no longer valid here.</summary>
-    private void OnApplying(AppliedBatch batch)
+    public void OnApplying(AppliedBatch batch)
     {
         foreach (var outcome in batch.Outcomes)
         {
-            if (outcome.Reply is TokenReply issued && outcome.Index > _store.RecoveredIndex)
+            if (outcome.Reply is TokenReply issued && outcome.Index > store.RecoveredIndex)
             {
                 Sweep();
                 _entries[Convert.ToHexString(issued.Digest)] =

@@ -69,7 +69,7 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
         await using var hub = new WatchHub(() => engine.Store.State, new WatchSettings(), HostServices.OfProcess, engine.Context.Metrics, engine.Context.OnFault);
         hub.Start();
         void Publish(AppliedBatch batch) => hub.Publish(batch.After);
-        engine.Store.Published += Publish;
+        engine.Applier.Published += Publish;
         var won = await CampaignAsync("throne", "a");
         var observer = new Observer(async () =>
         {
@@ -89,7 +89,7 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
         Assert.Equal("b", await observer.Heard.Reader.ReadAsync(ending.Token));
         await ending.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => observing);
-        engine.Store.Published -= Publish;
+        engine.Applier.Published -= Publish;
     }
 
     [Fact]

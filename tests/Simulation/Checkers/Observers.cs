@@ -36,7 +36,7 @@ internal sealed class Observers(World world)
             _persistent.OnStarted(member, engine.Raft.State.Status.Term);
             _states.OnStarted(member, engine.Store.State);
         });
-        engine.Store.Published += batch =>
+        engine.Applier.Published += batch =>
         {
             OnPublished(member, engine.Leadership.Term, batch.After);
             Guard(() => _states.OnDecided(member, batch.Outcomes));

@@ -19,7 +19,7 @@ internal sealed class NodeServices
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
         WatchSettings = WatchSettings.Of(options) with { PendingRowsMax = swarm.WatchRowsPending, SliceRows = swarm.WatchRowsRead };
         Hub = new WatchHub(() => engine.Store.State, WatchSettings, host, engine.Context.Metrics, engine.Context.OnFault);
-        engine.Store.Published += batch => Hub.Publish(batch.After);
+        engine.Applier.Published += batch => Hub.Publish(batch.After);
         Hub.Start();
     }
 
