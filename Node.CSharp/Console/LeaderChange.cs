@@ -6,18 +6,18 @@ namespace Kv.Node.Console;
 
 /// <summary>Makes a member the leader. In the API, only the current leader accepts this request, but a console may not contact
 /// other members than its own.</summary>
-internal sealed class LeaderChange(NodeEngine engine, PeerClient peers)
+internal sealed class LeaderChange(ReplicatedStore store, Leadership leadership, LeadershipTransfer transfer, PeerClient peers)
 {
     /// <summary>Returns once the member is the leader.</summary>
     /// <exception cref="EtcdException">There is no leader, or it refused.</exception>
     public Task MoveToAsync(ulong target, CancellationToken token)
     {
-        if (engine.Leadership.IsHere)
+        if (leadership.IsHere)
         {
-            return engine.Transfer.MoveToAsync(target, token);
+            return transfer.MoveToAsync(target, token);
         }
 
-        var leader = engine.Store.State.Members.FirstOrDefault(member => member.Id == engine.Leadership.Leader) ?? throw EtcdErrors.NoLeader;
+        var leader = store.State.Members.FirstOrDefault(member => member.Id == leadership.Leader) ?? throw EtcdErrors.NoLeader;
         return peers.MoveLeaderAsync(PeerAddress.Of(leader), target, token);
     }
 }

@@ -1,7 +1,6 @@
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
-using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -14,8 +13,10 @@ internal sealed class NodeFigures : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly NodeEngine _engine;
-    private readonly NodeOptions _options;
+    private readonly NodeContext _node;
+    private readonly ReplicatedStore _store;
+    private readonly RaftLoop _loop;
+    private readonly Leadership _leadership;
     private readonly NodeMetrics _metrics;
     private readonly TimeProvider _clock;
     private readonly FigureRows _rows = new();
@@ -25,9 +26,9 @@ internal sealed class NodeFigures : IAsyncDisposable
     private long _syncs;
     private ProcessUse _use = new(-1, 0, 0, 0);
 
-    public NodeFigures(NodeEngine engine, NodeOptions options, TimeProvider clock)
+    public NodeFigures(NodeContext node, ReplicatedStore store, RaftLoop loop, Leadership leadership, TimeProvider clock)
     {
-        (_engine, _options, _metrics, _clock) = (engine, options, engine.Context.Metrics, clock);
+        (_node, _store, _loop, _leadership, _metrics, _clock) = (node, store, loop, leadership, node.Metrics, clock);
         (_writes, _reads) = (_metrics.Writes.Read(), _metrics.Reads.Read());
         _timer = clock.CreateTimer(static figures => ((NodeFigures)figures!).AddRow(), this, Interval, Interval);
     }
@@ -35,25 +36,25 @@ internal sealed class NodeFigures : IAsyncDisposable
     /// <summary>Returns the current statistics, with the rows after a second.</summary>
     public MemberFigures Read(long since)
     {
-        var raft = _engine.Raft.State.Status;
+        var raft = _loop.State.Status;
         var use = ReadUse();
         return new MemberFigures
         {
             Version = ProductVersion.Product,
-            Role = _engine.Leadership.IsLearner ? "learner" : raft.Role switch
+            Role = _leadership.IsLearner ? "learner" : raft.Role switch
             {
                 Role.Leader => "leader",
                 Role.Follower => "follower",
                 _ => "candidate",
             },
             Term = raft.Term,
-            StartedAt = _engine.Context.StartedAt.ToUnixTimeMilliseconds(),
+            StartedAt = _node.StartedAt.ToUnixTimeMilliseconds(),
             Memory = use.Memory,
             DiskFree = use.DiskFree,
             DiskSize = use.DiskSize,
             Lags = raft.Followers.ToDictionary(
                 follower => PeerHeaders.Hex(follower.Node), follower => raft.Commit - Math.Min(raft.Commit, follower.Match)),
-            Story = _engine.Leadership.History.Events,
+            Story = _leadership.History.Events,
             Rows = _rows.After(since),
         };
     }
@@ -79,7 +80,7 @@ internal sealed class NodeFigures : IAsyncDisposable
             Latencies.Percentile(_writes, writes, 0.99),
             syncs - _syncs,
             (long)_metrics.Watchers.Value,
-            StoreQuota.BytesOf(_engine.Store.State),
+            StoreQuota.BytesOf(_store.State),
         ]]);
         (_writes, _reads, _syncs) = (writes, reads, syncs);
     }
@@ -92,7 +93,7 @@ internal sealed class NodeFigures : IAsyncDisposable
             return known;
         }
 
-        var (free, size) = DiskSpace.Of(_options.DataDir);
+        var (free, size) = DiskSpace.Of(_node.Options.DataDir);
         return _use = new(_rows.Last, Environment.WorkingSet, free, size);
     }
 

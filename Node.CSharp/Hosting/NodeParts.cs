@@ -58,7 +58,7 @@ internal sealed class NodeParts : IAsyncDisposable
             loggers.CreateLogger<NodeEngine>());
         // The console's pages use the JSON API.
         _figures = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
-            ? new NodeFigures(Engine, options, TimeProvider.System)
+            ? new NodeFigures(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, TimeProvider.System)
             : null;
         _peers = BuildPeers(options, peerOptions, metrics, loggers);
         _clients = BuildClients(options, tls, peerOptions, loggers);
@@ -138,7 +138,7 @@ internal sealed class NodeParts : IAsyncDisposable
         {
             builder.Services
                 .AddSingleton(new ClusterFigures(Engine.Store, Engine.Context, Engine.Leadership, Engine.Quota, figures, _peerClient, _network.ConnectedFor, Engine.Backups))
-                .AddSingleton(new LeaderChange(Engine, _peerClient))
+                .AddSingleton(new LeaderChange(Engine.Store, Engine.Leadership, Engine.Transfer, _peerClient))
                 .AddSingleton<KeyQuestions>()
                 .AddSingleton<ConsoleHttp>();
         }

@@ -3,7 +3,6 @@ using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
 using Kv.Node.Engine;
-using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 
@@ -11,7 +10,7 @@ namespace Kv.Node.V2;
 
 /// <summary>Serves <c>/v2/stats/self</c>, <c>/v2/stats/leader</c> and <c>/v2/stats/store</c>.</summary>
 internal sealed class V2Stats(
-    ReplicatedStore store, NodeContext node, Leadership leadership, NodeOptions options, AppendTraffic traffic, V2WatchHub hub, V2ReadCounts reads)
+    ReplicatedStore store, NodeContext node, Leadership leadership, AppendTraffic traffic, V2WatchHub hub, V2ReadCounts reads)
 {
     public static ReadOnlySpan<byte> Prefix => "/v2/stats"u8;
 
@@ -50,7 +49,7 @@ internal sealed class V2Stats(
     {
         json.Open();
         json.Field("\"name\":"u8);
-        json.Text(options.Name);
+        json.Text(node.Options.Name);
         json.Field("\"id\":"u8);
         json.Text(Hex(node.MemberId));
         json.Field("\"state\":"u8);
