@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Numerics;
 using System.Text;
 using Kv.Core.V2;
 
@@ -18,12 +19,6 @@ internal sealed class V2Json
     public ReadOnlyMemory<byte> Written => _buffer.WrittenMemory;
 
     public void Raw(ReadOnlySpan<byte> text) => _buffer.Write(text);
-
-    public void Number(long value) => Format(value);
-
-    public void Number(ulong value) => Format(value);
-
-    public void Number(double value) => Format(value);
 
     public void Text(string value) => Text(Encoding.UTF8.GetBytes(value));
 
@@ -52,13 +47,13 @@ internal sealed class V2Json
         Action(change.Action);
         if (withNodes)
         {
-            Field("\"node\":"u8);
+            Field("node"u8);
             Node(change.Node);
         }
 
         if (withNodes && change.Previous is not null)
         {
-            Field("\"prevNode\":"u8);
+            Field("prevNode"u8);
             Node(change.Previous);
         }
 
@@ -69,25 +64,20 @@ internal sealed class V2Json
     public void Action(V2Action action)
     {
         Open();
-        Field("\"action\":"u8);
-        Text(Name(action));
+        Field("action"u8, Name(action));
     }
 
     public void Error(V2Error error)
     {
         Open();
-        Field("\"errorCode\":"u8);
-        Number((long)error.Code);
-        Field("\"message\":"u8);
-        Text(V2Errors.Message(error.Code));
+        Field("errorCode"u8, (long)error.Code);
+        Field("message"u8, V2Errors.Message(error.Code));
         if (!error.Cause.IsEmpty)
         {
-            Field("\"cause\":"u8);
-            Text(error.Cause.Span);
+            Field("cause"u8, error.Cause.Span);
         }
 
-        Field("\"index\":"u8);
-        Number(error.Index);
+        Field("index"u8, error.Index);
         Raw("}\n"u8);
     }
 
@@ -107,31 +97,28 @@ internal sealed class V2Json
         Open();
         if (!path.IsEmpty)
         {
-            Field("\"key\":"u8);
-            Text(path);
+            Field("key"u8, path);
         }
 
         if (hasValue)
         {
-            Field("\"value\":"u8);
-            Text(value);
+            Field("value"u8, value);
         }
 
         if (isDirectory)
         {
-            Field("\"dir\":true"u8);
+            Field("dir"u8);
+            Raw("true"u8);
         }
 
         if (expiresNs != 0)
         {
-            Field("\"expiration\":"u8);
-            Text(GoTime.Instant(expiresNs));
+            Field("expiration"u8, GoTime.Instant(expiresNs));
         }
 
         if (ttlSeconds != 0)
         {
-            Field("\"ttl\":"u8);
-            Number(ttlSeconds);
+            Field("ttl"u8, ttlSeconds);
         }
     }
 
@@ -140,10 +127,8 @@ internal sealed class V2Json
     {
         if (modifiedIndex > 0)
         {
-            Field("\"modifiedIndex\":"u8);
-            Number(modifiedIndex);
-            Field("\"createdIndex\":"u8);
-            Number(createdIndex);
+            Field("modifiedIndex"u8, modifiedIndex);
+            Field("createdIndex"u8, createdIndex);
         }
 
         Close();
@@ -161,17 +146,29 @@ internal sealed class V2Json
         _needsComma = true;
     }
 
-    /// <summary>Starts a field of the current object.</summary>
-    /// <param name="name">The name in quotes, followed by a colon.</param>
+    /// <summary>Starts a field of the current object. The name must not need escaping.</summary>
     public void Field(ReadOnlySpan<byte> name)
     {
-        if (_needsComma)
-        {
-            Raw(","u8);
-        }
-
+        Raw(_needsComma ? ",\""u8 : "\""u8);
         Raw(name);
+        Raw("\":"u8);
         _needsComma = true;
+    }
+
+    public void Field(ReadOnlySpan<byte> name, string text) => Field(name, Encoding.UTF8.GetBytes(text));
+
+    public void Field(ReadOnlySpan<byte> name, ReadOnlySpan<byte> text)
+    {
+        Field(name);
+        Text(text);
+    }
+
+    public void Field<T>(ReadOnlySpan<byte> name, T number)
+        where T : INumber<T>
+    {
+        Field(name);
+        number.TryFormat(_buffer.GetSpan(24), out var length, default, CultureInfo.InvariantCulture);
+        _buffer.Advance(length);
     }
 
     private void Node(V2Image image)
@@ -233,11 +230,4 @@ internal sealed class V2Json
         (byte)'\t' => "\\t"u8.ToArray(),
         _ => Encoding.ASCII.GetBytes($"\\u{value:x4}"),
     };
-
-    private void Format<T>(T value)
-        where T : IUtf8SpanFormattable
-    {
-        value.TryFormat(_buffer.GetSpan(24), out var length, default, CultureInfo.InvariantCulture);
-        _buffer.Advance(length);
-    }
 }

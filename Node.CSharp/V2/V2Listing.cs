@@ -14,7 +14,7 @@ internal sealed class V2Listing(V2Json json, bool isRecursive, long nowNs)
     {
         _path.AddRange(path);
         json.Action(V2Action.Get);
-        json.Field("\"node\":"u8);
+        json.Field("node"u8);
         Start(node, isRoot: true);
         while (_open.TryPop(out var directory))
         {
@@ -54,7 +54,8 @@ internal sealed class V2Listing(V2Json json, bool isRecursive, long nowNs)
             return;
         }
 
-        json.Field("\"nodes\":["u8);
+        json.Field("nodes"u8);
+        json.Raw("["u8);
         _open.Push((node, children, 0));
     }
 

@@ -44,13 +44,11 @@ internal sealed class V2Members(ReplicatedStore store, Leadership leadership, V2
     public static void Write(V2Json json, Member member)
     {
         json.Open();
-        json.Field("\"id\":"u8);
-        json.Text(member.Id.ToString("x", CultureInfo.InvariantCulture));
-        json.Field("\"name\":"u8);
-        json.Text(member.Name);
-        json.Field("\"peerURLs\":"u8);
+        json.Field("id"u8, member.Id.ToString("x", CultureInfo.InvariantCulture));
+        json.Field("name"u8, member.Name);
+        json.Field("peerURLs"u8);
         Write(json, member.PeerUrls);
-        json.Field("\"clientURLs\":"u8);
+        json.Field("clientURLs"u8);
         Write(json, member.ClientUrls);
         json.Close();
     }

@@ -61,8 +61,7 @@ internal sealed class V2Responses(NodeContext node, Leadership leadership)
     {
         var json = new V2Json();
         json.Open();
-        json.Field("\"message\":"u8);
-        json.Text(message);
+        json.Field("message"u8, message);
         json.Close();
         return WriteAsync(context, status, json.Written);
     }

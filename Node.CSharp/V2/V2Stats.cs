@@ -48,18 +48,14 @@ internal sealed class V2Stats(
     private void WriteSelf(V2Json json)
     {
         json.Open();
-        json.Field("\"name\":"u8);
-        json.Text(node.Options.Name);
-        json.Field("\"id\":"u8);
-        json.Text(Hex(node.MemberId));
-        json.Field("\"state\":"u8);
-        json.Text(leadership.Leader == node.MemberId ? "StateLeader" : "StateFollower");
-        json.Field("\"startTime\":"u8);
-        json.Text(Instant(node.StartedAt));
-        json.Field("\"leaderInfo\":"u8);
+        json.Field("name"u8, node.Options.Name);
+        json.Field("id"u8, Hex(node.MemberId));
+        json.Field("state"u8, leadership.Leader == node.MemberId ? "StateLeader" : "StateFollower");
+        json.Field("startTime"u8, Instant(node.StartedAt));
+        json.Field("leaderInfo"u8);
         WriteLeaderInfo(json);
-        WriteRate(json, traffic.Received, "\"recvAppendRequestCnt\":"u8, "\"recvPkgRate\":"u8, "\"recvBandwidthRate\":"u8);
-        WriteRate(json, traffic.Sent, "\"sendAppendRequestCnt\":"u8, "\"sendPkgRate\":"u8, "\"sendBandwidthRate\":"u8);
+        WriteRate(json, traffic.Received, "recvAppendRequestCnt"u8, "recvPkgRate"u8, "recvBandwidthRate"u8);
+        WriteRate(json, traffic.Sent, "sendAppendRequestCnt"u8, "sendPkgRate"u8, "sendBandwidthRate"u8);
         json.Close();
     }
 
@@ -67,12 +63,9 @@ internal sealed class V2Stats(
     {
         var hasLeader = leadership.Leader != 0;
         json.Open();
-        json.Field("\"leader\":"u8);
-        json.Text(hasLeader ? Hex(leadership.Leader) : "");
-        json.Field("\"uptime\":"u8);
-        json.Text(GoTime.Duration(hasLeader ? DateTimeOffset.UtcNow - leadership.Since : TimeSpan.Zero));
-        json.Field("\"startTime\":"u8);
-        json.Text(Instant(hasLeader ? leadership.Since : node.StartedAt));
+        json.Field("leader"u8, hasLeader ? Hex(leadership.Leader) : "");
+        json.Field("uptime"u8, GoTime.Duration(hasLeader ? DateTimeOffset.UtcNow - leadership.Since : TimeSpan.Zero));
+        json.Field("startTime"u8, Instant(hasLeader ? leadership.Since : node.StartedAt));
         json.Close();
     }
 
@@ -80,31 +73,27 @@ internal sealed class V2Stats(
         V2Json json, RateWindow window, ReadOnlySpan<byte> count, ReadOnlySpan<byte> items, ReadOnlySpan<byte> bytes)
     {
         var rate = window.Rate();
-        json.Field(count);
-        json.Number(window.Count);
+        json.Field(count, window.Count);
         if (rate.Items > 0)
         {
-            json.Field(items);
-            json.Number(rate.Items);
+            json.Field(items, rate.Items);
         }
 
         if (rate.Bytes > 0)
         {
-            json.Field(bytes);
-            json.Number(rate.Bytes);
+            json.Field(bytes, rate.Bytes);
         }
     }
 
     private void WriteLeader(V2Json json)
     {
         json.Open();
-        json.Field("\"leader\":"u8);
-        json.Text(Hex(node.MemberId));
-        json.Field("\"followers\":"u8);
+        json.Field("leader"u8, Hex(node.MemberId));
+        json.Field("followers"u8);
         json.Open();
         foreach (var member in store.State.Members.Where(m => m.Id != node.MemberId))
         {
-            json.Field(Encoding.ASCII.GetBytes($"\"{Hex(member.Id)}\":"));
+            json.Field(Encoding.ASCII.GetBytes(Hex(member.Id)));
             WriteFollower(json, traffic.To(member.Id));
         }
 
@@ -116,25 +105,18 @@ internal sealed class V2Stats(
     {
         var (latency, succeeded, failed) = follower.Read();
         json.Open();
-        json.Field("\"latency\":"u8);
+        json.Field("latency"u8);
         json.Open();
-        json.Field("\"current\":"u8);
-        json.Number(latency.Current);
-        json.Field("\"average\":"u8);
-        json.Number(latency.Average);
-        json.Field("\"standardDeviation\":"u8);
-        json.Number(latency.StandardDeviation);
-        json.Field("\"minimum\":"u8);
-        json.Number(latency.Minimum);
-        json.Field("\"maximum\":"u8);
-        json.Number(latency.Maximum);
+        json.Field("current"u8, latency.Current);
+        json.Field("average"u8, latency.Average);
+        json.Field("standardDeviation"u8, latency.StandardDeviation);
+        json.Field("minimum"u8, latency.Minimum);
+        json.Field("maximum"u8, latency.Maximum);
         json.Close();
-        json.Field("\"counts\":"u8);
+        json.Field("counts"u8);
         json.Open();
-        json.Field("\"fail\":"u8);
-        json.Number(failed);
-        json.Field("\"success\":"u8);
-        json.Number(succeeded);
+        json.Field("fail"u8, failed);
+        json.Field("success"u8, succeeded);
         json.Close();
         json.Close();
     }
@@ -143,32 +125,23 @@ internal sealed class V2Stats(
     {
         var v2 = store.State.V2;
         json.Open();
-        json.Field("\"getsSuccess\":"u8);
-        json.Number(reads.Succeeded);
-        json.Field("\"getsFail\":"u8);
-        json.Number(reads.Failed);
-        WriteCount("\"setsSuccess\":"u8, V2Counter.SetSuccess);
-        WriteCount("\"setsFail\":"u8, V2Counter.SetFail);
-        WriteCount("\"deleteSuccess\":"u8, V2Counter.DeleteSuccess);
-        WriteCount("\"deleteFail\":"u8, V2Counter.DeleteFail);
-        WriteCount("\"updateSuccess\":"u8, V2Counter.UpdateSuccess);
-        WriteCount("\"updateFail\":"u8, V2Counter.UpdateFail);
-        WriteCount("\"createSuccess\":"u8, V2Counter.CreateSuccess);
-        WriteCount("\"createFail\":"u8, V2Counter.CreateFail);
-        WriteCount("\"compareAndSwapSuccess\":"u8, V2Counter.CompareAndSwapSuccess);
-        WriteCount("\"compareAndSwapFail\":"u8, V2Counter.CompareAndSwapFail);
-        WriteCount("\"compareAndDeleteSuccess\":"u8, V2Counter.CompareAndDeleteSuccess);
-        WriteCount("\"compareAndDeleteFail\":"u8, V2Counter.CompareAndDeleteFail);
-        WriteCount("\"expireCount\":"u8, V2Counter.Expire);
-        json.Field("\"watchers\":"u8);
-        json.Number((long)hub.Count);
+        json.Field("getsSuccess"u8, reads.Succeeded);
+        json.Field("getsFail"u8, reads.Failed);
+        json.Field("setsSuccess"u8, v2.Count(V2Counter.SetSuccess));
+        json.Field("setsFail"u8, v2.Count(V2Counter.SetFail));
+        json.Field("deleteSuccess"u8, v2.Count(V2Counter.DeleteSuccess));
+        json.Field("deleteFail"u8, v2.Count(V2Counter.DeleteFail));
+        json.Field("updateSuccess"u8, v2.Count(V2Counter.UpdateSuccess));
+        json.Field("updateFail"u8, v2.Count(V2Counter.UpdateFail));
+        json.Field("createSuccess"u8, v2.Count(V2Counter.CreateSuccess));
+        json.Field("createFail"u8, v2.Count(V2Counter.CreateFail));
+        json.Field("compareAndSwapSuccess"u8, v2.Count(V2Counter.CompareAndSwapSuccess));
+        json.Field("compareAndSwapFail"u8, v2.Count(V2Counter.CompareAndSwapFail));
+        json.Field("compareAndDeleteSuccess"u8, v2.Count(V2Counter.CompareAndDeleteSuccess));
+        json.Field("compareAndDeleteFail"u8, v2.Count(V2Counter.CompareAndDeleteFail));
+        json.Field("expireCount"u8, v2.Count(V2Counter.Expire));
+        json.Field("watchers"u8, hub.Count);
         json.Close();
-
-        void WriteCount(ReadOnlySpan<byte> name, V2Counter counter)
-        {
-            json.Field(name);
-            json.Number(v2.Count(counter));
-        }
     }
 
     private static string Hex(ulong id) => id.ToString("x", CultureInfo.InvariantCulture);
