@@ -37,7 +37,7 @@ internal sealed class ClusterFigures(
             Bytes: StoreQuota.BytesOf(state),
             Quota: quota.LimitFor(state),
             Alarms: [.. state.Alarms.Select(alarm => new AlarmView(
-                PeerHeaders.Hex(alarm.Item1), alarm.Item2 == AlarmKind.NoSpace ? "NOSPACE" : "CORRUPT"))],
+                PeerHeaders.Hex(alarm.Item1), Alarms.NameOf(alarm.Item2)))],
             Members: [.. state.Members.Select(member => View(state, member, since))],
             Backup: backups is null ? null : new BackupView(Math.Round(backups.Age.TotalSeconds), backups.IsLate, backups.Report.Problem));
     }

@@ -412,7 +412,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             SnapshotsApplying = _applier.Restoring,
             Members = [.. state.Members.Select(member => member.Id)],
             RemovedMembers = state.RemovedMembers,
-            Alarms = [.. state.Alarms.Select(alarm => (alarm.Item1, alarm.Item2 == AlarmKind.NoSpace ? "NOSPACE" : "CORRUPT"))],
+            Alarms = [.. state.Alarms.Select(alarm => (alarm.Item1, Alarms.NameOf(alarm.Item2)))],
             Features = [.. FeatureGates.Of(Context.Options)],
             StoreBytes = StoreQuota.BytesOf(state),
             PutBytes = state.PutBytes,

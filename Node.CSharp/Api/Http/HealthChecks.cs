@@ -16,22 +16,14 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
     /// <summary>True once clients can connect. The ports for metrics open earlier.</summary>
     public bool IsClientPortOpen { get; set; }
 
-    /// <summary>Returns etcd's name of an alarm.</summary>
-    public static string NameOf(AlarmKind kind) => kind switch
-    {
-        AlarmKind.NoSpace => "NOSPACE",
-        AlarmKind.Corrupt => "CORRUPT",
-        _ => "UNKNOWN",
-    };
-
     /// <summary>Returns the first active alarm that is not excluded.</summary>
     public string? Alarm(IReadOnlyCollection<string?> excluded)
     {
         foreach (var (member, kind) in store.State.Alarms)
         {
-            if (Concerns(member, kind) && !excluded.Contains(NameOf(kind)))
+            if (Concerns(member, kind) && !excluded.Contains(Alarms.NameOf(kind)))
             {
-                return $"ALARM {NameOf(kind)}";
+                return $"ALARM {Alarms.NameOf(kind)}";
             }
         }
 

@@ -43,7 +43,7 @@ internal sealed class MaintenanceCalls(
         };
         foreach (var (member, kind) in state.Alarms)
         {
-            response.Errors.Add($"memberID:{member} alarm:{NameOf(kind)} ");
+            response.Errors.Add($"memberID:{member} alarm:{Alarms.NameOf(kind)} ");
         }
 
         if (raft.Leader == 0)
@@ -102,7 +102,7 @@ internal sealed class MaintenanceCalls(
         await store.DemandAsync(state => state.Auth.CheckRoot(caller), token);
         var response = new AlarmResponse { Header = headers.Now() };
         var raises = request.Action == AlarmRequest.Types.AlarmAction.Activate;
-        if (kind is not (AlarmKind.NoSpace or AlarmKind.Corrupt) || IsActive(request, kind) == raises)
+        if (kind is not (AlarmKind.NoSpace or AlarmKind.Corrupt) || store.State.HasAlarm(request.MemberID, kind) == raises)
         {
             return response;
         }
@@ -123,13 +123,6 @@ internal sealed class MaintenanceCalls(
         return new MoveLeaderResponse { Header = headers.Now() };
     }
 
-    private static string NameOf(AlarmKind kind) => kind switch
-    {
-        AlarmKind.NoSpace => "NOSPACE",
-        AlarmKind.Corrupt => "CORRUPT",
-        _ => "NONE",
-    };
-
     private AlarmResponse ListAlarms(StoreState state, AlarmKind wanted)
     {
         var response = new AlarmResponse { Header = headers.At(state.Revision) };
@@ -142,18 +135,5 @@ internal sealed class MaintenanceCalls(
         }
 
         return response;
-    }
-
-    private bool IsActive(AlarmRequest request, AlarmKind wanted)
-    {
-        foreach (var (member, kind) in store.State.Alarms)
-        {
-            if (member == request.MemberID && kind == wanted)
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }
