@@ -9,8 +9,6 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class DiffCommand : CtlCommand
 {
-    private const int PageSize = 1000;
-
     private readonly Flag<string> _prefix = Flag.Text("prefix", "Compare only keys that start with this.");
 
     public DiffCommand()
@@ -78,24 +76,15 @@ internal sealed class DiffCommand : CtlCommand
 
     private static async Task<Dictionary<ByteString, KeyValue>> ReadAsync(Connection connection, string prefix, long revision)
     {
-        var (key, end) = KeyRange.Of(prefix, null, isPrefix: true, isFromKey: false);
-        var request = new RangeRequest { Key = key, RangeEnd = end, Revision = revision, Limit = PageSize };
         var found = new Dictionary<ByteString, KeyValue>();
-        while (true)
+        await foreach (var page in KeyRange.ReadPagesAsync(connection, prefix, revision))
         {
-            var page = await connection.ReadAsync(connection.Kv.RangeAsync, request);
             foreach (var pair in page.Kvs)
             {
                 found.Add(pair.Key, pair);
             }
-
-            if (!page.More)
-            {
-                return found;
-            }
-
-            request.Revision = request.Revision == 0 ? page.Header.Revision : request.Revision;
-            request.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
         }
+
+        return found;
     }
 }

@@ -7,7 +7,6 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class MirrorCommand : CtlCommand
 {
-    private const int PageSize = 1000;
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(30);
 
     private readonly Flag<string> _prefix = Flag.Text("prefix", "Copy only keys that start with this.");
@@ -69,20 +68,14 @@ internal sealed class MirrorCommand : CtlCommand
     /// <summary>Copies all keys as they are at one revision, and returns that revision.</summary>
     private async Task<long> CopyAsync(Invocation run, Connection source, Connection destination)
     {
-        var (key, end) = KeyRange.Of(run.Get(_prefix), null, isPrefix: true, isFromKey: false);
-        var request = new RangeRequest { Key = key, RangeEnd = end, Limit = PageSize };
-        while (true)
+        long revision = 0;
+        await foreach (var page in KeyRange.ReadPagesAsync(source, run.Get(_prefix), revision: 0))
         {
-            var page = await source.ReadAsync(source.Kv.RangeAsync, request);
-            request.Revision = request.Revision == 0 ? page.Header.Revision : request.Revision;
+            revision = revision == 0 ? page.Header.Revision : revision;
             await WriteAsync(run, destination, page.Kvs.Select(pair => Put(run, pair)));
-            if (!page.More)
-            {
-                return request.Revision;
-            }
-
-            request.Key = ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]);
         }
+
+        return revision;
     }
 
     /// <summary>Copies changes. Those of one revision are one transaction at the destination, unless it would be too large.</summary>
