@@ -36,23 +36,7 @@ internal static class KvText
     }
 
     /// <summary>Encodes text; the exact inverse of <see cref="Decode"/>.</summary>
-    public static byte[] Encode(string text)
-    {
-        var escaped = 0;
-        for (var i = 0; i < text.Length; i++)
-        {
-            if (IsPair(text, i))
-            {
-                i++;
-            }
-            else if (IsEscape(text[i]))
-            {
-                escaped++;
-            }
-        }
-
-        return escaped == 0 ? Lenient.GetBytes(text) : EncodeEscaped(text);
-    }
+    public static byte[] Encode(string text) => IsText(text) ? Lenient.GetBytes(text) : EncodeEscaped(text);
 
     /// <summary>True if the decoded text contains no escaped byte.</summary>
     public static bool IsText(string decoded)
