@@ -78,11 +78,8 @@ internal sealed class AuthenticateResponse
     public string? Token { get; set; }
 }
 
-internal sealed class AuthStatusResponse : IResponse
+internal sealed class AuthStatusResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("enabled")]
     public bool Enabled { get; set; }
 
@@ -91,11 +88,8 @@ internal sealed class AuthStatusResponse : IResponse
 }
 
 /// <summary>The response of user/get, user/list, role/get and role/list; each sets some of the fields.</summary>
-internal sealed class AuthListResponse : IResponse
+internal sealed class AuthListResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("users")]
     public string[] Users { get; set; } = [];
 

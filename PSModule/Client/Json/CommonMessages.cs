@@ -18,6 +18,12 @@ internal interface IResponse
     ResponseHeader? Header { get; }
 }
 
+internal abstract class Response : IResponse
+{
+    [JsonProperty("header")]
+    public ResponseHeader? Header { get; set; }
+}
+
 /// <summary>The header of every response: the member that responded, and the store's revision.</summary>
 internal sealed class ResponseHeader
 {

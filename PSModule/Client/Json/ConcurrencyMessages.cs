@@ -15,11 +15,8 @@ internal sealed class LockRequest
 }
 
 /// <summary>The response of lock/lock, and the request of lock/unlock.</summary>
-internal sealed class LockKey : IResponse
+internal sealed class LockKey : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("key")]
     public byte[] Key { get; set; } = [];
 }
@@ -57,21 +54,15 @@ internal sealed class ElectionRequest
 }
 
 /// <summary>The response of election/campaign.</summary>
-internal sealed class CampaignResponse : IResponse
+internal sealed class CampaignResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("leader")]
     public LeaderKey Leader { get; set; } = new();
 }
 
 /// <summary>The response of election/leader and observe.</summary>
-internal sealed class LeaderResponse : IResponse
+internal sealed class LeaderResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("kv")]
     public KeyValue? Kv { get; set; }
 }

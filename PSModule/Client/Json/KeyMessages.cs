@@ -39,11 +39,8 @@ internal sealed class RangeRequest
     public RangeRequest Clone() => (RangeRequest)MemberwiseClone();
 }
 
-internal sealed class RangeResponse : IResponse
+internal sealed class RangeResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("kvs")]
     public KeyValue[] Kvs { get; set; } = [];
 
@@ -88,11 +85,7 @@ internal sealed class PutRequest
     public long Lease { get; set; }
 }
 
-internal sealed class PutResponse : IResponse
-{
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-}
+internal sealed class PutResponse : Response;
 
 internal sealed class DeleteRangeRequest
 {
@@ -106,11 +99,8 @@ internal sealed class DeleteRangeRequest
     public bool PrevKv { get; set; }
 }
 
-internal sealed class DeleteRangeResponse : IResponse
+internal sealed class DeleteRangeResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("deleted")]
     public long Deleted { get; set; }
 
@@ -130,11 +120,8 @@ internal sealed class TxnRequest
     public RequestOp[]? Failure { get; set; }
 }
 
-internal sealed class TxnResponse : IResponse
+internal sealed class TxnResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("succeeded")]
     public bool Succeeded { get; set; }
 

@@ -26,11 +26,8 @@ internal sealed class LeaseRequest
 
 /// <summary>The response of grant, timetolive and, inside a stream, keepalive. For a lease that does not exist, the time is 0 or
 /// less.</summary>
-internal sealed class LeaseResponse : IResponse
+internal sealed class LeaseResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("ID")]
     public long Id { get; set; }
 
@@ -58,18 +55,11 @@ internal sealed class LeaseKeepAliveLine : IResponse
 }
 
 /// <summary>The response of /v3/lease/leases.</summary>
-internal sealed class LeaseListResponse : IResponse
+internal sealed class LeaseListResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("leases")]
     public LeaseResponse[] Leases { get; set; } = [];
 }
 
 /// <summary>A response of which only the revision is used.</summary>
-internal sealed class PlainResponse : IResponse
-{
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-}
+internal sealed class PlainResponse : Response;

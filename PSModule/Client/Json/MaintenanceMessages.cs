@@ -28,11 +28,8 @@ internal sealed class AlarmMember
     public string? Alarm { get; set; }
 }
 
-internal sealed class AlarmResponse : IResponse
+internal sealed class AlarmResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("alarms")]
     public AlarmMember[] Alarms { get; set; } = [];
 }
@@ -45,11 +42,8 @@ internal sealed class HashKvRequest
 }
 
 /// <summary>The response of hashkv. etcd before 3.6 does not report the hashed revision.</summary>
-internal sealed class HashKvResponse : IResponse
+internal sealed class HashKvResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("hash")]
     public uint Hash { get; set; }
 
@@ -76,11 +70,8 @@ internal sealed class CompactionRequest
     public bool Physical { get; set; }
 }
 
-internal sealed class StatusResponse : IResponse
+internal sealed class StatusResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("version")]
     public string? Version { get; set; }
 

@@ -23,11 +23,8 @@ internal sealed class Member
     public bool IsLearner { get; set; }
 }
 
-internal sealed class MemberListResponse : IResponse
+internal sealed class MemberListResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("members")]
     public Member[] Members { get; set; } = [];
 }
@@ -51,11 +48,8 @@ internal sealed class MemberChangeRequest
     public string[]? PeerUrls { get; set; }
 }
 
-internal sealed class MemberAddResponse : IResponse
+internal sealed class MemberAddResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("member")]
     public Member Member { get; set; } = new();
 }

@@ -35,11 +35,8 @@ internal sealed class WatchCreateRequest
 }
 
 /// <summary>One message of a watch: created, canceled, progress, or the events of whole revisions.</summary>
-internal sealed class WatchResponse : IResponse
+internal sealed class WatchResponse : Response
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
-
     [JsonProperty("created")]
     public bool Created { get; set; }
 
