@@ -1,21 +1,11 @@
+using Kv.Node.Platform;
+
 namespace Kv.Node.Diagnostics;
 
 /// <summary>A write-only stream without a buffer.</summary>
-internal abstract class WriteOnlyStream : Stream
+internal abstract class WriteOnlyStream : SequentialStream
 {
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
     public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public abstract override void Write(ReadOnlySpan<byte> buffer);
 
@@ -24,10 +14,4 @@ internal abstract class WriteOnlyStream : Stream
     public override void Flush()
     {
     }
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -1,28 +1,20 @@
+using Kv.Node.Platform;
+
 namespace Kv.Node.Peers;
 
 /// <summary>Cancels the whole exchange if the inner stream makes no progress for too long. This includes the time
 /// between operations, because an HTTP client that waits for its writer neither reads a response nor detects a closed
-/// connection.</summary>
+/// connection. Only for asynchronous code.</summary>
 /// <param name="inner">The wrapped stream, which is not closed with this one.</param>
 /// <param name="exchange">Cancelled on a timeout.</param>
 /// <param name="timeout">Maximum time without progress.</param>
-internal sealed class DeadlineStream(Stream inner, CancellationTokenSource exchange, TimeSpan timeout) : Stream
+internal sealed class DeadlineStream(Stream inner, CancellationTokenSource exchange, TimeSpan timeout) : SequentialStream
 {
     public long Transferred { get; private set; }
 
     public override bool CanRead => inner.CanRead;
 
     public override bool CanWrite => inner.CanWrite;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -56,15 +48,4 @@ internal sealed class DeadlineStream(Stream inner, CancellationTokenSource excha
 
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    // The stream is only used by asynchronous code.
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using System.Net;
 using Kv.Node.Diagnostics;
+using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -275,7 +276,7 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
     }
 }
 
-internal sealed class HttpStreamBody(HttpStream stream, Stream content, long? length) : Stream, IHttpMaxRequestBodySizeFeature
+internal sealed class HttpStreamBody(HttpStream stream, Stream content, long? length) : SequentialStream, IHttpMaxRequestBodySizeFeature
 {
     private long _read;
 
@@ -284,14 +285,6 @@ internal sealed class HttpStreamBody(HttpStream stream, Stream content, long? le
     public long? MaxRequestBodySize { get; set; }
 
     public override bool CanRead => true;
-
-    public override bool CanSeek => false;
-
-    public override bool CanWrite => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -309,22 +302,12 @@ internal sealed class HttpStreamBody(HttpStream stream, Stream content, long? le
     public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
-
     private static BadHttpRequestException TooLarge() =>
         new("the body of the request is too large", StatusCodes.Status413PayloadTooLarge);
 }
 
 /// <summary>The response. Its headers are sent with the first byte of the body, or at the end.</summary>
-internal sealed class HttpStreamResponse(HttpStream stream, bool isHead) : Stream, IHttpResponseFeature, IHttpResponseBodyFeature
+internal sealed class HttpStreamResponse(HttpStream stream, bool isHead) : SequentialStream, IHttpResponseFeature, IHttpResponseBodyFeature
 {
     private readonly Stack<(Func<object, Task> Call, object State)> _starting = new();
     private readonly Stack<(Func<object, Task> Call, object State)> _completed = new();
@@ -344,15 +327,7 @@ internal sealed class HttpStreamResponse(HttpStream stream, bool isHead) : Strea
 
     public bool HasStarted { get; private set; }
 
-    public override bool CanRead => false;
-
-    public override bool CanSeek => false;
-
     public override bool CanWrite => true;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
     public void OnStarting(Func<object, Task> callback, object state) => _starting.Push((callback, state));
 
@@ -412,16 +387,6 @@ internal sealed class HttpStreamResponse(HttpStream stream, bool isHead) : Strea
             await waiting.Call(waiting.State);
         }
     }
-
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override void Flush() => throw new NotSupportedException();
-
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     private async Task StartAsync(bool isAll)
     {

@@ -117,7 +117,7 @@ internal static class EtcdSnapshots
 }
 
 /// <summary>A stream that contains the snapshot frames of a state.</summary>
-internal sealed class SnapshotFrameStream(StoreState state) : Stream
+internal sealed class SnapshotFrameStream(StoreState state) : SequentialStream
 {
     private readonly SnapshotEncoder _frames = SnapshotEncoder.Of(state, packs: false);
     private ReadOnlyMemory<byte> _piece;
@@ -125,18 +125,6 @@ internal sealed class SnapshotFrameStream(StoreState state) : Stream
     public StoreState State => state;
 
     public override bool CanRead => true;
-
-    public override bool CanWrite => false;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     public override int Read(Span<byte> buffer)
     {
@@ -159,13 +147,7 @@ internal sealed class SnapshotFrameStream(StoreState state) : Stream
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         new(Read(buffer.Span));
 
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
     public override void Flush()
     {
     }
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 }
