@@ -5,33 +5,28 @@ namespace Kv.Node.Diagnostics;
 /// <summary>All metrics of one node, with etcd's names so that existing dashboards and alerts work. The state is read from the
 /// node at each scrape; events and durations are recorded when they happen. A process with a single node uses the default
 /// registry. Several nodes in one process (tests, simulators) have separate registries.</summary>
-internal sealed partial class NodeMetrics
+internal sealed partial class NodeMetrics(CollectorRegistry registry, MetricFactory factory)
 {
     // etcd's buckets. Dashboards may aggregate over etcd and kvnode members, so the bounds must be the same.
     private static readonly double[] DiskBuckets = Histogram.ExponentialBuckets(0.001, 2, 14);
 
     private static readonly double[] NetworkBuckets = Histogram.ExponentialBuckets(0.0001, 2, 16);
 
-    private readonly CollectorRegistry _registry;
-
-    private readonly StateMetrics _state;
+    private readonly StateMetrics _state = new(factory);
 
     private Func<MetricsReading>? _source;
 
-    /// <summary>Creates the metrics. Gauges of the state are zero until <see cref="AttachSource"/> is called.</summary>
-    /// <param name="registry">The registry; null creates a new one.</param>
-    public NodeMetrics(CollectorRegistry? registry = null)
+    /// <summary>Creates the metrics in a new registry. Gauges of the state are zero until <see cref="AttachSource"/> is called.</summary>
+    public NodeMetrics()
+        : this(Metrics.NewCustomRegistry())
     {
-        _registry = registry ?? Metrics.NewCustomRegistry();
-        var factory = Metrics.WithCustomRegistry(_registry);
-        _state = new StateMetrics(factory);
-        CreateDisk(factory);
-        CreatePeers(factory);
-        CreateEngine(factory);
-        CreateStore(factory);
-        CreateClients(factory);
-        var process = new ProcessMetrics(factory);
-        _registry.AddBeforeCollectCallback(() =>
+    }
+
+    private NodeMetrics(CollectorRegistry registry)
+        : this(registry, Metrics.WithCustomRegistry(registry))
+    {
+        var process = new ProcessMetrics(Metrics.WithCustomRegistry(registry));
+        registry.AddBeforeCollectCallback(() =>
         {
             process.Refresh();
             _rangesOfOld.IncTo(_ranges.Value);
@@ -53,9 +48,9 @@ internal sealed partial class NodeMetrics
     public void AttachSource(Func<MetricsReading> source) => _source = source;
 
     /// <summary>Registers a callback that runs before each scrape.</summary>
-    public void BeforeScrape(Action refresh) => _registry.AddBeforeCollectCallback(refresh);
+    public void BeforeScrape(Action refresh) => registry.AddBeforeCollectCallback(refresh);
 
     /// <summary>Writes all metrics in the Prometheus text format.</summary>
     public Task ExportAsync(Stream output, CancellationToken token) =>
-        _registry.CollectAndExportAsTextAsync(output, token);
+        registry.CollectAndExportAsTextAsync(output, token);
 }
