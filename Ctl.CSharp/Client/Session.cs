@@ -92,7 +92,7 @@ internal sealed class Session : IAsyncDisposable
                 }
                 catch (CtlException)
                 {
-                    // The lease exists until its time is over, so another member may still renew it.
+                    // The lease exists until it expires, so another member may still renew it.
                 }
             }
 

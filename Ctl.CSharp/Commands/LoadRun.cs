@@ -33,7 +33,7 @@ internal sealed class LoadRun(Connection[] clients, string prefix, int keySize, 
     public static Task<Connection[]> ConnectAsync(ClientSettings settings, int count) =>
         Task.WhenAll(Enumerable.Range(0, count).Select(_ => Connection.OpenAsync(settings)));
 
-    /// <summary>Runs until the number of puts is reached or the time is over.</summary>
+    /// <summary>Runs until the number of puts is reached or the run is stopped.</summary>
     /// <param name="rate">Maximum number of puts per second; 0 for no limit.</param>
     public async Task RunAsync(long count, double rate, CancellationToken stop)
     {

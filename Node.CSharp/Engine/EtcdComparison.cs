@@ -130,7 +130,7 @@ internal sealed class EtcdComparison(
         node.Metrics.EtcdComparisons.WithLabels(different.Length == 0 ? "equal" : "different").Inc();
         if (different.Length > 0)
         {
-            await TellAsync(
+            await ReportAsync(
                 state, lacksWrites ? behind.Max(answer => answer.Revision) + 1 : null, different, string.Join(", ", equal), token);
             return true;
         }
@@ -196,7 +196,7 @@ internal sealed class EtcdComparison(
     /// <param name="first">The first revision that differs; null to search for it.</param>
     /// <param name="different">The etcd members with different data.</param>
     /// <param name="equal">The names of the etcd members with the same data; may be empty.</param>
-    private async Task TellAsync(StoreState state, long? first, Member[] different, string equal, CancellationToken token)
+    private async Task ReportAsync(StoreState state, long? first, Member[] different, string equal, CancellationToken token)
     {
         var from = first ?? await FindFirstAsync(state, different[0], token);
         var changes = new List<Row>();

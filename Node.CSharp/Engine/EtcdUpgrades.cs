@@ -112,7 +112,7 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
             : EtcdCompatibility.NextVersion(state, releases, EtcdCompatibility.ReportedRelease(state, EtcdVersion.Reported));
     }
 
-    /// <summary>True if entries are waiting for a check, and all releases are known or the wait for them is over.</summary>
+    /// <summary>True if entries are waiting for a check, and all releases are known or the wait for them has timed out.</summary>
     private bool MayCheck(StoreState state) =>
         _unchecked.TryPeek(out var oldest)
         && (node.Clock.GetElapsedTime(oldest.At) >= Patience || Others(state).All(member => network.EtcdReleaseOf(member.Id) is not null));

@@ -10,8 +10,8 @@ namespace Kv.Node.Engine;
 /// <summary>Tracks the cluster's members: updates the network's peers and handles the removal of this member.</summary>
 internal sealed class MemberList(NodeContext node, IEnumerable<Entry> recovered, IPeerNetwork network)
 {
-    /// <summary>Members that the entries recovered at startup show as started. Those entries may only be applied
-    /// after an election, in which a member that has lost its data must not vote.</summary>
+    /// <summary>Members that have started, according to the recovered log. Its entries may not be applied until after an
+    /// election, in which a member that has lost its data must not vote.</summary>
     private readonly HashSet<ulong> _started =
     [
         .. recovered.Where(entry => entry.Kind == EntryKind.Normal).Select(entry => CommandCodec.PublishedMember(entry.Data)),

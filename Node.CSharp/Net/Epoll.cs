@@ -66,19 +66,19 @@ internal sealed partial class Epoll
 
     private void Run()
     {
-        Span<byte> told = stackalloc byte[2 * sizeof(long)];
+        Span<byte> received = stackalloc byte[2 * sizeof(long)];
         while (true)
         {
             // Take one event at a time, so that no other event has to wait for this thread.
-            var count = Wait(_descriptor, ref MemoryMarshal.GetReference(told), countMax: 1, timeout: -1);
+            var count = Wait(_descriptor, ref MemoryMarshal.GetReference(received), countMax: 1, timeout: -1);
             if (count < 0 && Marshal.GetLastPInvokeError() is not Interrupted and var error)
             {
                 throw NativeFiles.Failure(error);
             }
 
-            if (count > 0 && _sockets.TryGetValue(MemoryMarshal.Read<long>(told[NumberAt..]), out var events))
+            if (count > 0 && _sockets.TryGetValue(MemoryMarshal.Read<long>(received[NumberAt..]), out var events))
             {
-                events.Tell(MemoryMarshal.Read<uint>(told));
+                events.Notify(MemoryMarshal.Read<uint>(received));
             }
         }
     }
@@ -90,7 +90,7 @@ internal sealed partial class Epoll
     private static partial int Control(int descriptor, int operation, SafeHandle socket, ref byte wanted);
 
     [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
-    private static partial int Wait(int descriptor, ref byte told, int countMax, int timeout);
+    private static partial int Wait(int descriptor, ref byte received, int countMax, int timeout);
 }
 
 /// <summary>The events of a socket since the last attempt to read or write.</summary>
@@ -121,10 +121,10 @@ internal sealed class SocketEvents
     public ValueTask WhenWritable() => _canWrite.WaitAsync();
 
     /// <summary>Wakes all waiting operations, because the socket was closed.</summary>
-    public void End() => Tell(Closed);
+    public void End() => Notify(Closed);
 
     /// <summary>Wakes the operations that wait for these events. They continue on this thread.</summary>
-    public void Tell(uint events)
+    public void Notify(uint events)
     {
         if ((events & (Urgent | PeerClosed | Closed | Failed)) != 0)
         {

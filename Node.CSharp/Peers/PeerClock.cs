@@ -8,7 +8,7 @@ internal sealed class PeerClock
 {
     private const long Unknown = long.MinValue;
 
-    private const long NotTold = long.MaxValue;
+    private const long NotReported = long.MaxValue;
 
     /// <summary>With a longer round trip, the estimate may lag by up to that time. It is used only until a better one
     /// is available.</summary>
@@ -22,7 +22,7 @@ internal sealed class PeerClock
     public ulong? Now => Volatile.Read(ref _ahead) switch
     {
         Unknown => null,
-        NotTold => 0,
+        NotReported => 0,
         var ahead => (ulong)(OwnNow + ahead),
     };
 
@@ -33,7 +33,7 @@ internal sealed class PeerClock
     {
         if (answer.RoundTrip < RoundTripMax || Now is null)
         {
-            Volatile.Write(ref _ahead, answer.Clock is { } clock ? (long)clock - OwnNow : NotTold);
+            Volatile.Write(ref _ahead, answer.Clock is { } clock ? (long)clock - OwnNow : NotReported);
         }
     }
 }

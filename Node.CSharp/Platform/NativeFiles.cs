@@ -33,7 +33,7 @@ internal static partial class NativeFiles
         }
     }
 
-    /// <summary>preadv2(2) with RWF_NOWAIT. Returns false if a part of the data is not in memory or the system cannot tell.</summary>
+    /// <summary>preadv2(2) with RWF_NOWAIT. Returns false if a part of the data is not in memory or the system does not support the flag.</summary>
     public static unsafe bool TryReadCached(SafeFileHandle file, Span<byte> buffer, long offset)
     {
         const int noWait = 8;

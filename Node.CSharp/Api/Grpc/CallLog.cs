@@ -63,11 +63,11 @@ internal sealed class CallLog : IDisposable
 
     public void Write(in CallReport call, bool isTimed = false)
     {
-        if (isTimed && IsSlow(call.Took) && _slowLines.TryTake(out var untold))
+        if (isTimed && IsSlow(call.Took) && _slowLines.TryTake(out var suppressed))
         {
             _logger.SlowRequest(
                 call.Rpc.Name, Client(call.Origin), call.Took.TotalMilliseconds, _slow.TotalMilliseconds, Subject(call),
-                call.Request?.CalculateSize() ?? 0, call.Response?.CalculateSize() ?? 0, untold);
+                call.Request?.CalculateSize() ?? 0, call.Response?.CalculateSize() ?? 0, suppressed);
         }
 
         if (_isDebug)

@@ -14,7 +14,7 @@ internal sealed class Http2Connection
     /// <summary>Maximum number of unprocessed bytes the client may send on all streams together.</summary>
     private const int ReceiveWindow = 8 << 20;
 
-    /// <summary>Maximum number of bytes to read and discard after telling the client why the connection closes. Closing a socket
+    /// <summary>Maximum number of bytes to read and discard after sending the reason for closing the connection. Closing a socket
     /// with unread bytes resets the connection, and the client would lose the reason.</summary>
     private const int FarewellBytesMax = 1 << 20;
 

@@ -155,7 +155,7 @@ internal sealed class HttpStream(int id, RequestHeaders headers, StreamTable str
                 await FailAsync(e, response);
             }
 
-            await response.TellCompletedAsync();
+            await response.RunCompletedAsync();
         }
         catch (Exception e)
         {
@@ -380,7 +380,7 @@ internal sealed class HttpStreamResponse(HttpStream stream, bool isHead) : Seque
     }
 
     /// <summary>Runs the callbacks registered for the end of the response.</summary>
-    public async Task TellCompletedAsync()
+    public async Task RunCompletedAsync()
     {
         while (_completed.TryPop(out var waiting))
         {

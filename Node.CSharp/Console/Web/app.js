@@ -119,7 +119,7 @@ function showFrame() {
   showSilence();
 }
 
-/** Says that the page is no longer live. Dialogs cover the rest of the page, so it appears inside an open one. */
+/** Reports that the page is no longer live. Dialogs cover the rest of the page, so it appears inside an open one. */
 function showSilence() {
   const { view, isLive, isDead } = cluster;
   silence.hidden = isLive;

@@ -131,7 +131,7 @@ export async function importKeys(folder, signal) {
     }
   }
 
-  /** Writes the keys in transactions, each only if none of its keys has changed since the user was told about them. */
+  /** Writes the keys in transactions, each only if none of its keys has changed since the preview. */
   async function write() {
     const rows = selected();
     [progress.hidden, progress.max] = [false, rows.length];

@@ -69,10 +69,10 @@ internal static class ReplayCommand
         var members = directories.Select(path => new MemberStory(new RecordingReader(new PhysicalDisk(), path))).ToList();
         return steps || isVerbose
             ? new Stepper(members[0], filter, writer, output, steps ? input : null).Run()
-            : Tell(members, filter, writer);
+            : Print(members, filter, writer);
     }
 
-    private static int Tell(List<MemberStory> members, StoryFilter filter, StoryWriter writer)
+    private static int Print(List<MemberStory> members, StoryFilter filter, StoryWriter writer)
     {
         var isDamaged = false;
         foreach (var (member, line) in MemberStory.Together(members))

@@ -120,7 +120,7 @@ internal sealed class RestoreCommand
         }
     }
 
-    /// <summary>Returns true if there is nothing to do: the node has data, and the command was told to keep it.</summary>
+    /// <summary>Returns true if there is nothing to do: the node has data, and the flags keep existing data.</summary>
     private bool IsDone(NodeOptions options)
     {
         var isDone = _isOptional && RestoredDirectory.HasData(options);

@@ -101,10 +101,10 @@ function draw(parts, view) {
   const leader = view.leader && names.get(view.leader);
   const { text: headline, grade } = health(view);
   const story = readStory(view, names);
-  const told = leader ? `${leader} has been the leader since ${clock.format(view.leaderSince)}.` : 'Writes wait until a majority of the members elects one.';
-  redraw(parts.state, [headline, grade, told, story.line, spare], () => make('div', { class: `headline card ${grade}` },
+  const summary = leader ? `${leader} has been the leader since ${clock.format(view.leaderSince)}.` : 'Writes wait until a majority of the members elects one.';
+  redraw(parts.state, [headline, grade, summary, story.line, spare], () => make('div', { class: `headline card ${grade}` },
     make('strong', null, headline),
-    make('span', null, told, ' ', voters.length === 1 || !leader ? '' : spare > 0 ? `The cluster can tolerate ${spare} more ${spare > 1 ? 'failures' : 'failure'}.` : 'The cluster cannot tolerate another failure.'),
+    make('span', null, summary, ' ', voters.length === 1 || !leader ? '' : spare > 0 ? `The cluster can tolerate ${spare} more ${spare > 1 ? 'failures' : 'failure'}.` : 'The cluster cannot tolerate another failure.'),
     story.line && make('details', null, make('summary', null, story.line), make('ol', { class: 'story' },
       story.lines.map(line => make('li', null, make('time', null, clock.format(line.time)), ` ${line.text}`))))));
   const attention = findAttention(view, names);

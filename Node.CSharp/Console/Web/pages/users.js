@@ -131,7 +131,7 @@ export async function show(element, parameters, signal) {
           throw new Error('There are no other roles.');
         }
 
-        return `This lets ${label(fromText(user))} do what the role ${label(fromText(role.value))} allows.`;
+        return `This grants the role ${label(fromText(role.value))} to ${label(fromText(user))}.`;
       },
       lines: () => ({
         kvctl: kvctl(`user grant-role ${shellWord(fromText(user))} ${shellWord(fromText(role.value))}`),
