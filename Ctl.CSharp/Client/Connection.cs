@@ -57,6 +57,14 @@ internal sealed class Connection : IDisposable
 
     public KV.KVClient Kv { get; }
 
+    public Auth.AuthClient Auth => new(Invoker);
+
+    public Cluster.ClusterClient Cluster => new(Invoker);
+
+    public Lease.LeaseClient Lease => new(Invoker);
+
+    public Maintenance.MaintenanceClient Maintenance => new(Invoker);
+
     public ClientSettings Settings => _settings;
 
     /// <summary>Connects, and logs in if there is a user.</summary>
@@ -141,7 +149,7 @@ internal sealed class Connection : IDisposable
         var request = new AuthenticateRequest { Name = _settings.User, Password = _settings.Password };
         try
         {
-            var response = await ReadAsync(new Auth.AuthClient(Invoker).AuthenticateAsync, request, _settings.DialTimeout).ConfigureAwait(false);
+            var response = await ReadAsync(Auth.AuthenticateAsync, request, _settings.DialTimeout).ConfigureAwait(false);
             _headers.Add("token", response.Token);
         }
         catch (CtlException problem) when (problem.Message.Contains("authentication is not enabled", StringComparison.Ordinal))

@@ -15,7 +15,7 @@ internal sealed class Session : IAsyncDisposable
     private Session(Connection connection, LeaseGrantResponse lease)
     {
         _connection = connection;
-        _leases = new Lease.LeaseClient(connection.Invoker);
+        _leases = connection.Lease;
         Id = lease.ID;
         _renewals = RenewAsync(TimeSpan.FromSeconds(lease.TTL));
     }
@@ -28,7 +28,7 @@ internal sealed class Session : IAsyncDisposable
     /// <summary>Grants a lease, and starts to renew it.</summary>
     public static async Task<Session> OpenAsync(Connection connection, long seconds)
     {
-        var leases = new Lease.LeaseClient(connection.Invoker);
+        var leases = connection.Lease;
         return new Session(connection, await connection.WriteAsync(leases.LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }));
     }
 
@@ -39,7 +39,7 @@ internal sealed class Session : IAsyncDisposable
         limit.CancelAfter(connection.Settings.CommandTimeout);
         try
         {
-            using var call = new Lease.LeaseClient(connection.Invoker).LeaseKeepAlive(connection.Streaming(limit.Token));
+            using var call = connection.Lease.LeaseKeepAlive(connection.Streaming(limit.Token));
             await call.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease }, limit.Token);
             return await call.ResponseStream.MoveNext(limit.Token)
                 ? call.ResponseStream.Current

@@ -15,37 +15,36 @@ internal sealed class AuthCommand(string name) : CtlCommand(name, $"{(name == "e
     {
         Invocation.Require(run.Words.Length == 0, $"auth {Name} command does not accept any arguments");
         using var connection = await run.ConnectAsync();
-        var client = new Auth.AuthClient(connection.Invoker);
         if (Name == "enable")
         {
-            await EnableAsync(connection, client);
+            await EnableAsync(connection);
             run.Output.Line("Authentication Enabled");
             return;
         }
 
-        await connection.WriteAsync(client.AuthDisableAsync, new AuthDisableRequest());
+        await connection.WriteAsync(connection.Auth.AuthDisableAsync, new AuthDisableRequest());
         run.Output.Line("Authentication Disabled");
     }
 
     /// <summary>Enables authentication. If root has no role root yet, it is granted first, as with etcdctl.</summary>
-    private static async Task EnableAsync(Connection connection, Auth.AuthClient client)
+    private static async Task EnableAsync(Connection connection)
     {
         try
         {
-            await connection.WriteAsync(client.AuthEnableAsync, new AuthEnableRequest());
+            await connection.WriteAsync(connection.Auth.AuthEnableAsync, new AuthEnableRequest());
         }
         catch (CtlException problem) when (problem.Message.EndsWith("root user does not have root role", StringComparison.Ordinal))
         {
             try
             {
-                await connection.WriteAsync(client.RoleAddAsync, new AuthRoleAddRequest { Name = "root" });
+                await connection.WriteAsync(connection.Auth.RoleAddAsync, new AuthRoleAddRequest { Name = "root" });
             }
             catch (CtlException exists) when (exists.Message.EndsWith("role name already exists", StringComparison.Ordinal))
             {
             }
 
-            await connection.WriteAsync(client.UserGrantRoleAsync, new AuthUserGrantRoleRequest { User = "root", Role = "root" });
-            await connection.WriteAsync(client.AuthEnableAsync, new AuthEnableRequest());
+            await connection.WriteAsync(connection.Auth.UserGrantRoleAsync, new AuthUserGrantRoleRequest { User = "root", Role = "root" });
+            await connection.WriteAsync(connection.Auth.AuthEnableAsync, new AuthEnableRequest());
         }
     }
 }
@@ -56,7 +55,7 @@ internal sealed class AuthStatusCommand() : CtlCommand("status", "Shows whether 
     {
         Invocation.Require(run.Words.Length == 0, "auth status command does not accept any arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(new Auth.AuthClient(connection.Invoker).AuthStatusAsync, new AuthStatusRequest());
+        var response = await connection.ReadAsync(connection.Auth.AuthStatusAsync, new AuthStatusRequest());
         run.Print(Reply.Of(response, response.Header, output =>
         {
             output.Line($"Authentication Status: {(response.Enabled ? "true" : "false")}");
@@ -90,7 +89,7 @@ internal sealed class UserAddCommand : CtlCommand
             : run.Get(_password) is { Length: > 0 } given ? given
             : Secret.ReadNew(user, run.Get(_interactive));
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(new Auth.AuthClient(connection.Invoker).UserAddAsync, new AuthUserAddRequest
+        var response = await connection.WriteAsync(connection.Auth.UserAddAsync, new AuthUserAddRequest
         {
             Name = user,
             Password = password,
@@ -106,7 +105,7 @@ internal sealed class UserDeleteCommand() : CtlCommand("delete", "Deletes a user
     {
         Invocation.Require(run.Words.Length == 1, "user delete command requires user name as its argument");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(new Auth.AuthClient(connection.Invoker).UserDeleteAsync, new AuthUserDeleteRequest { Name = run.Words[0] });
+        var response = await connection.WriteAsync(connection.Auth.UserDeleteAsync, new AuthUserDeleteRequest { Name = run.Words[0] });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"User {run.Words[0]} deleted")));
     }
 }
@@ -123,8 +122,7 @@ internal sealed class UserGetCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "user get command requires user name as its argument");
         var name = run.Words[0];
         using var connection = await run.ConnectAsync();
-        var client = new Auth.AuthClient(connection.Invoker);
-        var response = await connection.ReadAsync(client.UserGetAsync, new AuthUserGetRequest { Name = name });
+        var response = await connection.ReadAsync(connection.Auth.UserGetAsync, new AuthUserGetRequest { Name = name });
         if (!run.Get(_detail))
         {
             run.Print(Reply.Of(response, response.Header, output =>
@@ -139,7 +137,7 @@ internal sealed class UserGetCommand : CtlCommand
         foreach (var role in response.Roles)
         {
             run.Output.Line();
-            run.Print(RoleReply.Of(role, await connection.ReadAsync(client.RoleGetAsync, new AuthRoleGetRequest { Role = role })));
+            run.Print(RoleReply.Of(role, await connection.ReadAsync(connection.Auth.RoleGetAsync, new AuthRoleGetRequest { Role = role })));
         }
     }
 }
@@ -150,7 +148,7 @@ internal sealed class UserListCommand() : CtlCommand("list", "Lists the users.")
     {
         Invocation.Require(run.Words.Length == 0, "user list command requires no arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(new Auth.AuthClient(connection.Invoker).UserListAsync, new AuthUserListRequest());
+        var response = await connection.ReadAsync(connection.Auth.UserListAsync, new AuthUserListRequest());
         run.Print(RoleReply.OfNames(response, response.Header, "Users", response.Users));
     }
 }
@@ -167,7 +165,7 @@ internal sealed class UserPasswordCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "user passwd command requires user name as its argument");
         var request = new AuthUserChangePasswordRequest { Name = run.Words[0], Password = Secret.ReadNew(run.Words[0], run.Get(_interactive)) };
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(new Auth.AuthClient(connection.Invoker).UserChangePasswordAsync, request);
+        var response = await connection.WriteAsync(connection.Auth.UserChangePasswordAsync, request);
         run.Print(Reply.Of(response, response.Header, output => output.Line("Password updated")));
     }
 }
@@ -182,15 +180,14 @@ internal sealed class UserRoleCommand(string name) : CtlCommand(
             run.Words.Length == 2, $"user {(grants ? "grant command" : "revoke-role")} requires user name and role name as its argument");
         var (user, role) = (run.Words[0], run.Words[1]);
         using var connection = await run.ConnectAsync();
-        var client = new Auth.AuthClient(connection.Invoker);
         if (grants)
         {
-            var granted = await connection.WriteAsync(client.UserGrantRoleAsync, new AuthUserGrantRoleRequest { User = user, Role = role });
+            var granted = await connection.WriteAsync(connection.Auth.UserGrantRoleAsync, new AuthUserGrantRoleRequest { User = user, Role = role });
             run.Print(Reply.Of(granted, granted.Header, output => output.Line($"Role {role} is granted to user {user}")));
             return;
         }
 
-        var revoked = await connection.WriteAsync(client.UserRevokeRoleAsync, new AuthUserRevokeRoleRequest { Name = user, Role = role });
+        var revoked = await connection.WriteAsync(connection.Auth.UserRevokeRoleAsync, new AuthUserRevokeRoleRequest { Name = user, Role = role });
         run.Print(Reply.Of(revoked, revoked.Header, output => output.Line($"Role {role} is revoked from user {user}")));
     }
 }
@@ -201,7 +198,7 @@ internal sealed class RoleAddCommand() : CtlCommand("add", "Creates a role.", "<
     {
         Invocation.Require(run.Words.Length == 1, "role add command requires role name as its argument");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(new Auth.AuthClient(connection.Invoker).RoleAddAsync, new AuthRoleAddRequest { Name = run.Words[0] });
+        var response = await connection.WriteAsync(connection.Auth.RoleAddAsync, new AuthRoleAddRequest { Name = run.Words[0] });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Role {run.Words[0]} created")));
     }
 }
@@ -212,7 +209,7 @@ internal sealed class RoleDeleteCommand() : CtlCommand("delete", "Deletes a role
     {
         Invocation.Require(run.Words.Length == 1, "role delete command requires role name as its argument");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(new Auth.AuthClient(connection.Invoker).RoleDeleteAsync, new AuthRoleDeleteRequest { Role = run.Words[0] });
+        var response = await connection.WriteAsync(connection.Auth.RoleDeleteAsync, new AuthRoleDeleteRequest { Role = run.Words[0] });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Role {run.Words[0]} deleted")));
     }
 }
@@ -225,7 +222,7 @@ internal sealed class RoleGetCommand() : CtlCommand("get", "Shows the permission
         using var connection = await run.ConnectAsync();
         run.Print(RoleReply.Of(
             run.Words[0],
-            await connection.ReadAsync(new Auth.AuthClient(connection.Invoker).RoleGetAsync, new AuthRoleGetRequest { Role = run.Words[0] })));
+            await connection.ReadAsync(connection.Auth.RoleGetAsync, new AuthRoleGetRequest { Role = run.Words[0] })));
     }
 }
 
@@ -235,7 +232,7 @@ internal sealed class RoleListCommand() : CtlCommand("list", "Lists the roles.")
     {
         Invocation.Require(run.Words.Length == 0, "role list command requires no arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(new Auth.AuthClient(connection.Invoker).RoleListAsync, new AuthRoleListRequest());
+        var response = await connection.ReadAsync(connection.Auth.RoleListAsync, new AuthRoleListRequest());
         run.Print(RoleReply.OfNames(response, response.Header, "Roles", response.Roles));
     }
 }
@@ -261,7 +258,7 @@ internal sealed class RoleGrantCommand : CtlCommand
         var (key, end) = RoleReply.Range(run, run.Words[2..], run.Get(_prefix), run.Get(_fromKey));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Auth.AuthClient(connection.Invoker).RoleGrantPermissionAsync,
+            connection.Auth.RoleGrantPermissionAsync,
             new AuthRoleGrantPermissionRequest { Name = run.Words[0], Perm = new Permission { PermType = type, Key = key, RangeEnd = end } });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Role {run.Words[0]} updated")));
     }
@@ -282,7 +279,7 @@ internal sealed class RoleRevokeCommand : CtlCommand
         var (key, end) = RoleReply.Range(run, run.Words[1..], run.Get(_prefix), run.Get(_fromKey));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Auth.AuthClient(connection.Invoker).RoleRevokePermissionAsync,
+            connection.Auth.RoleRevokePermissionAsync,
             new AuthRoleRevokePermissionRequest { Role = role, Key = key, RangeEnd = end });
         run.Print(Reply.Of(response, response.Header, output => output.Line(
             end.IsEmpty ? $"Permission of key {name} is revoked from role {role}"

@@ -68,7 +68,7 @@ internal abstract class LoadCheckCommand : CtlCommand
             {
                 run.Output.Line($"Defragmenting {GoText.Quote(endpoint.Text)}");
                 using var member = await Connection.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });
-                await member.WriteAsync(new Maintenance.MaintenanceClient(member.Invoker).DefragmentAsync, new DefragmentRequest(), Timeout.InfiniteTimeSpan);
+                await member.WriteAsync(member.Maintenance.DefragmentAsync, new DefragmentRequest(), Timeout.InfiniteTimeSpan);
                 run.Output.Line($"Defragmented {GoText.Quote(endpoint.Text)}");
             }
         }

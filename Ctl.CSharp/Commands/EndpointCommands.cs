@@ -42,7 +42,7 @@ internal abstract class EndpointCommand(string name, string help, Flag<bool> clu
             using var connection = await Connection.OpenAsync(settings);
             try
             {
-                var list = await connection.ReadAsync(new Cluster.ClusterClient(connection.Invoker).MemberListAsync, new MemberListRequest { Linearizable = true });
+                var list = await connection.ReadAsync(connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = true });
                 endpoints = [.. list.Members.SelectMany(member => member.ClientURLs)];
             }
             catch (CtlException problem)
@@ -162,7 +162,7 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
                 // The linearizable read has already detected this.
             }
 
-            var alarms = await connection.ReadAsync(new Maintenance.MaintenanceClient(connection.Invoker).AlarmAsync, new AlarmRequest());
+            var alarms = await connection.ReadAsync(connection.Maintenance.AlarmAsync, new AlarmRequest());
             if (alarms.Alarms.Count > 0)
             {
                 error = $"Active Alarm(s): {string.Concat(alarms.Alarms.Select(alarm => $"{AlarmCommand.Text(alarm.Alarm)} "))}";
@@ -186,7 +186,7 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
     {
         var (found, failure) = await AskAsync(
             await MembersAsync(run), "status",
-            connection => connection.ReadAsync(new Maintenance.MaintenanceClient(connection.Invoker).StatusAsync, new StatusRequest()));
+            connection => connection.ReadAsync(connection.Maintenance.StatusAsync, new StatusRequest()));
         foreach (var (_, status) in found)
         {
             status.EqualToEtcdAt = 0;
@@ -290,7 +290,7 @@ internal sealed class EndpointHashCommand : EndpointCommand
         var request = new HashKVRequest { Revision = run.Get(_revision) };
         var (found, failure) = await AskAsync(
             await MembersAsync(run), "hash",
-            connection => connection.ReadAsync(new Maintenance.MaintenanceClient(connection.Invoker).HashKVAsync, request));
+            connection => connection.ReadAsync(connection.Maintenance.HashKVAsync, request));
         foreach (var (_, hash) in found)
         {
             hash.HashRevision = run.Output.Is36 ? hash.HashRevision : 0;

@@ -14,7 +14,7 @@ internal sealed class LeaseGrantCommand() : CtlCommand("grant", "Creates a lease
         var seconds = LeaseId.Number(() => GoText.ParseInteger(run.Words[0]), "bad TTL ({0})");
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Lease.LeaseClient(connection.Invoker).LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }, failure: "failed to grant lease ({0})");
+            connection.Lease.LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }, failure: "failed to grant lease ({0})");
         run.Print(Reply.Of(
             response, response.Header, output => output.Line($"lease {response.ID:x16} granted with TTL({response.TTL}s)"), fields =>
             {
@@ -36,7 +36,7 @@ internal sealed class LeaseRevokeCommand() : CtlCommand("revoke", "Revokes a lea
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Lease.LeaseClient(connection.Invoker).LeaseRevokeAsync, new LeaseRevokeRequest { ID = id }, failure: "failed to revoke lease ({0})");
+            connection.Lease.LeaseRevokeAsync, new LeaseRevokeRequest { ID = id }, failure: "failed to revoke lease ({0})");
         run.Print(Reply.Of(response, response.Header, output => output.Line($"lease {id:x16} revoked")));
     }
 }
@@ -54,7 +54,7 @@ internal sealed class LeaseTimeToLiveCommand : CtlCommand
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
         var response = await connection.ReadAsync(
-            new Lease.LeaseClient(connection.Invoker).LeaseTimeToLiveAsync, new LeaseTimeToLiveRequest { ID = id, Keys = run.Get(_keys) });
+            connection.Lease.LeaseTimeToLiveAsync, new LeaseTimeToLiveRequest { ID = id, Keys = run.Get(_keys) });
         run.Print(Reply.Of(response, response.Header, output => output.Line(Describe(response, run.Get(_keys))), fields =>
         {
             fields.Lease("ID", response.ID);
@@ -84,7 +84,7 @@ internal sealed class LeaseListCommand() : CtlCommand("list", "Lists all leases.
     public override async Task RunAsync(Invocation run)
     {
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(new Lease.LeaseClient(connection.Invoker).LeaseLeasesAsync, new LeaseLeasesRequest());
+        var response = await connection.ReadAsync(connection.Lease.LeaseLeasesAsync, new LeaseLeasesRequest());
         run.Print(Reply.Of(response, response.Header, output =>
         {
             output.Line($"found {response.Leases.Count} leases");

@@ -19,7 +19,7 @@ internal sealed class AlarmCommand(string name) : CtlCommand(name, name == "list
     {
         Invocation.Require(run.Words.Length == 0, $"alarm {Name} command accepts no arguments");
         using var connection = await run.ConnectAsync();
-        var maintenance = new Maintenance.MaintenanceClient(connection.Invoker);
+        var maintenance = connection.Maintenance;
         var response = await connection.ReadAsync(maintenance.AlarmAsync, new AlarmRequest());
         var header = response.Header;
         if (Name == "disarm")
@@ -72,7 +72,7 @@ internal sealed class DefragCommand : CtlCommand
         if (run.Get(_cluster))
         {
             using var connection = await Connection.OpenAsync(settings);
-            var members = await connection.ReadAsync(new Cluster.ClusterClient(connection.Invoker).MemberListAsync, new MemberListRequest { Linearizable = true });
+            var members = await connection.ReadAsync(connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = true });
             endpoints = [.. members.Members.SelectMany(member => member.ClientURLs)];
         }
 
@@ -82,7 +82,7 @@ internal sealed class DefragCommand : CtlCommand
             try
             {
                 using var member = await Connection.OpenAsync(settings with { Endpoints = [endpoint] });
-                await member.WriteAsync(new Maintenance.MaintenanceClient(member.Invoker).DefragmentAsync, new DefragmentRequest(), run.Unlimited);
+                await member.WriteAsync(member.Maintenance.DefragmentAsync, new DefragmentRequest(), run.Unlimited);
                 run.Output.Line($"Finished defragmenting etcd member[{endpoint}]");
                 run.Output.Flush();
             }
@@ -116,7 +116,7 @@ internal sealed class DowngradeCommand(string name) : CtlCommand(
         Invocation.Require(run.Words.Length > 0 || !takesVersion, "TARGET_VERSION not provided");
         Invocation.Require(run.Words.Length == (takesVersion ? 1 : 0), "too many arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(new Maintenance.MaintenanceClient(connection.Invoker).DowngradeAsync, new DowngradeRequest
+        var response = await connection.WriteAsync(connection.Maintenance.DowngradeAsync, new DowngradeRequest
         {
             Action = Name switch
             {

@@ -25,7 +25,7 @@ internal sealed class MemberListCommand : CtlCommand
         };
         using var connection = await run.ConnectAsync();
         var response = await connection.ReadAsync(
-            new Cluster.ClusterClient(connection.Invoker).MemberListAsync, new MemberListRequest { Linearizable = isLinearizable });
+            connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = isLinearizable });
         var table = new Table(
             ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"],
             [.. response.Members.Select(member => (string[])
@@ -75,7 +75,7 @@ internal sealed class MemberAddCommand : CtlCommand
         var urls = MemberId.Urls(run.Get(_peerUrls));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Cluster.ClusterClient(connection.Invoker).MemberAddAsync,
+            connection.Cluster.MemberAddAsync,
             new MemberAddRequest { PeerURLs = { urls }, IsLearner = run.Get(_learner) });
         var (name, member) = (run.Words[0], response.Member);
         var cluster = response.Members.SelectMany(
@@ -99,7 +99,7 @@ internal sealed class MemberRemoveCommand() : CtlCommand("remove", "Removes a me
         var id = MemberId.Parse(run.Words);
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Cluster.ClusterClient(connection.Invoker).MemberRemoveAsync, new MemberRemoveRequest { ID = id });
+            connection.Cluster.MemberRemoveAsync, new MemberRemoveRequest { ID = id });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Member {id,16:x} removed from cluster {response.Header.ClusterId,16:x}")));
     }
 }
@@ -117,7 +117,7 @@ internal sealed class MemberUpdateCommand : CtlCommand
         var urls = MemberId.Urls(run.Get(_peerUrls));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Cluster.ClusterClient(connection.Invoker).MemberUpdateAsync, new MemberUpdateRequest { ID = id, PeerURLs = { urls } });
+            connection.Cluster.MemberUpdateAsync, new MemberUpdateRequest { ID = id, PeerURLs = { urls } });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Member {id,16:x} updated in cluster {response.Header.ClusterId,16:x}")));
     }
 }
@@ -129,7 +129,7 @@ internal sealed class MemberPromoteCommand() : CtlCommand("promote", "Makes a le
         var id = MemberId.Parse(run.Words);
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            new Cluster.ClusterClient(connection.Invoker).MemberPromoteAsync, new MemberPromoteRequest { ID = id });
+            connection.Cluster.MemberPromoteAsync, new MemberPromoteRequest { ID = id });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Member {id,16:x} promoted in cluster {response.Header.ClusterId,16:x}")));
     }
 }
@@ -144,7 +144,7 @@ internal sealed class MoveLeaderCommand() : CtlCommand("move-leader", "Transfers
         foreach (var endpoint in connection.Endpoints)
         {
             using var member = await Connection.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });
-            var maintenance = new Maintenance.MaintenanceClient(member.Invoker);
+            var maintenance = member.Maintenance;
             var status = await member.ReadAsync(maintenance.StatusAsync, new StatusRequest());
             if (status.Header.MemberId == status.Leader)
             {

@@ -50,7 +50,7 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
         var version = "";
         try
         {
-            using var call = new Maintenance.MaintenanceClient(connection.Invoker).Snapshot(new SnapshotRequest(), connection.Streaming(default));
+            using var call = connection.Maintenance.Snapshot(new SnapshotRequest(), connection.Streaming(default));
             await using (var file = PrivateFiles.Open(part, FileMode.Create, FileAccess.ReadWrite, FileShare.Read))
             {
                 while (await call.ResponseStream.MoveNext())

@@ -167,8 +167,8 @@ internal static class V2Members
     private static async Task<IReadOnlyList<Item>> NewMembersAsync(ClientSettings settings)
     {
         using var connection = await Connection.OpenAsync(settings);
-        var list = await connection.ReadAsync(new Cluster.ClusterClient(connection.Invoker).MemberListAsync, new MemberListRequest { Linearizable = true });
-        var status = await connection.ReadAsync(new Maintenance.MaintenanceClient(connection.Invoker).StatusAsync, new StatusRequest());
+        var list = await connection.ReadAsync(connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = true });
+        var status = await connection.ReadAsync(connection.Maintenance.StatusAsync, new StatusRequest());
         return [.. list.Members.Select(member => new Item($"{member.ID:x}", member.Name, [.. member.PeerURLs], [.. member.ClientURLs], member.ID == status.Leader))];
     }
 
