@@ -1,6 +1,5 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
-using Prometheus;
 
 namespace Kv.Node.Diagnostics;
 

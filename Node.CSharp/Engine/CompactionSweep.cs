@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Kv.Core.Apply;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Engine;

@@ -1,7 +1,5 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
-using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using Kv.Core.Apply;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine;

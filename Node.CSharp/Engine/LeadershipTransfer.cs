@@ -1,6 +1,5 @@
 using Kv.Core.Raft;
 using Kv.Node.Engine.Leases;
-using Kv.Node.Options;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine;

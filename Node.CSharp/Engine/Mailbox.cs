@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Kv.Core.Raft;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Engine;

@@ -1,7 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Recording;
 

@@ -1,6 +1,5 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
-using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;

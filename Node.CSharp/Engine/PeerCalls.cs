@@ -1,5 +1,4 @@
 using Kv.Core.Apply;
-using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine;

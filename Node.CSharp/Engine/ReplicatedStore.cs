@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
-using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Caller = Kv.Core.Auth.Caller;

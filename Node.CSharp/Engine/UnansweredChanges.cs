@@ -4,7 +4,6 @@
 // id. Each lost result is returned once. Later requests, and requests for changes made by other users, are refused as in etcd.
 using Grpc.Core;
 using Kv.Core.Apply;
-using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine;

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Net;

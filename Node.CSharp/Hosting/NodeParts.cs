@@ -1,4 +1,3 @@
-using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Console;
 using Kv.Node.Diagnostics;
@@ -8,13 +7,11 @@ using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
-using Kv.Node.Protocol;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Snapshots;
 using Kv.Node.V2;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Kv.Node.Hosting;
 

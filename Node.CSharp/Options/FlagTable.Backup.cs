@@ -1,5 +1,3 @@
-using static Kv.Node.Options.FlagGroup;
-
 namespace Kv.Node.Options;
 
 internal static partial class FlagTable

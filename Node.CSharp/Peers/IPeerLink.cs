@@ -1,4 +1,3 @@
-using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
 

@@ -1,7 +1,4 @@
 using Kv.Node.Peers.Etcd;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 
 namespace Kv.Node.Peers;
 

@@ -1,7 +1,6 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Kv.Node.Peers;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
-using Microsoft.AspNetCore.Http;
 
 namespace Kv.Node.Peers;
 

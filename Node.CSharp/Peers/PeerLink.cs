@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;

@@ -6,7 +6,6 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Storage.Values;
-using Microsoft.AspNetCore.Http;
 using Prometheus;
 
 namespace Kv.Node.Peers;

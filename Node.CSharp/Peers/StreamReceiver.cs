@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
-using Microsoft.AspNetCore.Http;
 
 namespace Kv.Node.Peers;
 

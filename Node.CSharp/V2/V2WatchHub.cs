@@ -1,5 +1,4 @@
 using System.Text;
-using Kv.Core.Apply;
 using Kv.Core.V2;
 using Kv.Node.Engine;
 

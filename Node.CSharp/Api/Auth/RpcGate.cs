@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Core;
 using Kv.Core.Auth;
-using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;

@@ -8,7 +8,6 @@ using Kv.Node.Api.Kv;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Platform;
-using Kv.Node.Protocol;
 using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Grpc;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Kv.Node.Engine;
 using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Api.Http;

@@ -6,7 +6,6 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Net;
 using Kv.Node.Options;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Microsoft.AspNetCore.Connections;

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Kv.Node.Api.Grpc;
 
 namespace Kv.Node.Api.Json;

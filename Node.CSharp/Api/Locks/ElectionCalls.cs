@@ -11,7 +11,6 @@ using Kv.Node.Engine;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
-using Kv.Node.Protos;
 using Kv.Node.Protos.Elections;
 
 namespace Kv.Node.Api.Locks;

@@ -2,7 +2,6 @@ using Kv.Core.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

@@ -1,6 +1,5 @@
 using Kv.Core.Auth;
 using Kv.Node.Api.Lease;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

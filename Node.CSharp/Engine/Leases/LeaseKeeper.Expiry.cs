@@ -2,7 +2,6 @@
 // writes are not blocked.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Engine.Leases;

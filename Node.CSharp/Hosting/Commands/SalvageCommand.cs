@@ -4,7 +4,6 @@ using Kv.Core.Apply;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
-using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Hosting.Commands;

@@ -1,11 +1,9 @@
 using System.Diagnostics;
 using System.Net;
 using Google.Protobuf;
-using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
-using Microsoft.AspNetCore.Http;
 
 namespace Kv.Node.Peers.Etcd;
 

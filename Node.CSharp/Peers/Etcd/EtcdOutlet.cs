@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
-using Microsoft.AspNetCore.Http;
 
 namespace Kv.Node.Peers.Etcd;
 

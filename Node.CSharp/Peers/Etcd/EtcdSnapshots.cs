@@ -8,7 +8,6 @@ using Kv.Node.Platform;
 using Kv.Node.Protos.Raft;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Snapshots;
-using Microsoft.AspNetCore.Http;
 using Message = Kv.Core.Raft.Message;
 using Wire = Kv.Node.Protos.Raft;
 
