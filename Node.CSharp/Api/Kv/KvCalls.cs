@@ -40,7 +40,7 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
             : RangeAsync(read, range, caller, started);
     }
 
-    /// <summary>Like <see cref="RangeAsync(RangeRequest, Caller, CancellationToken)"/>, but splits the result into several
+    /// <summary>Like <see cref="RangeAsync(RangeRequest, Caller, CallToken)"/>, but splits the result into several
     /// messages. The state is immutable, so all messages have the same revision, and only references to the rows are kept in
     /// memory.</summary>
     public async Task RangeStreamAsync(
