@@ -32,6 +32,8 @@ switch (args)
         return await LargeStore.RunAsync(Number(rest, 0, 4), Number(rest, 1, 1));
     case ["keys", .. var rest]:
         return await ManyKeys.RunAsync(Number(rest, 0, 12), Number(rest, 1, 4));
+    case ["upgrade", var old]:
+        return await RollingUpgrade.RunAsync(old);
     default:
         Console.Error.WriteLine(
             """
@@ -45,6 +47,7 @@ switch (args)
                    load.sh consoles [COUNT]                    resource usage of open web consoles, without and with load
                    load.sh large [GB] [MEMORY]                 more data than memory: writes, reads, a restart, a new member
                    load.sh keys [MILLIONS] [MEMORY]            many small keys: writes, pauses, a restart
+                   load.sh upgrade PROGRAM                     a rolling upgrade from an older kvnode (see upgrade.sh)
             """);
         return 2;
 }

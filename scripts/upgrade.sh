@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Builds older releases from the repository's history, and tests a rolling upgrade from each and the way back (tests/Load).
+# usage: upgrade.sh [COMMIT...]     (default: all releases)
+set -euo pipefail
+cd "$(dirname "$0")/.."
+[ $# -gt 0 ] || set -- 20de083 1f6cdf0
+scripts/fetch-etcd.sh artifacts/etcd34 bookworm
+for commit in "$@"; do
+  release=$PWD/artifacts/releases/$commit
+  if [ ! -x "$release/kvnode" ]; then
+    echo "building $commit"
+    sources=$(mktemp -d)
+    trap 'rm -rf "$sources"' EXIT
+    git archive "$commit" | tar -x -C "$sources"
+    dotnet publish "$sources/Node.CSharp" -c Release -o "$release" -v quiet --nologo -p:RunAnalyzers=false
+    rm -rf "$sources"
+  fi
+  echo "upgrading from $commit"
+  scripts/load.sh upgrade "$release/kvnode"
+done
