@@ -46,7 +46,19 @@ internal static class ManyKeys
                 throw new InvalidOperationException($"{put.Key.ToStringUtf8()} has another value");
             }
         });
-        await Measure("put some again", 0, SinglePuts, 1, Clients, PutAsync);
+        await table.RunAsync("wait for a snapshot", node, times => WhileReadingAsync(node, times, SnapshotAsync(node)));
+        await table.RunAsync("kill and restart", node, _ => StepTable.RestartAsync(node));
+        return 0;
+    }
+
+    /// <summary>Waits for the snapshot that follows the changes which the start had to apply.</summary>
+    private static async Task<long> SnapshotAsync(Node node)
+    {
+        while (!node.Process!.Log.Contains("snapshot written", StringComparison.Ordinal))
+        {
+            await Task.Delay(1_000);
+        }
+
         return 0;
     }
 
