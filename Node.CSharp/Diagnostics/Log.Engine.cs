@@ -44,6 +44,10 @@ internal static partial class Log
         "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: raised the alarm NOSPACE. Add memory, or delete keys and compact, then run `kvctl alarm disarm`")]
     public static partial void MemoryExceeded(this ILogger logger, long bytes, long limit);
 
+    [LoggerMessage(239, LogLevel.Warning,
+        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: restart this member with more memory")]
+    public static partial void MemoryTooSmall(this ILogger logger, long bytes, long limit);
+
     [LoggerMessage(215, LogLevel.Information,
         "the store uses {Bytes} bytes, less than its quota of {Quota}: cleared the alarm NOSPACE")]
     public static partial void QuotaRespected(this ILogger logger, long bytes, long quota);

@@ -47,7 +47,11 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
             && (_warned is not { } last || node.Clock.GetElapsedTime(last) >= WarningInterval))
         {
             _warned = node.Clock.GetTimestamp();
-            if (isLearner)
+            if (room.Quota < quota.Bytes)
+            {
+                node.Logger.MemoryTooSmall(state.MemoryBytes, quota.MemoryBytes);
+            }
+            else if (isLearner)
             {
                 node.Logger.LearnerQuotaTooSmall(room.Size, room.Quota);
             }
