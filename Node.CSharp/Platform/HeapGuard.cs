@@ -1,7 +1,7 @@
 namespace Kv.Node.Platform;
 
 /// <summary>Collects garbage in the background before the heap reaches its limit. The runtime would let a large heap grow to the limit,
-/// and then stop all threads for seconds to compact it.</summary>
+/// and then stop all threads for seconds to compact it. That can still happen if the garbage leaves only small gaps.</summary>
 internal static class HeapGuard
 {
     /// <summary>A collection starts when garbage has filled this share of the free memory. The rest is for the time that it takes.</summary>

@@ -61,6 +61,7 @@ public sealed class EtcdErrorsTests
         RangeStreamSorted 12 etcdserver: range stream serves key order only
         RequestCanceled 1 etcdserver: request canceled
         RequestTooLarge 3 etcdserver: request is too large
+        ResponseTooLarge 8 etcdserver: not enough memory for the response; request fewer values at once (any writes in the request were applied)
         RoleEmpty 3 etcdserver: role name is empty
         RoleExists 9 etcdserver: role name already exists
         RoleNotFound 9 etcdserver: role name not found
