@@ -43,6 +43,8 @@ public sealed class UnsavedTextTests : IAsyncLifetime
             await SignInAsync(page);
             await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
             await page.GetByRole(AriaRole.Textbox, new() { Name = "Value" }).FillAsync("mine");
+            // The page learns the node's name with the first status after the login.
+            await Expect(page.Locator("header").First).ToContainTextAsync("n1");
             Node.Kill();
             await Expect(page.GetByText("n1 is not responding.")).ToBeVisibleAsync();
             await Node.Start().WhenReadyAsync();
