@@ -290,7 +290,7 @@ public sealed class MetricsReferenceTests(MetricsReferencePair servers) : IClass
         "etcd_debugging_mvcc_total_put_size_in_bytes", "etcd_debugging_auth_revision", "etcd_debugging_lease_granted_total",
         "etcd_debugging_lease_revoked_total", "etcd_debugging_store_writes_total", "etcd_debugging_store_expires_total",
         "etcd_disk_backend_defrag_duration_seconds", "etcd_disk_backend_snapshot_duration_seconds",
-        "etcd_server_has_leader", "etcd_server_is_leader", "etcd_server_quota_backend_bytes",
+        "etcd_server_has_leader", "etcd_server_is_leader",
         "etcd_server_client_requests_total", "etcd_http_received_total", "etcd_http_failed_total", "grpc_server_started_total", "grpc_server_handled_total",
         "grpc_server_msg_received_total", "promhttp_metric_handler_requests_in_flight",
     ];
@@ -301,7 +301,7 @@ public sealed class MetricsReferenceTests(MetricsReferencePair servers) : IClass
         "etcd_disk_wal_write_bytes_total", "etcd_disk_wal_write_duration_seconds", "etcd_disk_wal_fsync_duration_seconds",
         "etcd_mvcc_db_total_size_in_bytes", "etcd_mvcc_db_total_size_in_use_in_bytes", "etcd_mvcc_range_total",
         "etcd_debugging_mvcc_range_total", "etcd_network_client_grpc_received_bytes_total", "grpc_server_msg_sent_total",
-        "etcd_network_client_grpc_sent_bytes_total", "process_virtual_memory_max_bytes",
+        "etcd_network_client_grpc_sent_bytes_total", "process_virtual_memory_max_bytes", "etcd_server_quota_backend_bytes",
     ];
 
     private readonly HttpClient _http = new();

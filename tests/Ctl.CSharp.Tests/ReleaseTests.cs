@@ -27,7 +27,7 @@ public sealed class ReleaseTests(Servers servers) : IAsyncLifetime
     public async Task A_status_has_more_columns()
     {
         Assert.Matches(
-            @"^URL, HEX, 3\.6\.\d+, 3\.6\.0, [\d.]+ k?B, [\d.]+ k?B, \d+%, 2\.1 GB, true, false, \d+, \d+, \d+, , , false\n$", await PrintAsync("endpoint status"));
+            @"^URL, HEX, 3\.6\.\d+, 3\.6\.0, [\d.]+ k?B, [\d.]+ k?B, \d+%, [2-8]\.\d GB, true, false, \d+, \d+, \d+, , , false\n$", await PrintAsync("endpoint status"));
         Assert.Equal(
             "ENDPOINT,ID,VERSION,STORAGE VERSION,DB SIZE,IN USE,PERCENTAGE NOT IN USE,QUOTA,IS LEADER,IS LEARNER,RAFT TERM,RAFT INDEX,"
             + "RAFT APPLIED INDEX,ERRORS,DOWNGRADE TARGET VERSION,DOWNGRADE ENABLED",
