@@ -3,9 +3,9 @@
 # run as root.
 set -euo pipefail
 packages=(
-  btrfs-progs ca-certificates curl e2fsprogs fontconfig-config gcc iproute2 libc6-dev libexpat1 libgrpc-java libguava-java
+  btrfs-progs ca-certificates curl e2fsprogs fish fontconfig-config gcc iproute2 libc6-dev libexpat1 libgrpc-java libguava-java
   libnetty-java libnss3 libperfmark-java mount nftables nghttp2-client nginx-light openssl python3 python3-etcd
-  python3-grpcio util-linux vde-switch vde-wirefilter xfsprogs
+  python3-grpcio util-linux vde-switch vde-wirefilter xfsprogs zsh
 )
 # etcd comes from Debian's archive. Ubuntu provides its keys in a package.
 [ -e /usr/share/keyrings/debian-archive-keyring.gpg ] || packages+=(debian-archive-keyring)

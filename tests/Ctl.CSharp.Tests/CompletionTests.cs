@@ -21,4 +21,35 @@ public sealed class CompletionTests(Servers servers)
             done
             """));
     }
+
+    [Fact]
+    public async Task Fish_completes_commands_and_values()
+    {
+        var output = await RunAsync("fish", """
+            kvctl completion fish | source
+            complete --do-complete 'kvctl mem'
+            complete --do-complete 'etcdctl get a --write-out js'
+            """);
+        Assert.Matches("^member\t.+\njson\n$", output);
+    }
+
+    /// <summary>zsh completes only in a terminal, so this replaces the function that shows the candidates.</summary>
+    [Fact]
+    public async Task Zsh_completes_commands_and_keys()
+    {
+        await new Cli(servers.KvUrl).RunAsync("put", "shade:light blue", "1");
+        var output = await RunAsync("zsh", $$"""
+            autoload -U compinit && compinit -u -D
+            source <(kvctl completion zsh)
+            _describe() { print -rl -- "${(@P)2}" }
+            words=(kvctl mem) CURRENT=2
+            $_comps[kvctl]
+            words=(etcdctl --endpoints={{servers.KvUrl}} --command-timeout=1m get shade) CURRENT=5
+            $_comps[etcdctl]
+            """);
+        Assert.Matches(@"^member:.+\nshade\\:light blue\n$", output);
+    }
+
+    private static Task<string> RunAsync(string shell, string script) =>
+        Command.RunAsync("env", $"PATH={AppContext.BaseDirectory}:{Environment.GetEnvironmentVariable("PATH")}", shell, "-c", script);
 }

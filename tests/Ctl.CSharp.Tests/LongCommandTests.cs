@@ -66,6 +66,23 @@ public sealed class LongCommandTests(Servers servers)
     }
 
     [Fact]
+    public async Task A_watch_of_the_v2_API_runs_a_program_for_a_change()
+    {
+        foreach (var url in new[] { servers.EtcdUrl, servers.KvUrl })
+        {
+            // The watch starts after index 1, which may be that of this change.
+            await InProcess.RunAsync("", "--peers", url, "set", "/first", "1");
+            await InProcess.RunAsync("", "--peers", url, "set", "/run/key", "a b");
+            using var watch = Command.Open(
+                Cli.Program, new Dictionary<string, string>(), "--peers", url, "exec-watch", "--recursive", "--after-index", "1", "/run", "--",
+                "sh", "-c", "echo $ETCD_WATCH_ACTION $ETCD_WATCH_KEY $ETCD_WATCH_VALUE $ETCD_WATCH_MODIFIED_INDEX");
+            var line = await Cli.LineAsync(watch);
+            watch.Kill();
+            Assert.Matches(@"^set /run/key a b \d+$", line);
+        }
+    }
+
+    [Fact]
     public async Task A_watch_ends_with_the_reader_of_its_output()
     {
         await _ctl.RunAsync("put", "piped", "1");

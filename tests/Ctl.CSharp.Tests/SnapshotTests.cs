@@ -11,11 +11,6 @@ public sealed class SnapshotTests(Servers servers) : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kvctl-").FullName;
 
-    private static readonly Dictionary<string, string> Environment = new()
-    {
-        ["PATH"] = $"{Path.GetDirectoryName(Tools.KvNode)}:{System.Environment.GetEnvironmentVariable("PATH")}",
-    };
-
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
@@ -64,7 +59,7 @@ public sealed class SnapshotTests(Servers servers) : IDisposable
 
     private static async Task<string> RunAsync(params string[] arguments)
     {
-        var result = await Command.TryAsync(Cli.Program, Environment, arguments);
+        var result = await Command.TryAsync(Cli.Program, RunningCommand.WithKvNode, arguments);
         Assert.True(result.ExitCode == 0, result.Error);
         return result.Output;
     }
