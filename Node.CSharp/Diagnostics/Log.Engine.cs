@@ -18,6 +18,9 @@ internal static partial class Log
     [LoggerMessage(205, LogLevel.Warning, "waiting for a quorum: {Reason}")]
     public static partial void PublishRetried(this ILogger logger, string reason);
 
+    [LoggerMessage(248, LogLevel.Information, "applying the log: {Entries} entries left")]
+    public static partial void ApplyingLog(this ILogger logger, int entries);
+
     [LoggerMessage(206, LogLevel.Critical, "fatal error, shutting down")]
     public static partial void EngineFailed(this ILogger logger, Exception fault);
 

@@ -247,8 +247,20 @@ internal sealed class NodeEngine : IAsyncDisposable
                 throw error;
             }
 
-            Context.Logger.PublishRetried(error.Message);
-            await Context.PauseAsync(token);
+            if (_applier.WaitingEntries is > 0 and var waiting)
+            {
+                Context.Logger.ApplyingLog(waiting);
+            }
+            else
+            {
+                Context.Logger.PublishRetried(error.Message);
+            }
+
+            do
+            {
+                await Context.PauseAsync(token);
+            }
+            while (_applier.IsBehind && !Store.IsStopped);
         }
 
         if (_recoveredBytes > RecoveredBytesMax)
