@@ -37,9 +37,7 @@ internal sealed class StoreQuota
     {
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var isSmall = memory < LargeStoreMemoryMin;
-        Bytes = options.QuotaBackendBytes != 0 ? Math.Max(0, options.QuotaBackendBytes)
-            : isSmall ? memory / DefaultShare
-            : Math.Clamp(DiskSpace.Of(options.DataDir).Size / DefaultShare, DefaultBytesMin, DefaultBytesMax);
+        Bytes = options.QuotaBackendBytes != 0 ? Math.Max(0, options.QuotaBackendBytes) : DefaultFor(memory, DiskSpace.Of(options.DataDir).Size);
         // Pages can be half empty, and the garbage collector needs room.
         MemoryBytes = Bytes == 0 ? 0 : memory / 2;
         if (isSmall && options.QuotaBackendBytes == 0)
@@ -57,6 +55,10 @@ internal sealed class StoreQuota
 
     /// <summary>The limit of <see cref="StoreState.MemoryBytes"/>; 0 for none.</summary>
     public long MemoryBytes { get; }
+
+    /// <summary>The default quota on a machine with this many bytes of memory and disk.</summary>
+    public static long DefaultFor(long memory, long disk) =>
+        memory < LargeStoreMemoryMin ? memory / DefaultShare : Math.Clamp(disk / DefaultShare, DefaultBytesMin, DefaultBytesMax);
 
     /// <summary>The store size reported to clients and dashboards.</summary>
     public static long BytesOf(StoreState state) => EmptyStoreBytes + state.SizeBytes;
