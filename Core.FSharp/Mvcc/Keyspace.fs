@@ -23,6 +23,15 @@ type internal KeyEntryOrder =
 
 type internal KeyTree = SortedTree<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>
 
+[<RequireQualifiedAccess>]
+module internal KeyEntries =
+    /// The key that a row of the history belongs to.
+    let ofChange (keys: KeyTree) (row: RowRef) : KeyEntry =
+        let mutable entry = Unchecked.defaultof<KeyEntry>
+        let isKnown = keys.TryFind(row.Key, &entry)
+        check "history.key" isKnown "a change in the history of a key that does not exist"
+        entry
+
 /// All keys and all retained revisions.
 [<NoEquality; NoComparison>]
 type internal Keyspace = {

@@ -15,12 +15,6 @@ type internal Repack(start: Keyspace, token: EditToken) =
     let mutable keys = start.Keys
     let mutable history = start.History
 
-    let entryOf (row: RowRef) : KeyEntry =
-        let mutable entry = Unchecked.defaultof<KeyEntry>
-        let isKnown = keys.TryFind(row.Key, &entry)
-        check "repack.key" isKnown "a change in the history of a key that does not exist"
-        entry
-
     let put (entry: KeyEntry) (row: Row) : unit =
         let packed = pages.Add row
         history <- history.Put(token, RevisionKey packed, packed)
@@ -39,7 +33,7 @@ type internal Repack(start: Keyspace, token: EditToken) =
             visits <- visits + 1
 
             if history.TryFind(RevisionKey packed, &present) && present.Is packed then
-                let entry = entryOf packed
+                let entry = KeyEntries.ofChange keys packed
 
                 if Versions.isRetained entry packed start.CompactRevision then
                     pages.Release(page, row)
@@ -55,7 +49,7 @@ type internal Repack(start: Keyspace, token: EditToken) =
 
             if history.TryFind(RevisionKey(row.ModRevision, row.SubRevision), &present) then
                 pages.Release(present.Page, present.Read())
-                put (entryOf present) row
+                put (KeyEntries.ofChange keys present) row
 
     /// Empties sparse pages until about `rowsMax` rows have moved.
     member _.EmptySparsePages(rowsMax: int) : unit =

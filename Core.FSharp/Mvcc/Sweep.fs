@@ -50,9 +50,7 @@ type private SweepRun(start: Keyspace, token: EditToken) =
             at <- RevisionKey(compacted + 1L, 0L)
             0
         else
-            let mutable entry = Unchecked.defaultof<KeyEntry>
-            let isKnown = keys.TryFind(row.Key, &entry)
-            check "sweep.key" isKnown "a change in the history of a key that does not exist"
+            let entry = KeyEntries.ofChange keys row
             let dead = Versions.deadCount entry compacted
             let count = clean row.Key entry dead most
 

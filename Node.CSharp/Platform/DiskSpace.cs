@@ -8,12 +8,7 @@ internal readonly record struct DiskSpace(long Free, long Size)
     {
         try
         {
-            var path = Path.GetFullPath(directory);
-            while (!Directory.Exists(path) && Path.GetDirectoryName(path) is { } parent)
-            {
-                path = parent;
-            }
-
+            var path = NearestDirectory(directory);
             var disk = new DriveInfo(OperatingSystem.IsWindows() ? Path.GetPathRoot(path)! : path);
             return new(disk.AvailableFreeSpace, disk.TotalSize);
         }
@@ -21,5 +16,18 @@ internal readonly record struct DiskSpace(long Free, long Size)
         {
             return default;
         }
+    }
+
+    /// <summary>Returns the path if it is a directory, otherwise its nearest parent that exists.</summary>
+    /// <exception cref="DirectoryNotFoundException">The drive does not exist.</exception>
+    public static string NearestDirectory(string path)
+    {
+        var directory = Path.GetFullPath(path);
+        while (!Directory.Exists(directory))
+        {
+            directory = Path.GetDirectoryName(directory) ?? throw new DirectoryNotFoundException($"{path}: the drive does not exist");
+        }
+
+        return directory;
     }
 }

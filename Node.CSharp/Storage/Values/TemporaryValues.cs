@@ -69,14 +69,8 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
 
     private IDiskFile CreateFile()
     {
-        var directory = Path.GetFullPath(target);
-        while (!Directory.Exists(directory))
-        {
-            directory = Path.GetDirectoryName(directory) ?? throw new DirectoryNotFoundException($"{target}: the drive does not exist");
-        }
-
         var disk = new PhysicalDisk(syncs: false);
-        var path = Path.Combine(directory, $".kv-values-{Guid.NewGuid():N}");
+        var path = Path.Combine(DiskSpace.NearestDirectory(target), $".kv-values-{Guid.NewGuid():N}");
         var file = disk.Create(path);
         disk.Delete(path);
         return file;
