@@ -220,7 +220,8 @@ let ``loading a reply leaves the state as it is`` () =
 
 [<Fact>]
 let ``a receiver takes the values that it has from its own state`` () =
-    let long (i: int) = String('v', 1_000) + string i
+    let long (i: int) =
+        String('v', DiskValue.LargeBytes) + string i
 
     let filledUpTo (count: int) =
         let store = TestStore()
@@ -246,6 +247,8 @@ let ``a receiver takes the values that it has from its own state`` () =
 
     Assert.Equal(ahead.StateHash(), received.StateHash())
     Assert.InRange(Array.sumBy Array.length blocks, 10_000, 20_000)
+    // Both states share the memory of a large value.
+    Assert.True(behind.FindRow(50L, 0L).Value.Equals(received.FindRow(50L, 0L).Value))
     // A value is missing, or another one.
     Assert.Null(read (filledUpTo 99).State blocks)
     let other = TestStore()
