@@ -121,13 +121,17 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
         if not (close ()) then
             ValueNone
         else
+            let inMemory = pages.Seal()
+            let onDisk = [ for writer in pagesByFile.Values -> writer.Seal() ]
+
             history.Build()
             |> ValueOption.map (fun history -> {
                 Keys = KeyTree.Build keys
                 History = history
                 Pages = {
-                    pages.Seal() with
-                        DiskBytes = pagesByFile.Values |> Seq.sumBy _.Seal().DiskBytes
+                    inMemory with
+                        RowBytes = inMemory.RowBytes + List.sumBy _.RowBytes onDisk
+                        DiskBytes = List.sumBy _.DiskBytes onDisk
                 }
                 Revision = revision
                 CompactRevision = compacted

@@ -13,6 +13,8 @@ type internal Pages = {
     OnDisk: RowPage
     /// Pages that have lost more than half of their rows. `Repack` moves the others.
     Sparse: Fifo<RowPage>
+    /// Size of the rows in all pages.
+    RowBytes: int64
     /// Size of the values that are in files.
     DiskBytes: int64
 } with
@@ -21,6 +23,7 @@ type internal Pages = {
         InMemory = null
         OnDisk = null
         Sparse = Fifo<RowPage>.Empty
+        RowBytes = 0L
         DiskBytes = 0L
     }
 
@@ -30,25 +33,36 @@ type internal PageWriter(start: Pages) =
     [<Literal>]
     static let PageBytesMax = 32_768
 
+    /// From this size of a store on, its pages are pinned, which gives them a heap of their own. They do not
+    /// fit in the gaps that old tree nodes leave, so the garbage collector would put them at the end of its
+    /// heap, and the following nodes too. The heap would grow until it has to be compacted, which takes seconds.
+    /// Smaller stores would lose throughput, because pinned pages cause more full collections.
+    [<Literal>]
+    static let LargeStoreBytes = 256_000_000L
+
     let mutable inMemory = start.InMemory
     let mutable onDisk = start.OnDisk
     let mutable sparse = start.Sparse
+    let mutable rowBytes = start.RowBytes
     let mutable diskBytes = start.DiskBytes
 
-    static let write (page: RowPage) (offset: int) (size: int) (row: Row) : RowRef =
+    let write (page: RowPage) (offset: int) (size: int) (row: Row) : RowRef =
         let packed = RowRef.Write(page, offset, row)
         page.Publish(offset + size)
         page.LiveBytes <- page.LiveBytes + size
+        rowBytes <- rowBytes + int64 size
         packed
 
     /// Each page is twice as large as the content of the previous one, so that small stores stay small.
-    static let append (page: byref<RowPage>) (file: IValueFile) (size: int) (row: Row) : RowRef =
+    let append (page: byref<RowPage>) (file: IValueFile) (size: int) (row: Row) : RowRef =
         let isFitting = not (isNull page) && Object.ReferenceEquals(page.File, file)
         let mutable offset = if isFitting then page.TryClaim size else -1
 
         if offset < 0 then
             let capacity = if isFitting then min PageBytesMax (2 * page.Length) else 0
-            page <- RowPage(max size capacity, file, ReadOnlyMemory<byte>.Empty)
+            let isPinned = capacity = PageBytesMax && rowBytes >= LargeStoreBytes
+            let bytes = GC.AllocateUninitializedArray<byte>(max size capacity, isPinned)
+            page <- RowPage(bytes, file, ReadOnlyMemory<byte>.Empty)
             offset <- page.TryClaim size
 
         write page offset size row
@@ -62,14 +76,16 @@ type internal PageWriter(start: Pages) =
             append &onDisk row.Place.File size row
         elif RowBytes.isLarge row.ValueLength then
             // The value will move to a file, which must free its memory.
-            let page = RowPage(size, null, RowBytes.retained row.Value)
+            let page = RowPage(Array.zeroCreate size, null, RowBytes.retained row.Value)
             write page (page.TryClaim size) size row
         else
             append &inMemory null size row
 
     /// Called for each row that leaves the state, or its page.
     member _.Release(page: RowPage, row: Row) : unit =
-        page.LiveBytes <- page.LiveBytes - RowRef.SizeOf row
+        let size = RowRef.SizeOf row
+        page.LiveBytes <- page.LiveBytes - size
+        rowBytes <- rowBytes - int64 size
 
         if not (isNull page.File) then
             diskBytes <- diskBytes - int64 row.ValueLength
@@ -95,5 +111,6 @@ type internal PageWriter(start: Pages) =
         // A closed page would keep its file from being deleted.
         OnDisk = if isNull onDisk || onDisk.IsClosed then null else onDisk
         Sparse = sparse
+        RowBytes = rowBytes
         DiskBytes = diskBytes
     }

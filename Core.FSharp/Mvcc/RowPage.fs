@@ -13,8 +13,7 @@ open Kv.Core
 /// and these varints: sub revision, distance to the create revision, version, lease, length of the value. The
 /// value follows, or its offset and CRC if the page has a file, or nothing if the page has the value.
 [<Sealed; AllowNullLiteral>]
-type internal RowPage(capacity: int, file: IValueFile, value: ReadOnlyMemory<byte>) =
-    let bytes = GC.AllocateUninitializedArray<byte> capacity
+type internal RowPage(bytes: byte[], file: IValueFile, value: ReadOnlyMemory<byte>) =
     let mutable claimed = 0
 
     [<VolatileField>]

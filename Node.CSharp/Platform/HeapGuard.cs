@@ -1,3 +1,5 @@
+using System.Runtime;
+
 namespace Kv.Node.Platform;
 
 /// <summary>Collects garbage in the background before the heap reaches its limit. The runtime would let a large heap grow to the limit,
@@ -14,6 +16,9 @@ internal static class HeapGuard
     public static void Check()
     {
         var used = GC.GetTotalMemory(forceFullCollection: false);
+
+        // In this mode, fragmentation alone does not cause a compaction.
+        GCSettings.LatencyMode = used < LargeBytes ? GCLatencyMode.Interactive : GCLatencyMode.SustainedLowLatency;
         if (used < LargeBytes)
         {
             return;

@@ -76,6 +76,31 @@ let ``a compaction frees pages that keep only a few rows`` () =
     Assert.Equal(hash, store.State.StateHash())
     Assert.Equal(oldHash, before.StateHash())
 
+    Assert.Equal(
+        pagesOf store.State |> Seq.sumBy (fun page -> int64 page.LiveBytes),
+        store.State.Data.Space.Pages.RowBytes
+    )
+
+[<Fact>]
+let ``the full pages of a large store never enter the young generations`` () =
+    let writer =
+        PageWriter {
+            Pages.Empty with
+                RowBytes = 1_000_000_000L
+        }
+
+    let bytes = ReadOnlyMemory<byte>(Array.zeroCreate 100)
+
+    let generations = [
+        for _ in 1..1_000 do
+            let page = writer.Add(Row(bytes, bytes, 2L, 2L, 0L, 1L, 0L, false)).Page
+
+            if page.Bytes.Length = 32_768 then
+                GC.GetGeneration page.Bytes
+    ]
+
+    Assert.Equal<int list>([ GC.MaxGeneration ], List.distinct generations)
+
 [<Fact>]
 let ``a large value has a page of its own, and counts as memory only by its row`` () =
     let store = TestStore()
