@@ -10,10 +10,16 @@ internal sealed class StaleProposals(ProposalTable proposals)
     private readonly HashSet<ulong> _ids = [];
     private ulong _decidedBy;
 
-    /// <summary>Called when a leader starts a new term, even if it is the same member.</summary>
+    /// <summary>Called when this member finds a leader.</summary>
     /// <param name="untouched">Proposals that have not been passed to Raft and are therefore unaffected.</param>
     public void OnLeader(ulong term, IEnumerable<ulong> untouched)
     {
+        if (term == _decidedBy)
+        {
+            // The leader was only silent for a while, and can still commit what it was sent.
+            return;
+        }
+
         _ids.UnionWith(proposals.Waiting);
         _ids.ExceptWith(untouched);
         _decidedBy = term;
