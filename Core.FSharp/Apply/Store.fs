@@ -103,6 +103,9 @@ type StoreState internal (data: StoreData) =
     /// The part of `SizeBytes` that consists of values in files.
     member _.DiskBytes: int64 = space.Pages.DiskBytes
 
+    /// True if the rows that compaction made unreachable have been removed.
+    member _.IsSwept: bool = space.IsSwept
+
     /// Number of rows in memory, live and historical. Like `SizeBytes`, it can differ between members.
     member _.RowCount: int64 = int64 space.History.Weight
 

@@ -66,7 +66,7 @@ internal sealed class DefragCommand : CtlCommand
 
     public override async Task RunAsync(Invocation run)
     {
-        Invocation.Require(run.Get(_directory).Length == 0, "kvctl cannot defragment a data directory: kvnode's has nothing to release, and etcd's needs etcdutl defrag");
+        Invocation.Require(run.Get(_directory).Length == 0, "kvctl cannot defragment a data directory: kvnode must be running, and etcd's directory needs etcdutl defrag");
         var settings = await run.SettingsAsync();
         var endpoints = settings.Endpoints;
         if (run.Get(_cluster))

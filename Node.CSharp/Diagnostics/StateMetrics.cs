@@ -42,7 +42,7 @@ internal sealed class StateMetrics
         _alarms = factory.CreateGauge(
             "etcd_debugging_server_alarms", "Active alarms, as labels.", "alarm_type", "server_id");
         _features = factory.CreateGauge("etcd_server_feature_enabled", "1 if a feature is enabled.", "name", "stage");
-        factory.CreateGauge("etcd_disk_defrag_inflight", "Always 0, because the store needs no defragmentation.").Set(0);
+        factory.CreateGauge("etcd_disk_defrag_inflight", "Always 0, because defragmentation never blocks the member.").Set(0);
         _v2Writes = factory.CreateCounter("etcd_debugging_store_writes_total", "Writes to the v2 tree.", "action");
         _v2WriteFailures = factory.CreateCounter(
             "etcd_debugging_store_writes_failed_total", "Writes to the v2 tree that changed nothing.", "action");

@@ -37,7 +37,6 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly Applier _applier;
     private readonly SnapshotKeeper _snapshots;
     private readonly ValueMover _values;
-    private readonly ValueCleaner _cleaner;
     private readonly MemberList _members;
     private readonly RevisionRecorder _revisions;
     private readonly CancellationTokenSource _stopping = new();
@@ -66,7 +65,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _log = new LogWriter(storage.Log, _mailbox, guard.Send, metrics);
         _snapshots = new SnapshotKeeper(Context, storage.Snapshots, _log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
         _values = new ValueMover(Context, storage.Values, _applier.Copies);
-        _cleaner = new ValueCleaner(Context, storage.Values, _applier.Copies, _values, _snapshots, () => _ = TryPublishAsync(Context.Stopping));
+        Cleaner = new ValueCleaner(Context, storage.Values, _applier.Copies, _values, _snapshots, () => _ = TryPublishAsync(Context.Stopping));
         SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier);
         Leadership = new Leadership(Context, new LeadershipHistory(NameOf, clock));
         Raft = new RaftLoop(
@@ -129,7 +128,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping = new PeriodicTasks(clock, HousekeepingInterval, OnFault);
         _housekeeping.Every(HousekeepingInterval, Leases.Tick);
         _housekeeping.Every(HousekeepingInterval, () => upgrades.Check(Store));
-        _housekeeping.Every(HousekeepingInterval, () => _cleaner.Check(Store.State));
+        _housekeeping.Every(HousekeepingInterval, () => Cleaner.Check(Store.State));
         _housekeeping.Every(2 * HousekeepingInterval, ExpireProposals);
         _housekeeping.Every(5 * HousekeepingInterval, quotaAlarm.ClearIfRoom);
         _housekeeping.Every(5 * HousekeepingInterval, quotas.Check);
@@ -142,7 +141,7 @@ internal sealed class NodeEngine : IAsyncDisposable
 #if !SIMULATION
         _housekeeping.Every(5 * HousekeepingInterval, HeapGuard.Check);
 #endif
-        _housekeeping.Every(storage.Values.Options.ReleaseInterval, _cleaner.Release);
+        _housekeeping.Every(storage.Values.Options.ReleaseInterval, Cleaner.Release);
         _housekeeping.Every(ValueRepair.CheckInterval, Values.CheckNext);
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         _housekeeping.Every(RevisionRecorder.Interval, RecordRevision);
@@ -181,6 +180,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     public UnansweredChanges UnansweredChanges { get; }
 
     public ValueRepair Values { get; }
+
+    public ValueCleaner Cleaner { get; }
 
     public StoreQuota Quota { get; }
 
@@ -305,7 +306,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _revisions.Flush();
         await _snapshots.FinishAsync();
         await _values.FinishAsync();
-        await _cleaner.FinishAsync();
+        await Cleaner.FinishAsync();
         _storage.Dispose();
         _stopping.Dispose();
     }

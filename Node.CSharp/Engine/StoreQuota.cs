@@ -1,6 +1,6 @@
 // Two limits bound a store: the quota for all keys, values and history, and a share of the memory for what does not move to
 // disk. All members hold the same data, so they would run out of memory simultaneously, and again after each restart.
-// Deleting and compacting frees space immediately, so defragmentation is not needed.
+// Deleting and compacting lowers both sizes immediately, without defragmentation.
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;

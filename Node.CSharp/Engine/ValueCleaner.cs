@@ -6,12 +6,20 @@ using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
 
-/// <summary>Empties and deletes the files with values that are mostly unused or damaged. Its methods are called by one thread.</summary>
+/// <summary>Empties and deletes the files with values that are mostly unused or damaged. One thread calls <see cref="Check"/> and
+/// <see cref="Release"/>.</summary>
 /// <param name="write">Starts a write that changes nothing. Each snapshot needs a new log index.</param>
 internal sealed class ValueCleaner(
     NodeContext node, ValueDirectory values, ValueCopies copies, ValueMover mover, SnapshotKeeper snapshots, Action write)
 {
+    /// <summary>A file is emptied if less than this share of it is in use.</summary>
+    private const double UsedShareMin = 0.5;
+
+    /// <summary>The same after <see cref="Defragment"/>.</summary>
+    private const double DefragmentedShareMin = 0.9;
+
     private Task _running = Task.CompletedTask;
+    private volatile bool _isDefragmenting;
 
     /// <summary>Completes with the index from which states no longer refer to the emptied files; null if none have to be released.</summary>
     private volatile Task<ulong>? _emptied;
@@ -19,7 +27,10 @@ internal sealed class ValueCleaner(
     /// <summary>The smallest size of the unused space since the last cleaning.</summary>
     private long _checkedWaste;
 
-    /// <summary>Cleans the files if enough space has become unused, or if one is damaged.</summary>
+    /// <summary>Requests a thorough cleaning, however little space is unused. Can be called by any thread.</summary>
+    public void Defragment() => _isDefragmenting = values.Bytes > 0;
+
+    /// <summary>Cleans the files on request, if enough space has become unused, or if one is damaged.</summary>
     public void Check(StoreState state)
     {
         if (!_running.IsCompleted || _emptied is { IsCompleted: false })
@@ -29,10 +40,18 @@ internal sealed class ValueCleaner(
 
         var waste = values.Bytes - state.DiskBytes;
         _checkedWaste = Math.Min(_checkedWaste, waste);
-        var cleans = (values.HasDamage || waste - _checkedWaste >= Math.Max(values.Options.WasteBytes, state.DiskBytes / 2)) && !copies.IsPausing;
+        // Operators defragment right after a compaction, whose rows would still count as used.
+        var defragments = _isDefragmenting && state.IsSwept;
+        var isWasteful = waste - _checkedWaste >= Math.Max(values.Options.WasteBytes, state.DiskBytes / 2);
+        var cleans = (defragments || isWasteful || values.HasDamage) && !copies.IsPausing;
+        if (cleans && defragments)
+        {
+            _isDefragmenting = false;
+        }
+
         if (cleans || values.HasUnused)
         {
-            _running = node.Host.Threads.Run(() => Run(cleans ? state : null, waste));
+            _running = node.Host.Threads.Run(() => Run(cleans ? state : null, waste, defragments ? DefragmentedShareMin : UsedShareMin));
         }
     }
 
@@ -67,14 +86,14 @@ internal sealed class ValueCleaner(
 #endif
     }
 
-    private void Run(StoreState? state, long waste)
+    private void Run(StoreState? state, long waste, double shareMin)
     {
         try
         {
             values.DeleteUnused();
             if (state is not null)
             {
-                _checkedWaste = waste + Clean(state);
+                _checkedWaste = waste + Clean(state, shareMin);
                 _emptied = copies.WhenAppliedAsync();
                 Collect();
             }
@@ -86,7 +105,7 @@ internal sealed class ValueCleaner(
     }
 
     /// <summary>Copies the values out of sparse and damaged files, and returns their size.</summary>
-    private long Clean(StoreState state)
+    private long Clean(StoreState state, double shareMin)
     {
         values.HasDamage = false;
         var open = mover.OpenFile;
@@ -99,7 +118,7 @@ internal sealed class ValueCleaner(
             }
         }
 
-        var left = used.Keys.Cast<ValueFile>().Where(file => file.IsDamaged || (file != open && used[file] < file.Length / 2)).ToHashSet<IValueFile>();
+        var left = used.Keys.Cast<ValueFile>().Where(file => file.IsDamaged || (file != open && used[file] < file.Length * shareMin)).ToHashSet<IValueFile>();
         // Fresh values go to other files, because they will be deleted at other times.
         var writer = values.NewWriter();
         if (left.Count > 0)

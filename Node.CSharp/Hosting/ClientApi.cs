@@ -46,6 +46,7 @@ internal static class ClientApi
             .AddSingleton(engine.Leases)
             .AddSingleton(engine.Membership)
             .AddSingleton(engine.Quota)
+            .AddSingleton(engine.Cleaner)
             .AddSingleton(engine.Health)
             .AddSingleton(engine.Hashes)
             .AddSingleton(engine.EtcdComparison)

@@ -12,7 +12,7 @@ internal static class FeatureGates
     /// <summary>Each gate with its stage in etcd, its default or fixed value, and the reason if it is fixed.</summary>
     private static readonly (string Name, string Stage, bool IsOn, string Reason)[] Gates =
     [
-        ("StopGRPCServiceOnDefrag", "ALPHA", false, "defragmenting has no effect, so the service need not stop"),
+        ("StopGRPCServiceOnDefrag", "ALPHA", false, "defragmenting does not block the member, so the service need not stop"),
         (InitialCorruptCheck, "ALPHA", false, ""),
         (CompactHashCheck, "ALPHA", false, ""),
         ("TxnModeWriteWithSharedBuffer", "BETA", true, "reads never wait for writes"),

@@ -29,7 +29,7 @@ internal static partial class FlagTable
         Ignored("experimental-enable-lease-checkpoint", "the remaining time of leases is always replicated", isBoolean: true),
         Ignored("experimental-enable-lease-checkpoint-persist", "the remaining time of leases is always stored", isBoolean: true),
         Ignored("experimental-txn-mode-write-with-shared-buffer", "reads never wait for writes", isBoolean: true),
-        Ignored("experimental-stop-grpc-service-on-defrag", "defragmenting has no effect", isBoolean: true),
+        Ignored("experimental-stop-grpc-service-on-defrag", "defragmenting does not block the member", isBoolean: true),
         Ignored("downgrade-check-time", "downgrades require no action by members"),
         Ignored("experimental-downgrade-check-time", "downgrades require no action by members"),
         Ignored("log-package-levels", "--log-level applies to the whole log"),

@@ -110,7 +110,7 @@ internal sealed class RpcCatalog(
         gate, new(MaintenanceName, "Hash", AccessRule.Root, "/v3/maintenance/hash") { IsRead = true }, maintenance.HashAsync);
 
     public UnaryRpc<DefragmentRequest, DefragmentResponse> Defragment { get; } = new(
-        gate, new(MaintenanceName, "Defragment", AccessRule.Root, "/v3/maintenance/defragment"), MaintenanceCalls.DefragmentAsync);
+        gate, new(MaintenanceName, "Defragment", AccessRule.Root, "/v3/maintenance/defragment"), maintenance.DefragmentAsync);
 
     public UnaryRpc<AlarmRequest, AlarmResponse> Alarm { get; } = new(
         gate, new(MaintenanceName, "Alarm", AccessRule.Content, "/v3/maintenance/alarm"), maintenance.AlarmAsync);

@@ -14,7 +14,7 @@ namespace Kv.Node.Api.Maintenance;
 /// <summary>Handles the Maintenance service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class MaintenanceCalls(
     ReplicatedStore store, RaftLoop loop, Leadership leadership, LeadershipTransfer transfer, StoreQuota quota, KeySpaceHashes hashes,
-    EtcdComparison comparison, ResponseHeaders headers)
+    EtcdComparison comparison, ValueCleaner cleaner, ResponseHeaders headers)
 {
     public ValueTask<StatusResponse> StatusAsync(StatusRequest request, Caller caller, CallToken token)
     {
@@ -82,11 +82,13 @@ internal sealed class MaintenanceCalls(
         return new(new HashResponse { Header = headers.At(state.Revision), Hash = hash });
     }
 
-    /// <summary>Succeeds without doing anything, because the store does not fragment. As in etcd, the response has no
+    /// <summary>Starts to reclaim the unused space in the files with large values. As in etcd, the response has no
     /// header.</summary>
-    public static ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, Caller caller, CallToken token)
+    public ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, Caller caller, CallToken token)
     {
-        MaintenanceMetrics.CountDefragment(Stopwatch.GetTimestamp());
+        var started = Stopwatch.GetTimestamp();
+        cleaner.Defragment();
+        MaintenanceMetrics.CountDefragment(started);
         return new(new DefragmentResponse());
     }
 

@@ -82,6 +82,27 @@ public sealed class ValuesOnDiskTests
     }
 
     [Fact]
+    public async Task Defragmenting_frees_space_that_is_otherwise_not_worth_reclaiming()
+    {
+        await using var node = await RunningNode.StartAsync(configure: options => options with { SnapshotCount = 100 });
+        for (var i = 0; i < 90; i++)
+        {
+            await PutAsync(node, i % 3 == 0 ? $"old/{i}" : $"kept/{i}", i);
+        }
+
+        await MovedAsync(node, "kept/89");
+        var before = FileBytes(node);
+        var deleted = await node.CallAsync<DeleteRangeRequest, DeleteRangeResponse>(
+            "KV", "DeleteRange", new DeleteRangeRequest { Key = Text("old/"), RangeEnd = Text("old0") });
+        await node.CallAsync<CompactionRequest, CompactionResponse>("KV", "Compact", new CompactionRequest { Revision = deleted.Header.Revision });
+
+        await node.CallAsync<DefragmentRequest, DefragmentResponse>("Maintenance", "Defragment", new DefragmentRequest());
+
+        await Eventually.Holds(() => FileBytes(node) < before - (20 * ValueBytes), "deleted files");
+        Assert.Equal(Value(1), (await GetAsync(node, "kept/1")).Kvs[0].Value);
+    }
+
+    [Fact]
     public async Task A_damaged_value_is_an_error_for_its_key_until_that_is_written_again()
     {
         await using var node = await RunningNode.StartAsync();
