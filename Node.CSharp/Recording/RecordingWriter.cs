@@ -8,7 +8,7 @@ using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Recording;
 
-/// <summary>Writes the records of the ring buffer to the disk, on a thread with low priority. If the disk fails, a part of the
+/// <summary>Writes the records of the ring buffer to the disk, on a thread of its own. If the disk fails, a part of the
 /// recording is missing, but the node keeps running.</summary>
 internal sealed class RecordingWriter : IWork, IDisposable
 {
@@ -39,8 +39,6 @@ internal sealed class RecordingWriter : IWork, IDisposable
     }
 
     public WorkSignal Signal { get; } = new();
-
-    public bool IsLowPriority => true;
 
     /// <summary>Wakes the thread if records are waiting. Called periodically.</summary>
     public void Wake()

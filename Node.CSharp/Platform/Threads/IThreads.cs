@@ -28,9 +28,6 @@ internal interface IWork
     /// <summary>Set when there is work to do.</summary>
     WorkSignal Signal { get; }
 
-    /// <summary>Whether all other work takes precedence.</summary>
-    bool IsLowPriority => false;
-
     /// <summary>Processes all pending work. Never called by two threads at once.</summary>
     void RunOnce();
 }

@@ -2,36 +2,18 @@ using System.Runtime.InteropServices;
 
 namespace Kv.Node.Platform.Threads;
 
-/// <summary>Controls how soon a thread gets CPU time when processors are busy. .NET ignores Thread.Priority on Linux,
-/// where each thread has a nice value and a time slice.</summary>
+/// <summary>Controls how soon a thread gets CPU time when processors are busy. No thread may have a lower priority than the others:
+/// a garbage collection waits for all of them, and so does everyone who needs one of their locks.</summary>
 internal static partial class ThreadUrgency
 {
     /// <summary>PRIO_PROCESS, which on Linux also applies to single threads.</summary>
     private const int WhichProcess = 0;
-
-    /// <summary>Nice values range from 0 (normal) to 19 (lowest priority). A thread with 10 gets about a tenth of the
-    /// CPU time of a normal one.</summary>
-    private const int LowNiceness = 10;
 
     /// <summary>Time slice in nanoseconds. The kernel's default is a few milliseconds.</summary>
     private const ulong ShortSlice = 100_000;
 
     /// <summary>SCHED_OTHER.</summary>
     private const int NormalPolicy = 0;
-
-    /// <summary>Lowers the priority of the calling thread. Has no effect if the system does not allow it.</summary>
-    public static void Lower()
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            // 0 is the calling thread. It may have been started with an even lower priority.
-            _ = SetPriority(WhichProcess, 0, Math.Max(LowNiceness, GetPriority(WhichProcess, 0)));
-        }
-        else
-        {
-            Thread.CurrentThread.Priority = ThreadPriority.BelowNormal;
-        }
-    }
 
     /// <summary>Lets the calling thread run sooner after it wakes, without giving it more CPU time in total. Intended
     /// for threads with short work. Requires Linux 6.12 or later and has no effect elsewhere. A scheduling policy set
@@ -58,9 +40,6 @@ internal static partial class ThreadUrgency
         Architecture.Arm64 => 274,
         _ => null,
     };
-
-    [LibraryImport("libc", EntryPoint = "setpriority")]
-    private static partial int SetPriority(int which, uint who, int priority);
 
     [LibraryImport("libc", EntryPoint = "getpriority")]
     private static partial int GetPriority(int which, uint who);

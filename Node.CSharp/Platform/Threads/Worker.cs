@@ -35,15 +35,7 @@ internal sealed class Worker : IDisposable
 
     private void Run()
     {
-        if (_work.IsLowPriority)
-        {
-            ThreadUrgency.Lower();
-        }
-        else
-        {
-            ThreadUrgency.Raise();
-        }
-
+        ThreadUrgency.Raise();
         Action run = _work.RunOnce;
         var signal = _work.Signal;
         try

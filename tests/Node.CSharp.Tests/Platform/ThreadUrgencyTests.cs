@@ -4,22 +4,14 @@ using Xunit;
 
 namespace Kv.Node.Tests.Platform;
 
-/// <summary>Tests the kernel's scheduling attributes for threads of low and high urgency.</summary>
+/// <summary>Tests the kernel's scheduling attributes of urgent threads.</summary>
 public sealed class ThreadUrgencyTests
 {
     /// <summary>The first kernel version with configurable time slices for normal threads.</summary>
     private static readonly Version KnowsSlices = new(6, 12);
 
     [Fact]
-    public void Who_gives_way_is_nicer()
-    {
-        var (before, after) = OnItsThread(ThreadUrgency.Lower, ThisThread.Niceness);
-
-        Assert.Equal(Math.Max(before, 10), after);
-    }
-
-    [Fact]
-    public void Who_must_not_wait_is_as_nice_as_before_and_runs_for_less_at_a_time()
+    public void An_urgent_thread_keeps_its_priority_and_gets_a_shorter_slice()
     {
         var (before, after) = OnItsThread(ThreadUrgency.Raise, ThisThread.Niceness);
         var (longer, shorter) = OnItsThread(ThreadUrgency.Raise, ThisThread.Slice);
