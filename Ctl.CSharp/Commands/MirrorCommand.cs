@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
@@ -26,6 +27,8 @@ internal sealed class MirrorCommand : CtlCommand
     public MirrorCommand()
         : base("make-mirror", "Copies keys to another cluster, and then every change.", "[options] <destination>") => Add(
             _prefix, _destinationPrefix, _hasNoPrefix, _revision, _operations, _authority, _certificate, _key, _insecure, _user, _password);
+
+    public override IReadOnlyList<OutputFormat> Missing => [];
 
     public override string Details => "Every 30 seconds, the number of copied changes is printed. Leases are not copied.";
 

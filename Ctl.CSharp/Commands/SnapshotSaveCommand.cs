@@ -3,6 +3,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Output;
 using Kv.Node.Platform;
 using Kv.Node.Protos;
 
@@ -10,6 +11,8 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapshot of a member to a file.", "<filename>")
 {
+    public override IReadOnlyList<OutputFormat> Missing => [];
+
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length == 1, "snapshot save expects one argument");

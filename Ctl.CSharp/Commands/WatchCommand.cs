@@ -89,8 +89,11 @@ internal sealed class WatchCommand : CtlCommand
                 case ["progress"]:
                     await Task.WhenAll(watches.Select(watch => watch.RequestProgressAsync()));
                     break;
+                case []:
+                    await Console.Error.WriteLineAsync($"Invalid command: {line} (watch and progress supported)");
+                    break;
                 default:
-                    await Console.Error.WriteLineAsync($"Invalid command {line} (watch and progress supported)");
+                    await Console.Error.WriteLineAsync($"Invalid command {line} (only support watch)");
                     break;
             }
         }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Commands;
@@ -163,6 +164,8 @@ internal static class V2Keys
 
     private static async IAsyncEnumerable<JsonNode> ChangesAsync(V2Run run, string key)
     {
+        // Unlike the watch of the v3 API, this one counts Ctrl+C as a success.
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, static _ => Environment.Exit((int)ExitCode.Success));
         var after = run.Get<long>("--after-index");
         var next = after == 0 ? 0 : after + 1;
         while (true)
