@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using System.Text;
-using Harness;
 using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
@@ -32,22 +30,5 @@ internal sealed class Cli(string endpoints)
         (await RunAsync("get", "none", "-w", "fields")).Split('\n').First(line => line.StartsWith("\"Revision\"", StringComparison.Ordinal)).Split(' ')[^1];
 
     /// <summary>Starts a command that keeps running.</summary>
-    public Process Open(params string[] arguments) =>
-        Command.Open(Program, new Dictionary<string, string>(), [$"--endpoints={endpoints}", .. Patience, .. arguments]);
-
-    /// <summary>Reads the next line that a running command prints.</summary>
-    public static async Task<string?> LineAsync(Process process)
-    {
-        using var limit = new CancellationTokenSource(Eventually.Patience);
-        return await process.StandardOutput.ReadLineAsync(limit.Token);
-    }
-
-    /// <summary>Ends a running command as with Ctrl+C, and returns its exit code.</summary>
-    public static async Task<int> InterruptAsync(Process process)
-    {
-        await Command.RunAsync("kill", "-INT", $"{process.Id}");
-        using var limit = new CancellationTokenSource(Eventually.Patience);
-        await process.WaitForExitAsync(limit.Token);
-        return process.ExitCode;
-    }
+    public RunningCommand Open(params string[] arguments) => new([Program, $"--endpoints={endpoints}", .. Patience, .. arguments]);
 }

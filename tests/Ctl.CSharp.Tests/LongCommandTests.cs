@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Text;
 using Harness;
 using Kv.Ctl.Tests.Comparison;
 using Xunit;
@@ -15,11 +15,11 @@ public sealed class LongCommandTests(Servers servers)
     public async Task A_lock_is_held_until_the_process_is_stopped()
     {
         using var holder = _ctl.Open("lock", "resource");
-        Assert.StartsWith("resource/", await Cli.LineAsync(holder), StringComparison.Ordinal);
+        Assert.StartsWith("resource/", await holder.LineAsync(), StringComparison.Ordinal);
         using var waiter = _ctl.Open("lock", "resource", "echo", "next");
         await CountAsync("resource/", 2);
-        Assert.Equal(0, await Cli.InterruptAsync(holder));
-        Assert.Equal("next", await Cli.LineAsync(waiter));
+        Assert.Equal(0, (await holder.InterruptAsync()).ExitCode);
+        Assert.Equal("next", await waiter.LineAsync());
         await CountAsync("resource/", 0);
     }
 
@@ -37,21 +37,21 @@ public sealed class LongCommandTests(Servers servers)
     public async Task An_election_has_one_leader_at_a_time()
     {
         using var first = _ctl.Open("elect", "job", "one");
-        Assert.StartsWith("job/", await Cli.LineAsync(first), StringComparison.Ordinal);
-        Assert.Equal("one", await Cli.LineAsync(first));
+        Assert.StartsWith("job/", await first.LineAsync(), StringComparison.Ordinal);
+        Assert.Equal("one", await first.LineAsync());
         using var observer = _ctl.Open("elect", "--listen", "job");
-        Assert.StartsWith("job/", await Cli.LineAsync(observer), StringComparison.Ordinal);
-        Assert.Equal("one", await Cli.LineAsync(observer));
+        Assert.StartsWith("job/", await observer.LineAsync(), StringComparison.Ordinal);
+        Assert.Equal("one", await observer.LineAsync());
 
         using var second = _ctl.Open("elect", "job", "two");
         await CountAsync("job/", 2);
-        Assert.Equal(0, await Cli.InterruptAsync(first));
-        Assert.StartsWith("job/", await Cli.LineAsync(second), StringComparison.Ordinal);
-        Assert.Equal("two", await Cli.LineAsync(second));
-        Assert.StartsWith("job/", await Cli.LineAsync(observer), StringComparison.Ordinal);
-        Assert.Equal("two", await Cli.LineAsync(observer));
-        Assert.Equal(0, await Cli.InterruptAsync(second));
-        Assert.Equal(0, await Cli.InterruptAsync(observer));
+        Assert.Equal(0, (await first.InterruptAsync()).ExitCode);
+        Assert.StartsWith("job/", await second.LineAsync(), StringComparison.Ordinal);
+        Assert.Equal("two", await second.LineAsync());
+        Assert.StartsWith("job/", await observer.LineAsync(), StringComparison.Ordinal);
+        Assert.Equal("two", await observer.LineAsync());
+        Assert.Equal(0, (await second.InterruptAsync()).ExitCode);
+        Assert.Equal(0, (await observer.InterruptAsync()).ExitCode);
     }
 
     [Fact]
@@ -60,26 +60,8 @@ public sealed class LongCommandTests(Servers servers)
         var start = $"{long.Parse(await _ctl.RevisionAsync(), null) + 1}";
         await _ctl.RunAsync("put", "watched", "a\tb");
         using var watch = _ctl.Open("watch", "watched", "--one-line", $"--rev={start}", "--", "printenv", "ETCD_WATCH_VALUE");
-        Assert.Equal("PUT\twatched\ta\\tb", await Cli.LineAsync(watch));
-        Assert.Equal("\"a\\tb\"", await Cli.LineAsync(watch));
-        watch.Kill();
-    }
-
-    [Fact]
-    public async Task A_watch_of_the_v2_API_runs_a_program_for_a_change()
-    {
-        foreach (var url in new[] { servers.EtcdUrl, servers.KvUrl })
-        {
-            // The watch starts after index 1, which may be that of this change.
-            await InProcess.RunAsync("", "--peers", url, "set", "/first", "1");
-            await InProcess.RunAsync("", "--peers", url, "set", "/run/key", "a b");
-            using var watch = Command.Open(
-                Cli.Program, new Dictionary<string, string>(), "--peers", url, "exec-watch", "--recursive", "--after-index", "1", "/run", "--",
-                "sh", "-c", "echo $ETCD_WATCH_ACTION $ETCD_WATCH_KEY $ETCD_WATCH_VALUE $ETCD_WATCH_MODIFIED_INDEX");
-            var line = await Cli.LineAsync(watch);
-            watch.Kill();
-            Assert.Matches(@"^set /run/key a b \d+$", line);
-        }
+        Assert.Equal("PUT\twatched\ta\\tb", await watch.LineAsync());
+        Assert.Equal("\"a\\tb\"", await watch.LineAsync());
     }
 
     [Fact]
@@ -96,22 +78,14 @@ public sealed class LongCommandTests(Servers servers)
         }, "the watch has ended");
     }
 
+    /// <summary>A write to a connection that the server has closed raises this signal.</summary>
     [Fact]
-    public async Task Interactive_watches_report_progress()
+    public async Task A_lock_survives_SIGPIPE()
     {
-        await _ctl.RunAsync("put", "interactive", "1");
-        var revision = await _ctl.RevisionAsync();
-        var output = "";
-        using var watch = new Process { StartInfo = new ProcessStartInfo(Cli.Program, [$"--endpoints={servers.KvUrl}", .. Cli.Patience, "watch", "-i"]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true } };
-        watch.OutputDataReceived += (_, line) => output += $"{line.Data}\n";
-        watch.Start();
-        watch.BeginOutputReadLine();
-        await watch.StandardInput.WriteLineAsync($"watch interactive --rev={revision}\nprogress");
-        await Eventually.Holds(() => output.Contains($"progress notify: {revision}\n", StringComparison.Ordinal), "the progress is reported");
-        Assert.StartsWith("PUT\ninteractive\n1\n", output, StringComparison.Ordinal);
-        watch.StandardInput.Close();
-        await watch.WaitForExitAsync();
-        Assert.Equal(3, watch.ExitCode);
+        using var holder = _ctl.Open("lock", "pipe");
+        await holder.LineAsync();
+        await holder.SignalAsync("PIPE");
+        Assert.Equal(0, (await holder.InterruptAsync()).ExitCode);
     }
 
     [Fact]
@@ -126,10 +100,9 @@ public sealed class LongCommandTests(Servers servers)
         await _ctl.RunAsync("put", "app/new", "2");
         await _ctl.RunAsync("del", "app/gone");
         await HoldsAsync("copy/new\n2\ncopy/old\n1\n");
-        copy.Kill();
 
         Task HoldsAsync(string expected) => Eventually.Holds(
-            async () => !copy.HasExited && await mirror.RunAsync("get", "copy/", "--prefix") == expected, $"the mirror has {expected}");
+            async () => await mirror.RunAsync("get", "copy/", "--prefix") == expected, $"the mirror has {expected}");
     }
 
     /// <summary>The check takes a minute. Ctrl+C ends it early, and it still cleans up and reports.</summary>
@@ -139,8 +112,8 @@ public sealed class LongCommandTests(Servers servers)
         const string prefix = "/etcdctl-check-perf/";
         using var check = _ctl.Open("check", "perf", "--auto-compact", "--auto-defrag");
         await Eventually.Holds(async () => await _ctl.RunAsync("get", prefix, "--prefix", "--count-only") != "0\n", "there are keys");
-        var code = await Cli.InterruptAsync(check);
-        var output = await check.StandardOutput.ReadToEndAsync();
+        var (code, bytes, _) = await check.InterruptAsync();
+        var output = Encoding.UTF8.GetString(bytes);
         Assert.Matches(@"(PASS: Throughput is|FAIL: Throughput too low:) \d+ writes/s\n", output);
         Assert.Contains("\nDefragmented ", output, StringComparison.Ordinal);
         Assert.EndsWith(code == 0 ? "\nPASS\n" : "\nFAIL\n", output, StringComparison.Ordinal);

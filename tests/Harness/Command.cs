@@ -59,7 +59,8 @@ internal static class Command
         return process;
     }
 
-    private static Process Begin(string program, IReadOnlyDictionary<string, string> environment, string[] arguments)
+    /// <summary>Starts a program and keeps its standard input open.</summary>
+    public static Process Begin(string program, IReadOnlyDictionary<string, string> environment, string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments)
         {

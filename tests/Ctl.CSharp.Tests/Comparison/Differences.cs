@@ -28,6 +28,7 @@ internal static class Differences
         new("`defrag --data-dir`", "defragments a data directory of etcd", "not supported"),
         new("`version`", "prints two lines", "adds a line with the version of kvctl"),
         new("v2: `user add` for an existing user", "changes the password", "fails"),
+        new("v2: `exec-watch KEY -- PROGRAM`", "takes the last word as the key, unless `--recursive` comes right before `KEY`", "watches `KEY`"),
         new("v2: `backup`", "copies a data directory of etcd", "names `snapshot save` instead"),
     ];
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -138,21 +137,9 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
 
     private static async Task<(int ExitCode, byte[] Output, string Error)> RunEtcdctlAsync(string input, string[] arguments)
     {
-        var start = new ProcessStartInfo(Tools.NewEtcdCtl, arguments)
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        start.Environment["ETCDCTL_API"] = "3";
-        using var process = Process.Start(start)!;
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        using var output = new MemoryStream();
-        var error = process.StandardError.ReadToEndAsync();
-        await process.StandardOutput.BaseStream.CopyToAsync(output);
-        await process.WaitForExitAsync();
-        return (process.ExitCode, output.ToArray(), await error);
+        using var command = new RunningCommand([Tools.NewEtcdCtl, .. arguments]);
+        await command.TypeAsync(input);
+        return await command.FinishAsync();
     }
 
     /// <summary>Shows protobuf messages as text. With --detail, one follows after a line of text.</summary>
@@ -172,9 +159,8 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
             : message[..(message.IndexOf('}', StringComparison.Ordinal) + 1)]);
     }
 
-    /// <summary>Returns the messages without etcdctl's log lines, which are in JSON.</summary>
     private string Errors(string error) =>
-        Neutral(string.Join('\n', error.Split('\n').Where(line => line.Length > 0 && line[0] != '{').Distinct()));
+        Neutral(string.Join('\n', error.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct()));
 
     private string Neutral(string text)
     {

@@ -26,13 +26,13 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     [MemberData(nameof(EachFormat))]
     public Task Elections_and_locks(string format) => CompareAsync(format == "table" ? "exit 4" : "exit 0", async (program, url) =>
     {
-        using var leader = new RunningCommand(program, url, $"elect held/job one --write-out={format}");
+        using var leader = Start(program, url, $"elect held/job one --write-out={format}");
         await leader.WhenPrintedAsync();
-        using var observer = new RunningCommand(program, url, $"elect --listen held/job --write-out={format}");
+        using var observer = Start(program, url, $"elect --listen held/job --write-out={format}");
         await observer.WhenPrintedAsync();
-        using var holder = new RunningCommand(program, url, $"lock held/lock --write-out={format}");
+        using var holder = Start(program, url, $"lock held/lock --write-out={format}");
         await holder.WhenPrintedAsync();
-        var printed = await observer.InterruptAsync() + await leader.InterruptAsync() + await holder.InterruptAsync();
+        var printed = Text(await observer.InterruptAsync()) + Text(await leader.InterruptAsync()) + Text(await holder.InterruptAsync());
 
         // etcdctl leaves its keys behind if it fails.
         await RunAsync(Tools.NewEtcdCtl, url, "del held/ --prefix");
@@ -40,39 +40,91 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     });
 
     [Theory]
+    [MemberData(nameof(EachFormat))]
+    public Task An_interactive_watch(string format) => CompareAsync(format == "table" ? "exit 4" : "exit 3", async (program, url) =>
+    {
+        await RunAsync(Tools.NewEtcdCtl, url, "put typed/key value");
+        using var watch = Start(program, url, $"watch -i --write-out={format}");
+        await watch.TypeAsync($"watch typed/ --prefix --rev={await new Cli(url).RevisionAsync()}\n");
+        await watch.WhenPrintedAsync();
+        await watch.TypeAsync("\nwatch\nnonsense\nprogress\n");
+        await watch.WhenPrintedAsync("progress notify");
+        return Text(await watch.FinishAsync());
+    });
+
+    [Theory]
+    [MemberData(nameof(EachFormat))]
+    public Task A_lease_that_is_kept_alive(string format) => CompareAsync(format == "table" ? "exit 4" : "exit 130", async (program, url) =>
+    {
+        var lease = (await EtcdCtl.RunAsync(url, "lease", "grant", "600")).Split(' ')[1];
+        using var keeper = Start(program, url, $"lease keep-alive {lease} --write-out={format}");
+        await keeper.WhenPrintedAsync(format is "protobuf" ? "" : "600");
+
+        // Of leases, etcdctl prints only the header.
+        return LeaseMessage().Replace(Text(await keeper.InterruptAsync()), "$1");
+    });
+
+    /// <summary>Uses etcdctl 3.4, which has the v2 API.</summary>
+    [Theory]
+    [InlineData("/program", "exec-watch --after-index 1 --recursive /program -- printenv ETCD_WATCH_ACTION ETCD_WATCH_KEY ETCD_WATCH_VALUE", "set\n/program/k\nv\n")]
+    [InlineData("/simple", "watch --forever --recursive --after-index 1 /simple", "[set] /simple/k\nv\n")]
+    [InlineData("/extended", "-o extended watch --forever --after-index 1 /extended/k", "\nv\n")]
+    [InlineData("/json", "-o json watch --forever --after-index 1 /json/k", "}\n")]
+    public async Task A_watch_of_the_v2_API(string directory, string command, string end)
+    {
+        foreach (var url in new[] { servers.EtcdUrl, servers.KvUrl })
+        {
+            // The watch starts after index 1, which may be that of the first change.
+            await InProcess.RunAsync("", "--peers", url, "set", "/first", "1");
+            await InProcess.RunAsync("", "--peers", url, "set", $"{directory}/k", "v");
+            Assert.Equal(await WatchAsync(Tools.EtcdCtl, url), await WatchAsync(Cli.Program, url));
+        }
+
+        async Task<string> WatchAsync(string program, string url)
+        {
+            using var watch = new RunningCommand(["ETCDCTL_API=2", program, "--endpoints", url, .. command.Split(' ')]);
+            await watch.WhenPrintedAsync(end);
+            var printed = Text(await watch.InterruptAsync());
+            Assert.EndsWith(end, printed, StringComparison.Ordinal);
+            return printed;
+        }
+    }
+
+    [Theory]
     [InlineData("--dest-prefix=copy/", "copy/")]
     [InlineData("--no-dest-prefix", "")]
     [InlineData("--write-out=json", "app/")]
+    [InlineData("--write-out=fields", "app/")]
+    [InlineData("--write-out=protobuf", "app/")]
+    [InlineData("--write-out=table", "app/")]
     public Task A_mirror(string flag, string prefix) => CompareAsync("exit 130", async (program, url) =>
     {
         var destination = url == servers.KvUrl ? servers.EtcdUrl : servers.KvUrl;
         await RunAsync(Tools.NewEtcdCtl, url, "put app/m-old 1");
-        using var mirror = new RunningCommand(program, url, $"make-mirror --prefix=app/ {flag} {destination}");
+        using var mirror = Start(program, url, $"make-mirror --prefix=app/ {flag} {destination}");
         await HoldsAsync($"{prefix}m-old\n1\n");
         await RunAsync(Tools.NewEtcdCtl, url, "put app/m-new 2");
         await HoldsAsync($"{prefix}m-new\n2\n{prefix}m-old\n1\n");
         await RunAsync(Tools.NewEtcdCtl, url, "del app/ --prefix");
         await HoldsAsync("");
-        return Counts().Replace(await mirror.InterruptAsync(), "");
+        return Counts().Replace(Text(await mirror.InterruptAsync()), "");
 
         Task HoldsAsync(string keys) => Eventually.Holds(
             async () => await EtcdCtl.RunAsync(destination, "get", $"{prefix}m-", "--prefix") == keys, $"the mirror has '{keys}'");
     });
 
-    [Fact]
-    public Task Snapshots() => CompareAsync("exit 0\nSnapshot saved at", async (program, url) =>
+    [Theory]
+    [MemberData(nameof(EachFormat))]
+    public Task Snapshots(string format) => CompareAsync("exit 0\nSnapshot saved at", async (program, url) =>
     {
         var (file, data) = (Path.Combine(_directory, "saved.db"), Path.Combine(_directory, "restored"));
-        var printed = new StringBuilder(await RunAsync(program, url, $"snapshot save {file}"));
-        foreach (var format in Formats)
-        {
-            printed.Append(await RunAsync(program, url, $"snapshot status {file} --write-out={format}"));
-        }
+        var printed = new StringBuilder(await RunAsync(program, url, $"snapshot save {file} --write-out={format}"));
+        printed.Append(await RunAsync(program, url, $"snapshot status {file} --write-out={format}"));
 
         // The messages of these commands come from kvnode, so only the exit codes are equal.
         foreach (var line in new[] { $"restore {file} --data-dir {data}", $"restore {file} --data-dir {data}", $"status {file}.missing" })
         {
-            printed.Append((await RunAsync(program, url, $"snapshot {line}")).Split('\n')[0]);
+            printed.Append((await RunAsync(program, url, $"snapshot {line} --write-out={format}")).Split('\n')[0]);
         }
 
         Directory.Delete(data, recursive: true);
@@ -113,9 +165,10 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
         }
     }
 
-    [Fact]
-    public Task The_check_of_memory() => CompareAsync("exit 0\nStart data scale check", async (program, url) =>
-        ProgressBar().Replace(await RunAsync(program, url, "check datascale --auto-compact --auto-defrag"), ""));
+    [Theory]
+    [MemberData(nameof(EachFormat))]
+    public Task The_check_of_memory(string format) => CompareAsync("exit 0\nStart data scale check", async (program, url) =>
+        ProgressBar().Replace(await RunAsync(program, url, $"check datascale --auto-compact --auto-defrag --write-out={format}"), ""));
 
     /// <summary>The check takes a minute, so all four run at once. Their verdicts depend on the machine, and only have to match
     /// their exit codes.</summary>
@@ -126,6 +179,19 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
                    from program in Programs
                    select RunAsync(program, url, $"check perf --prefix={Path.GetFileName(program)}/");
         Assert.All(await Task.WhenAll(runs), printed => Assert.Matches(PerformanceReport(), ProgressBar().Replace(printed, "")));
+    }
+
+    [Theory]
+    [MemberData(nameof(EachFormat))]
+    public async Task An_interrupted_check_of_performance(string format)
+    {
+        foreach (var (url, program) in from url in new[] { servers.EtcdUrl, servers.KvUrl } from program in Programs select (url, program))
+        {
+            var prefix = $"{Path.GetFileName(program)}-{format}/";
+            using var check = Start(program, url, $"check perf --prefix={prefix} --write-out={format}");
+            await Eventually.Holds(async () => await new Cli(url).RunAsync("get", prefix, "--prefix", "--count-only") != "0\n", "there are keys");
+            Assert.Matches(PerformanceReport(), ProgressBar().Replace(Text(await check.InterruptAsync()), ""));
+        }
     }
 
     private async Task CompareAsync(string start, Scenario scenario)
@@ -143,10 +209,21 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
         Assert.StartsWith(start, ours, StringComparison.Ordinal);
     }
 
+    private static RunningCommand Start(string program, string url, string line) =>
+        new([program, $"--endpoints={url}", .. Cli.Patience, .. line.Split(' ')]);
+
     private static async Task<string> RunAsync(string program, string url, string line)
     {
-        using var command = new RunningCommand(program, url, line);
-        return await command.ResultAsync();
+        using var command = Start(program, url, line);
+        return Text(await command.FinishAsync());
+    }
+
+    /// <summary>Shows protobuf messages as text. They start with a header or its first field, and a watch prints text between them.</summary>
+    private static string Text((int ExitCode, byte[] Output, string Error) result)
+    {
+        var parts = Progress().Split(Encoding.Latin1.GetString(result.Output)).Select(Encoding.Latin1.GetBytes)
+            .Select(part => part is [0x08 or 0x0a, ..] ? ProtobufText.Show(part) : Encoding.UTF8.GetString(part));
+        return $"exit {result.ExitCode}\n{string.Concat(parts)}{result.Error}";
     }
 
     private string Neutral(string text)
@@ -159,6 +236,12 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     /// <summary>Any decimal or hexadecimal number except an exit code.</summary>
     [GeneratedRegex(@"(?<!exit )(?:-?\b[0-9a-f]*[0-9][0-9a-f]*(?:\.[0-9]+)?\b|\b[a-f]{6,8}(?=,| +\|))")]
     private static partial Regex Number();
+
+    [GeneratedRegex("(progress notify: [0-9]+\n)")]
+    private static partial Regex Progress();
+
+    [GeneratedRegex(@"1\{([^}]*)\} 2:\d+ 3:600")]
+    private static partial Regex LeaseMessage();
 
     [GeneratedRegex("(?<=\"key\":\")[^\"]+")]
     private static partial Regex JsonKey();
