@@ -26,7 +26,7 @@ internal sealed class Comparison(Contender kvnode, Contender etcd, int runs, Tim
 
         Experiment[] experiments = [.. contenders.Select(row.Begin)];
         List<Outcome>[] outcomes = [[], []];
-        for (var i = 0; i < WarmUps(row); i++)
+        for (var left = WarmUps(row); left > 0; left--)
         {
             foreach (var experiment in experiments)
             {
