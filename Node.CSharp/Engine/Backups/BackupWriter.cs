@@ -15,6 +15,12 @@ internal sealed class BackupWriter(
     /// <summary>How long other members may take to upload entries that this one no longer has.</summary>
     private static readonly TimeSpan WaitForOthers = TimeSpan.FromSeconds(40);
 
+    /// <summary>Pause between the pieces of an upload. Several seconds of log in one burst would slow down the member's clients.</summary>
+    private static readonly TimeSpan PiecePause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>An upload that takes longer than this no longer pauses, so that the backup does not fall behind.</summary>
+    private static readonly TimeSpan PacedTime = TimeSpan.FromSeconds(2);
+
     /// <summary>True once the position in the backup is known.</summary>
     private bool _isAttached;
     private SnapshotName? _snapshot;
@@ -150,7 +156,7 @@ internal sealed class BackupWriter(
     private async Task UploadAsync(IEnumerable<EntryView> entries, EntryTimes times, CancellationToken token)
     {
         _piece.Clear();
-        var now = Now;
+        var (now, started) = (Now, node.Clock.GetTimestamp());
         foreach (var entry in entries)
         {
             // Clocks of members differ, but the times in a backup never decrease.
@@ -158,6 +164,10 @@ internal sealed class BackupWriter(
             if (_piece.IsFullFor(entry, second))
             {
                 await PutPieceAsync(token);
+                if (node.Clock.GetElapsedTime(started) < PacedTime)
+                {
+                    await Task.Delay(PiecePause, node.Clock, token);
+                }
             }
 
             _piece.Add(entry, second);
