@@ -196,6 +196,7 @@ packages() {
   step packages tests/Compat/make-packages.sh && project_as_root Compat PackageTests --filter 'FullyQualifiedName~PackageTests'
 }
 
+echo "Building. The first build takes several minutes; each step is printed when it ends."
 if [ "${1:-}" = --quick ]; then quick; else everything; fi
 cat "$logs/failures"
 awk '{ passed += $1; failed += $2 } END { print passed + 0 " passed, " failed + 0 " failed"; exit failed > 0 }' "$logs/counts"
