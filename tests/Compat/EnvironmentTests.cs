@@ -141,6 +141,20 @@ public sealed class EnvironmentTests
         Assert.Equal(16 << 20, (int)settings["System.GC.Gen0MaxBudget"]!);
     }
 
+    /// <summary>On a starved machine, a thread with a lower priority stands still for seconds, and a collection waits for it.</summary>
+    [Fact]
+    public async Task All_threads_have_the_same_priority()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        await node.Start().WhenReadyAsync();
+
+        var threads = await Command.RunAsync("ps", "-L", "-o", "ni=,comm=", "-p", $"{node.Process!.Pid}");
+
+        Assert.Contains("recorder", threads, StringComparison.Ordinal);
+        Assert.Single(threads.TrimEnd().Split('\n').DistinctBy(thread => thread.TrimStart().Split(' ')[0]));
+    }
+
     private static PutRequest Put(string key, int valueBytes) =>
         new() { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFrom(new byte[valueBytes]) };
 
