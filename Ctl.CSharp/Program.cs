@@ -2,5 +2,5 @@
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 
-using var brokenPipe = BrokenPipe.ExitWithReader();
+BrokenPipe.ExitWithReader();
 return await Application.RunAsync(args);

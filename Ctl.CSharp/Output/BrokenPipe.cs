@@ -15,16 +15,19 @@ internal static partial class BrokenPipe
     private const short Writable = 0x4;
 
     /// <summary>Ends the process when it writes output that nobody reads, as in <c>kvctl watch k | head -1</c>.</summary>
-    public static IDisposable? ExitWithReader()
+    public static void ExitWithReader()
     {
         if (OperatingSystem.IsWindows())
         {
-            return null;
+            return;
         }
 
         // .NET installs no handler for a signal that is ignored.
         _ = SetHandler(Signal, 0);
-        return PosixSignalRegistration.Create((PosixSignal)Signal, static context => context.Cancel = !IsOutputClosed());
+        var handler = PosixSignalRegistration.Create((PosixSignal)Signal, static context => context.Cancel = !IsOutputClosed());
+
+        // Keep it until the process exits, because connections still write while they close.
+        _ = GCHandle.Alloc(handler);
     }
 
     private static bool IsOutputClosed()
