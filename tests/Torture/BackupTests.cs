@@ -18,8 +18,9 @@ public sealed partial class BackupTests : IDisposable
     /// <summary>How long before each second its read begins.</summary>
     private static readonly TimeSpan Early = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>For each second, a read of all keys that a client could have made. The restored states are its responses.</summary>
-    private readonly Dictionary<long, Operation> _reads = [];
+    /// <summary>For each second, a read of all keys that a client could have made. The restored states are its responses. With it,
+    /// a time of the history just after the second began.</summary>
+    private readonly Dictionary<long, (Operation Read, long Begun)> _reads = [];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-backup-").FullName;
 
@@ -36,8 +37,12 @@ public sealed partial class BackupTests : IDisposable
 
         var latest = await RestoreAsync();
         Assert.True(destroyed - latest.Second <= 10, $"{destroyed - latest.Second} seconds are missing");
-        await Parallel.ForEachAsync(_reads, new ParallelOptions { MaxDegreeOfParallelism = 2 }, async (read, _) =>
-            (read.Value.Outcome, read.Value.Reply) = (Outcome.Ok, await ReadAsync("--at", Text(read.Key))));
+        await Parallel.ForEachAsync(_reads, new ParallelOptions { MaxDegreeOfParallelism = 2 }, async (second, _) =>
+        {
+            var (read, begun) = second.Value;
+            (read.Outcome, read.Reply) = (Outcome.Ok, await ReadAsync("--at", Text(second.Key)));
+            Assert.DoesNotContain(history.Operations, later => later.CallTime > begun && later.Reply is PutReply put && put.Revision <= read.Reply.Revision);
+        });
 
         var report = HistoryCheck.Run(history);
         Assert.True(report.IsGood, $"seed {seed}: {report}");
@@ -56,7 +61,7 @@ public sealed partial class BackupTests : IDisposable
         using var load = new Load(context, random, new LoadSize(Keys: 6, Leases: 1, Locks: 1, Followers: 1, RandomWatchers: 0));
         while (_reads.Count < RestoreCount)
         {
-            await RecordSecondAsync(history);
+            await RecordSecondAsync(history, clients[0]);
         }
 
         // The last seconds may be missing in the backup.
@@ -98,17 +103,35 @@ public sealed partial class BackupTests : IDisposable
         MessageMapping.Of(JsonParser.Default.Parse<RangeResponse>(await Command.RunAsync(Tools.KvNode, ["backup", "keys", Backup, .. point])));
 
     /// <summary>Records a read that is in progress when the next second begins. It has no response yet.</summary>
-    private async Task RecordSecondAsync(History history)
+    private async Task RecordSecondAsync(History history, Client client)
     {
         var next = DateTimeOffset.FromUnixTimeSeconds((DateTimeOffset.UtcNow + Early).ToUnixTimeSeconds() + 1);
         await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (next - Early - DateTimeOffset.UtcNow).Ticks)));
         var read = history.Call(0, new ReadRange(KeyRange.All), WorkloadContext.Now, $"backup at {Text(next.ToUnixTimeSeconds())}");
         var isInTime = DateTimeOffset.UtcNow < next;
         SpinWait.SpinUntil(() => DateTimeOffset.UtcNow >= next);
+        var begun = WorkloadContext.Now;
+
+        // The backup includes writes that were in the leader's log by now, but not yet committed. The read lasts until they are.
+        await Eventually.Holds(() => TryCommitAsync(client), "the log is committed");
         history.Fail(read, "not restored", WorkloadContext.Now);
         if (isInTime)
         {
-            _reads.Add(next.ToUnixTimeSeconds(), read);
+            _reads.Add(next.ToUnixTimeSeconds(), (read, begun));
+        }
+    }
+
+    /// <summary>Commits an entry that changes nothing.</summary>
+    private static async Task<bool> TryCommitAsync(Client client)
+    {
+        try
+        {
+            await client.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = ByteString.CopyFromUtf8("no such key") });
+            return true;
+        }
+        catch (Grpc.Core.RpcException)
+        {
+            return false;
         }
     }
 
