@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Kv.Node.Platform;
 
 namespace Kv.Ctl.Output;
 
@@ -23,7 +24,7 @@ internal static partial class BrokenPipe
         }
 
         // .NET installs no handler for a signal that is ignored.
-        _ = SetHandler(Signal, 0);
+        IgnoredSignals.Restore(Signal);
         var handler = PosixSignalRegistration.Create((PosixSignal)Signal, static context => context.Cancel = !IsOutputClosed());
 
         // Keep it until the process exits, because connections still write while they close.
@@ -35,9 +36,6 @@ internal static partial class BrokenPipe
         var output = new PollRequest { Descriptor = StandardOutput, Events = Writable };
         return Poll(ref output, 1, 0) == 1 && (output.Result & Closed) != 0;
     }
-
-    [LibraryImport("libc", EntryPoint = "signal")]
-    private static partial nint SetHandler(int signal, nint handler);
 
     [LibraryImport("libc", EntryPoint = "poll")]
     private static partial int Poll(ref PollRequest requests, nuint count, int milliseconds);

@@ -24,10 +24,13 @@ internal static partial class IgnoredSignals
         {
             if ((ignored >> (signal - 1) & 1) != 0)
             {
-                _ = SetAction(signal, action: 0);
+                Restore(signal);
             }
         }
     }
+
+    /// <summary>Restores the default action of one signal on Unix.</summary>
+    public static void Restore(int signal) => _ = SetAction(signal, action: 0);
 
     [LibraryImport("libc", EntryPoint = "signal")]
     private static partial nint SetAction(int signal, nint action);
