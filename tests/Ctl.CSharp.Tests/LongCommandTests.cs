@@ -100,6 +100,7 @@ public sealed class LongCommandTests(Servers servers)
         await _ctl.RunAsync("put", "app/new", "2");
         await _ctl.RunAsync("del", "app/gone");
         await HoldsAsync("copy/new\n2\ncopy/old\n1\n");
+        Assert.Equal(130, (await copy.InterruptAsync()).ExitCode);
 
         Task HoldsAsync(string expected) => Eventually.Holds(
             async () => await mirror.RunAsync("get", "copy/", "--prefix") == expected, $"the mirror has {expected}");

@@ -31,8 +31,17 @@ internal sealed class RunningCommand : IDisposable
     private string Printed => Encoding.UTF8.GetString(_output);
 
     /// <summary>Writes to standard input, unless the command has exited.</summary>
-    public Task TypeAsync(string text) =>
-        _process.StandardInput.WriteAsync(text).ContinueWith(static written => _ = written.Exception, TaskScheduler.Default);
+    public async Task TypeAsync(string text)
+    {
+        try
+        {
+            await _process.StandardInput.WriteAsync(text);
+        }
+        catch (IOException)
+        {
+            // The exit code and the output tell the test why.
+        }
+    }
 
     /// <summary>Waits until the command exits, or has printed something that contains the text.</summary>
     public Task WhenPrintedAsync(string text = "") => Eventually.Holds(

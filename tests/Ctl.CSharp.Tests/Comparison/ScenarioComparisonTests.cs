@@ -45,10 +45,11 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     {
         await RunAsync(Tools.NewEtcdCtl, url, "put typed/key value");
         using var watch = Start(program, url, $"watch -i --write-out={format}");
-        await watch.TypeAsync($"watch typed/ --prefix --rev={await new Cli(url).RevisionAsync()}\n");
+        var revision = await new Cli(url).RevisionAsync();
+        await watch.TypeAsync($"watch typed/ --prefix --rev={revision}\n");
         await watch.WhenPrintedAsync();
         await watch.TypeAsync("\nwatch\nnonsense\nprogress\n");
-        await watch.WhenPrintedAsync("progress notify");
+        await watch.WhenPrintedAsync($"progress notify: {revision}\n");
         return Text(await watch.FinishAsync());
     });
 
@@ -66,7 +67,7 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
 
     /// <summary>Uses etcdctl 3.4, which has the v2 API.</summary>
     [Theory]
-    [InlineData("/program", "exec-watch --after-index 1 --recursive /program -- printenv ETCD_WATCH_ACTION ETCD_WATCH_KEY ETCD_WATCH_VALUE", "set\n/program/k\nv\n")]
+    [InlineData("/program", "exec-watch --after-index 1 --recursive /program -- printenv ETCD_WATCH_MODIFIED_INDEX ETCD_WATCH_ACTION ETCD_WATCH_KEY ETCD_WATCH_VALUE", "set\n/program/k\nv\n")]
     [InlineData("/simple", "watch --forever --recursive --after-index 1 /simple", "[set] /simple/k\nv\n")]
     [InlineData("/extended", "-o extended watch --forever --after-index 1 /extended/k", "\nv\n")]
     [InlineData("/json", "-o json watch --forever --after-index 1 /json/k", "}\n")]
