@@ -345,9 +345,8 @@ internal sealed class NodeEngine : IAsyncDisposable
 
     private RaftOptions NewRaftOptions()
     {
-        // One tick is one heartbeat interval. The seed only needs to differ between members and runs.
-        var electionTicks = (int)Math.Ceiling(Context.Options.ElectionTimeout / Context.Options.HeartbeatInterval);
-        return new RaftOptions(Context.MemberId, electionTicks, 1, Context.MemberId ^ (ulong)Context.Host.Clock.GetUtcNow().Ticks)
+        // The seed only needs to differ between members and runs.
+        return new RaftOptions(Context.MemberId, Context.Options.ElectionTicks, 1, Context.MemberId ^ (ulong)Context.Host.Clock.GetUtcNow().Ticks)
         {
             PreVote = Context.Options.PreVote,
             LogNamesMembers = _storage.State.Etcd is not null,

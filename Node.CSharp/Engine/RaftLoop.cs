@@ -30,6 +30,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
     private readonly Leadership _leadership;
     private readonly CallerDeadlines _deadlines;
     private readonly StaleProposals _stale;
+    private readonly SlowLeader _slowLeader;
     private readonly StepOutput _output = new();
     private readonly List<ReadOnlyMemory<byte>> _batch = [];
     private readonly List<ReadOnlyMemory<byte>> _leaderOnly = [];
@@ -46,6 +47,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         (_log, _applier, _snapshots, _network, _guard, _leadership) = (log, applier, snapshots, network, guard, leadership);
         _deadlines = new CallerDeadlines(proposals, network, node.Clock);
         _stale = new StaleProposals(proposals);
+        _slowLeader = new SlowLeader(node.Options.ElectionTicks);
         leadership.SetConfiguration(applier.State.Configuration);
     }
 
@@ -61,7 +63,11 @@ internal sealed class RaftLoop : IWork, IEffectSink
         var ticks = Math.Min(_mailbox.TakeTicks(), CatchUpTicksMax);
         for (var i = 0; i < ticks; i++)
         {
-            Step(Input.Tick);
+            if (_leadership.IsHere || _slowLeader.Tick())
+            {
+                Step(Input.Tick);
+            }
+
             OnTick();
         }
 
@@ -228,7 +234,12 @@ internal sealed class RaftLoop : IWork, IEffectSink
                 _snapshots.Forget(install.Mark);
             }
 
-            _hasHeardLeader |= received.Message.From == led;
+            if (received.Message.From == led)
+            {
+                _hasHeardLeader = true;
+                _slowLeader.Heard();
+            }
+
             if (received.Message.Body.IsTimeoutNow)
             {
                 _leadership.Asked(received.Message.Term);
@@ -239,6 +250,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         if (isChanged || (input is Input.PeerUnreachable { Peer: var lost } && lost == led))
         {
             _leadership.History.Add(before, input);
+            _slowLeader.Forget();
         }
 
         if (isChanged && _leadership.Leader != 0)

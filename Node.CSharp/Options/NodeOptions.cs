@@ -59,6 +59,9 @@ internal sealed record NodeOptions
 
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromMilliseconds(1000);
 
+    /// <summary>The election timeout in Raft's ticks, which are heartbeat intervals.</summary>
+    public int ElectionTicks => (int)Math.Ceiling(ElectionTimeout / HeartbeatInterval);
+
     /// <summary>Number of applied entries after which a snapshot is due.</summary>
     public ulong SnapshotCount { get; init; } = 10_000;
 

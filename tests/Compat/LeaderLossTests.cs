@@ -1,4 +1,4 @@
-// Tests clients that require a leader, such as Kubernetes' API server, while there is none.
+// Tests how soon members give up their leader, and what clients that require one, such as Kubernetes' API server, see meanwhile.
 using System.Diagnostics;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -42,6 +42,42 @@ public sealed class LeaderLossTests
 
         others[1].Process!.Resume();
         await Eventually.Holds(async () => await TryWatchAsync(client) is null, "watches are opened again");
+    }
+
+    [Fact]
+    public async Task A_leader_that_was_late_before_is_replaced_only_after_two_election_timeouts()
+    {
+        var timeout = TimeSpan.FromSeconds(3);
+        using var cluster = await TestCluster.StartAsync(3, "--election-timeout", $"{timeout.TotalMilliseconds}");
+        Node leader;
+        long heard;
+        bool hasSurvived;
+        do
+        {
+            leader = await cluster.LeaderAsync();
+            using var client = new Client(leader.ClientUrl);
+            var term = (await client.Maintenance.StatusAsync(new StatusRequest())).RaftTerm;
+            leader.Process!.Pause();
+            await Task.Delay(timeout / 3);
+            heard = Stopwatch.GetTimestamp();
+            leader.Process.Resume();
+            var revision = await client.RevisionAsync();
+            await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k") });
+            foreach (var node in cluster.Nodes)
+            {
+                using var member = new Client(node.ClientUrl);
+                await Eventually.Holds(async () => await member.RevisionAsync() > revision, "every member has heard from the leader");
+            }
+
+            // On a busy machine, the pause may have lasted long enough for an election.
+            hasSurvived = await client.LeadsAsync() && (await client.Maintenance.StatusAsync(new StatusRequest())).RaftTerm == term;
+        }
+        while (!hasSurvived);
+
+        leader.Process.Pause();
+        await TestCluster.LeaderAsync([.. cluster.Nodes.Where(node => node != leader)]);
+
+        Assert.InRange(Stopwatch.GetElapsedTime(heard), 1.85 * timeout, TimeSpan.MaxValue);
     }
 
     /// <summary>Opens and closes a watch.</summary>
