@@ -14,7 +14,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 POWERSHELL_TELEMETRY_OPTOUT
 export MSBUILDDISABLENODEREUSE=1
 # Tune .NET for short runs of many processes:
 # - no profile-guided optimization, which takes a quarter of the compilers' time
-# - recompile methods after 1,000 calls (3E8) instead of 30, which saves a third of a member's CPU time in its first seconds
+# - recompile methods after 1,000 calls (3E8) instead of 30, or 200 in kvnode, which saves CPU time in the first seconds
 # - no write protection for compiled code, which takes 5% of the startup time; no spinning of idle threads, a third of an idle
 #   member's CPU time
 runtime=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3E8 DOTNET_EnableWriteXorExecute=0
