@@ -17,27 +17,24 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
     private readonly CancellationTokenSource _unbound = new();
     private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RequestDelegate _serve;
-    private int _unanswered;
+    private readonly Queue<(string Path, string Body)> _calls;
     private bool _isAccepted;
 
-    private LocalHttp(RequestDelegate serve, int calls) => (_serve, _unanswered) = (serve, calls);
+    private LocalHttp(RequestDelegate serve, (string Path, string Body)[] calls) => (_serve, _calls) = (serve, new(calls));
 
     EndPoint IConnectionListener.EndPoint { get; } = new IPEndPoint(IPAddress.Loopback, 0);
 
+    private string NextHeaders =>
+        _calls.TryPeek(out var call) ? $"POST {call.Path} HTTP/1.1\r\nHost: local\r\nContent-Length: {call.Body.Length}\r\n\r\n" : "";
+
     /// <summary>Posts JSON bodies one after the other. Completes when all responses have arrived, and ignores them.</summary>
-    public static async Task CallAsync(RequestDelegate serve, IServiceProvider services, params (string Path, string Body)[] calls)
+    /// <param name="options">Settings with one address, which is not opened.</param>
+    public static async Task CallAsync(RequestDelegate serve, KestrelServerOptions options, params (string Path, string Body)[] calls)
     {
-        var local = new LocalHttp(serve, calls.Length);
-        var options = new KestrelServerOptions { ApplicationServices = services };
-        options.Listen(new IPEndPoint(IPAddress.Loopback, 0), static port => port.Protocols = HttpProtocols.Http1);
+        var local = new LocalHttp(serve, calls);
         using var server = new KestrelServer(Microsoft.Extensions.Options.Options.Create(options), local, NullLoggerFactory.Instance);
         await server.StartAsync(local, CancellationToken.None);
-        foreach (var (path, body) in calls)
-        {
-            await local._requests.Writer.WriteAsync(Encoding.ASCII.GetBytes(
-                $"POST {path} HTTP/1.1\r\nHost: local\r\nContent-Length: {body.Length}\r\n\r\n{body}"));
-        }
-
+        await local.SendAsync(local.NextHeaders);
         await local._answered.Task;
         await server.StopAsync(CancellationToken.None);
     }
@@ -66,13 +63,21 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
 
     HttpContext IHttpApplication<HttpContext>.CreateContext(IFeatureCollection features) => new DefaultHttpContext(features);
 
-    Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context) => _serve(context);
+    async Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context)
+    {
+        // Like many clients, send the body after the headers, so that the server has to wait for it.
+        var serving = _serve(context);
+        await SendAsync(_calls.Dequeue().Body + NextHeaders);
+        await serving;
+    }
 
     void IHttpApplication<HttpContext>.DisposeContext(HttpContext context, Exception? error)
     {
-        if (--_unanswered == 0)
+        if (_calls.Count == 0)
         {
             _answered.SetResult();
         }
     }
+
+    private ValueTask<FlushResult> SendAsync(string text) => _requests.Writer.WriteAsync(Encoding.ASCII.GetBytes(text));
 }

@@ -40,7 +40,7 @@ internal static class NodeHost
     public static async Task<int> RunAsync(LoadedOptions loaded, StopSignals stop)
     {
         var warmUp = Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
-            ? Task.CompletedTask
+            ? Task.FromResult(Task.CompletedTask)
             : Task.Run(() => WarmUp.RunAsync(new NodeMetrics()));
         using var loggers = LoggerFactory.Create(logging => logging.AddNodeLog(loaded.Options));
         var logger = loggers.CreateLogger("Kv.Node");
@@ -68,7 +68,7 @@ internal static class NodeHost
     }
 
     private static async Task<int> RunNodeAsync(
-        NodeOptions options, Task warmUp, ILoggerFactory loggers, ILogger logger, StopSignals stop)
+        NodeOptions options, Task<Task> warmUp, ILoggerFactory loggers, ILogger logger, StopSignals stop)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completions);
@@ -151,7 +151,7 @@ internal static class NodeHost
 
     /// <summary>Serves until the token is cancelled.</summary>
     private static async Task ServeAsync(
-        NodeParts node, NodeOptions options, Task warmUp, ServiceManager manager, ILogger logger, CancellationToken stop)
+        NodeParts node, NodeOptions options, Task<Task> warmUp, ServiceManager manager, ILogger logger, CancellationToken stop)
     {
         try
         {
@@ -168,6 +168,9 @@ internal static class NodeHost
             ThreadLimit.Apply();
             logger.Ready(node.ClientAddresses);
             manager.Ready(() => node.Engine.Context.Heartbeats.SinceLast);
+            // The client port and the end of the warm-up leave further objects.
+            await warmUp.Unwrap().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            WarmUp.PromoteObjects();
             await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

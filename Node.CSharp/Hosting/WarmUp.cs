@@ -8,6 +8,7 @@ using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Protos;
 using Kv.Node.Storage.Snapshots;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -18,7 +19,7 @@ namespace Kv.Node.Hosting;
 /// appear in data, metrics, traces or logs.</summary>
 internal static class WarmUp
 {
-    private static readonly Uri[] Nowhere = [new("http://localhost:0")];
+    private static readonly Uri[] Nowhere = [new("http://127.0.0.1:0")];
 
     /// <summary>Completes when later calls are fast.</summary>
     /// <returns>A task that completes when the temporary member has stopped.</returns>
@@ -30,7 +31,10 @@ internal static class WarmUp
         {
             InitialAdvertisePeerUrls = Nowhere,
             InitialCluster = [new InitialMember(new NodeOptions().Name, Nowhere)],
+            ListenClientUrls = Nowhere,
             RecorderBytes = 0,
+            // On an overloaded machine, the first call is also the first one that is logged as slow.
+            WarningRequestDuration = TimeSpan.FromTicks(1),
         };
         var peers = new PeerOptions { MemberId = 0, ClusterId = 0 };
         var questions = new PeerClient(peers);
@@ -41,7 +45,7 @@ internal static class WarmUp
         engine.Start();
         await engine.PublishAsync(CancellationToken.None);
         var services = new ServiceCollection()
-            .AddLogging()
+            .AddLogging(logging => logging.AddNodeLog(options, Stream.Null, TimeProvider.System))
             .AddSingleton<IHostApplicationLifetime, ApplicationLifetime>()
             .AddClientApi(engine)
             .BuildServiceProvider();
@@ -52,12 +56,14 @@ internal static class WarmUp
             NullLogger.Instance,
             services.GetRequiredService<RpcCatalog>().All,
             services.GetRequiredService<StreamCatalog>().All));
-        await CallAsync(client);
+        var kestrel = new KestrelServerOptions { ApplicationServices = services };
+        kestrel.ListenClients(options, tls: null, NullLogger.Instance);
         await LocalHttp.CallAsync(
             services.GetRequiredService<ClientHttp>().HandleAsync,
-            services,
+            kestrel,
             ("/v3/kv/put", """{"key":"a2V5","value":"a2V5"}"""),
             ("/v3/kv/range", """{"key":"a2V5"}"""));
+        await CallAsync(client);
         return StopAsync();
 
         async Task StopAsync()
@@ -116,9 +122,14 @@ internal static class WarmUp
         await client.CallAsync("/etcdserverpb.KV/Put", put);
         await client.CallAsync("/etcdserverpb.KV/Txn", new TxnRequest
         {
-            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = 2 } },
+            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = 3 } },
             Success = { new RequestOp { RequestPut = put } },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
+        });
+        // Enough keys to split the nodes of the store's trees.
+        await client.CallAsync("/etcdserverpb.KV/Txn", new TxnRequest
+        {
+            Success = { Enumerable.Range(0, 128).Select(i => new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFrom((byte)i) } }) },
         });
         await client.CallAsync("/etcdserverpb.KV/Range", new RangeRequest { Key = key });
         await client.CallAsync("/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = 1 });
