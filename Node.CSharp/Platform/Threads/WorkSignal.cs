@@ -21,8 +21,8 @@ internal sealed class WorkSignal : IDisposable
     private const int Pending = 2;
 
     /// <summary>A thread that waits for work spins for a few microseconds before it sleeps, because under load the next batch
-    /// arrives soon.</summary>
-    private readonly ManualResetEventSlim _wake = new(false, spinCount: 20);
+    /// arrives soon. With more than 10 rounds it would also yield, which costs a whole time slice on a busy machine.</summary>
+    private readonly ManualResetEventSlim _wake = new(false, spinCount: 10);
     private int _state;
     private volatile Action? _run;
     private volatile Action<Exception>? _onFault;
