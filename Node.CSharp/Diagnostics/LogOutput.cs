@@ -14,7 +14,7 @@ internal sealed class LogOutput : WriteOnlyStream
     /// <summary>How long <see cref="Dispose"/> waits for the last lines.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly Counter LinesDropped = Metrics.CreateCounter(
+    public static readonly Counter LinesDropped = Metrics.CreateCounter(
         "kv_log_dropped_lines_total", "Log lines dropped because an output was blocked or too slow.");
 
     private readonly string _name;

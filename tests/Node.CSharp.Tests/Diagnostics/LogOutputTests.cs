@@ -1,14 +1,11 @@
 using System.Text;
 using Kv.Node.Diagnostics;
-using Prometheus;
 using Xunit;
 
 namespace Kv.Node.Tests.Diagnostics;
 
 public sealed class LogOutputTests
 {
-    private static readonly Counter Dropped = Metrics.CreateCounter("kv_log_dropped_lines_total", "");
-
     [Fact]
     public async Task Lines_for_a_blocked_output_are_dropped_and_counted()
     {
@@ -16,7 +13,7 @@ public sealed class LogOutputTests
         var line = Encoding.ASCII.GetBytes(new string('x', (1 << 20) - 1) + "\n");
         using var pipe = new Pipe();
         using var output = new LogOutput("stderr", pipe, LogFormat.Of("console"));
-        var before = Dropped.Value;
+        var before = LogOutput.LinesDropped.Value;
         output.Write("first\n"u8);
         await Eventually.Holds(() => pipe.IsBlocked, "the output is blocked");
 
@@ -25,7 +22,7 @@ public sealed class LogOutputTests
             output.Write(line);
         }
 
-        Assert.InRange(Dropped.Value - before, 3, double.MaxValue);
+        Assert.InRange(LogOutput.LinesDropped.Value - before, 3, double.MaxValue);
         pipe.StartReading();
         await Eventually.Holds(() => pipe.Lines.Length == 10, "the remaining lines are written");
         Assert.Equal([5, .. Enumerable.Repeat(line.Length - 1, 8)], pipe.Lines[..^1].Select(text => text.Length));
