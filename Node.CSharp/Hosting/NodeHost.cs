@@ -170,6 +170,7 @@ internal static class NodeHost
             manager.Ready(() => node.Engine.Context.Heartbeats.SinceLast);
             // The client port and the end of the warm-up leave further objects.
             await warmUp.Unwrap().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            stop.ThrowIfCancellationRequested();
             WarmUp.PromoteObjects();
             await Task.Delay(Timeout.InfiniteTimeSpan, stop);
         }

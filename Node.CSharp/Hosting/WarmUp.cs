@@ -58,6 +58,7 @@ internal static class WarmUp
             services.GetRequiredService<StreamCatalog>().All));
         var kestrel = new KestrelServerOptions { ApplicationServices = services };
         kestrel.ListenClients(options, tls: null, NullLogger.Instance);
+        // JSON comes first, because only one slow call per second is logged.
         await LocalHttp.CallAsync(
             services.GetRequiredService<ClientHttp>().HandleAsync,
             kestrel,
@@ -120,6 +121,7 @@ internal static class WarmUp
         var put = new PutRequest { Key = key, Value = key };
         await client.CallAsync("/etcdserverpb.Watch/Watch", new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key } });
         await client.CallAsync("/etcdserverpb.KV/Put", put);
+        // The comparison succeeds: that was the second put, after the one in JSON.
         await client.CallAsync("/etcdserverpb.KV/Txn", new TxnRequest
         {
             Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = 3 } },
