@@ -52,8 +52,10 @@ public sealed class LeaderLossTests
         Node leader;
         long heard;
         bool hasSurvived;
+        var attempts = 0;
         do
         {
+            Assert.True(++attempts <= 10, "a third of an election timeout without heartbeats caused an election every time");
             leader = await cluster.LeaderAsync();
             using var client = new Client(leader.ClientUrl);
             var term = (await client.Maintenance.StatusAsync(new StatusRequest())).RaftTerm;
