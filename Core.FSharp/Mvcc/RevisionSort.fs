@@ -53,49 +53,114 @@ module private RadixSort =
 
         sorted
 
+/// A row with its position. Sorting needs no access to its page, which would be a cache miss, and the garbage
+/// collector finds no references in it.
+[<Struct; NoEquality; NoComparison>]
+type private SortItem = {
+    Main: Revision
+    Sub: int64
+    PageNumber: int
+    KeyOffset: int
+    KeyLength: int
+}
+
+/// The rows in a range of revisions. It grows in chunks, so that they are never copied.
+[<Sealed>]
+type private SortRange() =
+    /// Chunks of this size are as large as pages, which later reuse their memory.
+    [<Literal>]
+    static let ChunkItemsMax = 1_024
+
+    let full = List<SortItem[]>()
+    let mutable chunk: SortItem[] = [||]
+    let mutable used = 0
+    let mutable count = 0
+
+    member _.Count = count
+
+    member _.Add(item: SortItem) : unit =
+        if used = chunk.Length then
+            let length = Math.Clamp(count, 16, ChunkItemsMax)
+            let isPinned = length = ChunkItemsMax
+            full.Add chunk
+            chunk <- GC.AllocateUninitializedArray<SortItem>(length, isPinned)
+            used <- 0
+
+        chunk[used] <- item
+        used <- used + 1
+        count <- count + 1
+
+    member _.CopyTo(target: SortItem[]) : unit =
+        let mutable at = 0
+
+        for part in full do
+            part.CopyTo(target, at)
+            at <- at + part.Length
+
+        Array.Copy(chunk, 0, target, at, used)
+
 /// Collects rows up to the revision `last`, and builds their history. They are first distributed over ranges
 /// of revisions, each of which can then be sorted within the processor's cache.
 [<Sealed>]
 type internal RevisionSort(last: Revision) =
     // At most 1,024 ranges of at least 256 revisions.
     let shift = max 8 (BitOperations.Log2(uint64 last) - 9)
-    let ranges = Array.init (int (last >>> shift) + 1) (fun _ -> List<RowRef>())
+    let ranges = Array.init (int (last >>> shift) + 1) (fun _ -> SortRange())
+    let pages = List<RowPage>()
     let history = TreeBuilder<RevisionKey, RevisionKey, RowRef, HistoryOrder>()
 
-    /// Adds the rows of a range to the history. Returns false if two have the same position.
+    /// Adds the first `count` items to the history. Returns false if two have the same position.
     [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
-    let append (rows: List<RowRef>) (first: Revision) : bool =
-        let mains = Array.zeroCreate<int64> rows.Count
-        let subs = Array.zeroCreate<int64> rows.Count
+    member private _.Append(items: SortItem[], count: int, first: Revision) : bool =
+        let mains = Array.zeroCreate<int64> count
+        let subs = Array.zeroCreate<int64> count
+        let order = Array.zeroCreate<int> count
 
-        for i in 0 .. rows.Count - 1 do
-            let row = rows[i]
-            mains[i] <- row.ModRevision - first
-            subs[i] <- row.SubRevision
+        for i in 0 .. count - 1 do
+            mains[i] <- items[i].Main - first
+            subs[i] <- items[i].Sub
+            order[i] <- i
 
         let mutable previous = -1
         let mutable isAscending = true
 
-        for i in Array.init rows.Count id |> RadixSort.by subs |> RadixSort.by mains do
+        for i in order |> RadixSort.by subs |> RadixSort.by mains do
             if previous >= 0 && mains[i] = mains[previous] && subs[i] = subs[previous] then
                 isAscending <- false
 
-            history.Add rows[i]
+            history.Add(RowRef(pages[items[i].PageNumber], items[i].KeyOffset, items[i].KeyLength))
             previous <- i
 
         isAscending
 
     /// Adds a row, whose revision and sub revision must not be negative.
     member _.Add(row: RowRef) : unit =
-        ranges[int (row.ModRevision >>> shift)].Add row
+        if
+            pages.Count = 0
+            || not (Object.ReferenceEquals(pages[pages.Count - 1], row.Page))
+        then
+            pages.Add row.Page
+
+        let item = {
+            Main = row.ModRevision
+            Sub = row.SubRevision
+            PageNumber = pages.Count - 1
+            KeyOffset = row.KeyOffset
+            KeyLength = row.KeyLength
+        }
+
+        ranges[int (item.Main >>> shift)].Add item
 
     /// The history; no value if two rows have the same position. Call it only once.
-    member _.Build() : HistoryTree voption =
+    member this.Build() : HistoryTree voption =
+        let largest = ranges |> Array.maxBy _.Count
+        let items = Array.zeroCreate<SortItem> largest.Count
         let mutable isAscending = true
 
-        for range in 0 .. ranges.Length - 1 do
-            isAscending <- isAscending && append ranges[range] (int64 range <<< shift)
-            ranges[range] <- null
+        for i in 0 .. ranges.Length - 1 do
+            ranges[i].CopyTo items
+            isAscending <- isAscending && this.Append(items, ranges[i].Count, int64 i <<< shift)
+            ranges[i] <- SortRange()
 
         if isAscending then
             ValueSome(HistoryTree.Build history)
