@@ -29,6 +29,9 @@ internal sealed partial class NodeStorage : IDisposable
     /// <summary>The state of the latest valid snapshot.</summary>
     public required StoreState State { get; set; }
 
+    /// <summary>The revision up to which all large values are in files.</summary>
+    public long ValuesMovedUpTo { get; init; }
+
     public required HardState HardState { get; init; }
 
     /// <summary>The log entries after the snapshot.</summary>
@@ -152,6 +155,7 @@ internal sealed partial class NodeStorage : IDisposable
                 Snapshots = snapshots,
                 Values = values,
                 State = loaded.State,
+                ValuesMovedUpTo = loaded.AreValuesInFiles ? loaded.State.Revision : 0,
                 HardState = hardState,
                 Entries = entries,
                 RevisionTimes = OpenTimes(options, disk, logger),

@@ -5,7 +5,8 @@ using Kv.Node.Storage.Values;
 namespace Kv.Node.Engine;
 
 /// <summary>Moves large values from memory to files in the background.</summary>
-internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueCopies copies)
+/// <param name="movedUpTo">Rows up to this revision are not searched, which would take seconds in a large store.</param>
+internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueCopies copies, long movedUpTo)
 {
     private readonly ValueOptions _options = values.Options;
     private readonly Lock _lock = new();
@@ -21,7 +22,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
     private long _freshBytes;
 
     /// <summary>Rows up to this one have been processed; null for none.</summary>
-    private Row? _last;
+    private Row? _last = StateRows.EndOf(movedUpTo);
 
     /// <summary>True if the disk is so slow or full that further large values could use up the memory.</summary>
     public bool IsBehind => Volatile.Read(ref _newBytes) > _options.BacklogBytes;

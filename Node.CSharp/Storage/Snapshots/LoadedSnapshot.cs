@@ -7,11 +7,13 @@ namespace Kv.Node.Storage.Snapshots;
 /// <param name="Mark">The snapshot's index, term and configuration, which the log covers.</param>
 /// <param name="Damaged">Newer damaged snapshots that were renamed, newest first. The caller logs them. No data is
 /// lost, because the log contains all entries after this snapshot.</param>
+/// <param name="AreValuesInFiles">False if large values may have stayed in memory.</param>
 internal sealed record LoadedSnapshot(
     SnapshotInfo Info,
     SnapshotMark Mark,
     StoreState State,
-    IReadOnlyList<DamagedSnapshot> Damaged);
+    IReadOnlyList<DamagedSnapshot> Damaged,
+    bool AreValuesInFiles);
 
 /// <param name="Index">Index of the last entry that the snapshot covers.</param>
 /// <param name="ValueBytes">Total size of the state's values that are in other files.</param>

@@ -100,7 +100,7 @@ internal sealed partial class SnapshotStore
         var state = Complete(reader, mark, clusterId)
             ?? throw new DamagedSnapshotException(path, length, "the state is incomplete");
         values?.Flush();
-        return new LoadedSnapshot(new SnapshotInfo(path, index, term, length, values?.ValueBytes ?? 0), mark, state, []);
+        return new LoadedSnapshot(new SnapshotInfo(path, index, term, length, values?.ValueBytes ?? 0), mark, state, [], values is not null);
     }
 
     /// <summary>Returns the state, or null if blocks are missing or the mark does not match it.</summary>

@@ -7,6 +7,10 @@ internal static class StateRows
 {
     private const int BatchRows = 1_024;
 
+    /// <summary>Returns a position for <see cref="RowsAfter"/> that lies between a revision and the next one.</summary>
+    public static Row EndOf(long revision) =>
+        new(default, default, createRevision: 0, revision + 1, subRevision: -1, version: 0, lease: 0, isTombstone: true);
+
     /// <summary>Returns the retained rows in the order of their revisions.</summary>
     /// <param name="last">The row to continue after; null to start at the first.</param>
     public static IEnumerable<Row> RowsAfter(this StoreState state, Row? last)

@@ -21,14 +21,16 @@ public sealed class ValueMoverTests
     private readonly FaultDisk _disk = new();
     private readonly ManualClock _clock = new();
     private readonly ValueCopies _copies;
-    private readonly ValueMover _mover;
+    private readonly Func<long, ValueMover> _newMover;
+    private ValueMover _mover;
 
     public ValueMoverTests()
     {
         var node = TestNode.Context(clock: _clock);
         var options = new ValueOptions { LargeBytes = ValueBytes, FreshBytes = 500, StepBytes = 1_000, FileBytes = 1_000, BacklogBytes = 2_500 };
         _copies = new ValueCopies(node);
-        _mover = new ValueMover(node, new ValueDirectory(_disk, Directory, options), _copies);
+        _newMover = movedUpTo => new ValueMover(node, new ValueDirectory(_disk, Directory, options), _copies, movedUpTo);
+        _mover = _newMover(0);
     }
 
     [Fact]
@@ -42,6 +44,17 @@ public sealed class ValueMoverTests
         Assert.Equal(Enumerable.Range(0, Puts).Select(i => i < 15), Rows(state).Select(row => row.Place is not null));
         Assert.Equal(2, _disk.Paths().Length);
         Assert.Equal(hash, state.StateHash());
+    }
+
+    [Fact]
+    public async Task The_rows_of_the_snapshot_at_the_start_are_not_searched()
+    {
+        var state = State(Puts, ValueBytes);
+        _mover = _newMover(Rows(state).ElementAt(9).ModRevision);
+
+        state = await ConsiderAsync(state, 2_000);
+
+        Assert.Equal(Enumerable.Range(0, Puts).Select(i => i is >= 10 and < 15), Rows(state).Select(row => row.Place is not null));
     }
 
     [Theory]
