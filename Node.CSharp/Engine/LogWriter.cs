@@ -41,6 +41,8 @@ internal sealed class LogWriter : IWork
 
     public WorkSignal Signal { get; } = new();
 
+    public WrittenEntries Written { get; } = new();
+
     /// <inheritdoc cref="WriteAheadLog.Shortage"/>
     public DiskFailureException? Shortage => _log.Shortage;
 
@@ -152,6 +154,7 @@ internal sealed class LogWriter : IWork
         foreach (var batch in _batches)
         {
             entries += batch.Entries.Length;
+            Written.Add(batch.Entries);
             foreach (var message in batch.Messages)
             {
                 _send(message);

@@ -103,7 +103,7 @@ internal sealed class NodeEngine : IAsyncDisposable
 
         if (storage.Backup is { } destination)
         {
-            var log = new AppliedLog(storage.Disk, DataDirectory.Log(options));
+            var log = new AppliedLog(storage.Disk, DataDirectory.Log(options), _log.Written);
             var own = new BackupIdentity(identity.ClusterId, storage.Disk, DataDirectory.Backup(options), log);
             Backups = new BackupKeeper(Context, Store, Leadership, calls, network, destination, log, own);
             _snapshots.LimitRelease = index => _log.Shortage is null ? Backups.LimitRelease(index) : index;

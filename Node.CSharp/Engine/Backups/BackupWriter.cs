@@ -16,7 +16,7 @@ internal sealed class BackupWriter(
     private static readonly TimeSpan WaitForOthers = TimeSpan.FromSeconds(40);
 
     /// <summary>Pause between the pieces of an upload. Several seconds of log in one burst would slow down the member's clients.</summary>
-    private static readonly TimeSpan PiecePause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PiecePause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>An upload that takes longer than this no longer pauses, so that the backup does not fall behind.</summary>
     private static readonly TimeSpan PacedTime = TimeSpan.FromSeconds(2);

@@ -8,9 +8,9 @@ namespace Kv.Node.Storage.Log;
 /// however many entries there are.</summary>
 /// <remarks>The files also contain entries that were never committed and were replaced later. If the last requested
 /// entry has the term of the applied one, Raft guarantees that all entries before it match as well.</remarks>
-internal sealed class AppliedLog(IDisk disk, string directory)
+internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries written)
 {
-    /// <summary>The position after the last entry found, because reading usually continues there.</summary>
+    /// <summary>The position after the last entry read, because reading usually continues there.</summary>
     private Position? _last;
 
     /// <summary>Finds entries. They can be read once, before the log deletes them.</summary>
@@ -27,6 +27,12 @@ internal sealed class AppliedLog(IDisk disk, string directory)
 
         var start = _last is { } known && known.Index + 1 == first && files.Contains(known.Path) ? known : null;
         files = start is null ? files : files[files.IndexOf(start.Path)..];
+        if (written.Contains(first, last, term))
+        {
+            // Entries with the same index and term are equal, so the term identifies the final ones without a scan.
+            entries = Read(files, start, first, last, onlyTerm: term, replacements: []);
+            return LogCoverage.Complete;
+        }
 
         try
         {
@@ -34,7 +40,7 @@ internal sealed class AppliedLog(IDisk disk, string directory)
             var coverage = Scan(files, start, first, last, term, replacements);
             if (coverage == LogCoverage.Complete)
             {
-                entries = Read(files, start, first, last, replacements);
+                entries = Read(files, start, first, last, onlyTerm: null, replacements);
             }
 
             return coverage;
@@ -104,7 +110,6 @@ internal sealed class AppliedLog(IDisk disk, string directory)
             end = index;
             if (index == last && BinaryPrimitives.ReadUInt64LittleEndian(payload[8..]) == term)
             {
-                _last = records.PositionAfter(index);
                 return LogCoverage.Complete;
             }
         }
@@ -112,7 +117,8 @@ internal sealed class AppliedLog(IDisk disk, string directory)
         return LogCoverage.Pending;
     }
 
-    private IEnumerable<EntryView> Read(List<string> files, Position? start, ulong first, ulong last, List<(long Number, ulong Index)> replacements)
+    private IEnumerable<EntryView> Read(
+        List<string> files, Position? start, ulong first, ulong last, ulong? onlyTerm, List<(long Number, ulong Index)> replacements)
     {
         using var records = new RecordSequence(disk, files, start);
         for (var next = first; next <= last;)
@@ -122,9 +128,14 @@ internal sealed class AppliedLog(IDisk disk, string directory)
                 throw new DiskFailureException("read", directory, new IOException("the log was deleted while it was read"));
             }
 
-            yield return entry;
-            next++;
+            if (onlyTerm is null || entry.Term == onlyTerm)
+            {
+                yield return entry;
+                next++;
+            }
         }
+
+        _last = records.PositionAfter(last);
     }
 
     /// <summary>A position in the files after an entry.</summary>
@@ -167,7 +178,7 @@ internal sealed class AppliedLog(IDisk disk, string directory)
             return false;
         }
 
-        /// <summary>Returns the final version of an entry; null if the files no longer contain it.</summary>
+        /// <summary>Returns the next version of an entry that is not among the replaced ones; null if there is none.</summary>
         public EntryView? NextEntry(ulong index, List<(long Number, ulong Index)> replacements)
         {
             while (TryNext(out var type, out var payload))

@@ -9,6 +9,7 @@ namespace Kv.Node.Tests.Storage.Log;
 public sealed class AppliedLogTests
 {
     private readonly FaultDisk _disk = new();
+    private readonly WrittenEntries _written = new();
 
     /// <summary>Each step replaces some of the last entries, as after a change of leaders, and continues. The segments are small.</summary>
     [Fact]
@@ -16,7 +17,7 @@ public sealed class AppliedLogTests
     {
         var random = new Random(7);
         using var log = Create(_disk, SmallSegments with { SegmentBytes = 1 << 10 });
-        var reader = new AppliedLog(_disk, WalDirectory);
+        var reader = new AppliedLog(_disk, WalDirectory, _written);
         var all = new List<Entry>();
         ulong read = 0;
         for (ulong term = 1; term <= 60; term++)
@@ -39,8 +40,32 @@ public sealed class AppliedLogTests
         }
 
         Assert.True(read > 100);
-        Assert.Equal(LogCoverage.Complete, new AppliedLog(_disk, WalDirectory).Find(1, read, all[(int)read - 1].Term, out var whole));
+        Assert.Equal(LogCoverage.Complete, new AppliedLog(_disk, WalDirectory, _written).Find(1, read, all[(int)read - 1].Term, out var whole));
         Assert.Equal(Describe(all.Take((int)read)), Describe(whole.Select(entry => entry.Copy())));
+    }
+
+    /// <summary>A leader can also replace entries by those of an earlier term (figure 8 of the Raft paper).</summary>
+    [Theory]
+    [InlineData(1UL)]
+    [InlineData(3UL)]
+    public void The_newest_entries_are_told_from_replaced_ones_by_their_term(ulong replacedTerm)
+    {
+        using var log = Create(_disk);
+        var reader = new AppliedLog(_disk, WalDirectory, _written);
+        Entry[][] batches = [[.. Entries(1, 3, 1), .. Entries(4, 6, replacedTerm)], Entries(4, 1, 2), Entries(5, 3, 2)];
+        foreach (var batch in batches)
+        {
+            log.Append(Batch(batch));
+            log.Flush(sync: true);
+            _written.Add(batch);
+        }
+
+        Assert.False(_written.Contains(3, 7, 2));
+        Assert.Equal(LogCoverage.Pending, reader.Find(4, 8, 2, out _));
+        Assert.Equal(LogCoverage.Pending, reader.Find(4, 7, 4, out _));
+        Assert.True(_written.Contains(4, 7, 2));
+        Assert.Equal(LogCoverage.Complete, reader.Find(4, 7, 2, out var entries));
+        Assert.Equal(Describe([.. batches[1], .. batches[2]]), Describe(entries.Select(entry => entry.Copy())));
     }
 
     [Fact]
@@ -58,7 +83,7 @@ public sealed class AppliedLogTests
         long AllocatedBy(ulong last)
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
-            new AppliedLog(_disk, WalDirectory).Find(1, last, 1, out var entries);
+            new AppliedLog(_disk, WalDirectory, _written).Find(1, last, 1, out var entries);
             piece.Clear();
             foreach (var entry in entries)
             {
@@ -79,8 +104,10 @@ public sealed class AppliedLogTests
         using var log = Create(_disk);
         log.Append(Batch(Entries(1, 5)));
         log.Flush(sync: true);
-        var reader = new AppliedLog(_disk, WalDirectory);
+        var reader = new AppliedLog(_disk, WalDirectory, _written);
         Assert.Equal(LogCoverage.Pending, reader.Find(1, 6, 1, out _));
+        // A new member has not applied anything.
+        Assert.Equal(LogCoverage.Pending, reader.Find(1, 0, 0, out _));
         // Another leader has replaced entry 5, but only in memory.
         Assert.Equal(LogCoverage.Pending, reader.Find(1, 5, 2, out _));
     }
@@ -94,7 +121,7 @@ public sealed class AppliedLogTests
         log.Release(900);
         log.Append(Reset(Mark(2_000), Entries(2_001, 5)));
         log.Flush(sync: true);
-        var reader = new AppliedLog(_disk, WalDirectory);
+        var reader = new AppliedLog(_disk, WalDirectory, _written);
         Assert.Equal(LogCoverage.Deleted, reader.Find(1, 1_000, 1, out _));
         Assert.Equal(LogCoverage.Deleted, reader.Find(1_001, 2_005, 1, out _));
         Assert.Equal(LogCoverage.Complete, reader.Find(2_001, 2_005, 1, out var entries));
