@@ -133,6 +133,12 @@ internal static class WarmUp
         {
             Success = { Enumerable.Range(0, 128).Select(i => new RequestOp { RequestPut = new PutRequest { Key = ByteString.CopyFrom((byte)i) } }) },
         });
+        // Enough versions of one key to move them from an array to a tree.
+        for (var i = 0; i < 32; i++)
+        {
+            await client.CallAsync("/etcdserverpb.KV/Put", put);
+        }
+
         await client.CallAsync("/etcdserverpb.KV/Range", new RangeRequest { Key = key });
         await client.CallAsync("/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = 1 });
         await client.CallAsync("/etcdserverpb.KV/Compact", new CompactionRequest { Revision = 2 });
