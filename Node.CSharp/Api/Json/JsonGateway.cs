@@ -71,12 +71,11 @@ internal sealed partial class JsonGateway(
     {
         try
         {
+            // An error between reading and parsing the body would leave the read open, which closes the connection.
+            var origin = OriginOf(context);
             var reader = context.Request.BodyReader;
             var body = await ReadBodyAsync(reader, context.RequestAborted);
-            var response = await rpc.InvokeAsync(
-                request => Fill(request, reader, body),
-                OriginOf(context),
-                context.RequestAborted);
+            var response = await rpc.InvokeAsync(request => Fill(request, reader, body), origin, context.RequestAborted);
             await WriteAsync(context, response);
         }
         catch (RpcException e)

@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Text;
 using System.Text.Json;
 using Xunit;
 
@@ -39,6 +41,21 @@ public sealed class JsonApiTests(NodeFixture fixture) : IClassFixture<NodeFixtur
         Assert.Equal(status, (int)response.StatusCode);
         using var json = JsonDocument.Parse(await response.Content.ReadAsStringAsync());
         Assert.Equal(error, json.RootElement.TryGetProperty("message", out var message) ? message.GetString() : null);
+    }
+
+    [Theory]
+    [InlineData("-1S")]
+    [InlineData("1x")]
+    public async Task A_refused_timeout_leaves_the_connection_open(string timeout)
+    {
+        using var client = new TcpClient();
+        await client.ConnectAsync(_node.Http.BaseAddress!.Host, _node.Http.BaseAddress.Port);
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(
+            $"POST /v3/kv/range HTTP/1.1\r\nHost: kv\r\nGrpc-Timeout: {timeout}\r\nContent-Length: 2\r\n\r\n{{}}"
+            + "GET /version HTTP/1.1\r\nHost: kv\r\nConnection: close\r\n\r\n"));
+
+        using var responses = new StreamReader(client.GetStream());
+        Assert.Contains("etcdserver", await responses.ReadToEndAsync(), StringComparison.Ordinal);
     }
 
     [Theory]
