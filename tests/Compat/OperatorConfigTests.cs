@@ -111,8 +111,12 @@ public sealed class OperatorConfigTests : IDisposable
     {
         var (one, other) = (In("one.log"), In("other.log"));
         using var cluster = await TestCluster.StartAsync(1, "--log-outputs", $"stderr,{one},{other}");
-        Assert.Contains("ready to serve client requests", await File.ReadAllTextAsync(one), StringComparison.Ordinal);
-        Assert.Equal(await File.ReadAllTextAsync(one), await File.ReadAllTextAsync(other));
+        // Each output is written in the background.
+        await Eventually.Holds(
+            () => File.ReadAllText(one) is var text
+                && text.Contains("ready to serve client requests", StringComparison.Ordinal)
+                && text == File.ReadAllText(other),
+            "both files have the whole log");
 
         using var refused = ServerProcess.Start(Tools.KvNode, ["--data-dir", In("x"), "--log-outputs", In("no/such/file")]);
         Assert.Equal(1, await refused.WhenExitedAsync());

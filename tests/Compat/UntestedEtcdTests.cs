@@ -65,7 +65,7 @@ public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
 
         Assert.Contains("in sync with leader", early.Error, StringComparison.Ordinal);
         await Membership.PromoteAsync(_etcd.ClientUrl, _own);
-        Assert.Contains("the data matches the etcd members", _own.Process.Log, StringComparison.Ordinal);
+        await _own.Process.WhenLoggedAsync("the data matches the etcd members");
         await EtcdCtl.RunAsync(_own.ClientUrl, "put", "k", "by a voter");
     }
 
