@@ -124,7 +124,8 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
         },
         "a slow node is not reported as dead");
 
-    /// <summary>Delays the responses until the page reports it, and returns everything that the page says about the node.</summary>
+    /// <summary>Delays the responses, and returns everything that the page says about the node. The first response also waits until
+    /// the page reports the delay, because the page's limit depends on how long the previous response took.</summary>
     private static async Task<string> DelayedAsync(IPage page, TimeSpan pause)
     {
         await Assertions.Expect(page.Locator("header")).ToContainTextAsync("healthy");
@@ -135,12 +136,13 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
               new MutationObserver(() => window.said += document.querySelector('.silence')?.textContent ?? '').observe(document.body, { childList: true, subtree: true });
             }
             """);
+        var reported = Eventually.Holds(() => page.EvaluateAsync<bool>("said.includes('n1 is slow to respond.')"), "the page reports the delay");
         await page.RouteAsync("**/console/api/cluster*", async route =>
         {
-            await Task.Delay(pause);
+            await Task.WhenAll(reported, Task.Delay(pause));
             await route.ContinueAsync();
         });
-        await Assertions.Expect(page.Locator(".silence")).ToContainTextAsync("n1 is slow to respond.");
+        await reported;
         await Assertions.Expect(page.Locator(".silence")).ToBeHiddenAsync();
         await Assertions.Expect(page.Locator("header")).ToContainTextAsync("Slow to respond");
         await page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
