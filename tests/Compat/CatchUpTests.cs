@@ -31,7 +31,7 @@ public sealed class CatchUpTests
         }
 
         await DurabilityTests.AssertSame(cluster);
-        Assert.Contains("snapshot", follower.Process!.Log, StringComparison.OrdinalIgnoreCase);
+        await follower.Process!.WhenLoggedAsync("snapshot received from");
         using var client = new Client(follower.ClientUrl);
         var found = await client.ReadAllAsync("k/");
         Assert.All(writer.Acknowledged, write => Assert.Equal(write.Value, found.GetValueOrDefault(write.Key)));

@@ -48,7 +48,7 @@ public sealed class EnvironmentTests
         await PutAsync(client, "last", 1);
         await follower.Start().WhenReadyAsync();
         Assert.StartsWith("last\n", await EtcdCtl.RunAsync(follower.ClientUrl, "get", "last"), StringComparison.Ordinal);
-        Assert.Contains("snapshot written", leader.Process!.Log, StringComparison.Ordinal);
+        await leader.Process!.WhenLoggedAsync("snapshot written");
 
         await leaving.CancelAsync();
         await Task.WhenAll(crowd);

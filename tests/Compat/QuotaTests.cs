@@ -69,7 +69,7 @@ public sealed class QuotaTests : IDisposable
         await Eventually.Holds(async () => (await EtcdCtl.RunAsync(url, "alarm", "list")).Length == 0, "the alarm is cleared");
 
         await EtcdCtl.RunAsync(url, "put", "small", "v");
-        Assert.Contains("cleared the alarm NOSPACE", cluster.Nodes[0].Process!.Log, StringComparison.Ordinal);
+        await cluster.Nodes[0].Process!.WhenLoggedAsync("cleared the alarm NOSPACE");
     }
 
     [Fact]

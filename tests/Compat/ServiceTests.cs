@@ -29,7 +29,7 @@ public sealed class ServiceTests : IDisposable
             new Dictionary<string, string> { ["NOTIFY_SOCKET"] = path, ["WATCHDOG_USEC"] = "400000" });
 
         Assert.Equal("READY=1", await NextAsync());
-        Assert.Contains("ready to serve client requests", node.Log, StringComparison.Ordinal);
+        await node.WhenLoggedAsync("ready to serve client requests");
         Assert.Equal("WATCHDOG=1", await NextAsync());
         Assert.Equal("WATCHDOG=1", await NextAsync());
 

@@ -73,7 +73,7 @@ public sealed class TlsTests : IDisposable
 
         File.Copy(other.Certificate, node.Certificate, overwrite: true);
         await AssertShows(cluster, node.Serial);
-        Assert.Contains("keeping the previous ones: --key-file", cluster.Nodes[0].Process!.Log, StringComparison.Ordinal);
+        await cluster.Nodes[0].Process!.WhenLoggedAsync("keeping the previous ones: --key-file");
 
         File.Copy(other.Key, node.Key, overwrite: true);
         await AssertShows(cluster, other.Serial);

@@ -69,7 +69,7 @@ public sealed partial class BackupTests : IDisposable
         await EtcdCtl.RunAsync(cluster.Endpoints, "put", "k", "v");
 
         Assert.Contains("SignatureDoesNotMatch", (string)(await StatusAsync(node))!["problem"]!, StringComparison.Ordinal);
-        Assert.Contains("backup failed", node.Process!.Log, StringComparison.Ordinal);
+        await node.Process!.WhenLoggedAsync("backup failed");
         Assert.DoesNotContain("wr0ng-secret", node.Process.Log, StringComparison.Ordinal);
 
         node.Kill();
@@ -177,9 +177,9 @@ public sealed partial class BackupTests : IDisposable
         await WhenUploadedAsync(node);
         await EtcdCtl.RunAsync(cluster.Endpoints, "put", "after", "2");
         await WhenUploadedAsync(node);
+        await node.Process!.WhenLoggedAsync("Points in time between the two cannot be restored");
         node.Kill();
 
-        Assert.Contains("Points in time between the two cannot be restored", node.Process!.Log, StringComparison.Ordinal);
         var ranges = (await KvNodeAsync("backup", "list", backup)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(2, ranges.Length);
         foreach (var time in ranges.SelectMany(range => Time().Matches(range)).Select(time => time.Value))

@@ -29,7 +29,7 @@ public sealed class LargeValueTests
         Damage(node, content => content.Write(new byte[content.Length]));
 
         await ReadAllAsync(node, 'a');
-        Assert.Contains("is damaged", node.Process!.Log, StringComparison.Ordinal);
+        await node.Process!.WhenLoggedAsync("is damaged");
 
         // The next changes move the values to new files.
         await PutAllAsync(writer, 'b');

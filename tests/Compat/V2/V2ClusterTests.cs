@@ -105,7 +105,7 @@ public sealed class V2ClusterTests
             await MustAsync(clients[i % 2], new V2Request("PUT", $"/v2/keys/w{i % 100}", $"value={i}")));
         var late = cluster.Nodes[2].Start();
         await late.WhenReadyAsync();
-        Assert.Contains("snapshot", late.Log, StringComparison.OrdinalIgnoreCase);
+        await late.WhenLoggedAsync("snapshot received from");
         var expected = await clients[0].GetAsync("/v2/keys/?recursive=true&quorum=true");
         AssertSame(expected, await clients[2].GetAsync("/v2/keys/?recursive=true&quorum=true"));
         Assert.Single(await Trees(clients));
