@@ -1,19 +1,21 @@
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Sockets;
 using System.Text;
+using Kv.Node.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Kv.Node.Hosting;
 
-/// <summary>An HTTP/1.1 server with a single connection through memory.</summary>
+/// <summary>An HTTP/1.1 server with a single connection from this process.</summary>
 internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListener, IHttpApplication<HttpContext>
 {
-    private readonly Pipe _requests = new();
-    private readonly Pipe _responses = new();
+    private readonly (ConnectionContext Server, Stream Client) _ends = Connect();
     private readonly CancellationTokenSource _unbound = new();
     private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RequestDelegate _serve;
@@ -28,13 +30,14 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
         _calls.TryPeek(out var call) ? $"POST {call.Path} HTTP/1.1\r\nHost: local\r\nContent-Length: {call.Body.Length}\r\n\r\n" : "";
 
     /// <summary>Posts JSON bodies one after the other. Completes when all responses have arrived, and ignores them.</summary>
-    /// <param name="options">Settings with one address, which is not opened.</param>
-    public static async Task CallAsync(RequestDelegate serve, KestrelServerOptions options, params (string Path, string Body)[] calls)
+    /// <param name="options">Settings with the client API's services and one address, which is not opened.</param>
+    public static async Task CallAsync(KestrelServerOptions options, params (string Path, string Body)[] calls)
     {
-        var local = new LocalHttp(serve, calls);
+        var local = new LocalHttp(options.ApplicationServices.GetRequiredService<ClientHttp>().HandleAsync, calls);
+        await using var client = local._ends.Client;
         using var server = new KestrelServer(Microsoft.Extensions.Options.Options.Create(options), local, NullLoggerFactory.Instance);
         await server.StartAsync(local, CancellationToken.None);
-        await local.SendAsync(local.NextHeaders);
+        local.Send(local.NextHeaders);
         await local._answered.Task;
         await server.StopAsync(CancellationToken.None);
     }
@@ -46,7 +49,7 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
         if (!_isAccepted)
         {
             _isAccepted = true;
-            return new DefaultConnectionContext("local", new DuplexPipe(_requests.Reader, _responses.Writer), null!);
+            return _ends.Server;
         }
 
         await Task.Delay(Timeout.Infinite, _unbound.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -63,12 +66,12 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
 
     HttpContext IHttpApplication<HttpContext>.CreateContext(IFeatureCollection features) => new DefaultHttpContext(features);
 
-    async Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context)
+    Task IHttpApplication<HttpContext>.ProcessRequestAsync(HttpContext context)
     {
         // Like many clients, send the body after the headers, so that the server has to wait for it.
         var serving = _serve(context);
-        await SendAsync(_calls.Dequeue().Body + NextHeaders);
-        await serving;
+        Send(_calls.Dequeue().Body + NextHeaders);
+        return serving;
     }
 
     void IHttpApplication<HttpContext>.DisposeContext(HttpContext context, Exception? error)
@@ -79,5 +82,18 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
         }
     }
 
-    private ValueTask<FlushResult> SendAsync(string text) => _requests.Writer.WriteAsync(Encoding.ASCII.GetBytes(text));
+    /// <summary>Uses the same kind of connection as clients if it is this program's own, because its code needs the warm-up too.</summary>
+    private static (ConnectionContext, Stream) Connect()
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            var (server, client) = SocketPair.Open();
+            return (new EpollConnection(server, new SocketTransportOptions(), new TransportMemoryPool()), new NetworkStream(client, ownsSocket: true));
+        }
+
+        var requests = new Pipe();
+        return (new DefaultConnectionContext("local", new DuplexPipe(requests.Reader, new Pipe().Writer), null!), requests.Writer.AsStream());
+    }
+
+    private void Send(string text) => _ends.Client.Write(Encoding.ASCII.GetBytes(text));
 }

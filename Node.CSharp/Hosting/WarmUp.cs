@@ -6,6 +6,7 @@ using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
+using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Kv.Node.Storage.Snapshots;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -59,12 +60,9 @@ internal static class WarmUp
         var kestrel = new KestrelServerOptions { ApplicationServices = services };
         kestrel.ListenClients(options, tls: null, NullLogger.Instance);
         // JSON comes first, because only one slow call per second is logged.
-        await LocalHttp.CallAsync(
-            services.GetRequiredService<ClientHttp>().HandleAsync,
-            kestrel,
-            ("/v3/kv/put", """{"key":"a2V5","value":"a2V5"}"""),
-            ("/v3/kv/range", """{"key":"a2V5"}"""));
+        await LocalHttp.CallAsync(kestrel, ("/v3/kv/put", """{"key":"a2V5","value":"a2V5"}"""), ("/v3/kv/range", """{"key":"a2V5"}"""));
         await CallAsync(client);
+        ExpireProposal();
         return StopAsync();
 
         async Task StopAsync()
@@ -90,6 +88,14 @@ internal static class WarmUp
         {
             GC.Collect(YoungGenerations - 1, GCCollectionMode.Forced, blocking: true);
         }
+    }
+
+    /// <summary>The timer for deadlines finds a waiting proposal only once writes are slow.</summary>
+    private static void ExpireProposal()
+    {
+        var proposals = new ProposalTable(HostServices.OfProcess, TimeSpan.Zero);
+        proposals.Open(default, out _);
+        proposals.ExpireOverdue(static () => EtcdErrors.Timeout);
     }
 
     /// <summary>Sends the requests of a member to its leader.</summary>

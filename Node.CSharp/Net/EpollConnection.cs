@@ -56,13 +56,12 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
         _toSend.Reader.CancelPendingRead();
     }
 
-    public override async ValueTask DisposeAsync()
+    /// <remarks>Not an async method: it would rarely have to wait, so the warm-up would not compile the code for that.</remarks>
+    public override ValueTask DisposeAsync()
     {
-        await _received.Reader.CompleteAsync();
-        await _toSend.Writer.CompleteAsync();
-        await _sending;
-        await _receiving;
-        await base.DisposeAsync();
+        _received.Reader.Complete();
+        _toSend.Writer.Complete();
+        return new(Task.WhenAll(_sending, _receiving, base.DisposeAsync().AsTask()));
     }
 
     private async Task ReceiveAsync()
