@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 
@@ -30,8 +31,7 @@ internal sealed class InfoEndpoints(PeerServerContext context)
         http.Response.Headers[PeerHeaders.Clock] =
             ((ulong)Stopwatch.GetElapsedTime(0).TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
         var now = DateTimeOffset.UtcNow.ToString("O", CultureInfo.InvariantCulture);
-        http.Response.ContentType = "application/json";
-        return http.Response.WriteAsync($$"""{"OK":true,"Now":"{{now}}"}""", http.RequestAborted);
+        return WriteAsync(http, Encoding.ASCII.GetBytes($$"""{"OK":true,"Now":"{{now}}"}"""));
     }
 
     private static async Task WriteAsync(HttpContext http, byte[] json)
