@@ -30,7 +30,7 @@ internal sealed class RevisionRecorder(RevisionTimesFile file, TimeProvider cloc
             }
 
             var points = Times.Add(new RevisionPoint(now, revision));
-            if (points.Count > 0)
+            if (points.Length > 0)
             {
                 Write(points);
             }
@@ -58,11 +58,11 @@ internal sealed class RevisionRecorder(RevisionTimesFile file, TimeProvider cloc
         }
     }
 
-    private void Write(IReadOnlyList<RevisionPoint> points)
+    private void Write(RevisionPoint[] points)
     {
         try
         {
-            file.Append([.. points.Where(point => point.Time > _written)]);
+            file.Append(Array.FindAll(points, point => point.Time > _written));
             _written = points[^1].Time;
             _hasFailed = false;
         }

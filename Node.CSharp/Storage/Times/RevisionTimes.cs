@@ -41,7 +41,7 @@ internal sealed class RevisionTimes
 
     /// <summary>Adds a sample. Ignores it if the clock or the revision went backwards.</summary>
     /// <returns>The points to write to the file, in order. They are final.</returns>
-    public IReadOnlyList<RevisionPoint> Add(RevisionPoint point)
+    public RevisionPoint[] Add(RevisionPoint point)
     {
         lock (_lock)
         {
