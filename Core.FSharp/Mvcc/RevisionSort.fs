@@ -64,40 +64,34 @@ type private SortItem = {
     KeyLength: int
 }
 
-/// The rows in a range of revisions. It grows in chunks, so that they are never copied.
+/// The rows in a range of revisions. Its first chunk starts small, and the others are never copied.
 [<Sealed>]
 type private SortRange() =
     /// Chunks of this size are as large as pages, which later reuse their memory.
     [<Literal>]
     static let ChunkItemsMax = 1_024
 
-    let full = List<SortItem[]>()
-    let mutable chunk: SortItem[] = [||]
-    let mutable used = 0
+    let chunks = List<SortItem[]>([ Array.Empty() ])
     let mutable count = 0
 
     member _.Count = count
 
+    member _.Item
+        with get (i: int): SortItem = chunks[i / ChunkItemsMax][i % ChunkItemsMax]
+
     member _.Add(item: SortItem) : unit =
-        if used = chunk.Length then
-            let length = Math.Clamp(count, 16, ChunkItemsMax)
-            let isPinned = length = ChunkItemsMax
-            full.Add chunk
-            chunk <- GC.AllocateUninitializedArray<SortItem>(length, isPinned)
-            used <- 0
+        let number = count / ChunkItemsMax
+        let at = count % ChunkItemsMax
 
-        chunk[used] <- item
-        used <- used + 1
+        if number = chunks.Count then
+            chunks.Add(GC.AllocateUninitializedArray<SortItem>(ChunkItemsMax, pinned = true))
+        elif at = chunks[number].Length then
+            let larger = Array.zeroCreate<SortItem>(max 16 (2 * at))
+            chunks[number].CopyTo(larger, 0)
+            chunks[number] <- larger
+
+        chunks[number][at] <- item
         count <- count + 1
-
-    member _.CopyTo(target: SortItem[]) : unit =
-        let mutable at = 0
-
-        for part in full do
-            part.CopyTo(target, at)
-            at <- at + part.Length
-
-        Array.Copy(chunk, 0, target, at, used)
 
 /// Collects rows up to the revision `last`, and builds their history. They are first distributed over ranges
 /// of revisions, each of which can then be sorted within the processor's cache.
@@ -109,16 +103,18 @@ type internal RevisionSort(last: Revision) =
     let pages = List<RowPage>()
     let history = TreeBuilder<RevisionKey, RevisionKey, RowRef, HistoryOrder>()
 
-    /// Adds the first `count` items to the history. Returns false if two have the same position.
+    /// Adds the items to the history. Returns false if two have the same position.
     [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
-    member private _.Append(items: SortItem[], count: int, first: Revision) : bool =
+    member private _.Append(items: SortRange, first: Revision) : bool =
+        let count = items.Count
         let mains = Array.zeroCreate<int64> count
         let subs = Array.zeroCreate<int64> count
         let order = Array.zeroCreate<int> count
 
         for i in 0 .. count - 1 do
-            mains[i] <- items[i].Main - first
-            subs[i] <- items[i].Sub
+            let item = items[i]
+            mains[i] <- item.Main - first
+            subs[i] <- item.Sub
             order[i] <- i
 
         let mutable previous = -1
@@ -128,7 +124,8 @@ type internal RevisionSort(last: Revision) =
             if previous >= 0 && mains[i] = mains[previous] && subs[i] = subs[previous] then
                 isAscending <- false
 
-            history.Add(RowRef(pages[items[i].PageNumber], items[i].KeyOffset, items[i].KeyLength))
+            let item = items[i]
+            history.Add(RowRef(pages[item.PageNumber], item.KeyOffset, item.KeyLength))
             previous <- i
 
         isAscending
@@ -153,13 +150,10 @@ type internal RevisionSort(last: Revision) =
 
     /// The history; no value if two rows have the same position. Call it only once.
     member this.Build() : HistoryTree voption =
-        let largest = ranges |> Array.maxBy _.Count
-        let items = Array.zeroCreate<SortItem> largest.Count
         let mutable isAscending = true
 
         for i in 0 .. ranges.Length - 1 do
-            ranges[i].CopyTo items
-            isAscending <- isAscending && this.Append(items, ranges[i].Count, int64 i <<< shift)
+            isAscending <- isAscending && this.Append(ranges[i], int64 i <<< shift)
             ranges[i] <- SortRange()
 
         if isAscending then
