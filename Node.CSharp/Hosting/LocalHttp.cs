@@ -82,13 +82,14 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
         }
     }
 
-    /// <summary>Uses the same kind of connection as clients if it is this program's own, because its code needs the warm-up too.</summary>
+    /// <summary>On Linux, uses sockets, so that the code of <see cref="EpollConnection"/> is warmed up too.</summary>
     private static (ConnectionContext, Stream) Connect()
     {
         if (OperatingSystem.IsLinux())
         {
             var (server, client) = SocketPair.Open();
-            return (new EpollConnection(server, new SocketTransportOptions(), new TransportMemoryPool()), new NetworkStream(client, ownsSocket: true));
+            var connection = new EpollConnection(server, new SocketTransportOptions(), new TransportMemoryPool());
+            return (connection, new NetworkStream(client, ownsSocket: true));
         }
 
         var requests = new Pipe();
