@@ -28,8 +28,8 @@ internal static class StartFailure
                 ? error.Message
                 : $"{error.Message.TrimEnd('.')} (is another node running?)"),
             // .NET also throws this when the system cannot create another thread.
-            OutOfMemoryException => "out of memory, or too many threads: raise the thread limit (TasksMax in the service's unit, the "
-                + "container's PID limit, or ulimit -u)",
+            OutOfMemoryException => "out of memory, or too many threads: raise the memory limit or the thread limit (TasksMax in the "
+                + "service's unit, the container's PID limit, or ulimit -u)",
             IOException or SocketException or UnauthorizedAccessException => OneLine(error.Message),
             _ => null,
         };
