@@ -4,4 +4,5 @@
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 [ -x "$root/artifacts/kvnode/kvnode" ] || "$root/scripts/build.sh" >&2
+"$root/scripts/fetch-etcd.sh" "$root/artifacts/etcd34" bookworm >&2
 exec dotnet run --project "$root/tests/Load" -c Release -- "$@"
