@@ -14,7 +14,10 @@ namespace Kv.Node.Engine;
 internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mailbox, ProposalTable proposals, ReadGate reads) : IWork
 {
     /// <summary>Maximum number of entries applied before the state is published.</summary>
-    private const int EntriesMax = 2_048;
+    public const int EntriesMax = 2_048;
+
+    /// <summary>The same in bytes. Large values can move to files only between batches.</summary>
+    private const long BytesMax = 16L << 20;
 
     /// <summary>Backlog limits for <see cref="IsBehind"/>. etcd's limit is 5,000 entries, which take only a twentieth
     /// of a second here: a healthy follower can fall that far behind when it gets no CPU time.</summary>
@@ -27,6 +30,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     private readonly List<Outcome> _outcomes = [];
     private readonly CompactionSweep _sweep = new(node);
     private StoreState _state = initial;
+    private long _collectedBytes;
     private int _waiting;
     private long _waitingBytes;
     private int _restoring;
@@ -143,6 +147,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         foreach (var entry in entries)
         {
             if (_entries.Count >= EntriesMax
+                || _collectedBytes >= BytesMax
                 || (entry.Kind == EntryKind.Normal && CommandCodec.IsCompaction(entry.Data)))
             {
                 ApplyCollected();
@@ -151,6 +156,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
             }
 
             _entries.Add(entry);
+            _collectedBytes += entry.Data.Length;
         }
     }
 
@@ -176,11 +182,11 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         proposals.Complete(_outcomes);
 
         Observe(took);
-        var bytes = BytesOf(entries);
-        Completed?.Invoke(batch, bytes);
+        Completed?.Invoke(batch, _collectedBytes);
         mailbox.Post(Input.NewApplied(next.AppliedIndex));
         Interlocked.Add(ref _waiting, -_entries.Count);
-        Interlocked.Add(ref _waitingBytes, -bytes);
+        Interlocked.Add(ref _waitingBytes, -_collectedBytes);
+        _collectedBytes = 0;
         _entries.Clear();
         _outcomes.Clear();
     }

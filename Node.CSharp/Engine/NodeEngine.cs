@@ -64,6 +64,11 @@ internal sealed class NodeEngine : IAsyncDisposable
         var guard = new PromotionGuard(network.Send) { IsActive = IsUnproven };
         _log = new LogWriter(storage.Log, _mailbox, guard.Send, metrics);
         _snapshots = new SnapshotKeeper(Context, storage.Snapshots, _log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
+        if (storage.IsStateAfterSnapshot)
+        {
+            _snapshots.Request();
+        }
+
         _values = new ValueMover(Context, storage.Values, _applier.Copies, storage.ValuesMovedUpTo);
         Cleaner = new ValueCleaner(Context, storage.Values, _applier.Copies, _values, _snapshots, () => _ = TryPublishAsync(Context.Stopping));
         SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier);

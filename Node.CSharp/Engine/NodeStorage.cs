@@ -26,15 +26,17 @@ internal sealed partial class NodeStorage : IDisposable
 
     public required ValueDirectory Values { get; init; }
 
-    /// <summary>The state of the latest valid snapshot.</summary>
+    /// <summary>The state of the latest valid snapshot, or a later one (<see cref="EarlyReplay"/>).</summary>
     public required StoreState State { get; set; }
+
+    public bool IsStateAfterSnapshot { get; init; }
 
     /// <summary>The revision up to which all large values are in files.</summary>
     public long ValuesMovedUpTo { get; init; }
 
     public required HardState HardState { get; init; }
 
-    /// <summary>The log entries after the snapshot.</summary>
+    /// <summary>The log entries after <see cref="State"/>.</summary>
     public required Entry[] Entries { get; set; }
 
     public required RevisionTimesFile RevisionTimes { get; init; }
@@ -69,7 +71,7 @@ internal sealed partial class NodeStorage : IDisposable
         {
             var files = new ValueDirectory(disk, DataDirectory.Values(options), values);
             return WriteAheadLog.Exists(disk, logDirectory)
-                ? Recover(options, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock)
+                ? Recover(options, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token)
                 : await CreateAsync(options, search, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token);
         }
         catch
@@ -92,7 +94,7 @@ internal sealed partial class NodeStorage : IDisposable
 
     private static NodeStorage Recover(
         NodeOptions options, IDisk disk, HostServices host, string logDirectory, string snapshotDirectory, ValueDirectory values,
-        ILogger logger, WalOptions? wal, IDisposable directoryLock)
+        ILogger logger, WalOptions? wal, IDisposable directoryLock, CancellationToken token)
     {
         RecoveredLog recovered = null!;
         WriteAheadLog log = null!;
@@ -106,7 +108,7 @@ internal sealed partial class NodeStorage : IDisposable
                 {
                     recovered = WriteAheadLog.Recover(disk, logDirectory, out log, wal, host, directoryLock);
                     newest = SnapshotStore.FindNewest(disk, snapshotDirectory);
-                    entriesOfNewest = recovered.Covers(newest.Index, newest.Term)
+                    entriesOfNewest = recovered.Covers(newest.Index, newest.Term) && EarlyReplay.EndOf(recovered, values.Options) <= newest.Index
                         ? recovered.EntriesAfter(newest.Index, newest.Term)
                         : null;
                 },
@@ -131,20 +133,21 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.ValuesMissing(file);
             }
 
-            var hardState = recovered.HardState;
-            var entries = (loaded.Mark.Index == newest.Index ? entriesOfNewest : null) ?? recovered.EntriesAfter(loaded.Mark);
             logger.Recovered(
                 recovered.Identity.MemberId.ToString("x"), recovered.Identity.ClusterId.ToString("x"),
-                loaded.State.AppliedIndex, entries.Length);
+                loaded.State.AppliedIndex, (int)(recovered.LastIndex - loaded.State.AppliedIndex));
+            var state = EarlyReplay.Apply(loaded.State, recovered, values, logger, token);
+            var hardState = recovered.HardState;
+            var entries = (state.AppliedIndex == newest.Index ? entriesOfNewest : null) ?? recovered.EntriesAfter(state.Mark);
             if (options.Discovery.IsConfigured)
             {
                 logger.DiscoveryNotNeeded(options.DataDir);
             }
 
-            RefuseOtherCluster(options, recovered.Identity, loaded.State, entries);
+            RefuseOtherCluster(options, recovered.Identity, state, entries);
             if (options.ForceNewCluster)
             {
-                (hardState, entries) = ForcedCluster.Make(recovered.Identity, loaded.State, hardState, entries, log, logger);
+                (hardState, entries) = ForcedCluster.Make(recovered.Identity, state, hardState, entries, log, logger);
             }
 
             return new NodeStorage
@@ -154,8 +157,9 @@ internal sealed partial class NodeStorage : IDisposable
                 Log = log,
                 Snapshots = snapshots,
                 Values = values,
-                State = loaded.State,
-                ValuesMovedUpTo = loaded.AreValuesInFiles ? loaded.State.Revision : 0,
+                State = state,
+                IsStateAfterSnapshot = state.AppliedIndex > loaded.Mark.Index,
+                ValuesMovedUpTo = loaded.AreValuesInFiles ? state.Revision : 0,
                 HardState = hardState,
                 Entries = entries,
                 RevisionTimes = OpenTimes(options, disk, logger),

@@ -69,22 +69,33 @@ internal sealed class RecoveredLog
     /// <exception cref="CorruptLogException">The disk returned different data than when the log was opened.</exception>
     public Entry[] EntriesAfter(SnapshotMark mark) => EntriesAfter(mark.Index, mark.Term);
 
-    public Entry[] EntriesAfter(ulong index, ulong term)
+    public Entry[] EntriesAfter(ulong index, ulong term) => Covers(index, term)
+        ? [.. Read(index + 1, LastIndex)]
+        : throw new ArgumentException($"the log does not cover index {index}, term {term}", nameof(index));
+
+    /// <summary>Returns the lowest index after which the entries have at most this many bytes of data.</summary>
+    public ulong IndexBeforeLast(long bytes)
     {
-        if (!Covers(index, term))
+        var count = _replay.Entries.Count;
+        while (count > 0 && (bytes -= _replay.Entries[count - 1].Length) >= 0)
         {
-            throw new ArgumentException($"the log does not cover index {index}, term {term}", nameof(index));
+            count--;
         }
 
-        var skip = (int)(index - _replay.Base);
-        var entries = new Entry[_replay.Entries.Count - skip];
+        return _replay.Base + (ulong)count;
+    }
+
+    /// <summary>Reads retained entries one at a time.</summary>
+    /// <exception cref="CorruptLogException">The disk returned different data than when the log was opened.</exception>
+    public IEnumerable<Entry> Read(ulong first, ulong last)
+    {
         BufferedFileReader? reader = null;
         var segment = -1;
         try
         {
-            for (var i = 0; i < entries.Length; i++)
+            for (var index = first; index <= last; index++)
             {
-                var location = _replay.Entries[i + skip];
+                var location = _replay.Entries[(int)(index - FirstIndex)];
                 var path = _segments[location.Segment];
                 if (reader is null || segment != location.Segment)
                 {
@@ -93,16 +104,13 @@ internal sealed class RecoveredLog
                     segment = location.Segment;
                 }
 
-                var position = _replay.Base + (ulong)(i + skip) + 1;
-                entries[i] = new Entry(position, location.Term, location.Kind, Read(reader, location, path));
+                yield return new Entry(index, location.Term, location.Kind, Read(reader, location, path));
             }
         }
         finally
         {
             reader?.Dispose();
         }
-
-        return entries;
     }
 
     private static byte[] Read(BufferedFileReader reader, EntryLocation location, string path)

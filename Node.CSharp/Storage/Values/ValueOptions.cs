@@ -15,6 +15,9 @@ internal sealed record ValueOptions
     /// <summary>Values are moved each time entries of this total size have been applied.</summary>
     public long StepBytes { get; init; } = 8L << 20;
 
+    /// <summary>A start loads at most this much of the committed log at once.</summary>
+    public long ReplayBytes { get; init; } = 256L << 20;
+
     public long FileBytes { get; init; } = 256L << 20;
 
     /// <summary>Unused space that is not worth reclaiming.</summary>

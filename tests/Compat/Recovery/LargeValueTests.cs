@@ -63,6 +63,38 @@ public sealed class LargeValueTests
         await ReadAllAsync(node, 'c');
     }
 
+    [Fact]
+    public async Task A_node_starts_with_a_log_that_is_larger_than_its_memory()
+    {
+        const int Count = 700;
+        const int Bytes = 1_000_000;
+        using var cluster = await TestCluster.StartAsync(1);
+        var node = cluster.Nodes[0];
+        using var client = new Client(node.ClientUrl);
+        // No snapshot can be written, so the log keeps all entries.
+        var snapshots = Path.Combine(node.DataDirectory, "member", "snap");
+        Directory.Move(snapshots, snapshots + ".away");
+        for (var i = 0; i < Count; i++)
+        {
+            await client.Kv.PutAsync(new PutRequest { Key = Key(i), Value = Large(i) });
+        }
+
+        node.Kill();
+        Directory.Move(snapshots + ".away", snapshots);
+        node.Environment["DOTNET_GCHeapHardLimit"] = "20000000"; // 512 MiB
+        await node.Start().WhenReadyAsync();
+
+        using var reader = new Client(node.ClientUrl);
+        for (var i = 0; i < Count; i++)
+        {
+            Assert.True(Large(i) == (await reader.Kv.RangeAsync(new RangeRequest { Key = Key(i) })).Kvs[0].Value, $"key {i} has another value");
+        }
+
+        await node.Process!.WhenLoggedAsync("snapshot written");
+
+        static ByteString Large(int number) => ByteString.CopyFromUtf8($"{number}".PadLeft(Bytes));
+    }
+
     private static async Task RestartAsync(Node node)
     {
         node.Kill();

@@ -100,8 +100,16 @@ internal sealed class SimMember
 
     private WalOptions Wal => new() { SegmentBytes = _world.Swarm.SegmentBytes };
 
-    /// <summary>Values move to small files as soon as they are applied.</summary>
-    private ValueOptions Values => new() { LargeBytes = _world.Swarm.LargeValueBytes, FreshBytes = 0, StepBytes = 1, FileBytes = 1_000, WasteBytes = 1_000 };
+    /// <summary>Values move to small files as soon as they are applied. Every second start treats the log as a long one.</summary>
+    private ValueOptions Values => new()
+    {
+        LargeBytes = _world.Swarm.LargeValueBytes,
+        FreshBytes = 0,
+        StepBytes = 1,
+        ReplayBytes = Starts % 2 == 0 ? 200 : long.MaxValue,
+        FileBytes = 1_000,
+        WasteBytes = 1_000,
+    };
 
     // Use addresses, because names would need a lookup.
     public static Uri UrlOf(int number) => new($"http://10.0.0.{number}:2380");
