@@ -21,6 +21,7 @@ namespace Kv.Node.Hosting;
 internal static class WarmUp
 {
     private static readonly Uri[] Nowhere = [new("http://127.0.0.1:0")];
+    private static readonly (string, string) JsonPut = ("/v3/kv/put", """{"key":"a2V5","value":"a2V5"}""");
 
     /// <summary>Completes when later calls are fast.</summary>
     /// <returns>A task that completes when the temporary member has stopped.</returns>
@@ -42,7 +43,9 @@ internal static class WarmUp
         var network = new PeerTransport(peers, SnapshotEncoder.WriteAsync, metrics, NullLogger<PeerTransport>.Instance);
         var storage = await NodeStorage.OpenAsync(
             options, questions, new NullDisk(), HostServices.OfProcess, NullLogger.Instance, CancellationToken.None);
-        var engine = new NodeEngine(options, storage, network, questions, metrics, HostServices.OfProcess, NullLogger.Instance);
+        var clock = new SkippingClock();
+        var engine = new NodeEngine(
+            options, storage, network, questions, metrics, HostServices.OfProcess with { Clock = clock }, NullLogger.Instance);
         engine.Start();
         await engine.PublishAsync(CancellationToken.None);
         var services = new ServiceCollection()
@@ -57,13 +60,18 @@ internal static class WarmUp
             NullLogger.Instance,
             services.GetRequiredService<RpcCatalog>().All,
             services.GetRequiredService<StreamCatalog>().All));
-        var kestrel = new KestrelServerOptions { ApplicationServices = services };
-        kestrel.ListenClients(options, tls: null, NullLogger.Instance);
         // JSON comes first, because only one slow call per second is logged.
-        await LocalHttp.CallAsync(kestrel, ("/v3/kv/put", """{"key":"a2V5","value":"a2V5"}"""), ("/v3/kv/range", """{"key":"a2V5"}"""));
+        await PostAsync(JsonPut, ("/v3/kv/range", """{"key":"a2V5"}"""));
         await CallAsync(client);
         ExpireProposal();
         return StopAsync();
+
+        Task PostAsync(params (string, string)[] calls)
+        {
+            var kestrel = new KestrelServerOptions { ApplicationServices = services };
+            kestrel.ListenClients(options, tls: null, NullLogger.Instance);
+            return LocalHttp.CallAsync(kestrel, calls);
+        }
 
         async Task StopAsync()
         {
@@ -71,6 +79,9 @@ internal static class WarmUp
             await client.CallAsync(
                 "/etcdserverpb.Cluster/MemberUpdate", new MemberUpdateRequest { ID = engine.Context.MemberId, PeerURLs = { Nowhere[0].OriginalString } });
             await AskAsync(engine, network, metrics);
+            // An overloaded machine suspends the process again and again, and a call then waits to see if its client has left.
+            clock.Skip(TimeSpan.FromSeconds(1));
+            await PostAsync(JsonPut);
             await client.DisposeAsync();
             await services.DisposeAsync();
             await engine.DisposeAsync();
@@ -148,5 +159,15 @@ internal static class WarmUp
         await client.CallAsync("/etcdserverpb.KV/Range", new RangeRequest { Key = key });
         await client.CallAsync("/etcdserverpb.Lease/LeaseGrant", new LeaseGrantRequest { TTL = 1 });
         await client.CallAsync("/etcdserverpb.KV/Compact", new CompactionRequest { Revision = 2 });
+    }
+
+    /// <summary>The system's clock, which can jump as if the process had been suspended.</summary>
+    private sealed class SkippingClock : TimeProvider
+    {
+        private long _skipped;
+
+        public void Skip(TimeSpan time) => Interlocked.Add(ref _skipped, (long)(time.TotalSeconds * TimestampFrequency));
+
+        public override long GetTimestamp() => base.GetTimestamp() + Volatile.Read(ref _skipped);
     }
 }

@@ -19,7 +19,7 @@ public sealed class WarmUpTests
         // Put and Range are also called over JSON.
         (string, string, int)[] expected =
         [
-            ("Compact", "OK", 1), ("LeaseGrant", "OK", 1), ("MemberUpdate", "OK", 1), ("Put", "OK", 34), ("Range", "OK", 2), ("Txn", "OK", 2),
+            ("Compact", "OK", 1), ("LeaseGrant", "OK", 1), ("MemberUpdate", "OK", 1), ("Put", "OK", 35), ("Range", "OK", 2), ("Txn", "OK", 2),
             ("Watch", "Canceled", 1),
         ];
         // A call detects with a short delay that its connection was closed.
