@@ -46,6 +46,14 @@ public sealed class ApplierTests
     }
 
     [Fact]
+    public void A_batch_ends_after_16_MiB_so_that_its_values_can_leave_the_memory()
+    {
+        _applier.Enqueue([.. Enumerable.Range(0, 40).Select(_ => Put("a", valueBytes: 1 << 20))]);
+        _applier.RunOnce();
+        Assert.Equal([16UL, 32UL, 40UL], _published.Select(s => s.AppliedIndex));
+    }
+
+    [Fact]
     public void It_is_behind_only_with_more_than_a_moments_work()
     {
         _applier.Enqueue([.. Enumerable.Range(0, 50_000).Select(_ => Put("a"))]);
@@ -136,8 +144,8 @@ public sealed class ApplierTests
             },
             TimeSpan.FromMinutes(2)));
 
-    private Entry Put(string key) =>
-        Entry(Command.NewPut(new PutRequest(System.Text.Encoding.UTF8.GetBytes(key), new byte[8], 0)));
+    private Entry Put(string key, int valueBytes = 8) =>
+        Entry(Command.NewPut(new PutRequest(System.Text.Encoding.UTF8.GetBytes(key), new byte[valueBytes], 0)));
 
     private Entry Entry(Command command) =>
         new(++_index, 1, EntryKind.Normal, CommandCodec.Encode(0, command));
