@@ -21,6 +21,9 @@ internal static partial class Log
     [LoggerMessage(248, LogLevel.Information, "applying the log: {Entries} entries left")]
     public static partial void ApplyingLog(this ILogger logger, int entries);
 
+    [LoggerMessage(249, LogLevel.Warning, "loading the last {Entries} entries of the log into memory at once: {Reason}")]
+    public static partial void LoadingRestOfLog(this ILogger logger, int entries, string reason);
+
     [LoggerMessage(206, LogLevel.Critical, "fatal error, shutting down")]
     public static partial void EngineFailed(this ILogger logger, Exception fault);
 

@@ -16,10 +16,9 @@ internal static class EarlyReplay
     public static ulong EndOf(RecoveredLog log, ValueOptions options) =>
         Math.Min(log.HardState.Commit, log.IndexBeforeLast(options.ReplayBytes));
 
-    /// <summary>Returns the state after the early entries, with their large values in files.</summary>
-    public static StoreState Apply(StoreState state, RecoveredLog log, ValueDirectory values, ILogger logger, CancellationToken token)
+    /// <summary>Returns the state after the entries up to <paramref name="end"/>, with their large values in files.</summary>
+    public static StoreState Apply(StoreState state, RecoveredLog log, ulong end, ValueDirectory values, ILogger logger, CancellationToken token)
     {
-        var end = EndOf(log, values.Options);
         // Next to etcd members, the engine has to see every entry (EtcdUpgrades).
         if (end <= state.AppliedIndex || state.Etcd is not null)
         {
@@ -46,7 +45,11 @@ internal static class EarlyReplay
         }
         catch (Exception problem) when (problem is DamagedValueException or DiskFailureException { IsShortage: true })
         {
-            // The engine applies the rest. It can get values from other members, and it reports a full disk.
+            // The engine applies the rest: it can get values from other members, and keep values in memory while the disk is full.
+            var reason = problem is DamagedValueException damaged
+                ? $"the value written at revision {damaged.Value.Revision} is damaged ({damaged.Value.File})"
+                : problem.Message;
+            logger.LoadingRestOfLog((int)(log.LastIndex - state.AppliedIndex), reason);
         }
 
         return state;

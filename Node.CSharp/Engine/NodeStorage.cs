@@ -100,6 +100,7 @@ internal sealed partial class NodeStorage : IDisposable
         WriteAheadLog log = null!;
         LoadedSnapshot? early = null;
         (ulong Index, ulong Term) newest = default;
+        ulong earlyEnd = 0;
         Entry[]? entriesOfNewest = null;
         try
         {
@@ -108,7 +109,8 @@ internal sealed partial class NodeStorage : IDisposable
                 {
                     recovered = WriteAheadLog.Recover(disk, logDirectory, out log, wal, host, directoryLock);
                     newest = SnapshotStore.FindNewest(disk, snapshotDirectory);
-                    entriesOfNewest = recovered.Covers(newest.Index, newest.Term) && EarlyReplay.EndOf(recovered, values.Options) <= newest.Index
+                    earlyEnd = EarlyReplay.EndOf(recovered, values.Options);
+                    entriesOfNewest = recovered.Covers(newest.Index, newest.Term) && earlyEnd <= newest.Index
                         ? recovered.EntriesAfter(newest.Index, newest.Term)
                         : null;
                 },
@@ -136,7 +138,7 @@ internal sealed partial class NodeStorage : IDisposable
             logger.Recovered(
                 recovered.Identity.MemberId.ToString("x"), recovered.Identity.ClusterId.ToString("x"),
                 loaded.State.AppliedIndex, (int)(recovered.LastIndex - loaded.State.AppliedIndex));
-            var state = EarlyReplay.Apply(loaded.State, recovered, values, logger, token);
+            var state = EarlyReplay.Apply(loaded.State, recovered, earlyEnd, values, logger, token);
             var hardState = recovered.HardState;
             var entries = (state.AppliedIndex == newest.Index ? entriesOfNewest : null) ?? recovered.EntriesAfter(state.Mark);
             if (options.Discovery.IsConfigured)

@@ -94,4 +94,7 @@ internal sealed record DamagedValue(string File, long Offset, long Revision, lon
 internal sealed class DamagedValueException(DamagedValue value)
     : StorageException(
         $"the value written at revision {value.Revision} is damaged ({value.File} at offset {value.Offset}), and no other member returned "
-        + "it; write the key again or restore it from a backup, and check the disk");
+        + "it; write the key again or restore it from a backup, and check the disk")
+{
+    public DamagedValue Value { get; } = value;
+}

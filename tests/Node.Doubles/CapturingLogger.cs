@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Damage;
+namespace Kv.Node.Doubles;
 
 /// <summary>Records warnings and errors.</summary>
 internal sealed class CapturingLogger : ILogger
