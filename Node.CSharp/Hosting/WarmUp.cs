@@ -64,7 +64,7 @@ internal static class WarmUp
         await PostAsync(JsonPut, ("/v3/kv/range", """{"key":"a2V5"}"""));
         await CallAsync(client);
         ExpireProposal();
-        return StopAsync();
+        return FinishAsync();
 
         Task PostAsync(params (string, string)[] calls)
         {
@@ -73,20 +73,31 @@ internal static class WarmUp
             return LocalHttp.CallAsync(kestrel, calls);
         }
 
-        async Task StopAsync()
+        // The node does not wait for these calls, which are rare and never needed right after a start.
+        async Task SendRareCallsAsync()
         {
-            // The node does not wait for these calls, which are rare and never needed right after a start.
             await client.CallAsync(
                 "/etcdserverpb.Cluster/MemberUpdate", new MemberUpdateRequest { ID = engine.Context.MemberId, PeerURLs = { Nowhere[0].OriginalString } });
             await AskAsync(engine, network, metrics);
             // An overloaded machine suspends the process again and again, and a call then waits to see if its client has left.
             clock.Skip(TimeSpan.FromSeconds(1));
             await PostAsync(JsonPut);
-            await client.DisposeAsync();
-            await services.DisposeAsync();
-            await engine.DisposeAsync();
-            await network.DisposeAsync();
-            questions.Dispose();
+        }
+
+        async Task FinishAsync()
+        {
+            try
+            {
+                await SendRareCallsAsync();
+            }
+            finally
+            {
+                await client.DisposeAsync();
+                await services.DisposeAsync();
+                await engine.DisposeAsync();
+                await network.DisposeAsync();
+                questions.Dispose();
+            }
         }
     }
 
