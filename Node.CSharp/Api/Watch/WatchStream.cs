@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using Grpc.Core;
 using Kv.Core.Apply;
@@ -23,6 +24,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     private readonly AsyncSignal _work = new();
     private readonly Channel<WatchRequest> _requests;
     private readonly Dictionary<long, Watcher> _watchers = [];
+    private volatile ExceptionDispatchInfo? _readFailure;
 
     // Watchers that read the history. They read it together, in slices, until the hub can take them over.
     private readonly List<Watcher> _lagging = [];
@@ -66,11 +68,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
             while (true)
             {
                 ended.Token.ThrowIfCancellationRequested();
-                if (reading.IsFaulted)
-                {
-                    await reading;
-                }
-
+                _readFailure?.Throw();
                 if (!await RunOnceAsync(ended.Token))
                 {
                     await _work.WaitAsync();
@@ -81,11 +79,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         {
             CloseAll();
             ended.Cancel();
-            await reading.ContinueWith(
-                static _ => { },
-                CancellationToken.None,
-                TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default);
+            await reading;
             _metrics.WatchStreams.Dec();
         }
     }
@@ -145,8 +139,14 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
                 Wake();
             }
         }
-        finally
+        catch (OperationCanceledException)
         {
+            // The loop ends with its token.
+        }
+        catch (Exception failure)
+        {
+            // The loop cannot check this method's task: it would fail only after the loop has woken up.
+            _readFailure = ExceptionDispatchInfo.Capture(failure);
             Wake();
         }
     }

@@ -1,5 +1,7 @@
+using System.Threading.Channels;
 using Google.Protobuf;
 using Kv.Core.Mvcc;
+using Kv.Node.Api.Auth;
 using Kv.Node.Api.Watch;
 using Kv.Node.Protos;
 using Xunit;
@@ -336,6 +338,23 @@ public sealed class WatchStreamTests
 
         Assert.Single(await session.EventsAsync(1));
         Assert.False(session.Running.IsCompleted);
+    }
+
+    [Fact]
+    public async Task An_invalid_request_ends_a_stream_that_is_waiting()
+    {
+        await using var fixture = new WatchFixture();
+        // The error races with the loop of the stream.
+        for (var i = 0; i < 1_000; i++)
+        {
+            var requests = Channel.CreateUnbounded<WatchRequest>();
+            using var stream = new WatchStream(fixture.Hub, fixture.Settings, WatchFixture.Header, new TestWriter(), CallIdentity.Node);
+            var running = stream.RunAsync(new TestReader<WatchRequest>(requests.Reader), CancellationToken.None);
+
+            requests.Writer.Complete(new InvalidDataException());
+
+            await Assert.ThrowsAsync<InvalidDataException>(() => running.WaitAsync(WatchSession.Patience));
+        }
     }
 
     [Theory]
