@@ -29,6 +29,9 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
     /// <summary>The reason for closing the socket; null while it is open.</summary>
     private Exception? _reason;
 
+    /// <summary>Only the first call on a broken socket gets its error. If that is a send, a receive finds an orderly end.</summary>
+    private SocketError _sendError;
+
     /// <exception cref="IOException">The system is out of a resource.</exception>
     public EpollConnection(Socket socket, SocketTransportOptions options, MemoryPool<byte> memory)
     {
@@ -79,12 +82,23 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
         // Pass every error to the reader, so that it does not wait forever.
         catch (Exception e)
         {
-            failure = new ConnectionResetException(e.Message, e);
+            failure = Reset(e);
         }
 
-        await _received.Writer.CompleteAsync(_reason ?? failure);
+        await _received.Writer.CompleteAsync(ReasonToEnd(failure));
         // Run the callbacks asynchronously, so that they do not block this thread.
         await _closed.CancelAsync();
+    }
+
+    /// <returns>Null for an orderly end.</returns>
+    private Exception? ReasonToEnd(Exception? receiveFailure)
+    {
+        lock (_gate)
+        {
+            return _reason ?? receiveFailure ?? (_sendError is SocketError.Success or SocketError.WouldBlock
+                ? null
+                : Reset(new SocketException((int)_sendError)));
+        }
     }
 
     /// <summary>Reads all available data.</summary>
@@ -133,7 +147,7 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
         }
         catch (Exception e)
         {
-            failure = new ConnectionResetException(e.Message, e);
+            failure = Reset(e);
         }
 
         Close(failure);
@@ -145,14 +159,19 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
     {
         while (!bytes.IsEmpty)
         {
-            var count = Send(bytes, out var error);
-            if (error == SocketError.WouldBlock)
+            int count;
+            lock (_gate)
+            {
+                count = Send(bytes, out _sendError);
+            }
+
+            if (_sendError == SocketError.WouldBlock)
             {
                 await _events.WhenWritable();
                 continue;
             }
 
-            ThrowIfFailed(error);
+            ThrowIfFailed(_sendError);
             bytes = bytes.Slice(count);
         }
     }
@@ -212,6 +231,8 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
 
         _events.End();
     }
+
+    private static ConnectionResetException Reset(Exception cause) => new(cause.Message, cause);
 
     private static void ThrowIfFailed(SocketError error)
     {
