@@ -30,7 +30,7 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
     private Exception? _reason;
 
     /// <summary>Only the first call on a broken socket gets its error. If that is a send, a receive finds an orderly end.</summary>
-    private SocketError _sendError;
+    private SocketException? _sendFailure;
 
     /// <exception cref="IOException">The system is out of a resource.</exception>
     public EpollConnection(Socket socket, SocketTransportOptions options, MemoryPool<byte> memory)
@@ -95,9 +95,7 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
     {
         lock (_gate)
         {
-            return _reason ?? receiveFailure ?? (_sendError is SocketError.Success or SocketError.WouldBlock
-                ? null
-                : Reset(new SocketException((int)_sendError)));
+            return _reason ?? receiveFailure ?? (_sendFailure is null ? null : Reset(_sendFailure));
         }
     }
 
@@ -116,7 +114,11 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
                 return true;
             }
 
-            ThrowIfFailed(error);
+            if (error != SocketError.Success)
+            {
+                throw new SocketException((int)error);
+            }
+
             _received.Writer.Advance(count);
             if (count == 0 || await _received.Writer.FlushAsync() is { IsCompleted: true } or { IsCanceled: true })
             {
@@ -160,18 +162,23 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
         while (!bytes.IsEmpty)
         {
             int count;
+            SocketError error;
             lock (_gate)
             {
-                count = Send(bytes, out _sendError);
+                count = Send(bytes, out error);
+                if (error is not (SocketError.Success or SocketError.WouldBlock))
+                {
+                    _sendFailure = new SocketException((int)error);
+                    throw _sendFailure;
+                }
             }
 
-            if (_sendError == SocketError.WouldBlock)
+            if (error == SocketError.WouldBlock)
             {
                 await _events.WhenWritable();
                 continue;
             }
 
-            ThrowIfFailed(_sendError);
             bytes = bytes.Slice(count);
         }
     }
@@ -233,14 +240,6 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
     }
 
     private static ConnectionResetException Reset(Exception cause) => new(cause.Message, cause);
-
-    private static void ThrowIfFailed(SocketError error)
-    {
-        if (error != SocketError.Success)
-        {
-            throw new SocketException((int)error);
-        }
-    }
 
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }
