@@ -23,6 +23,7 @@ public sealed class YamlCheckTests
     [Theory]
     [InlineData("")]
     [InlineData("just text")]
+    [InlineData("a: |\r\n  \r\n  text\r\nb: >\n  \nc: 1")]
     [InlineData("a: &x 1\nb: *x\nc: {a: 1}\nd: {a: 1}\n")]
     [InlineData("a: 1\n---\na: 2\n")]
     public void Valid_texts_have_none(string text) => Assert.Null(YamlCheck.FindProblem(text));

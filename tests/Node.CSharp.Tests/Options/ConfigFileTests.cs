@@ -36,6 +36,11 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Fact]
+    public void Spaces_in_the_first_line_of_a_block_are_ignored() => Assert.Equal(
+        ConfigFile.Parse("name: |-\n\n  n1\n", "node.yml", []).Single().Text,
+        ConfigFile.Parse("name: |-\n  \n  n1\n", "node.yml", []).Single().Text);
+
+    [Fact]
     public void Sections_about_tls_stand_for_flags()
     {
         var settings = ConfigFile.Parse(
