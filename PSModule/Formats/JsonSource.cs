@@ -20,7 +20,7 @@ internal sealed class JsonSource : IDisposable
         _separator = separator;
         _warn = warn;
         _isTaken = isTaken;
-        _lines = new LineReader(text, static line => line);
+        _lines = new LineReader(text, static lines => lines);
         _json = new JsonTextReader(_lines) { DateParseHandling = DateParseHandling.None, FloatParseHandling = FloatParseHandling.Double };
     }
 

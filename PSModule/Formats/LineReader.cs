@@ -1,15 +1,17 @@
 // Passes text to a parser line by line, so that lines can be corrected and the exact text of numbers is available.
 
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Text;
 
 namespace Kv.Formats;
 
 /// <param name="text">The text.</param>
-/// <param name="change">Called for each line including its line break; returns the text for the parser.</param>
-internal sealed class LineReader(TextReader text, Func<string, string> change) : TextReader
+/// <param name="change">Turns the lines, which include their line breaks, into the text for the parser.</param>
+internal sealed class LineReader(TextReader text, Func<IEnumerable<string>, IEnumerable<string>> change) : TextReader
 {
+    private readonly IEnumerator<string> _lines = change(Lines(text)).GetEnumerator();
     private string _line = string.Empty;
     private int _given;
 
@@ -27,9 +29,9 @@ internal sealed class LineReader(TextReader text, Func<string, string> change) :
 
     public override int Read(char[] buffer, int index, int count)
     {
-        if (_given == _line.Length && ReadLineWithEnd() is { Length: > 0 } next)
+        if (_given == _line.Length && _lines.MoveNext())
         {
-            (_line, _given) = (change(next), 0);
+            (_line, _given) = (_lines.Current, 0);
         }
 
         var length = Math.Min(count, _line.Length - _given);
@@ -38,8 +40,7 @@ internal sealed class LineReader(TextReader text, Func<string, string> change) :
         return length;
     }
 
-    /// <summary>Reads the next line including its line break; empty at the end.</summary>
-    private string ReadLineWithEnd()
+    private static IEnumerable<string> Lines(TextReader text)
     {
         var line = new StringBuilder();
         for (int next; (next = text.Read()) >= 0;)
@@ -47,10 +48,14 @@ internal sealed class LineReader(TextReader text, Func<string, string> change) :
             line.Append((char)next);
             if (next is '\n' or '\r')
             {
-                break;
+                yield return line.ToString();
+                line.Clear();
             }
         }
 
-        return line.ToString();
+        if (line.Length > 0)
+        {
+            yield return line.ToString();
+        }
     }
 }

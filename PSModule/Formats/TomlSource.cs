@@ -4,6 +4,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Tomlyn;
 using Tomlyn.Syntax;
 
@@ -14,6 +15,10 @@ internal sealed class TomlSource(TextReader text, string separator)
     /// <summary>The parser reports this error for a tab in a string, but reads it correctly. TOML allows tabs there.</summary>
     private const string TabRefused = @"Invalid control character found \t";
 
+    /// <summary>Matches the errors that the additions of TOML 1.1 cause.</summary>
+    private static readonly Regex Newer = new(
+        @"escape character \[[ex]\]|trailing comma|`NewLine` while parsing inline table|time/offset `([^`]*[T ])?\d\d:\d\d[`Z+-]");
+
     /// <summary>The current number of tables in each array of tables.</summary>
     private readonly Dictionary<string, int> _counts = [];
 
@@ -22,7 +27,8 @@ internal sealed class TomlSource(TextReader text, string separator)
         var document = Toml.Parse(text.ReadToEnd());
         if (document.Diagnostics.FirstOrDefault(static d => d.Kind == DiagnosticMessageKind.Error && d.Message != TabRefused) is { } error)
         {
-            throw PlainFormat.Damaged(error.Span.Start.Line + 1, error.Message.TrimEnd('.'));
+            var hint = Newer.IsMatch(error.Message) ? " (Kv reads TOML 1.0, not 1.1)" : string.Empty;
+            throw PlainFormat.Damaged(error.Span.Start.Line + 1, error.Message.TrimEnd('.') + hint);
         }
 
         var parents = new HashSet<string>(document.Tables.SelectMany(table => Parents(Names(table.Name!))));

@@ -97,6 +97,8 @@ more = { a.b = 1.10, c = [1, 2] }
         @{ format = 'toml'; what = 'comments after values'; text = "a = 1 # one`nb = [`n  0.5, # half`n  true # yes`n]`nc = 2024-05-01#a date"; keys = @{ a = '1'; 'b/0' = '0.5'; 'b/1' = 'true'; c = '2024-05-01' } }
         @{ format = 'toml'; what = 'tabs in strings'; text = "a = `"l`tr`"`nb = 'l`tr'"; keys = @{ a = "l`tr"; b = "l`tr" } }
         @{ format = 'yaml'; what = 'a tab in an empty line'; text = "a: 1`n`t`nb: 2"; keys = @{ a = '1'; b = '2' } }
+        @{ format = 'yaml'; what = 'spaces in the first line of a block'; text = "k:`n  a: |`n    `n  b: >+ # c`r`n    `r`n  c:`n  - d: |`n      `n    e: |`n      `n      x`n"; keys = @{ 'k/a' = ''; 'k/b' = "`n"; 'k/c/0/d' = ''; 'k/c/0/e' = "`nx`n" } }
+        @{ format = 'yaml'; what = 'spaces after a bar inside a block'; text = "a: |`n  b: |`n    `nc: |1`n   x`n y |`n  `nd:`n    |`n  z |`n    `n"; keys = @{ a = "b: |`n  `n"; c = "  x`ny |`n `n"; d = "z |`n  `n" } }
         @{ format = 'yaml'; what = 'no line break at the end'; text = "a: |`n  x"; keys = @{ a = "x`n" } }
         @{ format = 'csv'; what = 'blanks around fields'; text = "Key , Value`r`n a, `"x , y `" `r`n   `r`nb, 2`t`r`n"; keys = @{ a = 'x , y '; b = '2' } }
         @{ format = 'csv'; what = 'empty rows'; text = "Key;Value`r`na;1`r`n;`r`n;`r`nb;2`r`n"; keys = @{ a = '1'; b = '2' } }
@@ -165,6 +167,8 @@ Describe 'Import-KvKey reports with file and line' {
         @{ file = 'a.yaml'; text = "c: 2`nx:`n  y: 1`na:`n`tb: 1"; why = 'line 5: the line is indented with a tab*' }
         @{ file = 'a.yaml'; text = "b: 1`na: [1, 2`nb: 3"; why = 'line 2: the ''`['' in line 2 is not closed*' }
         @{ file = 'a.yaml'; text = "a: {`n  b: 1`n  c: 2`n}"; why = "line 2: the '{' in line 1 is not closed, or a comma*" }
+        @{ file = 'a.yaml'; text = "a: {`n  b`n  : 1`n}"; why = 'line 3: a colon at the start of a line is not supported*' }
+        @{ file = 'a.yaml'; text = "a: |`n    `n  # text or comment`n"; why = 'line 3: *extra spaces in first line' }
         @{ file = 'a.yaml'; text = "list:`n  - :"; why = 'line 2: an entry without a name' }
         @{ file = 'a.yaml'; text = "a: 1`nb: {{ .Values.b }}"; why = 'line 2: the placeholder {{ .Values.b }} has not been replaced*' }
         @{ file = 'a.json'; text = "{`"a`": {% x %}}"; why = 'line 1: the placeholder {% x %} has not been replaced*' }
@@ -175,6 +179,10 @@ Describe 'Import-KvKey reports with file and line' {
         @{ file = 'a.json'; text = '{"a":{"b":1},"a/b":2}'; why = "line 1: duplicate key 'a/b', first in line 1" }
         @{ file = 'a.json'; text = '{"a":[1'; why = 'line 1: unexpected end of file' }
         @{ file = 'a.toml'; text = "b = 1`na = 01"; why = 'line 2: Unexpected leading zero*' }
+        @{ file = 'a.toml'; text = 'a = "\e"'; why = 'line 1: Unexpected escape*(Kv reads TOML 1.0, not 1.1)' }
+        @{ file = 'a.toml'; text = "a = {`n  b = 1 }"; why = 'line 1: *inline table*(Kv reads TOML 1.0, not 1.1)' }
+        @{ file = 'a.toml'; text = 'a = { b = 1, }'; why = 'line 1: Unexpected trailing comma*(Kv reads TOML 1.0, not 1.1)' }
+        @{ file = 'a.toml'; text = 'a = 07:32'; why = 'line 1: Invalid format of date*(Kv reads TOML 1.0, not 1.1)' }
         @{ file = 'a.env'; text = "A=1`nB"; why = 'line 2: expected NAME=value' }
         @{ file = 'a.env'; text = "A=1`nB='x`n"; why = 'line 2: a closing quote is missing' }
         @{ file = 'a.csv'; text = "name,value`na,1"; why = 'line 1: the column Key is missing' }
