@@ -63,6 +63,9 @@ internal sealed class FaultDisk : IDisk
     /// <summary>The error code for the operations in <see cref="Full"/>.</summary>
     public int FullError { get; set; } = NoSpace;
 
+    /// <summary>Called with the bytes of each read, which it may change.</summary>
+    public Action<Span<byte>>? OnRead { get; set; }
+
     public int SyncCount { get; set; }
 
     public int WriteCount { get; set; }
@@ -73,7 +76,7 @@ internal sealed class FaultDisk : IDisk
         RequireRoom(FullFor.Create, path);
         var file = new FaultFile(this);
         ChangeNames(names => names[path] = file);
-        return new FaultHandle(path, file);
+        return new FaultHandle(this, path, file);
     }
 
     public IDiskFile Open(string path) => OpenRead(path);
@@ -81,7 +84,7 @@ internal sealed class FaultDisk : IDisk
     public IDiskFile OpenRead(string path)
     {
         Step();
-        return new FaultHandle(path, Find(path));
+        return new FaultHandle(this, path, Find(path));
     }
 
     public void CreateDirectory(string path) => Step();

@@ -179,7 +179,7 @@ internal sealed class FaultFile(FaultDisk disk)
     }
 }
 
-internal sealed class FaultHandle(string path, FaultFile file) : IDiskFile
+internal sealed class FaultHandle(FaultDisk disk, string path, FaultFile file) : IDiskFile
 {
     public string Path { get; } = path;
 
@@ -187,7 +187,12 @@ internal sealed class FaultHandle(string path, FaultFile file) : IDiskFile
 
     public bool IsReusable => true;
 
-    public int Read(Span<byte> buffer, long offset) => file.Read(buffer, offset);
+    public int Read(Span<byte> buffer, long offset)
+    {
+        var count = file.Read(buffer, offset);
+        disk.OnRead?.Invoke(buffer[..count]);
+        return count;
+    }
 
     public void Write(ReadOnlySpan<byte> bytes, long offset) => file.Write(bytes, offset);
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Storage.Log;
@@ -7,6 +8,7 @@ namespace Kv.Node.Storage.Log;
 internal sealed class LogReader(IDisk disk, List<WalSegment> segments)
 {
     private readonly List<UnendedSegment> _unended = [];
+    private readonly List<byte> _unconfirmed = [];
 
     public IReadOnlyList<WalSegment> Segments => segments;
 
@@ -27,10 +29,11 @@ internal sealed class LogReader(IDisk disk, List<WalSegment> segments)
     public bool IsEnded { get; private set; }
 
     /// <summary>Offset of the first record in the last segment that no confirmation covers.</summary>
-    public long UnconfirmedFrom { get; private set; }
+    public long UnconfirmedFrom { get; private set; } = WalFormat.HeaderBytes;
 
-    /// <summary>The bytes of the unconfirmed records.</summary>
-    public byte[] Unconfirmed { get; private set; } = [];
+    /// <summary>The unconfirmed records as they were verified. Recovery writes them back, so reading them again could make a
+    /// misread permanent.</summary>
+    public ReadOnlySpan<byte> Unconfirmed => CollectionsMarshal.AsSpan(_unconfirmed);
 
     /// <summary>Segments whose end record is missing and must be written.</summary>
     public IReadOnlyList<UnendedSegment> Unended => _unended;
@@ -66,6 +69,7 @@ internal sealed class LogReader(IDisk disk, List<WalSegment> segments)
 
         var header = ReadHeader(file.At(0, WalFormat.HeaderBytes), segment, position);
         var scanner = new SegmentScanner(file, segment.Path, Seed, header);
+        var isLast = position == segments.Count - 1;
         while (true)
         {
             var start = scanner.Offset;
@@ -78,13 +82,16 @@ internal sealed class LogReader(IDisk disk, List<WalSegment> segments)
             {
                 throw new CorruptLogException(segment.Path, start, wrong);
             }
+
+            if (isLast)
+            {
+                KeepUnconfirmed(record.Bytes, Math.Min(scanner.Confirmed, scanner.Offset));
+            }
         }
 
-        if (position == segments.Count - 1)
+        if (isLast)
         {
             Tail = scanner.CheckTail();
-            UnconfirmedFrom = Math.Min(scanner.Confirmed, scanner.Offset);
-            Unconfirmed = file.At(UnconfirmedFrom, (int)(scanner.Offset - UnconfirmedFrom)).ToArray();
         }
         else if (scanner.CheckEnded() is { } unended)
         {
@@ -95,6 +102,16 @@ internal sealed class LogReader(IDisk disk, List<WalSegment> segments)
         Chain = scanner.Chain;
         IsEnded = scanner.IsEnded;
         Header = header;
+    }
+
+    private void KeepUnconfirmed(ReadOnlySpan<byte> record, long confirmed)
+    {
+        _unconfirmed.AddRange(record);
+        if (confirmed > UnconfirmedFrom)
+        {
+            _unconfirmed.RemoveRange(0, (int)(confirmed - UnconfirmedFrom));
+            UnconfirmedFrom = confirmed;
+        }
     }
 
     private SegmentHeader ReadHeader(ReadOnlySpan<byte> start, WalSegment segment, int position)

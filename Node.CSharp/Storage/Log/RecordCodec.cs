@@ -74,6 +74,7 @@ internal static class RecordCodec
             BinaryPrimitives.ReadUInt32LittleEndian(bytes[PreviousAt..]),
             crc,
             offset + bytes.Length,
+            bytes,
             bytes.Slice(WalFormat.RecordHeaderBytes, (int)payload));
         return true;
     }
@@ -82,12 +83,13 @@ internal static class RecordCodec
         Crc32C.Append(Crc32C.Append(seed, (ulong)offset), record[LengthAt..]);
 }
 
-/// <summary>An undamaged record. Its payload is valid until more of the segment is read.</summary>
+/// <summary>An undamaged record. Its bytes are valid until more of the segment is read.</summary>
 internal readonly ref struct RecordView(
     RecordType type,
     uint previous,
     uint crc,
     long end,
+    ReadOnlySpan<byte> bytes,
     ReadOnlySpan<byte> payload)
 {
     /// <summary>May be a type that this release does not support.</summary>
@@ -101,6 +103,9 @@ internal readonly ref struct RecordView(
 
     /// <summary>Offset after the record.</summary>
     public long End { get; } = end;
+
+    /// <summary>The whole record, with its header and padding.</summary>
+    public ReadOnlySpan<byte> Bytes { get; } = bytes;
 
     public ReadOnlySpan<byte> Payload { get; } = payload;
 }

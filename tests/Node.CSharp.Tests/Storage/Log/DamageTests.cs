@@ -34,6 +34,26 @@ public sealed class DamageTests
     }
 
     [Fact]
+    public void RecoveryDoesNotWriteAMisreadBack()
+    {
+        var disk = Build(out _, out var all);
+        var reads = 0;
+        disk.OnRead = bytes =>
+        {
+            // Only the first read of the last entry is correct.
+            if (bytes.IndexOf(all[^1].Data.Span) is >= 0 and var at && reads++ > 0)
+            {
+                bytes[at] ^= 1;
+            }
+        };
+        Recover(disk);
+        disk.OnRead = null;
+
+        Assert.NotEqual(0, reads);
+        Assert.Equal(Describe(all), Describe(Recover(disk).EntriesAfter(NoMark)));
+    }
+
+    [Fact]
     public void EveryFlippedByteOfAnEarlierSegmentIsNamed()
     {
         var disk = Build(out _, out _);
