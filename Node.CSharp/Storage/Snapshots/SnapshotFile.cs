@@ -6,8 +6,11 @@ namespace Kv.Node.Storage.Snapshots;
 
 internal static class SnapshotFile
 {
-    /// <summary>Returns the numbers of the files with values that a snapshot refers to, without verifying the snapshot.</summary>
-    public static long[] ReadValueFiles(IDiskFile file)
+    /// <summary>Returns the numbers of the files with values that a snapshot refers to, without verifying the snapshot. Reads
+    /// them twice, because a file that a misread hides could be deleted.</summary>
+    public static long[] ReadValueFiles(IDiskFile file) => [.. ReadValueFilesOnce(file).Union(ReadValueFilesOnce(file))];
+
+    private static long[] ReadValueFilesOnce(IDiskFile file)
     {
         Span<byte> preamble = stackalloc byte[SnapshotFormat.PreambleBytes];
         file.Read(preamble, 0);

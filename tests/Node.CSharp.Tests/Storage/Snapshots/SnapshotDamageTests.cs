@@ -21,6 +21,23 @@ public sealed class SnapshotDamageTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(5)]
+    public void AMisreadHidesNoValueFile(int wrongRead)
+    {
+        var disk = new FaultDisk();
+        using var file = disk.Create("/snapshot");
+        long[] rest = [SnapshotFormat.VersionWithFiles, 7, 9, 2, 0, 0];
+        file.Write([.. SnapshotFormat.Magic, .. rest.SelectMany(BitConverter.GetBytes)], 0);
+        var reads = 0;
+        disk.OnRead = bytes => bytes[..(reads++ == wrongRead ? bytes.Length : 0)].Clear();
+
+        Assert.Superset(new HashSet<long> { 7, 9 }, SnapshotFile.ReadValueFiles(file).ToHashSet());
+    }
+
+    [Theory]
     [InlineData(0x01)]
     [InlineData(0x80)]
     public void EveryFlippedByteOfTheOnlySnapshotStopsTheStart(byte mask)
