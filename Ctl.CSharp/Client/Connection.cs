@@ -147,9 +147,11 @@ internal sealed class Connection : IDisposable
     {
         _headers.Clear();
         var request = new AuthenticateRequest { Name = _settings.User, Password = _settings.Password };
+        // A login waits for bcrypt and the cluster like any other call. Scripts for etcdctl extend it with --dial-timeout.
+        var limit = _settings.DialTimeout > _settings.CommandTimeout ? _settings.DialTimeout : _settings.CommandTimeout;
         try
         {
-            var response = await ReadAsync(Auth.AuthenticateAsync, request, _settings.DialTimeout).ConfigureAwait(false);
+            var response = await ReadAsync(Auth.AuthenticateAsync, request, limit).ConfigureAwait(false);
             _headers.Add("token", response.Token);
         }
         catch (CtlException problem) when (problem.Message.Contains("authentication is not enabled", StringComparison.Ordinal))

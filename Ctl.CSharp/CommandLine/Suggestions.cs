@@ -68,10 +68,10 @@ internal static class Suggestions
 
             var settings = await global.ReadAsync(run.Parsed);
             var limit = global.HasCommandTimeout(run.Parsed) ? settings.CommandTimeout : Patience;
-            using var connection = await Connection.OpenAsync(settings with { DialTimeout = limit });
+            using var connection = await Connection.OpenAsync(settings with { DialTimeout = limit, CommandTimeout = limit });
             var (key, end) = KeyRange.Of(words[^1], null, isPrefix: true, isFromKey: false);
             var keys = await connection.ReadAsync(
-                connection.Kv.RangeAsync, new RangeRequest { Key = key, RangeEnd = end, KeysOnly = true, Limit = KeysMax }, limit);
+                connection.Kv.RangeAsync, new RangeRequest { Key = key, RangeEnd = end, KeysOnly = true, Limit = KeysMax });
             return keys.Kvs.Select(pair => (pair.Key.ToStringUtf8(), ""));
         }
         catch (CtlException)

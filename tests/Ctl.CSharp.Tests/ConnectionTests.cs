@@ -35,6 +35,31 @@ public sealed class ConnectionTests : IDisposable
         Assert.Equal((0, "OK\n", ""), (found.ExitCode, Encoding.UTF8.GetString(found.Output), found.Error));
     }
 
+    [Fact]
+    public async Task A_login_may_take_as_long_as_a_command()
+    {
+        var ports = Ports.Free(2);
+        var url = $"http://127.0.0.1:{ports[0]}";
+        using var node = ServerProcess.Start(Tools.KvNode, Flags("slow", url, ports[1]));
+        await node.WhenReadyAsync();
+        await new Cli(url).RunAsync("user", "add", "root:secret");
+        await new Cli(url).RunAsync("user", "grant-role", "root", "root");
+        await new Cli(url).RunAsync("auth", "enable");
+
+        // The kernel accepts connections for a paused node. It stays paused until the shorter login has given up.
+        node.Pause();
+        var patient = PutAsync("--command-timeout=1m");
+        var hasty = await PutAsync("--command-timeout=6s");
+        node.Resume();
+
+        Assert.Contains("(--command-timeout)", hasty.Error, StringComparison.Ordinal);
+        var result = await patient;
+        Assert.Equal((0, "OK\n", ""), (result.ExitCode, result.Output, result.Error));
+
+        Task<CommandResult> PutAsync(string limit) =>
+            Command.TryAsync(Cli.Program, $"--endpoints={url}", "--user=root:secret", "--dial-timeout=4s", limit, "put", "a", "1");
+    }
+
     private static async Task FailsAsync(string reason, string endpoint)
     {
         var result = await new Cli(endpoint).TryAsync("get", "a");

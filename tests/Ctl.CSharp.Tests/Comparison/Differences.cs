@@ -12,6 +12,7 @@ internal static class Differences
         new("`-w fields` with membership changes, `user get`, `user list`, `auth status`, `move-leader`", "not supported", "prints the fields"),
         new("`-w protobuf` with `lease`", "prints only the header of the response, or fails", "prints the response"),
         new("`get --count-only`", "fails unless the format is `fields`", "prints the number"),
+        new("the time limit of a login", "`--dial-timeout`", "the longer of `--dial-timeout` and `--command-timeout`"),
         new("a change gets no response in time", "prints `context deadline exceeded`", "adds that the change may have been made"),
         new("`del a b` without `--range`", "prints a hint; 3.6 also waits two seconds", "prints how many keys the range has; waits only on a terminal"),
         new("`put k a b`", "ignores `b`", "ignores `b` with a warning"),
