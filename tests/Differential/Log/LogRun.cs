@@ -104,15 +104,21 @@ internal sealed class LogRun : IDisposable
         }
     }
 
-    /// <summary>Records the state. Records nothing if a lease expires in between.</summary>
-    private async Task MarkAsync()
+    private Task MarkAsync() => Eventually.Holds(TryMarkAsync, "etcd has applied all committed entries");
+
+    /// <summary>Records the state, unless etcd is applying an entry, such as the expiry of a lease. Its keys change before its
+    /// applied index does, so only the commit index shows this.</summary>
+    private async Task<bool> TryMarkAsync()
     {
         var before = await ServerPicture.CallAsync<StatusResponse>(_side, Rpc.Status, new StatusRequest());
         var hash = await ServerPicture.CallAsync<HashKVResponse>(_side, Rpc.HashKv, new HashKVRequest());
         var after = await ServerPicture.CallAsync<StatusResponse>(_side, Rpc.Status, new StatusRequest());
-        if (before.RaftAppliedIndex == after.RaftAppliedIndex)
+        if (before.RaftAppliedIndex != after.RaftIndex)
         {
-            _marks.Add(new Mark(before.RaftAppliedIndex, Picture.OfKeys(hash.Header.Revision, hash.CompactRevision, hash.Hash)));
+            return false;
         }
+
+        _marks.Add(new Mark(before.RaftAppliedIndex, Picture.OfKeys(hash.Header.Revision, hash.CompactRevision, hash.Hash)));
+        return true;
     }
 }
