@@ -1,4 +1,5 @@
 using System.Text;
+using Harness;
 using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
@@ -7,15 +8,12 @@ namespace Kv.Ctl.Tests;
 /// <summary>Runs commands of kvctl with the endpoints of a cluster.</summary>
 internal sealed class Cli(string endpoints)
 {
-    /// <summary>Time limits for a busy machine.</summary>
-    public static readonly string[] Patience = ["--command-timeout=1m", "--dial-timeout=1m"];
-
     /// <summary>kvctl as a program, next to the test assembly.</summary>
     public static string Program { get; } = Path.Combine(AppContext.BaseDirectory, "kvctl");
 
     /// <summary>Runs a command that may fail.</summary>
     public Task<(int ExitCode, byte[] Output, string Error)> TryAsync(params string[] arguments) =>
-        InProcess.RunAsync("", [$"--endpoints={endpoints}", .. Patience, .. arguments]);
+        InProcess.RunAsync("", [$"--endpoints={endpoints}", .. EtcdCtl.Patience, .. arguments]);
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] arguments)
@@ -30,5 +28,5 @@ internal sealed class Cli(string endpoints)
         (await RunAsync("get", "none", "-w", "fields")).Split('\n').First(line => line.StartsWith("\"Revision\"", StringComparison.Ordinal)).Split(' ')[^1];
 
     /// <summary>Starts a command that keeps running.</summary>
-    public RunningCommand Open(params string[] arguments) => new([Program, $"--endpoints={endpoints}", .. Patience, .. arguments]);
+    public RunningCommand Open(params string[] arguments) => new([Program, $"--endpoints={endpoints}", .. EtcdCtl.Patience, .. arguments]);
 }

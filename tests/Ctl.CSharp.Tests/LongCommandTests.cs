@@ -27,7 +27,7 @@ public sealed class LongCommandTests(Servers servers)
     public async Task A_program_knows_its_lock_and_its_exit_code_is_returned()
     {
         var result = await Command.TryAsync(
-            Cli.Program, [$"--endpoints={servers.KvUrl}", .. Cli.Patience, "lock", "known", "--", "sh", "-c", "echo $ETCD_LOCK_KEY $ETCD_LOCK_REV; exit 7"]);
+            Cli.Program, [$"--endpoints={servers.KvUrl}", .. EtcdCtl.Patience, "lock", "known", "--", "sh", "-c", "echo $ETCD_LOCK_KEY $ETCD_LOCK_REV; exit 7"]);
         Assert.Equal(7, result.ExitCode);
         Assert.Matches(@"^known/[0-9a-f]+ \d+\n$", result.Output);
         await CountAsync("known/", 0);

@@ -10,7 +10,7 @@ internal static class EtcdCtl
 
     /// <summary>Default time limits for the connection, login and response of a command. etcdctl's own are too short for a busy
     /// machine.</summary>
-    private static readonly string[] Patience = ["--command-timeout=1m", "--dial-timeout=1m"];
+    public static readonly string[] Patience = ["--command-timeout=1m", "--dial-timeout=1m"];
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
     public static async Task<string> RunAsync(string endpoints, params string[] arguments)

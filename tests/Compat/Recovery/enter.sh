@@ -11,4 +11,6 @@ here=$(cd "$(dirname "$0")" && pwd)
 ln -sfn "$here/systemctl" "$host/bin/systemctl"
 # Include nested mounts: a test that fills its small file system must not fill the machine's disk.
 mount --rbind "$host/lib" /var/lib
+# The default time limits of kvctl are too short for a busy machine.
+export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m
 PATH=$host/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin exec bash -euo pipefail "$script"

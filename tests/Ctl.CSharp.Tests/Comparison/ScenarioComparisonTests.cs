@@ -211,7 +211,7 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     }
 
     private static RunningCommand Start(string program, string url, string line) =>
-        new([program, $"--endpoints={url}", .. Cli.Patience, .. line.Split(' ')]);
+        new([program, $"--endpoints={url}", .. EtcdCtl.Patience, .. line.Split(' ')]);
 
     private static async Task<string> RunAsync(string program, string url, string line)
     {
