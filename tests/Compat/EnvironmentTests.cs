@@ -19,7 +19,8 @@ public sealed class EnvironmentTests
     [Fact]
     public async Task Clients_that_take_all_file_descriptors_stop_neither_the_log_nor_snapshots_nor_other_members()
     {
-        using var cluster = TestCluster.Plan(3, "--snapshot-count", "20");
+        // With one follower down, a stall of the other that lasts an election timeout deposes the leader.
+        using var cluster = TestCluster.Plan(3, "--snapshot-count", "20", "--election-timeout", "10000");
         foreach (var node in cluster.Nodes)
         {
             node.Launcher = ["prlimit", "--nofile=400"];
@@ -53,6 +54,7 @@ public sealed class EnvironmentTests
         await leaving.CancelAsync();
         await Task.WhenAll(crowd);
         Assert.Equal("OK\n", await EtcdCtl.RunAsync(leader.ClientUrl, "put", "after", "the crowd"));
+        Assert.True(await client.LeadsAsync(), leader.Process.Log);
         Assert.DoesNotContain(" error ", leader.Process.Log, StringComparison.Ordinal);
         Assert.DoesNotContain(" fatal ", leader.Process.Log, StringComparison.Ordinal);
     }
