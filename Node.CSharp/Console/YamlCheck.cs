@@ -26,7 +26,7 @@ internal static class YamlCheck
     /// <summary>Reads a text, and adds a description of everything that it means, but not of its layout.</summary>
     private static YamlProblem? Read(string text, List<string> meaning)
     {
-        var parser = new Parser(new StringReader(YamlBlocks.Mend(text)));
+        var parser = YamlTokens.ParserOf(text);
         try
         {
             var open = new Stack<Collection>();

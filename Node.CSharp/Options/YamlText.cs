@@ -40,7 +40,7 @@ internal sealed class YamlText
     private readonly string _fileName;
 
     private YamlText(string text, string fileName) =>
-        (_parser, _fileName) = (new Parser(new StringReader(YamlBlocks.Mend(text))), fileName);
+        (_parser, _fileName) = (YamlTokens.ParserOf(text), fileName);
 
     /// <summary>Parses a text that contains a map; returns null if it is empty.</summary>
     /// <exception cref="OptionsException">The text is not YAML or not a map.</exception>

@@ -4,7 +4,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Text.RegularExpressions;
 using Tomlyn;
 using Tomlyn.Syntax;
 
@@ -15,20 +14,17 @@ internal sealed class TomlSource(TextReader text, string separator)
     /// <summary>The parser reports this error for a tab in a string, but reads it correctly. TOML allows tabs there.</summary>
     private const string TabRefused = @"Invalid control character found \t";
 
-    /// <summary>Matches the errors that the additions of TOML 1.1 cause.</summary>
-    private static readonly Regex Newer = new(
-        @"escape character \[[ex]\]|trailing comma|`NewLine` while parsing inline table|time/offset `([^`]*[T ])?\d\d:\d\d[`Z+-]");
+    private readonly TomlText _text = new(text.ReadToEnd());
 
     /// <summary>The current number of tables in each array of tables.</summary>
     private readonly Dictionary<string, int> _counts = [];
 
     public IEnumerable<(string Key, byte[]? Value, int Line)> Read()
     {
-        var document = Toml.Parse(text.ReadToEnd());
+        var document = Toml.Parse(_text.Text);
         if (document.Diagnostics.FirstOrDefault(static d => d.Kind == DiagnosticMessageKind.Error && d.Message != TabRefused) is { } error)
         {
-            var hint = Newer.IsMatch(error.Message) ? " (Kv reads TOML 1.0, not 1.1)" : string.Empty;
-            throw PlainFormat.Damaged(error.Span.Start.Line + 1, error.Message.TrimEnd('.') + hint);
+            throw PlainFormat.Damaged(_text.Line(error.Span), error.Message.TrimEnd('.'));
         }
 
         var parents = new HashSet<string>(document.Tables.SelectMany(table => Parents(Names(table.Name!))));
@@ -80,5 +76,5 @@ internal sealed class TomlSource(TextReader text, string separator)
 
     private static string Name(BareKeyOrStringValueSyntax name) => name is StringValueSyntax text ? text.Value! : ((BareKeySyntax)name).Key!.Text!;
 
-    private static int Line(SyntaxNode node) => node.Span.Start.Line + 1;
+    private int Line(SyntaxNode node) => _text.Line(node.Span);
 }

@@ -56,7 +56,8 @@ internal sealed class YamlSource(TextReader text, Func<TextReader> open, string 
 
     private IEnumerable<ParsingEvent> Events()
     {
-        var parser = new Parser(new Scanner(new LineReader(text, static lines => YamlBlocks.Mend(lines.Select(Mended))), skipComments: true));
+        var blocks = new YamlBlocks();
+        var parser = new Parser(new YamlTokens(new LineReader(text, lines => blocks.Mend(lines.Select(Mended))), blocks));
         while (Next(parser))
         {
             if (parser.Current is MappingStart or SequenceStart)
@@ -82,27 +83,13 @@ internal sealed class YamlSource(TextReader text, Func<TextReader> open, string 
         catch (YamlException exception)
         {
             throw exception.Message.Contains(" tab ") && TabAfter(last) is { } line ? PlainFormat.Damaged(line, "the line is indented with a tab, but YAML only allows spaces")
-                : LoneColon(exception.End.Line) ?? Unclosed(last) ?? PlainFormat.Damaged(exception.End.Line, exception.Message.TrimEnd('.'));
+                : Unclosed(last) ?? PlainFormat.Damaged(exception.End.Line, exception.Message.TrimEnd('.'));
         }
         catch (InvalidOperationException exception)
         {
             // The parser throws this exception if a line inside brackets is not indented.
             throw Unclosed(last) ?? PlainFormat.Damaged(last, exception.Message.TrimEnd('.'));
         }
-    }
-
-    /// <summary>The error for a line inside braces that begins with a colon, which YAML allows, but the parser does not.</summary>
-    private DamagedException? LoneColon(long line)
-    {
-        using var again = open();
-        for (long number = 1; number < line; number++)
-        {
-            again.ReadLine();
-        }
-
-        return _open.FirstOrDefault() is MappingStart { Style: MappingStyle.Flow } && again.ReadLine()?.TrimStart(Blanks).FirstOrDefault() == ':'
-            ? PlainFormat.Damaged(line, "a colon at the start of a line is not supported inside braces; move it to the line of its name")
-            : null;
     }
 
     /// <summary>The error for a line inside brackets; null if no bracket is open.</summary>

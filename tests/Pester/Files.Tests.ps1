@@ -96,6 +96,12 @@ more = { a.b = 1.10, c = [1, 2] }
     It '<format> with <what>' -ForEach @(
         @{ format = 'toml'; what = 'comments after values'; text = "a = 1 # one`nb = [`n  0.5, # half`n  true # yes`n]`nc = 2024-05-01#a date"; keys = @{ a = '1'; 'b/0' = '0.5'; 'b/1' = 'true'; c = '2024-05-01' } }
         @{ format = 'toml'; what = 'tabs in strings'; text = "a = `"l`tr`"`nb = 'l`tr'"; keys = @{ a = "l`tr"; b = "l`tr" } }
+        @{ format = 'toml'; what = 'the escapes of TOML 1.1'; text = 'a = "\e\x41\\e"' + "`nb = '\e'`nc = `"`"`"`"\xe4`"`"`""; keys = @{ a = "`eA\e"; b = '\e'; c = '"ä' } }
+        @{ format = 'toml'; what = 'times without seconds'; text = "a = 07:32 # c`nb = [1979-05-27 07:32-07:00, 1979-05-27T07:32:00-07:00]"; keys = @{ a = '07:32'; 'b/0' = '1979-05-27 07:32-07:00'; 'b/1' = '1979-05-27T07:32:00-07:00' } }
+        @{ format = 'toml'; what = 'inline tables over several lines'; text = "a = { # `"{`r`n  b = '#,}',`n  c = { d = [1,`n 2], }`n  , e = '''x`ny''',`n}"; keys = @{ 'a/b' = '#,}'; 'a/c/d/0' = '1'; 'a/c/d/1' = '2'; 'a/e' = "x`ny" } }
+        @{ format = 'yaml'; what = 'colons on their own lines inside braces'; text = "a: {`n  b`n  : 1, &x c # d`n  :`n  2`n }"; keys = @{ 'a/b' = '1'; 'a/c' = '2' } }
+        @{ format = 'yaml'; what = 'an anchor before a comma inside braces'; text = 'a: { b: &x 1, c: *x }'; keys = @{ 'a/b' = '1'; 'a/c' = '1' } }
+        @{ format = 'yaml'; what = 'spaces as the text of a block with a stated indentation'; text = "a: |2`r`n     `r`n  x`ty`r`nb:`n  c: >1`n   `n  d:`n    |1`n      `n"; keys = @{ a = "   `nx`ty`n"; 'b/c' = ''; 'b/d' = "   `n" } }
         @{ format = 'yaml'; what = 'a tab in an empty line'; text = "a: 1`n`t`nb: 2"; keys = @{ a = '1'; b = '2' } }
         @{ format = 'yaml'; what = 'spaces in the first line of a block'; text = "k:`n  a: |`n    `n  b: >+ # c`r`n    `r`n  c:`n  - d: |`n      `n    e: |`n      `n      x`n"; keys = @{ 'k/a' = ''; 'k/b' = "`n"; 'k/c/0/d' = ''; 'k/c/0/e' = "`nx`n" } }
         @{ format = 'yaml'; what = 'spaces after a bar inside a block'; text = "a: |`n  b: |`n    `nc: |1`n   x`n y |`n  `nd:`n    |`n  z |`n    `n"; keys = @{ a = "b: |`n  `n"; c = "  x`ny |`n `n"; d = "z |`n  `n" } }
@@ -167,7 +173,6 @@ Describe 'Import-KvKey reports with file and line' {
         @{ file = 'a.yaml'; text = "c: 2`nx:`n  y: 1`na:`n`tb: 1"; why = 'line 5: the line is indented with a tab*' }
         @{ file = 'a.yaml'; text = "b: 1`na: [1, 2`nb: 3"; why = 'line 2: the ''`['' in line 2 is not closed*' }
         @{ file = 'a.yaml'; text = "a: {`n  b: 1`n  c: 2`n}"; why = "line 2: the '{' in line 1 is not closed, or a comma*" }
-        @{ file = 'a.yaml'; text = "a: {`n  b`n  : 1`n}"; why = 'line 3: a colon at the start of a line is not supported*' }
         @{ file = 'a.yaml'; text = "a: |`n    `n  # text or comment`n"; why = 'line 3: *extra spaces in first line' }
         @{ file = 'a.yaml'; text = "list:`n  - :"; why = 'line 2: an entry without a name' }
         @{ file = 'a.yaml'; text = "a: 1`nb: {{ .Values.b }}"; why = 'line 2: the placeholder {{ .Values.b }} has not been replaced*' }
@@ -179,10 +184,10 @@ Describe 'Import-KvKey reports with file and line' {
         @{ file = 'a.json'; text = '{"a":{"b":1},"a/b":2}'; why = "line 1: duplicate key 'a/b', first in line 1" }
         @{ file = 'a.json'; text = '{"a":[1'; why = 'line 1: unexpected end of file' }
         @{ file = 'a.toml'; text = "b = 1`na = 01"; why = 'line 2: Unexpected leading zero*' }
-        @{ file = 'a.toml'; text = 'a = "\e"'; why = 'line 1: Unexpected escape*(Kv reads TOML 1.0, not 1.1)' }
-        @{ file = 'a.toml'; text = "a = {`n  b = 1 }"; why = 'line 1: *inline table*(Kv reads TOML 1.0, not 1.1)' }
-        @{ file = 'a.toml'; text = 'a = { b = 1, }'; why = 'line 1: Unexpected trailing comma*(Kv reads TOML 1.0, not 1.1)' }
-        @{ file = 'a.toml'; text = 'a = 07:32'; why = 'line 1: Invalid format of date*(Kv reads TOML 1.0, not 1.1)' }
+        @{ file = 'a.toml'; text = "a = {`n  b = 1,`n  c = 01,`n}"; why = 'line 3: Unexpected leading zero*' }
+        @{ file = 'a.toml'; text = "a = {`n  b = 1,`n}`n'a/b' = 2"; why = "line 4: duplicate key 'a/b', first in line 2" }
+        @{ file = 'a.toml'; text = 'a = { b = 1,, }'; why = 'line 1: Unexpected*' }
+        @{ file = 'a.toml'; text = 'a = 2026-02-30 07:32'; why = 'line 1: Unable to parse the date*' }
         @{ file = 'a.env'; text = "A=1`nB"; why = 'line 2: expected NAME=value' }
         @{ file = 'a.env'; text = "A=1`nB='x`n"; why = 'line 2: a closing quote is missing' }
         @{ file = 'a.csv'; text = "name,value`na,1"; why = 'line 1: the column Key is missing' }

@@ -40,6 +40,12 @@ public sealed class ConfigFileTests : IDisposable
         ConfigFile.Parse("name: |-\n\n  n1\n", "node.yml", []).Single().Text,
         ConfigFile.Parse("name: |-\n  \n  n1\n", "node.yml", []).Single().Text);
 
+    [Theory]
+    [InlineData("{ name\n  : n1, data-dir: n1 }")]
+    [InlineData("{ name: &x n1, data-dir: *x }")]
+    public void Braces_may_contain_line_breaks_and_anchors(string text) =>
+        Assert.Equal(["n1", "n1"], ConfigFile.Parse(text, "node.yml", []).Select(setting => setting.Text));
+
     [Fact]
     public void Sections_about_tls_stand_for_flags()
     {
