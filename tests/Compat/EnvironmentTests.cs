@@ -43,7 +43,10 @@ public sealed class EnvironmentTests
         follower.Kill();
         for (var i = 0; i < 80; i++)
         {
-            await PutAsync(client, "k", 1_000_000);
+            if (await Record.ExceptionAsync(() => PutAsync(client, "k", 1_000_000)) is { } failure)
+            {
+                Assert.Fail(string.Join('\n', [failure.Message, .. cluster.Nodes.Select(node => node.Process?.Log)]));
+            }
         }
 
         await PutAsync(client, "last", 1);
