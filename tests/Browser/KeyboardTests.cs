@@ -9,6 +9,25 @@ namespace Browser;
 public sealed class KeyboardTests(Store store) : IClassFixture<Store>
 {
     [Fact]
+    public async Task Enter_waits_for_the_search_that_was_typed()
+    {
+        await store.PutAsync("shop/typed/quickly", "found");
+        await Chromium.VisitAsync(store.Page("keys"), async page =>
+        {
+            var pressed = new TaskCompletionSource();
+            await page.RouteAsync("**/console/api/search", async route =>
+            {
+                await pressed.Task;
+                await route.ContinueAsync();
+            });
+            await page.GetByLabel("Search").FillAsync("typed/qu");
+            await page.Keyboard.PressAsync("Enter");
+            pressed.SetResult();
+            await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Value", Exact = true })).ToHaveTextAsync("found");
+        });
+    }
+
+    [Fact]
     public async Task A_key_is_found_by_part_of_its_name_restored_and_copied()
     {
         await store.PutAsync("shop/delivery/settings", "old");

@@ -48,7 +48,7 @@ export async function show(element, parameters, signal) {
     autocapitalize: 'none', spellcheck: 'false', oninput: type, onkeydown: event => {
       if (event.key === 'ArrowDown' || event.key === 'Enter') {
         event.preventDefault();
-        tree.enter(event.key === 'Enter');
+        enter(event.key === 'Enter');
       }
     },
   });
@@ -95,10 +95,26 @@ export async function show(element, parameters, signal) {
   let typing;
   function type() {
     clearTimeout(typing);
-    typing = setTimeout(() => {
-      search = field.value;
-      browse();
-    }, typingMs);
+    typing = setTimeout(find, typingMs);
+  }
+
+  function find() {
+    search = field.value;
+    browse();
+  }
+
+  /** Moves from the search field to the first match. The tree may still show an earlier search, so wait for this one. */
+  async function enter(isPicked) {
+    clearTimeout(typing);
+    if (search !== field.value) {
+      find();
+    }
+
+    const awaited = opened;
+    await awaited.catch(() => {});
+    if (opened === awaited && search === field.value && document.activeElement === field) {
+      tree.enter(isPicked);
+    }
   }
 
   /** Adds a key to the selected folder. */
