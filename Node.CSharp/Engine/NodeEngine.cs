@@ -147,7 +147,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, HeapGuard.Check);
 #endif
         _housekeeping.Every(storage.Values.Options.ReleaseInterval, Cleaner.Release);
-        _housekeeping.Every(ValueRepair.CheckInterval, Values.CheckNext);
+        _housekeeping.Every(ValueRepair.CheckInterval, () => Values.CheckNext(Store.State));
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         _housekeeping.Every(RevisionRecorder.Interval, RecordRevision);
         if (Backups is not null)

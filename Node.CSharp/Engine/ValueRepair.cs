@@ -1,3 +1,4 @@
+using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Values;
@@ -53,30 +54,33 @@ internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerC
     }
 
     /// <summary>Reads the next values on disk in the background, which repairs them if they are damaged.</summary>
-    public void CheckNext()
+    public void CheckNext(StoreState state)
     {
-        if (!_checking.IsCompleted)
+        if (_checking.IsCompleted && state.DiskBytes > 0)
         {
-            return;
+            _checking = node.Host.Threads.Run(() => Check(state));
         }
+    }
 
-        var state = store.State;
+    /// <summary>Waits for the check in progress.</summary>
+    public Task FinishAsync() => _checking;
+
+    private void Check(StoreState state)
+    {
+        // After a compaction, this can take seconds: it passes over the rows that have not been removed yet.
         var rows = new List<Row>();
         state.ReadRows(_checked, (int)(state.RowCount * CheckInterval.Ticks / CheckCycle.Ticks) + 1, rows);
         _checked = rows.LastOrDefault();
-        _checking = node.Host.Threads.Run(() =>
+        foreach (var row in rows.Where(row => row.Place is not null))
         {
-            foreach (var row in rows.Where(row => row.Place is not null))
+            try
             {
-                try
-                {
-                    row.Load(waits: true);
-                }
-                catch (DamagedValueException damage)
-                {
-                    node.Logger.ValueLost(damage.Message);
-                }
+                row.Load(waits: true);
             }
-        });
+            catch (DamagedValueException damage)
+            {
+                node.Logger.ValueLost(damage.Message);
+            }
+        }
     }
 }
