@@ -10,6 +10,7 @@ namespace Kv.Core.Apply
 
 open System
 open System.Collections.Generic
+open System.Runtime.CompilerServices
 open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.V2
@@ -201,6 +202,40 @@ type private RowBlockVisitor =
 
             isNull this.NextKey
 
+/// Brings the rows of the next block into the processor's cache. In key order, nearly every row is a cache miss.
+/// These reads do not depend on each other, so the processor waits for many of them at once.
+[<Struct; NoEquality; NoComparison>]
+type private RowPrefetcher =
+    val Rows: List<RowRef>
+    val RowsMax: int
+    /// Index of the version to start with, for the first key visited.
+    val mutable First: int
+
+    new(rows, rowsMax, first) =
+        {
+            Rows = rows
+            RowsMax = rowsMax
+            First = first
+        }
+
+    /// The result only keeps the compiler from removing the reads.
+    [<MethodImpl(MethodImplOptions.NoInlining)>]
+    member this.Touch() : byte =
+        let mutable sum = 0uy
+
+        for row in this.Rows do
+            let bytes = row.Page.Bytes
+            let value = min (bytes.Length - 1) (row.KeyOffset + row.KeyLength + 32)
+            sum <- sum + bytes[row.KeyOffset] + bytes[value]
+
+        sum
+
+    interface ITreeVisitor<KeyEntry> with
+        member this.Visit entry =
+            Versions.copyTo this.Rows this.RowsMax this.First entry
+            this.First <- 0
+            this.Rows.Count < this.RowsMax
+
 /// The next kind of block to write.
 type private SnapshotStage =
     | Position = 0
@@ -229,6 +264,7 @@ type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int6
     let mutable nextVersion = 0
     let mutable leases = 0L
     let mutable rows = 0L
+    let mutable lastRows = 0L
     let mutable v2 = Unchecked.defaultof<V2BlockWriter>
     let mutable auth: IEnumerator<FieldWriter -> unit> = null
 
@@ -386,9 +422,14 @@ type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int6
         if isNull nextKey then
             data.Space.Keys.ScanAll(false, &visitor) |> ignore
         else
+            buffer.Clear()
+            let mutable prefetcher = RowPrefetcher(buffer, int lastRows, nextVersion)
+            data.Space.Keys.ScanFrom(KeySlice nextKey, false, &prefetcher) |> ignore
+            prefetcher.Touch() |> ignore
             data.Space.Keys.ScanFrom(KeySlice nextKey, false, &visitor) |> ignore
 
         rows <- rows + visitor.Written
+        lastRows <- visitor.Written
         nextKey <- visitor.NextKey
         nextVersion <- visitor.NextVersion
 
