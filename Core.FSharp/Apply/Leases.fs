@@ -11,6 +11,7 @@ type internal LeaseKeyOrder =
         member _.KeyOf key = key
         member _.Compare(probe, key) = KeyOrder.compare probe key
         member _.CompareItem(probe, key) = KeyOrder.compare probe key
+        member _.Guess(_, _, _) = -1
         member _.Weight _ = 1
 
 type internal LeaseKeyTree = SortedTree<KeySlice, KeyBytes, KeyBytes, LeaseKeyOrder>
@@ -27,6 +28,7 @@ type internal LeaseOrder =
         member _.KeyOf entry = entry.Lease.Id
         member _.Compare(probe, key) = probe.CompareTo key
         member _.CompareItem(probe, entry) = probe.CompareTo entry.Lease.Id
+        member _.Guess(_, _, _) = -1
         member _.Weight _ = 1
 
 type internal LeaseTree = SortedTree<LeaseId, LeaseId, LeaseEntry, LeaseOrder>

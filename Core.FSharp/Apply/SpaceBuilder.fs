@@ -38,11 +38,13 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
         if versions.Count = 0 then
             true
         else
+            let first = KeyEntry versions[0]
+
             let entry =
                 if versions.Count = 1 then
-                    KeyEntry versions[0]
+                    first
                 else
-                    Versions.ofRows (versions.ToArray())
+                    Versions.withRows first (versions.ToArray())
 
             keys.Add entry
 

@@ -17,6 +17,8 @@ type internal ITreeOrder<'Probe, 'Key, 'Item> =
     abstract Compare: probe: 'Probe * key: 'Key -> int
     /// Compares the probe with the item's key, without allocating memory.
     abstract CompareItem: probe: 'Probe * item: 'Item -> int
+    /// The position of an item that probably has the probe's key, if that is cheaper than a search; otherwise -1.
+    abstract Guess: probe: 'Probe * items: 'Item[] * count: int -> int
     /// The item's contribution to the weight of its tree: 0 or 1.
     abstract Weight: item: 'Item -> int
 

@@ -25,9 +25,10 @@ type internal TreeSearch<'Probe, 'Key, 'Item, 'Order
         let mutable low = 0
         let mutable high = leaf.Length - 1
         let mutable found = -1
+        let guess = Unchecked.defaultof<'Order>.Guess(probe, items, leaf.Length)
+        let mutable middle = if guess >= 0 then guess else high >>> 1
 
         while low <= high do
-            let middle = (low + high) >>> 1
             let order = Unchecked.defaultof<'Order>.CompareItem(probe, items[middle])
 
             if order = 0 then
@@ -37,6 +38,8 @@ type internal TreeSearch<'Probe, 'Key, 'Item, 'Order
                 high <- middle - 1
             else
                 low <- middle + 1
+
+            middle <- (low + high) >>> 1
 
         if found >= 0 then found else ~~~low
 

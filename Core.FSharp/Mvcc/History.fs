@@ -43,6 +43,7 @@ type internal HistoryOrder =
             | 0 -> probe.Sub.CompareTo row.SubRevision
             | order -> order
 
+        member _.Guess(_, _, _) = -1
         member _.Weight _ = 1
 
 /// Rows sorted by (main, sub) revision. The weight is the number of rows.

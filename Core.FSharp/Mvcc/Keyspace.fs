@@ -18,6 +18,16 @@ type internal KeyEntryOrder =
         member _.CompareItem(probe, entry) =
             KeyOrder.compareSlices probe (Versions.newest entry).Key
 
+        // A comparison reads up to three objects per entry, which are rarely in the processor's cache.
+        member _.Guess(probe, entries, count) =
+            let hash = KeyEntry.HashOf probe
+            let mutable at = count - 1
+
+            while at >= 0 && entries[at].Hash <> hash do
+                at <- at - 1
+
+            at
+
         member _.Weight entry =
             if (Versions.newest entry).IsTombstone then 0 else 1
 

@@ -17,27 +17,32 @@ type private VersionTree(tree: HistoryTree, newest: RowRef) =
 type internal KeyEntry =
     /// The page of the only version, an array of `RowRef`, or a `VersionTree`.
     val Holder: obj
-    val private keyOffset: int
     val private keyLength: int
+    /// Fits, because a page of more than 32 KiB has only one row.
+    val private keyOffset: uint16
+    /// A hash of the key.
+    val Hash: uint16
+
+    private new(holder: obj, keyOffset, keyLength, hash) =
+        {
+            Holder = holder
+            keyLength = keyLength
+            keyOffset = keyOffset
+            Hash = hash
+        }
 
     new(only: RowRef) =
-        {
-            Holder = only.Page
-            keyOffset = only.KeyOffset
-            keyLength = only.KeyLength
-        }
+        KeyEntry(only.Page, Checked.uint16 only.KeyOffset, only.KeyLength, KeyEntry.HashOf only.Key)
 
-    new(several: obj) =
-        {
-            Holder = several
-            keyOffset = 0
-            keyLength = 0
-        }
+    static member HashOf(key: KeySlice) : uint16 = uint16 (Crc32C.Append(0u, key.Span))
 
     member this.IsEmpty = isNull this.Holder
 
+    /// The same key with several versions.
+    member this.With(several: obj) : KeyEntry = KeyEntry(several, 0us, 0, this.Hash)
+
     member this.OnlyIn(page: RowPage) : RowRef =
-        RowRef(page, this.keyOffset, this.keyLength)
+        RowRef(page, int this.keyOffset, this.keyLength)
 
 [<RequireQualifiedAccess>]
 module internal Versions =
@@ -51,10 +56,10 @@ module internal Versions =
 
     let private treeOf (entry: KeyEntry) : HistoryTree = (entry.Holder :?> VersionTree).Tree
 
-    let private ofTree (tree: HistoryTree) : KeyEntry =
+    let private withTree (entry: KeyEntry) (tree: HistoryTree) : KeyEntry =
         let mutable newest = RowRef.None
         tree.TryLast(&newest) |> ignore
-        KeyEntry(VersionTree(tree, newest))
+        entry.With(VersionTree(tree, newest))
 
     /// The newest version; a tombstone if the key is deleted.
     let newest (entry: KeyEntry) : RowRef =
@@ -104,23 +109,30 @@ module internal Versions =
 
         row
 
-    /// Creates the versions from rows in ascending order. Keeps the array.
-    let ofRows (rows: RowRef[]) : KeyEntry =
+    /// Replaces the versions by rows in ascending order. Keeps the array.
+    let withRows (entry: KeyEntry) (rows: RowRef[]) : KeyEntry =
         if rows.Length = 0 then Unchecked.defaultof<KeyEntry>
         elif rows.Length = 1 then KeyEntry rows[0]
-        elif rows.Length <= ArrayMax then KeyEntry rows
-        else ofTree (HistoryTree.Build(rows, rows.Length))
+        elif rows.Length <= ArrayMax then entry.With rows
+        else withTree entry (HistoryTree.Build(rows, rows.Length))
+
+    /// The same versions, in a new array if they are in one.
+    let copy (entry: KeyEntry) : KeyEntry =
+        match entry.Holder with
+        | :? RowPage
+        | :? VersionTree -> entry
+        | holder -> entry.With(Array.copy (holder :?> RowRef[]))
 
     /// Appends a version, which must be newer than all others.
     let append (token: EditToken) (row: RowRef) (entry: KeyEntry) : KeyEntry =
         match entry.Holder with
-        | :? RowPage as page -> KeyEntry [| entry.OnlyIn page; row |]
+        | :? RowPage as page -> entry.With [| entry.OnlyIn page; row |]
         | :? (RowRef[]) as rows ->
             let longer = Array.zeroCreate<RowRef>(rows.Length + 1)
             Array.Copy(rows, longer, rows.Length)
             longer[rows.Length] <- row
-            ofRows longer
-        | _ -> KeyEntry(VersionTree((treeOf entry).Put(token, RevisionKey row, row), row))
+            withRows entry longer
+        | _ -> entry.With(VersionTree((treeOf entry).Put(token, RevisionKey row, row), row))
 
     /// Replaces the version at the same position in the history.
     let replace (token: EditToken) (row: RowRef) (entry: KeyEntry) : KeyEntry =
@@ -133,8 +145,8 @@ module internal Versions =
             while rows[i].SubRevision <> row.SubRevision do
                 i <- i - 1
 
-            KeyEntry(Array.updateAt i row rows)
-        | _ -> ofTree ((treeOf entry).Put(token, RevisionKey row, row))
+            entry.With(Array.updateAt i row rows)
+        | _ -> withTree entry ((treeOf entry).Put(token, RevisionKey row, row))
 
     /// The number of versions that compaction at `compacted` makes unreachable: all before the newest one at
     /// or before `compacted`, and also that one if it is an older tombstone.
@@ -184,8 +196,8 @@ module internal Versions =
     /// Removes the `count` oldest versions, at least one.
     let dropOldest (token: EditToken) (count: int) (entry: KeyEntry) : KeyEntry =
         match entry.Holder with
-        | :? RowPage -> ofRows [||]
-        | :? (RowRef[]) as rows -> ofRows rows[count..]
+        | :? RowPage -> withRows entry [||]
+        | :? (RowRef[]) as rows -> withRows entry rows[count..]
         | _ ->
             let mutable tree = treeOf entry
             let mutable row = RowRef.None
@@ -195,6 +207,6 @@ module internal Versions =
                 tree <- tree.Remove(token, RevisionKey row)
 
             if tree.Weight > TreeMin then
-                ofTree tree
+                withTree entry tree
             else
-                ofRows (tree.ToArray())
+                withRows entry (tree.ToArray())

@@ -65,6 +65,7 @@ and [<Struct; NoEquality; NoComparison>] internal V2NameOrder =
         member _.CompareItem(probe, node) =
             KeyOrder.compare probe (KeyBytes node.NameBytes)
 
+        member _.Guess(_, _, _) = -1
         member _.Weight _ = 1
 
 and internal V2ChildTree = SortedTree<KeySlice, KeyBytes, V2Node, V2NameOrder>

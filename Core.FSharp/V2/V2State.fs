@@ -50,6 +50,7 @@ type internal V2EndingOrder =
         member _.KeyOf ending = ending
         member _.Compare(probe, key) = probe.CompareTo key
         member _.CompareItem(probe, ending) = probe.CompareTo ending
+        member _.Guess(_, _, _) = -1
         member _.Weight _ = 1
 
 type internal V2EndingTree = SortedTree<V2Ending, V2Ending, V2Ending, V2EndingOrder>
@@ -60,6 +61,7 @@ type internal V2EventOrder =
         member _.KeyOf event = event.Index
         member _.Compare(probe, key) = probe.CompareTo key
         member _.CompareItem(probe, event) = probe.CompareTo event.Index
+        member _.Guess(_, _, _) = -1
         member _.Weight _ = 1
 
 type internal V2EventTree = SortedTree<uint64, uint64, V2Event, V2EventOrder>

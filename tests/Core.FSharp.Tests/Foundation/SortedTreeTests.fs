@@ -21,6 +21,8 @@ type internal PairOrder =
         member _.KeyOf item = item.Key
         member _.Compare(probe, key) = probe.CompareTo key
         member _.CompareItem(probe, item) = probe.CompareTo item.Key
+        // Mostly wrong, which must not affect any result.
+        member _.Guess(probe, _, count) = abs probe % (count + 1) - 1
         member _.Weight item = if item.Value % 2 = 0 then 1 else 0
 
 type internal PairTree = SortedTree<int, int, Pair, PairOrder>
