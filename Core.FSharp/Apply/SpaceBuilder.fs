@@ -134,6 +134,7 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
                     inMemory with
                         RowBytes = inMemory.RowBytes + List.sumBy _.RowBytes onDisk
                         DiskBytes = List.sumBy _.DiskBytes onDisk
+                        Changes = 0L
                 }
                 Revision = revision
                 CompactRevision = compacted

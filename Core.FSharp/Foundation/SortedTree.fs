@@ -138,6 +138,13 @@ type internal SortedTree<'Probe, 'Key, 'Item, 'Order
         else
             this
 
+    member this.Copy
+        (token: EditToken, cursor: CopyCursor, copy: 'Item -> 'Item)
+        : SortedTree<'Probe, 'Key, 'Item, 'Order> =
+        SortedTree<'Probe, 'Key, 'Item, 'Order>(
+            TreeCopy<'Probe, 'Key, 'Item, 'Order>.Continue(this.root, token, cursor, copy)
+        )
+
     static member Build
         (builder: TreeBuilder<'Probe, 'Key, 'Item, 'Order>)
         : SortedTree<'Probe, 'Key, 'Item, 'Order> =

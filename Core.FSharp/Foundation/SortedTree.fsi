@@ -72,6 +72,12 @@ type internal SortedTree<'Probe, 'Key, 'Item, 'Order
     /// Removes the item with the probe's key, if there is one.
     member Remove: token: EditToken * probe: 'Probe -> SortedTree<'Probe, 'Key, 'Item, 'Order>
 
+    /// The same items, in new nodes where the tree has changed: from the cursor on, as far as its credit goes.
+    /// `copy` must return an equal item.
+    member Copy:
+        token: EditToken * cursor: CopyCursor * copy: ('Item -> 'Item) ->
+            SortedTree<'Probe, 'Key, 'Item, 'Order>
+
     /// The tree with the builder's items.
     static member Build:
         builder: TreeBuilder<'Probe, 'Key, 'Item, 'Order> -> SortedTree<'Probe, 'Key, 'Item, 'Order>

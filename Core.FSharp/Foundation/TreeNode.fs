@@ -66,9 +66,12 @@ type internal TreeBranch<'Key, 'Item> =
 
 [<RequireQualifiedAccess>]
 module internal TreeNode =
+    [<Literal>]
+    let WidthBits = 5
+
     /// Maximum number of items in a leaf, or of children in a branch.
     [<Literal>]
-    let WidthMax = 32
+    let WidthMax = 1 <<< WidthBits
 
     /// A node with less content is merged with a neighbour, or takes some of its content.
     [<Literal>]

@@ -17,6 +17,8 @@ type internal Pages = {
     RowBytes: int64
     /// Size of the values that are in files.
     DiskBytes: int64
+    /// Number of rows that were added or released.
+    Changes: int64
 } with
 
     static member Empty: Pages = {
@@ -25,6 +27,7 @@ type internal Pages = {
         Sparse = Fifo<RowPage>.Empty
         RowBytes = 0L
         DiskBytes = 0L
+        Changes = 0L
     }
 
 /// Adds rows to pages and releases them. Use it for one batch, on one thread.
@@ -33,24 +36,19 @@ type internal PageWriter(start: Pages) =
     [<Literal>]
     static let PageBytesMax = 32_768
 
-    /// From this size of a store on, its pages are pinned, which gives them a heap of their own. They do not
-    /// fit in the gaps that old tree nodes leave, so the garbage collector would put them at the end of its
-    /// heap, and the following nodes too. The heap would grow until it has to be compacted, which takes seconds.
-    /// Smaller stores would lose throughput, because pinned pages cause more full collections.
-    [<Literal>]
-    static let LargeStoreBytes = 256_000_000L
-
     let mutable inMemory = start.InMemory
     let mutable onDisk = start.OnDisk
     let mutable sparse = start.Sparse
     let mutable rowBytes = start.RowBytes
     let mutable diskBytes = start.DiskBytes
+    let mutable changes = start.Changes
 
     let write (page: RowPage) (offset: int) (size: int) (row: Row) : RowRef =
         let packed = RowRef.Write(page, offset, row)
         page.Publish(offset + size)
         page.LiveBytes <- page.LiveBytes + size
         rowBytes <- rowBytes + int64 size
+        changes <- changes + 1L
         packed
 
     /// Each page is twice as large as the content of the previous one, so that small stores stay small.
@@ -60,8 +58,7 @@ type internal PageWriter(start: Pages) =
 
         if offset < 0 then
             let capacity = if isFitting then min PageBytesMax (2 * page.Length) else 0
-            let isPinned = capacity = PageBytesMax && rowBytes >= LargeStoreBytes
-            let bytes = GC.AllocateUninitializedArray<byte>(max size capacity, isPinned)
+            let bytes = GC.AllocateUninitializedArray<byte>(max size capacity)
             page <- RowPage(bytes, file, ReadOnlyMemory<byte>.Empty)
             offset <- page.TryClaim size
 
@@ -86,6 +83,7 @@ type internal PageWriter(start: Pages) =
         let size = RowRef.SizeOf row
         page.LiveBytes <- page.LiveBytes - size
         rowBytes <- rowBytes - int64 size
+        changes <- changes + 1L
 
         if not (isNull page.File) then
             diskBytes <- diskBytes - int64 row.ValueLength
@@ -113,4 +111,5 @@ type internal PageWriter(start: Pages) =
         Sparse = sparse
         RowBytes = rowBytes
         DiskBytes = diskBytes
+        Changes = changes
     }

@@ -67,7 +67,7 @@ type private SortItem = {
 /// The rows in a range of revisions. Its first chunk starts small, and the others are never copied.
 [<Sealed>]
 type private SortRange() =
-    /// Chunks of this size are as large as pages, which later reuse their memory.
+    /// Chunks of this size are as large as pages, which can later use their memory.
     [<Literal>]
     static let ChunkItemsMax = 1_024
 
@@ -84,7 +84,7 @@ type private SortRange() =
         let at = count % ChunkItemsMax
 
         if number = chunks.Count then
-            chunks.Add(GC.AllocateUninitializedArray<SortItem>(ChunkItemsMax, pinned = true))
+            chunks.Add(GC.AllocateUninitializedArray<SortItem> ChunkItemsMax)
         elif at = chunks[number].Length then
             let larger = Array.zeroCreate<SortItem>(max 16 (2 * at))
             chunks[number].CopyTo(larger, 0)

@@ -39,6 +39,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
 
     public ValueCopies Copies { get; } = new(node);
 
+    public HeapRelief Heap { get; } = new();
+
     /// <summary>The latest published state. Reading it costs one volatile read.</summary>
     public StoreState State => Volatile.Read(ref _state);
 
@@ -89,6 +91,11 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
 
     public void RunOnce()
     {
+        if (!Heap.TryRun())
+        {
+            return;
+        }
+
         while (_queue.TryDequeue(out var item))
         {
             if (item is StoreState received)
@@ -108,7 +115,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         }
 
         ApplyCollected();
-        Volatile.Write(ref _state, Copies.Apply(_sweep.RemoveSlice(_state, Signal)));
+        Volatile.Write(ref _state, Heap.Defragment(Copies.Apply(_sweep.RemoveSlice(_state, Signal))));
     }
 
     private static long BytesOf(ReadOnlySpan<Entry> entries)
@@ -152,7 +159,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
             {
                 ApplyCollected();
                 // A long backlog must not keep its values in memory.
-                Volatile.Write(ref _state, Copies.Apply(_state));
+                Volatile.Write(ref _state, Heap.Defragment(Copies.Apply(_state)));
             }
 
             _entries.Add(entry);

@@ -143,9 +143,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, () => _members.NotifyRemoved(Store.State));
         _housekeeping.Every(5 * HousekeepingInterval, () => _snapshots.Consider(Store.State));
         _housekeeping.Every(5 * HousekeepingInterval, () => _values.Consider(() => Store.State));
-#if !SIMULATION
-        _housekeeping.Every(5 * HousekeepingInterval, HeapGuard.Check);
-#endif
+        _housekeeping.Every(HousekeepingInterval, () => _applier.Heap.Follow(host.CheckHeap(), _applier.Signal));
         _housekeeping.Every(storage.Values.Options.ReleaseInterval, Cleaner.Release);
         _housekeeping.Every(ValueRepair.CheckInterval, () => Values.CheckNext(Store.State));
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);

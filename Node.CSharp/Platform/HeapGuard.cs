@@ -2,18 +2,15 @@ using System.Runtime;
 
 namespace Kv.Node.Platform;
 
-/// <summary>Collects garbage in the background before the heap reaches its limit. The runtime would let a large heap grow to the limit,
-/// and then stop all threads for seconds to compact it. That can still happen if the garbage leaves only small gaps.</summary>
+/// <summary>Keeps the heap below its limit, where the runtime would stop all threads for seconds to compact it. Starts collections
+/// in the background, and says what else has to be done.</summary>
 internal static class HeapGuard
 {
-    /// <summary>A collection starts when garbage has filled this share of the free memory. The rest is for the time that it takes.</summary>
-    private const long GarbageShare = 3;
-
     /// <summary>Smaller heaps are compacted quickly, and the runtime collects them often enough.</summary>
     private const long LargeBytes = 256L << 20;
 
-    /// <summary>Call this several times a second.</summary>
-    public static void Check()
+    /// <summary>Call this ten times a second.</summary>
+    public static HeapAdvice Check()
     {
         var used = GC.GetTotalMemory(forceFullCollection: false);
 
@@ -21,16 +18,23 @@ internal static class HeapGuard
         GCSettings.LatencyMode = used < LargeBytes ? GCLatencyMode.Interactive : GCLatencyMode.SustainedLowLatency;
         if (used < LargeBytes)
         {
-            return;
+            return default;
         }
 
         var (background, blocking) = (GC.GetGCMemoryInfo(GCKind.Background), GC.GetGCMemoryInfo(GCKind.FullBlocking));
-        var last = background.Index > blocking.Index ? background : blocking;
-        var live = last.HeapSizeBytes - last.FragmentedBytes;
-        if (used - live > (GC.GetGCMemoryInfo().TotalAvailableMemoryBytes - live) / GarbageShare)
+        var (full, young) = (background.Index > blocking.Index ? background : blocking, GC.GetGCMemoryInfo(GCKind.Ephemeral));
+        var heap = new HeapSizes(
+            Limit: GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+            Size: (young.Index > full.Index ? young : full).HeapSizeBytes,
+            Used: used,
+            LastSize: full.HeapSizeBytes,
+            LastUsed: full.HeapSizeBytes - full.FragmentedBytes);
+        if (heap.NeedsCollection)
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
         }
+
+        return heap.Advice;
     }
 
     /// <summary>True if a response of this size fits into the free memory twice: it may be copied when it is encoded.</summary>
@@ -50,4 +54,27 @@ internal static class HeapGuard
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
         }
     }
+}
+
+/// <param name="Defragment">Copy the state in small steps, so that the gaps between its objects merge.</param>
+/// <param name="SlowDown">Apply fewer writes, because the heap could reach its limit before the current collection ends.</param>
+internal readonly record struct HeapAdvice(bool Defragment, bool SlowDown);
+
+/// <summary>The sizes of a large heap, in bytes.</summary>
+/// <param name="Size">Objects, garbage, and the gaps between them.</param>
+/// <param name="Used">Objects and garbage.</param>
+/// <param name="LastSize"><paramref name="Size"/> after the last full collection.</param>
+/// <param name="LastUsed"><paramref name="Used"/> at that time.</param>
+internal readonly record struct HeapSizes(long Limit, long Size, long Used, long LastSize, long LastUsed)
+{
+    /// <summary>A collection starts when garbage has filled a third of the free memory. The rest is for the time that it takes.</summary>
+    public bool NeedsCollection => IsFillingUp || Used - LastUsed > (Limit - LastUsed) / 3;
+
+    public HeapAdvice Advice => new(IsFragmented, IsFillingUp);
+
+    /// <summary>Defragmenting costs a quarter of the write rate, so gaps are tolerated while memory is plentiful.</summary>
+    private bool IsFragmented => Size > Math.Min(Limit / 2, 4 * LastUsed) && LastSize - LastUsed > LastUsed / 4;
+
+    /// <summary>A heap that does not grow still has gaps for new objects, however near it is to its limit.</summary>
+    private bool IsFillingUp => Size > Limit / 4 * 3 && Size - LastSize > (Limit - LastSize) / 4;
 }

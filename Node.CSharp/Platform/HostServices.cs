@@ -8,5 +8,8 @@ namespace Kv.Node.Platform;
 /// <param name="Random">For values that must be unique but not secret.</param>
 internal sealed record HostServices(TimeProvider Clock, IThreads Threads, Random Random)
 {
+    /// <inheritdoc cref="HeapGuard.Check"/>
+    public Func<HeapAdvice> CheckHeap { get; init; } = HeapGuard.Check;
+
     public static HostServices OfProcess { get; } = new(TimeProvider.System, ProcessThreads.Instance, Random.Shared);
 }

@@ -244,6 +244,64 @@ let ``bulk build equals the input and can be edited`` (count: int) =
 
     same model tree
 
+[<Property(MaxTest = 30)>]
+let ``copying between edits changes neither the items nor old roots`` (seed: int) =
+    let random = Random seed
+    let range = [| 20; 300; 5_000 |][random.Next 3]
+    let model = SortedDictionary<int, int>()
+    let cursor = CopyCursor()
+    let mutable tree = PairTree.Empty
+
+    for batch in 1..20 do
+        let old, expected = tree, SortedDictionary<int, int>(model)
+        let token = EditToken()
+
+        for _ in 1 .. random.Next 1_000 do
+            tree <- edit random range (if batch % 4 = 0 then 85 else 20) token tree model
+
+        cursor.Credit <- random.NextInt64 3_000L
+        tree <- tree.Copy(EditToken(), cursor, id)
+        same expected old
+        same model tree
+        allFound model tree
+
+[<Theory>]
+[<InlineData(33)>]
+[<InlineData(1025)>]
+[<InlineData(40000)>]
+let ``copying reaches every item once, and then only those near a change`` (count: int) =
+    let token = EditToken()
+    let cursor = CopyCursor()
+    let mutable tree = PairTree.Empty
+
+    for i in 0 .. count - 1 do
+        tree <- tree.Put(token, i * 7_919 % count, Pair(i * 7_919 % count, 0))
+
+    let copyAll (start: PairTree) =
+        let copied = List<int>()
+        let mutable tree = start
+
+        for _ in 0 .. count / 25 do
+            cursor.Credit <- cursor.Credit + 100L
+
+            tree <-
+                tree.Copy(
+                    EditToken(),
+                    cursor,
+                    fun pair ->
+                        copied.Add pair.Key
+                        pair
+                )
+
+        tree, List.ofSeq copied
+
+    let copy, first = copyAll tree
+    let _, second = copyAll (copy.Put(EditToken(), count / 2, Pair(count / 2, 2)))
+
+    Assert.Equal<int list>([ 0 .. count - 1 ], first)
+    Assert.Contains(count / 2, second)
+    Assert.InRange(second.Length, 1, TreeNode.WidthMax * TreeNode.WidthMax)
+
 [<Fact>]
 let ``filling in order makes full leaves, and emptying leaves nothing`` () =
     let token = EditToken()

@@ -82,26 +82,6 @@ let ``a compaction frees pages that keep only a few rows`` () =
     )
 
 [<Fact>]
-let ``the full pages of a large store never enter the young generations`` () =
-    let writer =
-        PageWriter {
-            Pages.Empty with
-                RowBytes = 1_000_000_000L
-        }
-
-    let bytes = ReadOnlyMemory<byte>(Array.zeroCreate 100)
-
-    let generations = [
-        for _ in 1..1_000 do
-            let page = writer.Add(Row(bytes, bytes, 2L, 2L, 0L, 1L, 0L, false)).Page
-
-            if page.Bytes.Length = 32_768 then
-                GC.GetGeneration page.Bytes
-    ]
-
-    Assert.Equal<int list>([ GC.MaxGeneration ], List.distinct generations)
-
-[<Fact>]
 let ``a large value has a page of its own, and counts as memory only by its row`` () =
     let store = TestStore()
     store.Put("a", "small") |> ignore
@@ -145,3 +125,56 @@ let ``states with the same origin do not overwrite each other's rows`` () =
     for name, state in ("origin", origin) :: List.map (fun (fork: Task<_>) -> fork.Result) forks do
         for i in 1..1_000 do
             Assert.Equal(name, Text.ofBytes (state.Get(Text.bytes $"k{i}", 0L)).Value)
+
+[<Fact>]
+let ``keys with the same hash in one leaf are told apart`` () =
+    let store = TestStore()
+
+    let keys =
+        Seq.init 200_000 (fun i -> $"k{i}")
+        |> Seq.groupBy (fun key -> KeyEntry.HashOf(KeySlice.Of(Text.bytes key)))
+        |> Seq.map (snd >> List.ofSeq)
+        |> Seq.find (fun keys -> keys.Length >= 3)
+
+    for key in keys.Tail @ keys.Tail do
+        store.Put(key, key) |> ignore
+
+    Assert.Null(store.State.Get(Text.bytes keys.Head, 0L))
+
+    for key in keys.Tail do
+        let row = store.State.Get(Text.bytes key, 0L)
+        Assert.Equal((key, 2L), (Text.ofBytes row.Value, row.Version))
+
+[<Property(MaxTest = 10)>]
+let ``defragmenting moves the arrays of versions, and changes nothing else`` (seed: int) =
+    let random = Random seed
+    let plain, store = TestStore(), TestStore()
+    let defragmenter = Defragmenter()
+
+    let change (key: string) =
+        let command =
+            match random.Next 200 with
+            | 0 -> Command.Compact(plain.State.Revision)
+            | n when n < 30 -> Command.DeleteRange(Ask.delete key "")
+            | _ -> Command.Put(Ask.put key "v")
+
+        Assert.Equal(Real.outcome (plain.Do command), Real.outcome (store.Do command))
+
+    for _ in 1..4_000 do
+        change $"k{random.Next(if random.Next 3 = 0 then 2 else 2_000)}"
+        store.State <- defragmenter.Step(StoreMachine.CompactSlice(store.State, 2))
+
+    Assert.Equal<byte[][]>(Snapshot.blocks plain.State, Snapshot.blocks store.State)
+    Assert.Equal(plain.State.HashKv 0L, store.State.HashKv 0L)
+
+    let holder (state: StoreState) =
+        let mutable entry = Unchecked.defaultof<KeyEntry>
+        Assert.True(state.Data.Space.Keys.TryFind(KeySlice "twice"B, &entry))
+        Assert.IsType<RowRef[]> entry.Holder
+
+    store.Put("twice", "1") |> ignore
+    store.Put("twice", "2") |> ignore
+    let copy = Defragmenter().Step store.State
+
+    Assert.NotSame(holder store.State, holder copy)
+    Assert.Equal(store.State.StateHash(), copy.StateHash())

@@ -6,6 +6,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Tests.Leases;
 using Xunit;
@@ -120,6 +121,44 @@ public sealed class ApplierTests
         _applier.RunOnce();
 
         Assert.Equal(EtcdErrors.Timeout.Message, (await Assert.ThrowsAsync<EtcdException>(async () => await waiting)).Message);
+    }
+
+    [Fact]
+    public void While_the_heap_fills_up_it_runs_once_for_each_advice_and_is_woken_for_the_rest()
+    {
+        var slow = new HeapAdvice(Defragment: false, SlowDown: true);
+        _applier.Heap.Follow(slow, _applier.Signal);
+        Assert.Equal([1UL, 1UL, 1UL], new[] { PutAndRun(), PutAndRun(), PutAndRun() });
+
+        using var signal = new WorkSignal();
+        _applier.Heap.Follow(slow, signal);
+        Assert.True(signal.IsPending);
+        Assert.Equal([4UL, 4UL], new[] { PutAndRun(), PutAndRun() });
+
+        using var last = new WorkSignal();
+        _applier.Heap.Follow(default, last);
+        Assert.True(last.IsPending);
+        Assert.Equal([6UL, 7UL], new[] { PutAndRun(), PutAndRun() });
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_state_is_copied_only_on_advice(bool defragments)
+    {
+        _applier.Heap.Follow(new HeapAdvice(defragments, SlowDown: false), _applier.Signal);
+        _applier.Enqueue([.. Enumerable.Range(0, 100).Select(i => Put($"k{i}"))]);
+        _applier.RunOnce();
+
+        Assert.Equal(defragments, !ReferenceEquals(_published[^1], _applier.State));
+        Assert.Equal(_published[^1].StateHash(), _applier.State.StateHash());
+    }
+
+    private ulong PutAndRun()
+    {
+        _applier.Enqueue([Put("a")]);
+        _applier.RunOnce();
+        return _applier.State.AppliedIndex;
     }
 
     private void CompactAll(int puts)
