@@ -16,6 +16,7 @@ open Kv.Core.Auth
 [<Sealed>]
 type SnapshotReader(values: IValueStore, known: StoreState) =
     let leases = List<Lease>()
+    let scratch = Row.Tombstone(KeySlice [||], 0L, 0L)
     let mutable data = Unchecked.defaultof<StoreData>
     let mutable builder = Unchecked.defaultof<SpaceBuilder>
     // Null if the v2 tree of the state was never used.
@@ -24,6 +25,7 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
     let mutable auth: AuthBlockReader = null
     let mutable result: StoreState = null
     let mutable isFailed = false
+    let mutable both = RevisionSort.InTurn
     // The kind of the last block, and the number of the next.
     let mutable kind = 0uy
     let mutable number = 0UL
@@ -170,7 +172,7 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
         else
             null
 
-    /// Reads the rest of a row after its key.
+    /// Reads the rest of a row after its key. The result is valid until the next call.
     let readRow (reader: byref<FieldReader>) (flags: byte) (key: KeySlice) : Row =
         let main = reader.Signed()
         let sub = reader.Signed()
@@ -244,7 +246,7 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
                         else
                             value
 
-                    Row(key, bytes, create, main, sub, version, lease)
+                    scratch.Reuse(key, bytes, create, main, sub, version, lease)
                 else
                     Row(key, place, 0, value.Length, create, main, sub, version, lease)
 
@@ -305,7 +307,7 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
         then
             let v2State = finishV2 ()
 
-            match builder.Build() with
+            match builder.Build both with
             | ValueSome space when not (isNull v2State) ->
                 let entries =
                     Array.init leases.Count (fun i ->
@@ -359,6 +361,10 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
 
     new(values) = SnapshotReader(values, null)
     new() = SnapshotReader(null, null)
+
+    /// Runs two independent actions and waits for them. A host may run them in parallel.
+    member _.Both
+        with set (value: Action<Action, Action>) = both <- value
 
     /// Reads the next block. Returns false if it is malformed or out of order; all later calls then also
     /// fail. Keeps no reference to `block`.

@@ -16,15 +16,16 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
     let keys = TreeBuilder<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>()
     let history = RevisionSort revision
     let attached = Dictionary<LeaseId, List<KeyBytes>>()
-    // The versions of the current key, and the numbers of the newest one.
+    // The versions of the current key. Of the newest one: its lease, and its size unless it is a deletion.
     let versions = List<RowRef>()
-    let mutable newest: Row = null
+    let mutable lease: LeaseId = 0L
+    let mutable newestBytes = 0L
     let mutable count = 0
     let mutable sizeBytes = 0L
     let mutable memoryBytes = 0L
     let mutable liveBytes = 0L
 
-    let attach (lease: LeaseId) (key: KeySlice) =
+    let attach (key: KeySlice) =
         let mutable keys: List<KeyBytes> = null
 
         if not (attached.TryGetValue(lease, &keys)) then
@@ -47,17 +48,18 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
                     Versions.withRows first (versions.ToArray())
 
             keys.Add entry
+            liveBytes <- liveBytes + newestBytes
 
-            if not newest.IsTombstone then
-                liveBytes <- liveBytes + RowBytes.size newest
+            if lease <> 0L && hasLease lease then
+                attach versions[0].Key
 
-            if newest.Lease <> 0L && hasLease newest.Lease then
-                attach newest.Lease versions[0].Key
+            // A key's only row is retained unless it is a deletion.
+            let isRetained =
+                (versions.Count = 1 && newestBytes > 0L)
+                || Versions.deadCount entry compacted = 0
 
             versions.Clear()
-
-            Versions.deadCount entry compacted = 0
-            && (newest.Lease = 0L || hasLease newest.Lease)
+            isRetained && (lease = 0L || hasLease lease)
 
     let isValid (row: Row) =
         row.ModRevision <= revision
@@ -81,7 +83,8 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
         let packed = (pagesFor row.Place).Add row
         versions.Add packed
         history.Add packed
-        newest <- row
+        lease <- row.Lease
+        newestBytes <- if row.IsTombstone then 0L else RowBytes.size row
         count <- count + 1
         sizeBytes <- sizeBytes + RowBytes.size row
         memoryBytes <- memoryBytes + RowBytes.memory row
@@ -89,7 +92,7 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
     member _.Count = count
 
     /// Adds the next row, which must have the same key or a later one. Returns false if it is out of order.
-    /// Uses the row's bytes after the call only if they are a large value.
+    /// Keeps no reference to the row, and to its bytes only if they are a large value.
     member _.Add(row: Row) : bool =
         let order =
             if versions.Count = 0 then
@@ -102,7 +105,8 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
             && (if order > 0 then
                     close ()
                 else
-                    order = 0 && (RevisionKey row).CompareTo(RevisionKey newest) > 0)
+                    order = 0
+                    && (RevisionKey row).CompareTo(RevisionKey versions[versions.Count - 1]) > 0)
 
         if isFitting then
             push row
@@ -119,14 +123,14 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
             LeaseKeyTree.Empty
 
     /// The key space with all rows; no value if the rows are inconsistent.
-    member _.Build() : Keyspace voption =
+    member _.Build(both: Action<Action, Action>) : Keyspace voption =
         if not (close ()) then
             ValueNone
         else
             let inMemory = pages.Seal()
             let onDisk = [ for writer in pagesByFile.Values -> writer.Seal() ]
 
-            history.Build()
+            history.Build both
             |> ValueOption.map (fun history -> {
                 Keys = KeyTree.Build keys
                 History = history

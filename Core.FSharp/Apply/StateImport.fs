@@ -90,7 +90,10 @@ type StateImport() =
             isFitting <- addKey builder first stop
             first <- stop
 
-        if isFitting then builder.Build() else ValueNone
+        if isFitting then
+            builder.Build RevisionSort.InTurn
+        else
+            ValueNone
 
     /// Largest revision that can be imported.
     static member RevisionMax: Revision = int64 Limits.countMax

@@ -187,27 +187,25 @@ type FieldReader =
     /// Accepts only the shortest encoding of a number of at most 64 bits.
     member this.Varint() : uint64<'unit> =
         let span = this.memory.Span
+        let mutable at = this.position
         let mutable value = 0UL
         let mutable shift = 0
-        let mutable goOn = true
 
-        while goOn do
-            if this.position >= span.Length || shift > 63 then
-                this.Fail()
-                value <- 0UL
-                goOn <- false
-            else
-                let next = span[this.position]
-                this.position <- this.position + 1
+        while at < span.Length && span[at] >= 0x80uy && shift < 63 do
+            value <- value ||| (uint64 (span[at] &&& 0x7Fuy) <<< shift)
+            shift <- shift + 7
+            at <- at + 1
 
-                if (shift = 63 && next > 1uy) || (shift > 0 && next = 0uy) then
-                    this.Fail()
-                    value <- 0UL
-                    goOn <- false
-                else
-                    value <- value ||| (uint64 (next &&& 0x7Fuy) <<< shift)
-                    shift <- shift + 7
-                    goOn <- next >= 0x80uy
+        if
+            at >= span.Length
+            || (shift = 63 && span[at] > 1uy)
+            || (shift > 0 && span[at] = 0uy)
+        then
+            this.Fail()
+            value <- 0UL
+        else
+            value <- value ||| (uint64 span[at] <<< shift)
+            this.position <- at + 1
 
         LanguagePrimitives.UInt64WithMeasure<'unit> value
 

@@ -24,11 +24,21 @@ type internal TreeBuilder<'Probe, 'Key, 'Item, 'Order
         items[count] <- item
         count <- count + 1
 
-    /// Returns the root; null without items. Do not use the builder afterwards.
-    member _.Finish() : TreeNode<'Key, 'Item> =
+    member private _.Close() : List<TreeNode<'Key, 'Item>> * List<'Key> =
         if count > 0 then
             closeLeaf ()
 
+        leaves, firstKeys
+
+    /// Adds the items of another builder, which must sort after all others. Do not use that afterwards.
+    member this.Append(other: TreeBuilder<'Probe, 'Key, 'Item, 'Order>) : unit =
+        let (leaves, keys), (moreLeaves, moreKeys) = this.Close(), other.Close()
+        leaves.AddRange moreLeaves
+        keys.AddRange moreKeys
+
+    /// Returns the root; null without items. Do not use the builder afterwards.
+    member this.Finish() : TreeNode<'Key, 'Item> =
+        let leaves, firstKeys = this.Close()
         let mutable nodes = leaves.ToArray()
         let mutable keys = firstKeys.ToArray()
 

@@ -93,6 +93,8 @@ type private SortRange() =
         chunks[number][at] <- item
         count <- count + 1
 
+type private HistoryBuilder = TreeBuilder<RevisionKey, RevisionKey, RowRef, HistoryOrder>
+
 /// Collects rows up to the revision `last`, and builds their history. They are first distributed over ranges
 /// of revisions, each of which can then be sorted within the processor's cache.
 [<Sealed>]
@@ -101,11 +103,11 @@ type internal RevisionSort(last: Revision) =
     let shift = max 8 (BitOperations.Log2(uint64 last) - 9)
     let ranges = Array.init (int (last >>> shift) + 1) (fun _ -> SortRange())
     let pages = List<RowPage>()
-    let history = TreeBuilder<RevisionKey, RevisionKey, RowRef, HistoryOrder>()
+    let mutable count = 0
 
     /// Adds the items to the history. Returns false if two have the same position.
     [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
-    member private _.Append(items: SortRange, first: Revision) : bool =
+    member private _.Append(history: HistoryBuilder, items: SortRange, first: Revision) : bool =
         let count = items.Count
         let mains = Array.zeroCreate<int64> count
         let subs = Array.zeroCreate<int64> count
@@ -147,16 +149,42 @@ type internal RevisionSort(last: Revision) =
         }
 
         ranges[int (item.Main >>> shift)].Add item
+        count <- count + 1
 
-    /// The history; no value if two rows have the same position. Call it only once.
-    member this.Build() : HistoryTree voption =
+    /// The history of the ranges from `first` to before `stop`; no value if two rows have the same position.
+    member private this.Sort(first: int, stop: int) : HistoryBuilder voption =
+        let history = HistoryBuilder()
         let mutable isAscending = true
 
-        for i in 0 .. ranges.Length - 1 do
-            isAscending <- isAscending && this.Append(ranges[i], int64 i <<< shift)
+        for i in first .. stop - 1 do
+            isAscending <- isAscending && this.Append(history, ranges[i], int64 i <<< shift)
             ranges[i] <- SortRange()
 
-        if isAscending then
-            ValueSome(HistoryTree.Build history)
-        else
-            ValueNone
+        if isAscending then ValueSome history else ValueNone
+
+    /// Runs two actions on the calling thread.
+    static member InTurn =
+        Action<Action, Action>(fun first second ->
+            first.Invoke()
+            second.Invoke())
+
+    /// The history; no value if two rows have the same position. `both` runs the sorting of its two halves.
+    /// Call it only once.
+    member this.Build(both: Action<Action, Action>) : HistoryTree voption =
+        let middle =
+            ranges
+            |> Array.scan (fun sum range -> sum + range.Count) 0
+            |> Array.findIndex (fun before -> before >= count / 2)
+
+        let halves = [| ValueNone; ValueNone |]
+
+        both.Invoke(
+            Action(fun () -> halves[0] <- this.Sort(0, middle)),
+            Action(fun () -> halves[1] <- this.Sort(middle, ranges.Length))
+        )
+
+        match halves with
+        | [| ValueSome older; ValueSome newer |] ->
+            older.Append newer
+            ValueSome(HistoryTree.Build older)
+        | _ -> ValueNone

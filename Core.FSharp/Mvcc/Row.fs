@@ -20,16 +20,16 @@ module private ValueBytes =
 /// A key at one revision. Immutable. Each read creates a new object, because a state keeps its rows in pages.
 [<Sealed; AllowNullLiteral>]
 type Row =
-    val private key: KeySlice
+    val mutable private key: KeySlice
     /// The array that contains the value, or a `DiskValue`.
-    val private value: obj
-    val private valueOffset: int
-    val private valueLength: int
-    val private createRevision: Revision
-    val private modRevision: Revision
-    val private subRevision: int64
-    val private version: int64
-    val private lease: LeaseId
+    val mutable private value: obj
+    val mutable private valueOffset: int
+    val mutable private valueLength: int
+    val mutable private createRevision: Revision
+    val mutable private modRevision: Revision
+    val mutable private subRevision: int64
+    val mutable private version: int64
+    val mutable private lease: LeaseId
 
     internal new
         (
@@ -103,6 +103,30 @@ type Row =
 
     static member internal Tombstone(key: KeySlice, modRevision: Revision, subRevision: int64) =
         Row(key, ReadOnlyMemory<byte>.Empty, 0L, modRevision, subRevision, 0L, 0L)
+
+    /// Turns this object into another row, so nothing else may refer to it. Reading a snapshot uses one object
+    /// for most rows: with garbage between them, the collector would move all pages and nodes twice.
+    member internal this.Reuse
+        (
+            key: KeySlice,
+            value: ReadOnlyMemory<byte>,
+            createRevision: Revision,
+            modRevision: Revision,
+            subRevision: int64,
+            version: int64,
+            lease: LeaseId
+        ) : Row =
+        let bytes = ValueBytes.segment value
+        this.key <- key
+        this.value <- bytes.Array
+        this.valueOffset <- bytes.Offset
+        this.valueLength <- bytes.Count
+        this.createRevision <- createRevision
+        this.modRevision <- modRevision
+        this.subRevision <- subRevision
+        this.version <- version
+        this.lease <- lease
+        this
 
     /// The next version of the key with the same value, which both rows share.
     member internal this.Next(modRevision: Revision, subRevision: int64, lease: LeaseId) : Row =

@@ -114,7 +114,7 @@ internal sealed partial class NodeStorage : IDisposable
                         ? recovered.EntriesAfter(newest.Index, newest.Term)
                         : null;
                 },
-                () => early = SnapshotStore.LoadEarly(disk, snapshotDirectory, values));
+                () => early = SnapshotStore.LoadEarly(disk, snapshotDirectory, values, host.Threads));
             BootstrapMarker.Remove(options, disk);
             if (recovered.Repair is { } torn)
             {

@@ -3,6 +3,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;
 
@@ -16,11 +17,11 @@ internal sealed partial class SnapshotStore
 
     /// <summary>Loads the latest snapshot while the log is still being read, because it is nearly always the one to
     /// start from. Returns null if there is none or it is damaged, which <see cref="LoadNewest"/> reports.</summary>
-    public static LoadedSnapshot? LoadEarly(IDisk disk, string directory, ValueDirectory? values = null)
+    public static LoadedSnapshot? LoadEarly(IDisk disk, string directory, ValueDirectory? values = null, IThreads? threads = null)
     {
         try
         {
-            return Find(disk, directory) is [var (path, term, index), ..] ? Load(disk, path, term, index, clusterId: null, values) : null;
+            return Find(disk, directory) is [var (path, term, index), ..] ? Load(disk, path, term, index, clusterId: null, values, threads) : null;
         }
         catch (StorageException)
         {
@@ -68,23 +69,30 @@ internal sealed partial class SnapshotStore
     /// <param name="index">The index in the file name.</param>
     /// <param name="clusterId">The expected cluster; null for any.</param>
     /// <param name="values">The files with the large values, which also receives those in the snapshot; null to keep them in memory.</param>
+    /// <param name="threads">Share the work; null to use only the calling thread.</param>
     /// <exception cref="DamagedSnapshotException">The file is damaged or is not the expected snapshot.</exception>
-    public static LoadedSnapshot Load(IDisk disk, string path, ulong term, ulong index, ulong? clusterId, ValueDirectory? values = null)
+    public static LoadedSnapshot Load(
+        IDisk disk, string path, ulong term, ulong index, ulong? clusterId, ValueDirectory? values = null, IThreads? threads = null)
     {
         try
         {
-            return Load(disk, path, term, index, clusterId, values?.NewWriter());
+            return Load(disk, path, term, index, clusterId, values?.NewWriter(), threads);
         }
         catch (DiskFailureException failure) when (failure.IsShortage && values is not null)
         {
             // Without space for the values, they have to stay in memory.
-            return Load(disk, path, term, index, clusterId, default(ValueWriter));
+            return Load(disk, path, term, index, clusterId, default(ValueWriter), threads);
         }
     }
 
-    private static LoadedSnapshot Load(IDisk disk, string path, ulong term, ulong index, ulong? clusterId, ValueWriter? values)
+    private static LoadedSnapshot Load(IDisk disk, string path, ulong term, ulong index, ulong? clusterId, ValueWriter? values, IThreads? threads)
     {
         var reader = new SnapshotReader(values);
+        if (threads is not null)
+        {
+            reader.Both = threads.Both;
+        }
+
         var decoder = new SnapshotDecoder(clusterId, reader.ReadBlock);
         long length;
         using (var file = disk.OpenRead(path))

@@ -2,6 +2,7 @@
 module Kv.Core.Tests.Mvcc.RevisionSortTests
 
 open System
+open System.Threading.Tasks
 open FsCheck.Xunit
 open Xunit
 open Kv.Core.Mvcc
@@ -16,7 +17,7 @@ let private sorted (places: (int64 * int64)[]) =
     for main, sub in places do
         sort.Add(pages.Add(row main sub))
 
-    sort.Build()
+    sort.Build(Action<Action, Action>(fun first second -> Parallel.Invoke(first, second)))
     |> ValueOption.map (fun history -> [
         for row in history.ToArray() -> row.ModRevision, row.SubRevision
     ])
