@@ -15,32 +15,39 @@ internal static class ManyKeys
 
     private const int Clients = 500;
 
-    /// <param name="millions">Number of keys.</param>
+    /// <param name="millions">Number of writes.</param>
     /// <param name="memory">Memory limit in GiB.</param>
-    public static async Task<int> RunAsync(int millions, int memory)
+    /// <param name="versions">Writes per key. With more than one, the history is compacted afterwards.</param>
+    public static async Task<int> RunAsync(int millions, int memory, int versions)
     {
         var count = millions * 1_000_000;
+        var keys = count / versions;
         using var cluster = StepTable.Plan(memory);
         var (node, table) = (cluster.Nodes[0], new StepTable("keys"));
-        table.PrintHead($"{count:N0} keys of 40 bytes with values of 16 bytes, in random order, {memory} GiB of memory");
+        table.PrintHead($"{count:N0} writes to {keys:N0} keys of 40 bytes with values of 16 bytes, in random order, {memory} GiB of memory");
         await table.RunAsync("start without data", node, _ => StepTable.StartAsync(node));
         using var client = new Client(node.ClientUrl);
         Task Measure(string what, int from, int to, int step, int clients, Func<int, Task> call) =>
             table.RunAsync(what, node, times => WhileReadingAsync(node, times, RepeatAsync(from, to, step, clients, call)));
-        Task PutAsync(int number) => client.Kv.PutAsync(Put(number)).ResponseAsync;
+        Task PutAsync(int number) => client.Kv.PutAsync(Put(number % keys)).ResponseAsync;
+        Task PutManyAsync(int first) => client.Kv.TxnAsync(new TxnRequest
+        {
+            Success = { Enumerable.Range(first, KeysPerRequest).Select(number => new RequestOp { RequestPut = Put(number % keys) }) },
+        }).ResponseAsync;
 
         await Measure("put the first", 0, SinglePuts, 1, Clients, PutAsync);
-        await Measure(
-            $"put the rest, {KeysPerRequest} at once", SinglePuts, count, KeysPerRequest, 8,
-            first => client.Kv.TxnAsync(new TxnRequest
-            {
-                Success = { Enumerable.Range(first, KeysPerRequest).Select(number => new RequestOp { RequestPut = Put(number) }) },
-            }).ResponseAsync);
+        await Measure($"put the rest, {KeysPerRequest} at once", SinglePuts, count, KeysPerRequest, 8, PutManyAsync);
+        if (versions > 1)
+        {
+            await client.Kv.CompactAsync(new CompactionRequest { Revision = await client.RevisionAsync() });
+            await Measure("put more after a compaction", 0, count / 10, KeysPerRequest, 8, PutManyAsync);
+        }
+
         await Measure("put some again", 0, SinglePuts, 1, Clients, PutAsync);
         await table.RunAsync("kill and restart", node, _ => StepTable.RestartAsync(node));
         await Measure("get some", 0, SinglePuts, 1, Clients, async i =>
         {
-            var put = Put((int)((long)i * count / SinglePuts));
+            var put = Put((int)((long)i * keys / SinglePuts));
             if ((await client.Kv.RangeAsync(new RangeRequest { Key = put.Key })).Kvs[0].Value != put.Value)
             {
                 throw new InvalidOperationException($"{put.Key.ToStringUtf8()} has another value");

@@ -31,7 +31,7 @@ switch (args)
     case ["large", .. var rest]:
         return await LargeStore.RunAsync(Number(rest, 0, 4), Number(rest, 1, 1));
     case ["keys", .. var rest]:
-        return await ManyKeys.RunAsync(Number(rest, 0, 12), Number(rest, 1, 4));
+        return await ManyKeys.RunAsync(Number(rest, 0, 12), Number(rest, 1, 4), Number(rest, 2, 1));
     case ["upgrade", var old]:
         return await RollingUpgrade.RunAsync(old);
     default:
@@ -46,7 +46,7 @@ switch (args)
                    load.sh growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
                    load.sh consoles [COUNT]                    resource usage of open web consoles, without and with load
                    load.sh large [GB] [MEMORY]                 more data than memory: writes, reads, a restart, a new member
-                   load.sh keys [MILLIONS] [MEMORY]            many small keys: writes, pauses, a restart
+                   load.sh keys [MILLIONS] [MEMORY] [VERSIONS]  many small keys: writes, pauses, a restart
                    load.sh upgrade PROGRAM                     a rolling upgrade from an older kvnode (see upgrade.sh)
             """);
         return 2;
