@@ -118,7 +118,8 @@ internal sealed class LeaseCalls(ReplicatedStore store, LeaseKeeper leases, Resp
     private static StoreError CheckTimeToLive(StoreState state, LeaseTimeToLiveRequest request, Caller caller) =>
         request.Keys ? state.CheckLeaseKeys(caller, request.ID) : state.Auth.CheckUser(caller);
 
-    /// <summary>Returns a random positive ID. If it is already in use, the store refuses the grant.</summary>
+    /// <summary>Returns a random positive ID with 16 hexadecimal and 19 decimal digits, so that nobody mistakes one form for the
+    /// other. If it is already in use, the store refuses the grant.</summary>
     private static long NewId()
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];
@@ -128,7 +129,7 @@ internal sealed class LeaseCalls(ReplicatedStore store, LeaseKeeper leases, Resp
             RandomNumberGenerator.Fill(bytes);
             id = BinaryPrimitives.ReadInt64LittleEndian(bytes) & long.MaxValue;
         }
-        while (id == 0);
+        while (id < 1L << 60);
         return id;
     }
 }

@@ -156,6 +156,17 @@ public sealed class GrpcApiTests(NodeFixture fixture) : IClassFixture<NodeFixtur
     }
 
     [Fact]
+    public async Task Lease_ids_have_the_same_number_of_digits()
+    {
+        for (var i = 0; i < 50; i++)
+        {
+            var granted = await CallAsync<LeaseGrantRequest, LeaseGrantResponse>("Lease", "LeaseGrant", new LeaseGrantRequest { TTL = 100 });
+            Assert.Matches("^[0-9a-f]{16} [0-9]{19}$", $"{granted.ID:x} {granted.ID}");
+            await CallAsync<LeaseRevokeRequest, LeaseRevokeResponse>("Lease", "LeaseRevoke", new LeaseRevokeRequest { ID = granted.ID });
+        }
+    }
+
+    [Fact]
     public async Task A_short_lease_is_raised_to_the_minimum_and_a_used_id_refused()
     {
         var request = new LeaseGrantRequest { TTL = -5, ID = 77 };
