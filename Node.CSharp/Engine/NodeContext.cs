@@ -32,6 +32,23 @@ internal sealed record NodeContext(
     /// timeout.</summary>
     public BoundedToken BoundedBy(CallToken token) => new(Clock, RequestTimeout, token, Stopping);
 
+    /// <summary>Starts work in the background. The node stops if it fails.</summary>
+    public Task RunInBackground(Action work) => Host.Threads.Run(() =>
+    {
+        try
+        {
+            work();
+        }
+        catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
+        {
+            // It was waiting for another member.
+        }
+        catch (Exception fault)
+        {
+            OnFault(fault);
+        }
+    });
+
     /// <summary>Waits for a heartbeat interval before something is tried again.</summary>
     public Task PauseAsync(CancellationToken token) => Task.Delay(Options.HeartbeatInterval, Clock, token);
 }

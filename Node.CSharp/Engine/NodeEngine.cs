@@ -310,6 +310,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         await _snapshots.FinishAsync();
         await _values.FinishAsync();
         await Cleaner.FinishAsync();
+        await Values.FinishAsync();
         _storage.Dispose();
         _stopping.Dispose();
     }

@@ -84,7 +84,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
             {
                 var saved = _applied;
                 _isRequested = false;
-                _running = node.Host.Threads.Run(() => Run(state, saved));
+                _running = node.RunInBackground(() => Run(state, saved));
             }
         }
     }
@@ -115,10 +115,6 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         {
             _failedAt = node.Clock.GetTimestamp();
             node.Logger.SnapshotFailed(failure.Message);
-        }
-        catch (Exception fault)
-        {
-            node.OnFault(fault);
         }
     }
 

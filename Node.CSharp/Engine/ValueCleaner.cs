@@ -51,7 +51,7 @@ internal sealed class ValueCleaner(
 
         if (cleans || values.HasUnused)
         {
-            _running = node.Host.Threads.Run(() => Run(cleans ? state : null, waste, defragments ? DefragmentedShareMin : UsedShareMin));
+            _running = node.RunInBackground(() => Run(cleans ? state : null, waste, defragments ? DefragmentedShareMin : UsedShareMin));
         }
     }
 
@@ -88,19 +88,12 @@ internal sealed class ValueCleaner(
 
     private void Run(StoreState? state, long waste, double shareMin)
     {
-        try
+        values.DeleteUnused();
+        if (state is not null)
         {
-            values.DeleteUnused();
-            if (state is not null)
-            {
-                _checkedWaste = waste + Clean(state, shareMin);
-                _emptied = copies.WhenAppliedAsync();
-                Collect();
-            }
-        }
-        catch (Exception fault)
-        {
-            node.OnFault(fault);
+            _checkedWaste = waste + Clean(state, shareMin);
+            _emptied = copies.WhenAppliedAsync();
+            Collect();
         }
     }
 

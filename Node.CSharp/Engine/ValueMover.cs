@@ -62,7 +62,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
             {
                 var (state, isReplaced) = (latest(), _isReplaced);
                 _isReplaced = false;
-                _running = node.Host.Threads.Run(() => Run(state, isReplaced, bytes));
+                _running = node.RunInBackground(() => Run(state, isReplaced, bytes));
             }
         }
     }
@@ -72,26 +72,19 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
 
     private void Run(StoreState state, bool isReplaced, long bytes)
     {
-        try
+        if (isReplaced)
         {
-            if (isReplaced)
-            {
-                (_last, _freshBytes) = (null, 0);
-                _fresh.Clear();
-            }
-
-            if (TryMove(state))
-            {
-                Interlocked.Add(ref _newBytes, -bytes);
-            }
-            else
-            {
-                _writer = values.NewWriter();
-            }
+            (_last, _freshBytes) = (null, 0);
+            _fresh.Clear();
         }
-        catch (Exception fault)
+
+        if (TryMove(state))
         {
-            node.OnFault(fault);
+            Interlocked.Add(ref _newBytes, -bytes);
+        }
+        else
+        {
+            _writer = values.NewWriter();
         }
     }
 

@@ -58,7 +58,7 @@ internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerC
     {
         if (_checking.IsCompleted && state.DiskBytes > 0)
         {
-            _checking = node.Host.Threads.Run(() => Check(state));
+            _checking = node.RunInBackground(() => Check(state));
         }
     }
 
