@@ -49,8 +49,9 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
 
             keys.Add entry
             liveBytes <- liveBytes + newestBytes
+            let isAttached = lease <> 0L && hasLease lease
 
-            if lease <> 0L && hasLease lease then
+            if isAttached then
                 attach versions[0].Key
 
             // A key's only row is retained unless it is a deletion.
@@ -59,7 +60,7 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
                 || Versions.deadCount entry compacted = 0
 
             versions.Clear()
-            isRetained && (lease = 0L || hasLease lease)
+            isRetained && (lease = 0L || isAttached)
 
     let isValid (row: Row) =
         row.ModRevision <= revision

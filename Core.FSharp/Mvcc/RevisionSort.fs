@@ -103,7 +103,6 @@ type internal RevisionSort(last: Revision) =
     let shift = max 8 (BitOperations.Log2(uint64 last) - 9)
     let ranges = Array.init (int (last >>> shift) + 1) (fun _ -> SortRange())
     let pages = List<RowPage>()
-    let mutable count = 0
 
     /// Adds the items to the history. Returns false if two have the same position.
     [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
@@ -149,7 +148,6 @@ type internal RevisionSort(last: Revision) =
         }
 
         ranges[int (item.Main >>> shift)].Add item
-        count <- count + 1
 
     /// The history of the ranges from `first` to before `stop`; no value if two rows have the same position.
     member private this.Sort(first: int, stop: int) : HistoryBuilder voption =
@@ -171,11 +169,8 @@ type internal RevisionSort(last: Revision) =
     /// The history; no value if two rows have the same position. `both` runs the sorting of its two halves.
     /// Call it only once.
     member this.Build(both: Action<Action, Action>) : HistoryTree voption =
-        let middle =
-            ranges
-            |> Array.scan (fun sum range -> sum + range.Count) 0
-            |> Array.findIndex (fun before -> before >= count / 2)
-
+        let sums = ranges |> Array.scan (fun sum range -> sum + range.Count) 0
+        let middle = sums |> Array.findIndex (fun before -> before >= Array.last sums / 2)
         let halves = [| ValueNone; ValueNone |]
 
         both.Invoke(
