@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Harness;
@@ -118,8 +117,8 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
                 """);
         }
 
-        pair.Etcdctl.Learn(line, expected);
-        pair.Kvctl.Learn(line, actual);
+        pair.Etcdctl.Learn(expected);
+        pair.Kvctl.Learn(actual);
         if (ours.ExitCode == UnsupportedFormat && format is "table" or "protobuf")
         {
             // etcdctl made the change before it found out that the command does not have this format.
@@ -211,27 +210,19 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
             return [$"--endpoints={url}", "--command-timeout=1m", "--dial-timeout=1m", "-w", format, .. line.Split(' ')];
         }
 
-        /// <summary>Remembers the ids in a response.</summary>
-        public void Learn(string line, string output)
+        /// <summary>Remembers the ids in a response in the simple format.</summary>
+        public void Learn(string output)
         {
-            var ids = Id().Matches(output).Select(id => id.Groups[1].Length > 0
-                ? ulong.Parse(id.Groups[1].Value, CultureInfo.InvariantCulture).ToString("x", CultureInfo.InvariantCulture) : id.Value).ToList();
-            switch (line.Split(' '))
+            foreach (var name in new[] { "lease", "learner" })
             {
-                case ["lease", "grant", ..] when ids.Count > 0:
-                    _ids["{lease}"] = ids[^1];
-                    break;
-                case ["member", "add", ..] when ids.Count > 0:
-                    _ids["{learner}"] = ids[0];
-                    break;
-                case ["member", "list", ..] when output.Split('\n').FirstOrDefault(row => row.Contains(", unstarted,", StringComparison.Ordinal)) is { } row:
-                    _ids["{learner}"] = row.Split(',')[0];
-                    break;
+                if (NewId().Match(output).Groups[name] is { Success: true } id)
+                {
+                    _ids[$"{{{name}}}"] = id.Value;
+                }
             }
         }
 
-        /// <summary>An id in decimal or hexadecimal.</summary>
-        [GeneratedRegex(@"\b([0-9]{17,20})\b|\b[0-9a-f]{14,16}\b")]
-        private static partial Regex Id();
+        [GeneratedRegex(@"^lease (?<lease>\w+) granted|^Member +(?<learner>\w+) added|^(?<learner>\w+), unstarted,", RegexOptions.Multiline)]
+        private static partial Regex NewId();
     }
 }
