@@ -183,7 +183,10 @@ internal sealed class SimMember
 
     private async Task StartAsync(SimProcess process)
     {
-        var host = new HostServices(Clock, process, _chance.Fork()) { CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: false) };
+        var host = new HostServices(Clock, process, _chance.Fork())
+        {
+            CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: Clock.GetUtcNow().Second % 10 == 9),
+        };
         var questions = new MemberQuestions(_world, this, process);
         NodeStorage storage;
         try
