@@ -29,10 +29,13 @@ internal static class StartFailure
                 : $"{error.Message.TrimEnd('.')} (is another node running?)"),
             // .NET also throws this when the system cannot create another thread.
             OutOfMemoryException => "out of memory, or too many threads: raise the memory limit or the thread limit (TasksMax in the "
-                + "service's unit, the container's PID limit, or ulimit -u)",
+                + $"service's unit, the container's PID limit, or ulimit -u); {DescribeHeap(GC.GetGCMemoryInfo())}",
             IOException or SocketException or UnauthorizedAccessException => OneLine(error.Message),
             _ => null,
         };
+
+    private static string DescribeHeap(GCMemoryInfo heap) =>
+        $"the heap uses {GoSize.Show(heap.TotalCommittedBytes)} of {GoSize.Show(heap.TotalAvailableMemoryBytes)}";
 
     private static string OneLine(string message) => message.ReplaceLineEndings(" ");
 }
