@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -237,7 +238,7 @@ public sealed partial class BackupTests : IDisposable
     [Fact]
     public async Task A_backup_larger_than_memory_is_verified_and_restored()
     {
-        const int count = 200;
+        const int count = 400;
         var backup = Path.Combine(_directory, "backup");
         using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];
@@ -276,7 +277,7 @@ public sealed partial class BackupTests : IDisposable
         static ByteString LargeValue(int number)
         {
             var value = new byte[1_000_000];
-            value.AsSpan().Fill((byte)number);
+            MemoryMarshal.Cast<byte, int>(value.AsSpan()).Fill(number);
             return UnsafeByteOperations.UnsafeWrap(value);
         }
     }
@@ -341,9 +342,10 @@ public sealed partial class BackupTests : IDisposable
 
     private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
 
-    /// <summary>Runs a command that may use only 64 MB of memory for its objects.</summary>
+    /// <summary>Runs a command that may use only 128 MB of memory for its objects. A restore has 14 MB of them at a time, but near
+    /// its limit, the runtime sometimes fails to reuse the memory of large arrays.</summary>
     private static Task<CommandResult> TryKvNodeAsync(params string[] arguments) => Command.TryAsync(
-        Tools.KvNode, new Dictionary<string, string>(ObjectStore.Credentials()) { ["DOTNET_GCHeapHardLimit"] = "0x4000000" }, arguments);
+        Tools.KvNode, new Dictionary<string, string>(ObjectStore.Credentials()) { ["DOTNET_GCHeapHardLimit"] = "0x8000000" }, arguments);
 
     private static string? OldestLogOf(Node node) => Directory.EnumerateFiles(node.DataDirectory, "*.wal", SearchOption.AllDirectories).Min();
 
