@@ -100,6 +100,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
             }
         }
 
+        _last = _last is null ? null : StateRows.PositionOf(_last);
         var (count, left) = (0, _freshBytes);
         foreach (var row in _fresh.TakeWhile(_ => left > _options.FreshBytes))
         {

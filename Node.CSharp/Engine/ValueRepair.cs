@@ -70,7 +70,7 @@ internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerC
         // After a compaction, this can take seconds: it passes over the rows that have not been removed yet.
         var rows = new List<Row>();
         state.ReadRows(_checked, (int)(state.RowCount * CheckInterval.Ticks / CheckCycle.Ticks) + 1, rows);
-        _checked = rows.LastOrDefault();
+        _checked = rows is [.., var last] ? StateRows.PositionOf(last) : null;
         foreach (var row in rows.Where(row => row.Place is not null))
         {
             try

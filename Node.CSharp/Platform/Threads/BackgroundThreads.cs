@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Platform.Threads;
@@ -49,9 +50,18 @@ internal sealed class BackgroundThreads : IDisposable
 
     private void Run()
     {
-        foreach (var work in _work.GetConsumingEnumerable())
+        while (TryRunNext())
         {
-            work();
         }
+    }
+
+    /// <summary>A method of its own, so that a waiting thread does not refer to its last work. That would keep a whole state in
+    /// memory, and the files of its values on disk.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private bool TryRunNext()
+    {
+        var isTaken = _work.TryTake(out var work, Timeout.Infinite);
+        work?.Invoke();
+        return isTaken;
     }
 }

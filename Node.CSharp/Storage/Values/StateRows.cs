@@ -8,8 +8,10 @@ internal static class StateRows
     private const int BatchRows = 1_024;
 
     /// <summary>Returns a position for <see cref="RowsAfter"/> that lies between a revision and the next one.</summary>
-    public static Row EndOf(long revision) =>
-        new(default, default, createRevision: 0, revision + 1, subRevision: -1, version: 0, lease: 0, isTombstone: true);
+    public static Row EndOf(long revision) => Position(revision + 1, subRevision: -1);
+
+    /// <summary>Returns the position of a row. Unlike the row, it does not keep the file of the value from being deleted.</summary>
+    public static Row PositionOf(Row row) => Position(row.ModRevision, row.SubRevision);
 
     /// <summary>Returns the retained rows in the order of their revisions.</summary>
     /// <param name="last">The row to continue after; null to start at the first.</param>
@@ -27,4 +29,7 @@ internal static class StateRows
         }
         while (rows.Count > 0);
     }
+
+    private static Row Position(long revision, long subRevision) =>
+        new(default, default, createRevision: 0, revision, subRevision, version: 0, lease: 0, isTombstone: true);
 }

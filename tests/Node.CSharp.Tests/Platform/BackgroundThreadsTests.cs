@@ -14,4 +14,25 @@ public sealed class BackgroundThreadsTests
 
         Assert.Equal(ThisThread.Niceness(), await thread.RunAsync(ThisThread.Niceness, CancellationToken.None));
     }
+
+    [Fact]
+    public async Task A_waiting_thread_does_not_keep_its_last_work()
+    {
+        using var thread = new BackgroundThreads("test", 1);
+        var result = await RunAsync(thread);
+
+        await Eventually.Holds(
+            () =>
+            {
+                GC.Collect();
+                return !result.IsAlive;
+            },
+            "the work is collected");
+    }
+
+    private static Task<WeakReference> RunAsync(BackgroundThreads thread)
+    {
+        var state = new object();
+        return thread.RunAsync(() => new WeakReference(state), CancellationToken.None);
+    }
 }
