@@ -95,6 +95,50 @@ public sealed class LargeValueTests
         static ByteString Large(int number) => ByteString.CopyFromUtf8($"{number}".PadLeft(Bytes));
     }
 
+    /// <summary>A file is deleted when nothing in the node refers to it anymore, so no reader may keep its last rows.</summary>
+    [Fact]
+    public async Task The_files_of_deleted_values_disappear_after_they_were_read()
+    {
+        using var cluster = await TestCluster.StartAsync(1, Flags);
+        var node = cluster.Nodes[0];
+        using var client = new Client(node.ClientUrl);
+        await PutAllAsync(client, 'a');
+        await RestartAsync(node);
+        var files = Directory.GetFiles(ValuesOf(node));
+        Assert.NotEmpty(files);
+        foreach (var file in files)
+        {
+            // Other threads read the values that are not in the page cache.
+            await Command.RunAsync("dd", $"of={file}", "oflag=nocache", "conv=notrunc,fdatasync", "count=0");
+        }
+
+        await ReadAllAsync(node, 'a');
+        using var reader = new Client(node.ClientUrl);
+        var all = ByteString.CopyFrom(0);
+        using var watch = reader.Watch.Watch();
+        await watch.RequestStream.WriteAsync(new WatchRequest
+        {
+            CreateRequest = new WatchCreateRequest { Key = all, RangeEnd = all, StartRevision = 1, PrevKv = true },
+        });
+        await reader.HashAsync();
+        await reader.Kv.RangeAsync(new RangeRequest { Key = all, RangeEnd = all, SortTarget = RangeRequest.Types.SortTarget.Value });
+        var revision = (await reader.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = all, RangeEnd = all, PrevKv = true })).Header.Revision;
+        while (await watch.ResponseStream.MoveNext(CancellationToken.None) && watch.ResponseStream.Current.Events.All(change => change.Kv.ModRevision < revision))
+        {
+        }
+
+        await reader.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true });
+        await Eventually.Holds(
+            async () =>
+            {
+                // An idle node replaces its snapshots only twice a minute.
+                await PutAllAsync(reader, 'b');
+                await reader.Maintenance.DefragmentAsync(new DefragmentRequest());
+                return !files.Any(File.Exists);
+            },
+            "the files are deleted");
+    }
+
     private static async Task RestartAsync(Node node)
     {
         node.Kill();
