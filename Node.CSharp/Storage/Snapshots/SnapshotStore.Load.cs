@@ -80,8 +80,8 @@ internal sealed partial class SnapshotStore
         }
         catch (DiskFailureException failure) when (failure.IsShortage && values is not null)
         {
-            // Without space for the values, they have to stay in memory.
-            return Load(disk, path, term, index, clusterId, default(ValueWriter), threads);
+            // Without space for the values in the snapshot, they have to stay in memory. Others may be in files already.
+            return Load(disk, path, term, index, clusterId, new ValueWriter(values) { AddsValues = false }, threads);
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed partial class SnapshotStore
         var state = Complete(reader, mark, clusterId)
             ?? throw new DamagedSnapshotException(path, length, "the state is incomplete");
         values?.Flush();
-        return new LoadedSnapshot(new SnapshotInfo(path, index, term, length, values?.ValueBytes ?? 0), mark, state, [], values is not null);
+        return new LoadedSnapshot(new SnapshotInfo(path, index, term, length, values?.ValueBytes ?? 0), mark, state, [], values is { AddsValues: true });
     }
 
     /// <summary>Returns the state, or null if blocks are missing or the mark does not match it.</summary>

@@ -18,6 +18,9 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     private DiskValue? _previous;
 #endif
 
+    /// <summary>False to only find values that are in files already, which needs no disk space.</summary>
+    public bool AddsValues { get; init; } = true;
+
     /// <summary>The file that receives the next values; null before the first one.</summary>
     public ValueFile? File => _file;
 
@@ -39,7 +42,7 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>
     public DiskValue? TryAdd(ReadOnlySpan<byte> value)
     {
-        if (value.Length < directory.Options.LargeBytes)
+        if (!AddsValues || value.Length < directory.Options.LargeBytes)
         {
             return null;
         }

@@ -4,6 +4,7 @@ using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Platform;
+using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Leases;
 using Xunit;
@@ -90,6 +91,24 @@ public sealed class ValueMoverTests
 
         Assert.False(_mover.IsBehind);
         Assert.Equal(15, Rows(state).Count(row => row.Place is not null));
+    }
+
+    [Theory]
+    [InlineData(FullFor.Create)]
+    [InlineData(FullFor.Write)]
+    public async Task A_snapshot_with_values_in_files_and_in_itself_loads_on_a_full_disk(FullFor what)
+    {
+        var state = await ConsiderAsync(State(Puts, ValueBytes), 2_000);
+        var values = new ValueDirectory(_disk, Directory, new ValueOptions { LargeBytes = ValueBytes });
+        values.Find(number: 1, end: 0);
+        var saved = new SnapshotStore(_disk, SnapDirectory, ClusterId, values).Save(state);
+        _disk.Full = what;
+
+        var loaded = SnapshotStore.Load(_disk, saved.Path, saved.Term, saved.Index, ClusterId, values);
+
+        Assert.Equal(state.StateHash(), loaded.State.StateHash());
+        Assert.Equal(15, Rows(loaded.State).Count(row => row.Place is not null));
+        Assert.False(loaded.AreValuesInFiles);
     }
 
     [Fact]

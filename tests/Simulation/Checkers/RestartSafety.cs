@@ -13,8 +13,7 @@ internal static class RestartSafety
     /// <exception cref="Violation">It should have started.</exception>
     public static void OnFailed(SimMember member, Exception error)
     {
-        var isExcused = member.Disk.Misreads > 0 || member.Disk.IsFull
-            || error is DiskFailureException or SnapshotNotWrittenException or OptionsException;
+        var isExcused = member.Disk.Misreads > 0 || error is DiskFailureException or SnapshotNotWrittenException or OptionsException;
         member.Disk.Misreads = 0;
         if (!isExcused)
         {
