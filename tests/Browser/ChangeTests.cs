@@ -164,9 +164,7 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
         await Expect(row).ToHaveCountAsync(0);
 
         await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" }).ClickAsync();
-        var download = await page.RunAndWaitForDownloadAsync(() =>
-            page.GetByRole(AriaRole.Button, new() { Name = "Download", Exact = true }).ClickAsync());
-        Assert.Contains("TOTAL KEYS", await Command.RunAsync(Tools.EtcdUtl, "snapshot", "status", "-w", "table", await download.PathAsync()), StringComparison.Ordinal);
+        await DownloadAndRestoreAsync(page);
     });
 
     /// <summary>The node sends the whole snapshot long before a slow reader has received it.</summary>
@@ -194,9 +192,7 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
                   };
                 }
                 """);
-            var download = await page.RunAndWaitForDownloadAsync(() =>
-                page.GetByRole(AriaRole.Button, new() { Name = "Download", Exact = true }).ClickAsync());
-            Assert.Contains("TOTAL KEYS", await Command.RunAsync(Tools.EtcdUtl, "snapshot", "status", "-w", "table", await download.PathAsync()), StringComparison.Ordinal);
+            await DownloadAndRestoreAsync(page);
         });
     }
 
@@ -253,4 +249,21 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
 
     private static Task<string> CurrentRowAsync(IPage page) => page.EvaluateAsync<string>(
         "document.getElementById(document.activeElement.getAttribute('aria-activedescendant'))?.textContent ?? ''");
+
+    /// <summary>Confirms the download of a snapshot. A restore verifies its checksum.</summary>
+    private static async Task DownloadAndRestoreAsync(IPage page)
+    {
+        var download = await page.RunAndWaitForDownloadAsync(() =>
+            page.GetByRole(AriaRole.Button, new() { Name = "Download", Exact = true }).ClickAsync());
+        var directory = Directory.CreateTempSubdirectory("kv-console-");
+        try
+        {
+            await Command.RunAsync(
+                Tools.EtcdUtl, "snapshot", "restore", await download.PathAsync(), "--data-dir", Path.Combine(directory.FullName, "data"));
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
 }

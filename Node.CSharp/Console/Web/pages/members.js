@@ -144,6 +144,7 @@ export async function show(element, parameters, signal) {
       async act() {
         const parts = [];
         let length = 0;
+        let isChecksumNext = false;
         const done = new AbortController();
         progress.hidden = false;
         await stream('/v3/maintenance/snapshot', [{}], ({ blob = '', remaining_bytes: left = '0' }) => {
@@ -152,9 +153,12 @@ export async function show(element, parameters, signal) {
           parts.push(new Blob([part]));
           length += part.length;
           [progress.max, progress.value] = [length + Number(left), length];
-          if (left === '0') {
+          if (isChecksumNext) {
             done.abort();
           }
+
+          // The checksum follows in a message of its own, and does not count as remaining.
+          isChecksumNext = left === '0';
         }, AbortSignal.any([signal, done.signal]));
         save(new Blob(parts), 'snapshot.db');
         return length;
