@@ -1,7 +1,7 @@
 // Manages the cluster: members, leadership, history and backup.
 
 import { call, stream } from '../api.js';
-import { fromText } from '../bytes.js';
+import { fromText, toArray } from '../bytes.js';
 import { proposeChange } from '../change.js';
 import { byName, cluster } from '../cluster.js';
 import { hex, kvctl, powershellText, shellWord } from '../commands.js';
@@ -148,7 +148,7 @@ export async function show(element, parameters, signal) {
         const done = new AbortController();
         progress.hidden = false;
         await stream('/v3/maintenance/snapshot', [{}], ({ blob = '', remaining_bytes: left = '0' }) => {
-          const part = Uint8Array.from(atob(blob), byte => byte.charCodeAt(0));
+          const part = toArray(atob(blob));
           // Create a separate blob for each part, because browsers can store blobs on disk.
           parts.push(new Blob([part]));
           length += part.length;
