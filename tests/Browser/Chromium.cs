@@ -50,7 +50,17 @@ internal static class Chromium
         };
         page.PageError += (_, error) => complaints.Add(error);
         await page.GotoAsync(url);
-        await look(page);
+        try
+        {
+            await look(page);
+        }
+        catch (TimeoutException timeout)
+        {
+            var shown = await page.Locator("body, dialog[open]").Last.InnerTextAsync();
+            throw new TimeoutException(
+                $"{timeout.Message}\nThe page shows: {shown.ReplaceLineEndings(" | ")}\nErrors: {string.Join("; ", complaints)}", timeout);
+        }
+
         complaints.RemoveAll(complaint => expected.Any(part => complaint.Contains(part, StringComparison.Ordinal)));
         Assert.Empty(complaints);
     }
