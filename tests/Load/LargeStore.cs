@@ -1,7 +1,8 @@
-// A store with much more data than memory: how long writes, reads, watches, snapshots, a new member and a restart take, and how much
-// memory they need. All values that are read are compared with those that were written.
+// A store with much more data than memory: how long writes, reads, watches, snapshots, a new member, cleaning and a restart take, and
+// how much memory they need. All values that are read are compared with those that were written.
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
@@ -9,7 +10,7 @@ using Mvccpb;
 
 namespace Load;
 
-internal static class LargeStore
+internal static partial class LargeStore
 {
     private const int ValueBytes = 8_000;
 
@@ -18,6 +19,8 @@ internal static class LargeStore
     private const int Writers = 8;
 
     private const int Reads = 20_000;
+
+    private const int SinglePuts = 10_000;
 
     /// <summary>Writes per second while the new member joins, in bytes.</summary>
     private const int LoadBytes = 20_000_000;
@@ -49,6 +52,18 @@ internal static class LargeStore
             await load;
         }
 
+        second.Kill();
+        await WriteAsync(client, 0, count / 100, []);
+        await table.RunAsync("it returns after missing 1 %", second, _ => CatchUpAsync(first, second));
+        await Membership.RemoveAsync(first.ClientUrl, second);
+        second.Kill();
+        second.Wipe();
+        await table.RunAsync("put one at a time", first, times => PutWhileAsync(client, () => times.Count < SinglePuts, times));
+        var full = ValueFileBytes(first);
+        await DeleteMostAsync(client, count);
+        await table.RunAsync("the same while files are cleaned", first, times => PutWhileAsync(client, () => ValueFileBytes(first) > full * 0.8, times));
+        var sent = SentSnapshot().Matches(first.Process!.Log).Select(match => long.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
+        Console.WriteLine($"\nSnapshots sent to the member, in MB: {string.Join("; ", sent.Select(bytes => $"{bytes / 1_000_000:N0}"))}");
         return 0;
     }
 
@@ -155,10 +170,47 @@ internal static class LargeStore
         }
     }
 
-    /// <summary>Adds a member, and waits until it has everything that was written before.</summary>
+    /// <summary>Puts small values, so that the size of the files depends only on the cleaning.</summary>
+    private static async Task<long> PutWhileAsync(Client client, Func<bool> continues, List<double> times)
+    {
+        while (continues())
+        {
+            for (var i = 0; i < 100; i++)
+            {
+                var clock = Stopwatch.StartNew();
+                await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("small"), Value = Key(i) });
+                times.Add(clock.Elapsed.TotalMilliseconds);
+                await Task.Delay(1);
+            }
+        }
+
+        return 0;
+    }
+
+    /// <summary>Deletes two thirds of the values in each file, and compacts the history.</summary>
+    private static async Task DeleteMostAsync(Client client, int count)
+    {
+        foreach (var firsts in Enumerable.Range(0, count / 30).Select(i => i * 30).Chunk(ValuesPerRequest))
+        {
+            var ranges = firsts.Select(first => new DeleteRangeRequest { Key = Key(first), RangeEnd = Key(first + 20) });
+            await client.Kv.TxnAsync(new TxnRequest { Success = { ranges.Select(range => new RequestOp { RequestDeleteRange = range }) } });
+        }
+
+        await client.Kv.CompactAsync(new CompactionRequest { Revision = await client.RevisionAsync(), Physical = true });
+    }
+
+    private static long ValueFileBytes(Node node) =>
+        new DirectoryInfo(Path.Combine(node.DataDirectory, "member", "values")).EnumerateFiles().Sum(file => file.Exists ? file.Length : 0);
+
     private static async Task<long> JoinAsync(Node first, Node second)
     {
         await Membership.AddAsync(first.ClientUrl, second);
+        return await CatchUpAsync(first, second);
+    }
+
+    /// <summary>Starts a member, and waits until it has everything that was written before.</summary>
+    private static async Task<long> CatchUpAsync(Node first, Node second)
+    {
         second.Start();
         using var leader = new Client(first.ClientUrl);
         using var joined = new Client(second.ClientUrl);
@@ -200,4 +252,7 @@ internal static class LargeStore
         new Random(7).NextBytes(bytes);
         return bytes;
     }
+
+    [GeneratedRegex("sent a snapshot of ([0-9]+) bytes")]
+    private static partial Regex SentSnapshot();
 }
