@@ -8,60 +8,16 @@ open System.Numerics
 open System.Runtime.CompilerServices
 open Kv.Core
 
-[<RequireQualifiedAccess>]
-module private RadixSort =
-    [<Literal>]
-    let private DigitBits = 11
-
-    [<Literal>]
-    let private DigitMask = 0x7FFL
-
-    /// Sorts `order` (positions in `keys`) by one digit of the keys; stable.
-    [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
-    let private byDigit (keys: int64[]) (shift: int) (order: int[]) : int[] =
-        let places = Array.zeroCreate<int>(1 <<< DigitBits)
-
-        for key in keys do
-            let digit = int ((key >>> shift) &&& DigitMask)
-            places[digit] <- places[digit] + 1
-
-        let mutable next = 0
-
-        for digit in 0 .. places.Length - 1 do
-            let count = places[digit]
-            places[digit] <- next
-            next <- next + count
-
-        let sorted = Array.zeroCreate<int> order.Length
-
-        for position in order do
-            let digit = int ((keys[position] >>> shift) &&& DigitMask)
-            sorted[places[digit]] <- position
-            places[digit] <- places[digit] + 1
-
-        sorted
-
-    /// Sorts `order` (positions in `keys`) by the keys, which must not be negative; stable.
-    let by (keys: int64[]) (order: int[]) : int[] =
-        let mutable sorted = order
-        let mutable shift = 0
-        let most = if keys.Length = 0 then 0L else Array.max keys
-
-        while shift < 64 && most >>> shift > 0L do
-            sorted <- byDigit keys shift sorted
-            shift <- shift + DigitBits
-
-        sorted
-
 /// A row with its position. Sorting needs no access to its page, which would be a cache miss, and the garbage
 /// collector finds no references in it.
 [<Struct; NoEquality; NoComparison>]
 type private SortItem = {
-    Main: Revision
-    Sub: int64
+    /// The revision within its range in the upper bits, and the sub revision in the lower ones, as far as it fits.
+    Position: uint64
     PageNumber: int
-    KeyOffset: int
-    KeyLength: int
+    KeyOffset: uint16
+    /// The maximum stands for a longer key, which has a page of its own.
+    KeyLength: uint16
 }
 
 /// The rows in a range of revisions. Its first chunk starts small, and the others are never copied.
@@ -69,29 +25,83 @@ type private SortItem = {
 type private SortRange() =
     /// Chunks of this size are as large as pages, which can later use their memory.
     [<Literal>]
-    static let ChunkItemsMax = 1_024
+    static let ChunkItemsMax = 2_048
 
-    let chunks = List<SortItem[]>([ Array.Empty() ])
-    let mutable count = 0
+    let full = List<SortItem[]>()
+    let mutable last = Array.Empty<SortItem>()
+    let mutable used = 0
 
-    member _.Count = count
+    member _.Count = full.Count * ChunkItemsMax + used
 
-    member _.Item
-        with get (i: int): SortItem = chunks[i / ChunkItemsMax][i % ChunkItemsMax]
+    member _.CopyTo(target: SortItem[]) : unit =
+        for i in 0 .. full.Count - 1 do
+            full[i].CopyTo(target, i * ChunkItemsMax)
+
+        Array.Copy(last, 0, target, full.Count * ChunkItemsMax, used)
 
     member _.Add(item: SortItem) : unit =
-        let number = count / ChunkItemsMax
-        let at = count % ChunkItemsMax
+        if used = ChunkItemsMax then
+            full.Add last
+            last <- GC.AllocateUninitializedArray ChunkItemsMax
+            used <- 0
+        elif used = last.Length then
+            Array.Resize(&last, max 16 (2 * used))
 
-        if number = chunks.Count then
-            chunks.Add(GC.AllocateUninitializedArray<SortItem> ChunkItemsMax)
-        elif at = chunks[number].Length then
-            let larger = Array.zeroCreate<SortItem>(max 16 (2 * at))
-            chunks[number].CopyTo(larger, 0)
-            chunks[number] <- larger
+        last[used] <- item
+        used <- used + 1
 
-        chunks[number][at] <- item
-        count <- count + 1
+/// Sorts one range after the other in the same arrays, which stay in the processor's cache.
+[<Sealed>]
+type private RadixSort() =
+    [<Literal>]
+    static let DigitMask = 0x7FFUL
+
+    let places = Array.zeroCreate<int>(int DigitMask + 1)
+    let mutable items = Array.Empty<SortItem>()
+    let mutable spare = Array.Empty<SortItem>()
+
+    /// Sorts the items by one digit of their positions; stable.
+    [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
+    member private _.ByDigit(count: int, shift: int) : unit =
+        let source, target = items, spare
+        Array.Clear places
+
+        for i in 0 .. count - 1 do
+            let digit = int ((source[i].Position >>> shift) &&& DigitMask)
+            places[digit] <- places[digit] + 1
+
+        let mutable next = 0
+
+        for digit in 0 .. places.Length - 1 do
+            next <- next + places[digit]
+            places[digit] <- next - places[digit]
+
+        for i in 0 .. count - 1 do
+            let digit = int ((source[i].Position >>> shift) &&& DigitMask)
+            target[places[digit]] <- source[i]
+            places[digit] <- places[digit] + 1
+
+        items <- target
+        spare <- source
+
+    /// Returns an array that starts with the sorted items. It is valid until the next call.
+    member this.Sort(range: SortRange) : SortItem[] =
+        if items.Length < range.Count then
+            items <- GC.AllocateUninitializedArray(range.Count + range.Count / 8)
+            spare <- GC.AllocateUninitializedArray items.Length
+
+        range.CopyTo items
+        let mutable differing = 0UL
+
+        for i in 1 .. range.Count - 1 do
+            differing <- differing ||| (items[i].Position ^^^ items[0].Position)
+
+        while differing <> 0UL do
+            let shift = BitOperations.TrailingZeroCount differing
+            this.ByDigit(range.Count, shift)
+            differing <- differing &&& ~~~(DigitMask <<< shift)
+
+        items
 
 type private HistoryBuilder = TreeBuilder<RevisionKey, RevisionKey, RowRef, HistoryOrder>
 
@@ -104,30 +114,32 @@ type internal RevisionSort(last: Revision) =
     let ranges = Array.init (int (last >>> shift) + 1) (fun _ -> SortRange())
     let pages = List<RowPage>()
 
-    /// Adds the items to the history. Returns false if two have the same position.
+    let rowOf (item: SortItem) : RowRef =
+        if item.KeyLength = UInt16.MaxValue then
+            RowRef.At(pages[item.PageNumber], 0)
+        else
+            RowRef(pages[item.PageNumber], int item.KeyOffset, int item.KeyLength)
+
+    /// Adds rows of one revision whose sub revisions did not fit into their items. Returns false if two are equal.
+    let appendTied (history: HistoryBuilder) (items: SortItem[]) : bool =
+        let rows = items |> Array.map rowOf |> Array.sortBy _.SubRevision
+        Array.iter history.Add rows
+        (Array.distinctBy (fun (row: RowRef) -> row.SubRevision) rows).Length = rows.Length
+
+    /// Adds sorted items to the history. Returns false if two have the same position.
     [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
-    member private _.Append(history: HistoryBuilder, items: SortRange, first: Revision) : bool =
-        let count = items.Count
-        let mains = Array.zeroCreate<int64> count
-        let subs = Array.zeroCreate<int64> count
-        let order = Array.zeroCreate<int> count
-
-        for i in 0 .. count - 1 do
-            let item = items[i]
-            mains[i] <- item.Main - first
-            subs[i] <- item.Sub
-            order[i] <- i
-
-        let mutable previous = -1
+    member private _.Append(history: HistoryBuilder, items: SortItem[], count: int) : bool =
+        let mutable start = 0
         let mutable isAscending = true
 
-        for i in order |> RadixSort.by subs |> RadixSort.by mains do
-            if previous >= 0 && mains[i] = mains[previous] && subs[i] = subs[previous] then
-                isAscending <- false
+        for i in 1..count do
+            if i = count || items[i].Position <> items[start].Position then
+                if i - start = 1 then
+                    history.Add(rowOf items[start])
+                else
+                    isAscending <- isAscending && appendTied history items[start .. i - 1]
 
-            let item = items[i]
-            history.Add(RowRef(pages[item.PageNumber], item.KeyOffset, item.KeyLength))
-            previous <- i
+                start <- i
 
         isAscending
 
@@ -139,23 +151,26 @@ type internal RevisionSort(last: Revision) =
         then
             pages.Add row.Page
 
-        let item = {
-            Main = row.ModRevision
-            Sub = row.SubRevision
-            PageNumber = pages.Count - 1
-            KeyOffset = row.KeyOffset
-            KeyLength = row.KeyLength
-        }
+        let main = row.ModRevision
+        let sub = min (uint64 row.SubRevision) (UInt64.MaxValue >>> shift)
 
-        ranges[int (item.Main >>> shift)].Add item
+        ranges[int (main >>> shift)].Add {
+            Position = (uint64 main <<< (64 - shift)) ||| sub
+            PageNumber = pages.Count - 1
+            KeyOffset = Checked.uint16 row.KeyOffset
+            KeyLength = uint16 (min row.KeyLength (int UInt16.MaxValue))
+        }
 
     /// The history of the ranges from `first` to before `stop`; no value if two rows have the same position.
     member private this.Sort(first: int, stop: int) : HistoryBuilder voption =
         let history = HistoryBuilder()
+        let radix = RadixSort()
         let mutable isAscending = true
 
         for i in first .. stop - 1 do
-            isAscending <- isAscending && this.Append(history, ranges[i], int64 i <<< shift)
+            isAscending <-
+                isAscending && this.Append(history, radix.Sort ranges[i], ranges[i].Count)
+
             ranges[i] <- SortRange()
 
         if isAscending then ValueSome history else ValueNone

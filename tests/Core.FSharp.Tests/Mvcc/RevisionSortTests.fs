@@ -39,9 +39,32 @@ let ``rows come in order of revision, and none may have the position of another`
         Assert.True((sorted (Array.append distinct [| distinct[0] |])).IsNone)
 
 [<Theory>]
-[<InlineData(1_024)>]
-[<InlineData(1_025)>]
+[<InlineData(2_048)>]
+[<InlineData(2_049)>]
 [<InlineData(5_000)>]
 let ``a range of revisions may have more rows than a chunk`` (count: int) =
     let places = Array.init count (fun i -> int64 (i % 200), int64 (count - i))
     Assert.Equal(ValueSome(List.ofArray (Array.sort places)), sorted places)
+
+[<Fact>]
+let ``sub revisions may have any size`` () =
+    let places = [|
+        for main in [ 7L; 5L ] do
+            for sub in [ Int64.MaxValue; 1L <<< 60; 3L; 1L <<< 61 ] -> main, sub
+    |]
+
+    Assert.Equal(ValueSome(List.ofArray (Array.sort places)), sorted places)
+    Assert.True((sorted (Array.append places [| 5L, 1L <<< 60 |])).IsNone)
+
+[<Fact>]
+let ``keys may have any length`` () =
+    let lengths = [ 1; 65_534; 1; 65_535; 65_536; 1; 1_000_000 ]
+    let sort = RevisionSort 2L
+    let pages = PageWriter Pages.Empty
+
+    for sub, length in List.indexed lengths do
+        let key = ReadOnlyMemory(Array.create length 1uy)
+        sort.Add(pages.Add(Row(key, ReadOnlyMemory<byte>.Empty, 2L, 2L, sub, 1L, 0L, false)))
+
+    let rows = (sort.Build RevisionSort.InTurn).Value.ToArray()
+    Assert.Equal<int list>(lengths, [ for row in rows -> row.Read().Key.Length ])
