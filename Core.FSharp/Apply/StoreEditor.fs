@@ -9,9 +9,10 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 
-/// A working copy of the replicated state. Use it for one batch, on one thread.
+/// A working copy of the replicated state. Use it for one batch, on one thread. With `mayDefer`, it writes
+/// consecutive puts in key order (`DeferredPuts`), with the same result.
 [<Sealed>]
-type internal StoreEditor(start: StoreData) =
+type internal StoreEditor(start: StoreData, mayDefer: bool) =
     let token = EditToken()
     let space = KeyspaceEditor(start.Space, token)
     let plan = TxnPlan()
@@ -20,6 +21,8 @@ type internal StoreEditor(start: StoreData) =
     let mutable v2: V2Editor = null
     let mutable auth = start.Auth
     let mutable refusals = ClusterState.refusals start.Cluster
+    // True if the puts of the current command are deferred.
+    let mutable defers = false
 
     let empty () : struct (StoreError * Reply) =
         struct (StoreError.None, EmptyReply space.VisibleRevision)
@@ -28,14 +31,32 @@ type internal StoreEditor(start: StoreData) =
 
     let put (request: PutRequest) : PutReply =
         let mutable previous: Row = null
-        let row = space.Put(request, &previous)
-        let before = if isNull previous then 0L else previous.Lease
-        leases <- Leases.move token row.KeyBytes before row.Lease leases
+
+        if defers then
+            space.Defer request
+        else
+            let row = space.Put(request, &previous)
+            let before = if isNull previous then 0L else previous.Lease
+            leases <- Leases.move token row.KeyBytes before row.Lease leases
+
         PutReply(space.VisibleRevision, (if request.PreviousWanted then previous else null))
+
+    let detach (row: Row) : unit =
+        leases <- Leases.move token row.KeyBytes row.Lease 0L leases
+
+    let flush () : unit =
+        if space.HasDeferred then
+            space.Flush detach
+
+    let isDeferrable (command: Command) : bool =
+        match command with
+        | Command.Put request -> DeferredPuts.Accepts request
+        | Command.Txn request -> DeferredPuts.Accepts request
+        | _ -> false
 
     let deleteRow (row: Row) : unit =
         space.Delete row
-        leases <- Leases.move token row.KeyBytes row.Lease 0L leases
+        detach row
 
     let delete (request: DeleteRequest) : DeleteReply =
         let rows = RangeRead.living space.View (KeyRange.Of(request.Key, request.RangeEnd))
@@ -307,6 +328,10 @@ type internal StoreEditor(start: StoreData) =
     /// before alarms.
     member _.Apply(command: Command, caller: Caller) : struct (StoreError * Reply) =
         let command = asOthersDo command
+        defers <- mayDefer && isDeferrable command
+
+        if not defers then
+            flush ()
 
         let denied =
             if isNull cluster.Etcd then
@@ -335,11 +360,14 @@ type internal StoreEditor(start: StoreData) =
         cluster <- ClusterState.withoutMembers cluster
 
     /// Returns the state after all applied commands. Do not use the editor afterwards.
-    member _.Seal() : StoreData = {
-        start with
-            Space = space.Seal()
-            Leases = leases
-            Cluster = cluster
-            V2 = if isNull v2 then start.V2 else v2.Seal()
-            Auth = auth
-    }
+    member _.Seal() : StoreData =
+        flush ()
+
+        {
+            start with
+                Space = space.Seal()
+                Leases = leases
+                Cluster = cluster
+                V2 = if isNull v2 then start.V2 else v2.Seal()
+                Auth = auth
+        }

@@ -9,8 +9,8 @@ open Kv.Core.Mvcc
 open Kv.Core.Auth
 
 [<Sealed>]
-type private ApplyRun(start: StoreData, outcomes: List<Outcome>) =
-    let editor = StoreEditor start
+type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool) =
+    let editor = StoreEditor(start, mayDefer)
     let mutable configuration = start.Configuration
     let mutable index = start.AppliedIndex
     let mutable term = start.AppliedTerm
@@ -77,13 +77,17 @@ type private ApplyRun(start: StoreData, outcomes: List<Outcome>) =
 
 [<AbstractClass; Sealed>]
 type StoreMachine private () =
+    /// Sorting the puts of a smaller batch would not pay.
+    [<Literal>]
+    static let DeferredEntriesMin = 4
+
     /// Applies entries, which must follow `AppliedIndex` without a gap. Adds one outcome to `outcomes` for
     /// each Normal entry with data and for each Configuration entry.
     static member Apply(state: StoreState, entries: Entry[], outcomes: List<Outcome>) : StoreState =
         if entries.Length = 0 then
             state
         else
-            let run = ApplyRun(state.Data, outcomes)
+            let run = ApplyRun(state.Data, outcomes, entries.Length >= DeferredEntriesMin)
 
             for entry in entries do
                 run.Take entry

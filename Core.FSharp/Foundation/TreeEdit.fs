@@ -25,14 +25,20 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
             TreeSearch<'Probe, 'Key, 'Item, 'Order>.WeightOf(items, start, count)
         )
 
-    /// Part of a leaf. Computes the weight item by item only if the items differ in weight.
+    /// Part of a leaf, with room for `more` items. Computes the weight item by item only if the items differ in weight.
     static member private PartOf
-        (token: EditToken, leaf: TreeLeaf<'Key, 'Item>, start: int, count: int)
+        (token: EditToken, leaf: TreeLeaf<'Key, 'Item>, start: int, count: int, more: int)
         =
-        if leaf.Weight = leaf.Length then
-            TreeLeaf<'Key, 'Item>(token, Array.sub leaf.Items start count, count, count)
-        else
-            TreeEdit<'Probe, 'Key, 'Item, 'Order>.LeafOf(token, leaf.Items, start, count)
+        let items = Array.zeroCreate<'Item>(count + more)
+        System.Array.Copy(leaf.Items, start, items, 0, count)
+
+        let weight =
+            if leaf.Weight = leaf.Length then
+                count
+            else
+                TreeSearch<'Probe, 'Key, 'Item, 'Order>.WeightOf(items, 0, count)
+
+        TreeLeaf<'Key, 'Item>(token, items, count, weight)
 
     /// Position of the probe's item, or where to insert it. Tries the right edge first, for trees that grow
     /// there.
@@ -85,10 +91,14 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
             leaf
         else
             let half = leaf.Length / 2
-            let left = TreeEdit<'Probe, 'Key, 'Item, 'Order>.PartOf(token, leaf, 0, half)
+            let toLeft = if at <= half then 1 else 0
+
+            let left =
+                TreeEdit<'Probe, 'Key, 'Item, 'Order>.PartOf(token, leaf, 0, half, toLeft)
 
             let right =
-                TreeEdit<'Probe, 'Key, 'Item, 'Order>.PartOf(token, leaf, half, leaf.Length - half)
+                TreeEdit<'Probe, 'Key, 'Item, 'Order>
+                    .PartOf(token, leaf, half, leaf.Length - half, 1 - toLeft)
 
             if at <= half then
                 sibling <- right

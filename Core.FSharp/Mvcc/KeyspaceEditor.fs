@@ -83,10 +83,17 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     let mutable putBytes = start.PutBytes
     // Changes made since the last commit.
     let mutable changes = 0L
+    // Null if there are none.
+    let mutable deferred: DeferredPuts = null
 
-    let record (packed: RowRef) (row: Row) (previous: Row) =
-        history <- history.Put(token, RevisionKey row, packed)
+    let nextPosition () =
         changes <- changes + 1L
+        RevisionKey(revision + 1L, changes - 1L)
+
+    let record (at: RevisionKey) (packed: RowRef) =
+        history <- history.Put(token, at, packed)
+
+    let count (row: Row) (previous: Row) =
         let bytes = RowBytes.size row
         sizeBytes <- sizeBytes + bytes
         memoryBytes <- memoryBytes + RowBytes.memory row
@@ -98,6 +105,12 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
         if not (isNull previous) then
             liveBytes <- liveBytes - RowBytes.size previous
 
+    let write (request: PutRequest) (at: RevisionKey) : PutEdit =
+        let mutable edit = PutEdit(KeySlice.Of request.Key, request, at, token, pages)
+        keys <- keys.Update<PutEdit>(token, edit.Key, &edit)
+        count edit.Written edit.Previous
+        edit
+
     /// The revision that operations see and report: the committed one, plus one after a change.
     member _.VisibleRevision = if changes > 0L then revision + 1L else revision
 
@@ -107,23 +120,43 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     /// keeps the value or lease of a key that does not exist, the new row has none; callers must check for
     /// this.
     member _.Put(request: PutRequest, previous: byref<Row>) : Row =
-        let key = KeySlice.Of request.Key
-
-        let mutable edit =
-            PutEdit(key, request, RevisionKey(revision + 1L, changes), token, pages)
-
-        keys <- keys.Update<PutEdit>(token, key, &edit)
-        record edit.Packed edit.Written edit.Previous
+        let edit = write request (nextPosition ())
+        record edit.At edit.Packed
         previous <- edit.Previous
         edit.Written
 
+    /// Like `Put`, for a request that `DeferredPuts` accepts. Call `Flush` before keys are read or changed in
+    /// another way.
+    member _.Defer(request: PutRequest) : unit =
+        if isNull deferred then
+            deferred <- DeferredPuts()
+
+        deferred.Add(request, nextPosition ())
+
+    member _.HasDeferred = not (isNull deferred)
+
+    /// Writes the deferred puts, and calls `onReplaced` with each row that one of them replaces.
+    member _.Flush(onReplaced: Row -> unit) : unit =
+        let put request at =
+            let edit = write request at
+
+            if not (isNull edit.Previous) then
+                onReplaced edit.Previous
+
+            edit.Packed
+
+        deferred.Run(put, record)
+        deferred <- null
+
     /// Deletes a live key, given its newest row.
     member _.Delete(row: Row) : unit =
-        let tombstone = Row.Tombstone(row.KeyBytes, revision + 1L, changes)
+        let at = nextPosition ()
+        let tombstone = Row.Tombstone(row.KeyBytes, at.Main, at.Sub)
         let packed = pages.Add tombstone
         let mutable edit = AppendEdit(packed, token)
         keys <- keys.Update<AppendEdit>(token, row.KeyBytes, &edit)
-        record packed tombstone row
+        record at packed
+        count tombstone row
 
     /// Turns the changes since the last commit into one revision. Without changes, no revision is created.
     member _.Commit() : unit =

@@ -212,6 +212,42 @@ let ``random commands give the model's replies and states`` (seed: int) =
     Assert.Equal(store.State.StateHash(), other.StateHash())
     Assert.Equal<byte[][]>(Snapshot.blocks store.State, Snapshot.blocks other)
 
+[<Property(MaxTest = 60)>]
+let ``a batch that writes its puts in key order gives the model's replies and state`` (seed: int) =
+    let random = Random seed
+    let commands = RandomCommand random
+    let store = TestStore()
+    let empty = store.State
+    let mutable model = Model.empty
+    let expected = List()
+    let putShare = random.Next(30, 101)
+
+    // Other commands attach the first keys to leases, and delete them.
+    let put _ =
+        Ask.put
+            (random.GetItems([| "a"; "b"; "c"; $"k{random.Next 100}" |], 1)[0])
+            $"{random.Next()}"
+
+    for _ in 1..200 do
+        let command =
+            if random.Next 100 >= putShare then
+                commands.Next model.Revision
+            elif random.Next 4 > 0 then
+                Command.Put(put 0)
+            else
+                Command.Txn(Ask.txn [] (List.init (random.Next 4) (put >> Operation.Put)) [])
+
+        let next, reply = Model.apply command model
+        model <- next
+        expected.Add reply
+        store.Do command |> ignore
+
+    let outcomes = List<Outcome>()
+    let state = StoreMachine.Apply(empty, store.Entries.ToArray(), outcomes)
+    Assert.Equal<_ list>(List.ofSeq expected, [ for outcome in outcomes -> Real.outcome outcome ])
+    check random commands state model
+    Assert.Equal<byte[][]>(Snapshot.blocks store.State, Snapshot.blocks state)
+
 [<Property(MaxTest = 30)>]
 let ``a state read from its snapshot goes on like the one it was written from`` (seed: int) =
     let random = Random seed
