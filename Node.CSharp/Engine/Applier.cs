@@ -13,17 +13,13 @@ namespace Kv.Node.Engine;
 /// completes its callers.</summary>
 internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mailbox, ProposalTable proposals, ReadGate reads) : IWork
 {
-    /// <summary>Maximum number of entries applied before the state is published.</summary>
-    public const int EntriesMax = 2_048;
-
-    /// <summary>The same in bytes. Large values can move to files only between batches.</summary>
-    private const long BytesMax = 16L << 20;
-
     /// <summary>Backlog limits for <see cref="IsBehind"/>. etcd's limit is 5,000 entries, which take only a twentieth
     /// of a second here: a healthy follower can fall that far behind when it gets no CPU time.</summary>
     private const int BacklogEntriesMax = 50_000;
 
     private const long BacklogBytesMax = 256L << 20;
+
+    private static readonly BatchLimit Batch = new(Bytes: 16L << 20);
 
     private readonly ConcurrentQueue<object> _queue = new();
     private readonly List<Entry> _entries = [];
@@ -34,6 +30,9 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     private int _waiting;
     private long _waitingBytes;
     private int _restoring;
+
+    /// <summary>Index of the last entry that was in the log at the start. No caller waits for entries up to it.</summary>
+    public ulong RecoveredIndex { get; init; }
 
     public WorkSignal Signal => Copies.Signal;
 
@@ -153,8 +152,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     {
         foreach (var entry in entries)
         {
-            if (_entries.Count >= EntriesMax
-                || _collectedBytes >= BytesMax
+            if ((entry.Index <= RecoveredIndex ? Batch.ToReplay(_state) : Batch).IsReached(_entries.Count, _collectedBytes)
                 || (entry.Kind == EntryKind.Normal && CommandCodec.IsCompaction(entry.Data)))
             {
                 ApplyCollected();
@@ -196,6 +194,11 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         _collectedBytes = 0;
         _entries.Clear();
         _outcomes.Clear();
+        if (entries.Length > Batch.Entries)
+        {
+            _entries.TrimExcess();
+            _outcomes.TrimExcess();
+        }
     }
 
     private void Observe(TimeSpan took)

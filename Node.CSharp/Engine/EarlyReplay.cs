@@ -34,7 +34,7 @@ internal static class EarlyReplay
             {
                 piece.Add(entry);
                 bytes += entry.Data.Length;
-                if (bytes >= values.Options.StepBytes || piece.Count == Applier.EntriesMax || entry.Index == end)
+                if (new BatchLimit(values.Options.StepBytes).ToReplay(state).IsReached(piece.Count, bytes) || entry.Index == end)
                 {
                     token.ThrowIfCancellationRequested();
                     state = Apply(state, [.. piece], writer, values.Options.LargeBytes);

@@ -60,7 +60,10 @@ internal sealed class NodeEngine : IAsyncDisposable
 
         _proposals = new ProposalTable(host, Context.RequestTimeout);
         _reads = new ReadGate(_mailbox, host, Context.RequestTimeout, ReadRetryAfter);
-        _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads);
+        _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads)
+        {
+            RecoveredIndex = storage.Entries is [.., var last] ? last.Index : storage.State.AppliedIndex,
+        };
         var guard = new PromotionGuard(network.Send) { IsActive = IsUnproven };
         _log = new LogWriter(storage.Log, _mailbox, guard.Send, metrics);
         _snapshots = new SnapshotKeeper(Context, storage.Snapshots, _log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
@@ -78,10 +81,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             _mailbox, _proposals, _reads, _log, _applier, SnapshotExchange, network, guard, Leadership);
 
         Quota = new StoreQuota(options, logger);
-        Store = new ReplicatedStore(Context, Quota, _mailbox, _proposals, _reads, _applier, _values, _log, Raft)
-        {
-            RecoveredIndex = storage.Entries is [.., var last] ? last.Index : storage.State.AppliedIndex,
-        };
+        Store = new ReplicatedStore(Context, Quota, _mailbox, _proposals, _reads, _applier, _values, _log, Raft);
         var calls = new PeerCalls(Context, Store, Leadership, peers);
         Values = new ValueRepair(Context, Store, calls);
         storage.Values.FindElsewhere = Values.Find;
@@ -267,11 +267,11 @@ internal sealed class NodeEngine : IAsyncDisposable
             while (_applier.IsBehind && !Store.IsStopped);
         }
 
-        if (_recoveredBytes > RecoveredBytesMax)
+        if (_recoveredBytes > RecoveredBytesMax && HeapGuard.IsQuickToCollect(Store.State.MemoryBytes))
         {
             await _values.FinishAsync();
             await _applier.Copies.WhenAppliedAsync().WaitAsync(token);
-            HeapGuard.CollectAfterStart(Store.State.MemoryBytes);
+            HeapGuard.Shrink();
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class ReplicatedStore(
     public StoreState State => applier.State;
 
     /// <summary>Index of the last log entry recovered at startup.</summary>
-    public required ulong RecoveredIndex { get; init; }
+    public ulong RecoveredIndex => applier.RecoveredIndex;
 
     /// <summary>Raised when a write is refused because it would exceed the quota.</summary>
     public event Action? QuotaExceeded;

@@ -163,7 +163,12 @@ internal static class NodeHost
                 logger.WarmUpSkipped(warmUp.Exception?.GetBaseException().Message ?? "it took too long");
             }
 
-            WarmUp.PromoteObjects();
+            // This waits for a collection in the background. Loading a large store has promoted most objects anyway.
+            if (HeapGuard.IsQuickToCollect(node.Engine.Store.State.MemoryBytes))
+            {
+                WarmUp.PromoteObjects();
+            }
+
             await node.StartClientsAsync(stop);
             ThreadLimit.Apply();
             logger.Ready(node.ClientAddresses);

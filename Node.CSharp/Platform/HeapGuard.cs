@@ -41,19 +41,12 @@ internal static class HeapGuard
     public static bool HasRoomFor(long bytes) =>
         2 * bytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
 
-    /// <summary>Frees the garbage of the start. Returns its memory to the operating system if that is quick.</summary>
+    /// <summary>True if a start can afford to wait for a collection of the whole heap.</summary>
     /// <param name="liveBytes">Approximate size of what remains.</param>
-    public static void CollectAfterStart(long liveBytes)
-    {
-        if (liveBytes < 2 * LargeBytes)
-        {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        }
-        else
-        {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
-        }
-    }
+    public static bool IsQuickToCollect(long liveBytes) => liveBytes < 2 * LargeBytes;
+
+    /// <summary>Frees all garbage, and returns its memory to the operating system.</summary>
+    public static void Shrink() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 }
 
 /// <param name="Defragment">Copy the state in small steps, so that the gaps between its objects merge.</param>

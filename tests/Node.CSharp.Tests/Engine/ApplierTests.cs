@@ -55,6 +55,21 @@ public sealed class ApplierTests
     }
 
     [Fact]
+    public void Only_the_entries_that_a_start_has_found_form_batches_that_grow_with_the_state()
+    {
+        var large = StoreMachine.Apply(_applier.State, [.. Enumerable.Range(0, 20_000).Select(_ => Put("a", valueBytes: 1_000))], []);
+        var reads = new ReadGate(_mailbox, HostServices.OfProcess, TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(5));
+        var applier = new Applier(TestNode.Context(clock: _clock), large, _mailbox, _proposals, reads) { RecoveredIndex = _index + 5_000 };
+        var batches = new List<int>();
+        applier.Published += batch => batches.Add(batch.Entries.Length);
+
+        applier.Enqueue([.. Enumerable.Range(0, 8_000).Select(_ => Put("a"))]);
+        applier.RunOnce();
+
+        Assert.Equal([5_000, 2_048, 952], batches);
+    }
+
+    [Fact]
     public void It_is_behind_only_with_more_than_a_moments_work()
     {
         _applier.Enqueue([.. Enumerable.Range(0, 50_000).Select(_ => Put("a"))]);
