@@ -33,15 +33,22 @@ internal sealed record NodeContext(
     public BoundedToken BoundedBy(CallToken token) => new(Clock, RequestTimeout, token, Stopping);
 
     /// <summary>Starts work in the background. The node stops if it fails.</summary>
-    public Task RunInBackground(Action work) => Host.Threads.Run(() =>
+    public Task RunInBackground(Action work) => RunInBackground(() =>
+    {
+        work();
+        return Task.CompletedTask;
+    });
+
+    /// <inheritdoc cref="RunInBackground(Action)"/>
+    public Task RunInBackground(Func<Task> work) => Host.Threads.Run(async () =>
     {
         try
         {
-            work();
+            await work();
         }
         catch (OperationCanceledException) when (Stopping.IsCancellationRequested)
         {
-            // It was waiting for another member.
+            // It was pausing, or waiting for another member.
         }
         catch (Exception fault)
         {

@@ -73,7 +73,8 @@ internal sealed class NodeEngine : IAsyncDisposable
         }
 
         _values = new ValueMover(Context, storage.Values, _applier.Copies, storage.ValuesMovedUpTo);
-        Cleaner = new ValueCleaner(Context, storage.Values, _applier.Copies, _values, _snapshots, () => _ = TryPublishAsync(Context.Stopping));
+        Cleaner = new ValueCleaner(
+            Context, storage.Values, _applier.Copies, _values, _snapshots, () => _applier.State, () => _ = TryPublishAsync(Context.Stopping));
         SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier);
         Leadership = new Leadership(Context, new LeadershipHistory(NameOf, clock));
         Raft = new RaftLoop(
@@ -133,7 +134,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping = new PeriodicTasks(clock, HousekeepingInterval, OnFault);
         _housekeeping.Every(HousekeepingInterval, Leases.Tick);
         _housekeeping.Every(HousekeepingInterval, () => upgrades.Check(Store));
-        _housekeeping.Every(HousekeepingInterval, () => Cleaner.Check(Store.State));
+        _housekeeping.Every(HousekeepingInterval, Cleaner.Check);
         _housekeeping.Every(2 * HousekeepingInterval, ExpireProposals);
         _housekeeping.Every(5 * HousekeepingInterval, quotaAlarm.ClearIfRoom);
         _housekeeping.Every(5 * HousekeepingInterval, quotas.Check);

@@ -8,15 +8,22 @@ namespace Kv.Node.Engine;
 
 /// <summary>Empties and deletes the files with values that are mostly unused or damaged. One thread calls <see cref="Check"/> and
 /// <see cref="Release"/>.</summary>
+/// <param name="latest">Returns the latest state.</param>
 /// <param name="write">Starts a write that changes nothing. Each snapshot needs a new log index.</param>
 internal sealed class ValueCleaner(
-    NodeContext node, ValueDirectory values, ValueCopies copies, ValueMover mover, SnapshotKeeper snapshots, Action write)
+    NodeContext node, ValueDirectory values, ValueCopies copies, ValueMover mover, SnapshotKeeper snapshots, Func<StoreState> latest, Action write)
 {
     /// <summary>A file is emptied if less than this share of it is in use.</summary>
     private const double UsedShareMin = 0.5;
 
     /// <summary>The same after <see cref="Defragment"/>.</summary>
     private const double DefragmentedShareMin = 0.9;
+
+    /// <summary>Rows that are searched for one slice, at most.</summary>
+    private const int SliceRowsMax = 8_192;
+
+    /// <summary>Leaves the disk and the processor to clients after each slice.</summary>
+    private static readonly TimeSpan SlicePause = TimeSpan.FromMilliseconds(4);
 
     private Task _running = Task.CompletedTask;
     private volatile bool _isDefragmenting;
@@ -27,17 +34,21 @@ internal sealed class ValueCleaner(
     /// <summary>The smallest size of the unused space since the last cleaning.</summary>
     private long _checkedWaste;
 
+    /// <summary>Calls of <see cref="Release"/> since files were released; null before the first time.</summary>
+    private long? _sinceRelease;
+
     /// <summary>Requests a thorough cleaning, however little space is unused. Can be called by any thread.</summary>
     public void Defragment() => _isDefragmenting = values.Bytes > 0;
 
     /// <summary>Cleans the files on request, if enough space has become unused, or if one is damaged.</summary>
-    public void Check(StoreState state)
+    public void Check()
     {
         if (!_running.IsCompleted || _emptied is { IsCompleted: false })
         {
             return;
         }
 
+        var state = latest();
         var waste = values.Bytes - state.DiskBytes;
         _checkedWaste = Math.Min(_checkedWaste, waste);
         // Operators defragment right after a compaction, whose rows would still count as used.
@@ -51,13 +62,19 @@ internal sealed class ValueCleaner(
 
         if (cleans || values.HasUnused)
         {
-            _running = node.RunInBackground(() => Run(cleans ? state : null, waste, defragments ? DefragmentedShareMin : UsedShareMin));
+            _running = node.RunInBackground(() => RunAsync(cleans, waste, defragments ? DefragmentedShareMin : UsedShareMin));
         }
     }
 
     /// <summary>Replaces a snapshot that still refers to emptied files. Without writes, that would never happen.</summary>
     public void Release()
     {
+        // A slow reader may have kept a file through the last collection. Repeat it at doubling intervals.
+        if (++_sinceRelease is > 1 and { } calls && long.IsPow2(calls))
+        {
+            Collect();
+        }
+
         if (!_running.IsCompleted || _emptied is not { IsCompleted: true } emptied)
         {
             return;
@@ -65,7 +82,7 @@ internal sealed class ValueCleaner(
 
         if (snapshots.OldestIndex > emptied.Result)
         {
-            _emptied = null;
+            (_emptied, _sinceRelease) = (null, 0);
             Collect();
         }
         else
@@ -86,37 +103,35 @@ internal sealed class ValueCleaner(
 #endif
     }
 
-    private void Run(StoreState? state, long waste, double shareMin)
+    private async Task RunAsync(bool cleans, long waste, double shareMin)
     {
         values.DeleteUnused();
-        if (state is not null)
+        if (cleans)
         {
-            _checkedWaste = waste + Clean(state, shareMin);
+            _checkedWaste = waste + await CleanAsync(shareMin);
             _emptied = copies.WhenAppliedAsync();
             Collect();
         }
     }
 
     /// <summary>Copies the values out of sparse and damaged files, and returns their size.</summary>
-    private long Clean(StoreState state, double shareMin)
+    private async Task<long> CleanAsync(double shareMin)
     {
         values.HasDamage = false;
         var open = mover.OpenFile;
-        var used = new Dictionary<IValueFile, long>();
-        foreach (var row in state.RowsAfter(null))
-        {
-            if (row.Place is { } place)
-            {
-                used[place.File] = used.GetValueOrDefault(place.File) + row.ValueLength;
-            }
-        }
-
+        var used = CountUsedBytes();
         var left = used.Keys.Cast<ValueFile>().Where(file => file.IsDamaged || (file != open && used[file] < file.Length * shareMin)).ToHashSet<IValueFile>();
         // Fresh values go to other files, because they will be deleted at other times.
-        var writer = values.NewWriter();
-        if (left.Count > 0)
+        var writer = new ValueWriter(values) { SyncsEachFlush = true };
+        var movedBefore = mover.MovedBytes;
+        Row? position = null;
+        while (left.Count > 0 && TryCopySlice(left, writer, ref position))
         {
-            copies.TryCopy(state.RowsAfter(null).Where(row => row.Place is { } place && left.Contains(place.File)), writer);
+            // If clients wrote faster than the files are cleaned, the disk would fill up.
+            if (writer.ValueBytes >= mover.MovedBytes - movedBefore)
+            {
+                await Task.Delay(SlicePause, node.Clock, node.Stopping);
+            }
         }
 
 #if SIMULATION
@@ -130,5 +145,40 @@ internal sealed class ValueCleaner(
         }
 #endif
         return writer.ValueBytes;
+    }
+
+    private Dictionary<IValueFile, long> CountUsedBytes()
+    {
+        var used = new Dictionary<IValueFile, long>();
+        foreach (var row in latest().RowsAfter(null))
+        {
+            if (row.Place is { } place)
+            {
+                used[place.File] = used.GetValueOrDefault(place.File) + row.ValueLength;
+            }
+        }
+
+        return used;
+    }
+
+    /// <summary>Copies the next values out of these files. Each slice reads the latest state: cleaning can take minutes, and an old
+    /// state would keep deleted rows in memory.</summary>
+    /// <param name="position">The last row that was searched.</param>
+    /// <returns>False after the last row, or if the disk is full.</returns>
+    private bool TryCopySlice(HashSet<IValueFile> files, ValueWriter writer, ref Row? position)
+    {
+        var (slice, bytes, searched) = (new List<Row>(), 0L, 0);
+        bool HasRoom() => bytes < values.Options.CleanBytes && searched < SliceRowsMax;
+        foreach (var row in latest().RowsAfter(position).TakeWhile(_ => HasRoom()))
+        {
+            (position, searched) = (row, searched + 1);
+            if (row.Place is { } place && files.Contains(place.File))
+            {
+                slice.Add(row);
+                bytes += row.ValueLength;
+            }
+        }
+
+        return copies.TryCopy(slice, writer) && !HasRoom();
     }
 }

@@ -27,6 +27,9 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
     /// <summary>True if the disk is so slow or full that further large values could use up the memory.</summary>
     public bool IsBehind => Volatile.Read(ref _newBytes) > _options.BacklogBytes;
 
+    /// <summary>Total size of the values that have moved to files.</summary>
+    public long MovedBytes { get; private set; }
+
     /// <summary>The file that receives the next values; null before the first one.</summary>
     public ValueFile? OpenFile => _writer.File;
 
@@ -115,6 +118,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
             return false;
         }
 
+        MovedBytes += _freshBytes - left;
         _freshBytes = left;
         for (; count > 0; count--)
         {

@@ -5,7 +5,7 @@ namespace Kv.Node.Storage.Values;
 
 internal static class StateRows
 {
-    private const int BatchRows = 1_024;
+    private const int BatchRows = 128;
 
     /// <summary>Returns a position for <see cref="RowsAfter"/> that lies between a revision and the next one.</summary>
     public static Row EndOf(long revision) => Position(revision + 1, subRevision: -1);

@@ -21,6 +21,9 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     /// <summary>False to only find values that are in files already, which needs no disk space.</summary>
     public bool AddsValues { get; init; } = true;
 
+    /// <summary>True for many short syncs instead of a few long ones, which would delay those of the log.</summary>
+    public bool SyncsEachFlush { get; init; }
+
     /// <summary>The file that receives the next values; null before the first one.</summary>
     public ValueFile? File => _file;
 
@@ -82,6 +85,10 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
         {
             _file!.Append(_buffer.AsSpan(0, _buffered));
             _buffered = 0;
+            if (SyncsEachFlush)
+            {
+                _file.Sync();
+            }
         }
     }
 }

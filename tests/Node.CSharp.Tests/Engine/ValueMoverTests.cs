@@ -129,11 +129,38 @@ public sealed class ValueMoverTests
         await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory);
 
-        var cleaner = new ValueCleaner(TestNode.Context(), values, _copies, _mover, snapshots: null!, write: null!);
-        cleaner.Check(State(0));
+        var cleaner = new ValueCleaner(TestNode.Context(), values, _copies, _mover, snapshots: null!, () => State(0), write: null!);
+        cleaner.Check();
         await cleaner.FinishAsync();
 
         Assert.Empty(_disk.Paths());
+    }
+
+    [Fact]
+    public async Task Cleaning_pauses_after_each_slice()
+    {
+        var values = new ValueDirectory(_disk, Directory, new ValueOptions { LargeBytes = ValueBytes, CleanBytes = 3 * ValueBytes });
+        var (state, writer) = (State(Puts, ValueBytes), values.NewWriter());
+        writer.TryAdd(new byte[Puts * ValueBytes]);
+        _copies.TryCopy(Rows(state), writer);
+        state = _copies.Apply(state);
+        var (hash, before) = (state.StateHash(), values.Bytes);
+        var cleaner = new ValueCleaner(TestNode.Context(clock: _clock), values, _copies, _mover, snapshots: null!, Latest, write: null!);
+
+        cleaner.Defragment();
+        cleaner.Check();
+        for (var copied = 3; copied < Puts; copied += 3)
+        {
+            Assert.True(SpinWait.SpinUntil(() => _clock.HasTimers, TimeSpan.FromMinutes(2)));
+            Assert.Equal(copied * ValueBytes, values.Bytes - before);
+            _clock.Advance(TimeSpan.FromMilliseconds(4));
+        }
+
+        await cleaner.FinishAsync();
+        Assert.All(Rows(Latest()), row => Assert.NotSame(writer.File, row.Place!.File));
+        Assert.Equal(hash, state.StateHash());
+
+        StoreState Latest() => state = _copies.Apply(state);
     }
 
     [Fact]

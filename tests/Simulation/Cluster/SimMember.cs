@@ -109,6 +109,7 @@ internal sealed class SimMember
         ReplayBytes = Starts % 2 == 0 ? 200 : long.MaxValue,
         FileBytes = 1_000,
         WasteBytes = 1_000,
+        CleanBytes = 100,
     };
 
     // Use addresses, because names would need a lookup.
