@@ -2,7 +2,6 @@
 // how much memory they need. All values that are read are compared with those that were written.
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
@@ -10,7 +9,7 @@ using Mvccpb;
 
 namespace Load;
 
-internal static partial class LargeStore
+internal static class LargeStore
 {
     private const int ValueBytes = 8_000;
 
@@ -52,9 +51,12 @@ internal static partial class LargeStore
             await load;
         }
 
+        await WaitForAsync(first, second);
+        var joined = await ReceivedBytesAsync(second);
         second.Kill();
         await WriteAsync(client, 0, count / 100, []);
         await table.RunAsync("it returns after missing 1 %", second, _ => CatchUpAsync(first, second));
+        var returned = await ReceivedBytesAsync(second);
         await Membership.RemoveAsync(first.ClientUrl, second);
         second.Kill();
         second.Wipe();
@@ -62,8 +64,7 @@ internal static partial class LargeStore
         var full = ValueFileBytes(first);
         await DeleteMostAsync(client, count);
         await table.RunAsync("the same while files are cleaned", first, times => PutWhileAsync(client, () => ValueFileBytes(first) > full * 0.8, times));
-        var sent = SentSnapshot().Matches(first.Process!.Log).Select(match => long.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture));
-        Console.WriteLine($"\nSnapshots sent to the member, in MB: {string.Join("; ", sent.Select(bytes => $"{bytes / 1_000_000:N0}"))}");
+        Console.WriteLine($"\nThe member received {joined / 1e6:N0} MB when it joined, and {returned / 1e6:N0} MB when it returned.");
         return 0;
     }
 
@@ -208,10 +209,22 @@ internal static partial class LargeStore
         return await CatchUpAsync(first, second);
     }
 
-    /// <summary>Starts a member, and waits until it has everything that was written before.</summary>
-    private static async Task<long> CatchUpAsync(Node first, Node second)
+    private static Task<long> CatchUpAsync(Node first, Node second)
     {
         second.Start();
+        return WaitForAsync(first, second);
+    }
+
+    /// <summary>The entries and snapshots that a member has received since its start.</summary>
+    private static async Task<double> ReceivedBytesAsync(Node node)
+    {
+        using var http = new HttpClient();
+        return (await Scrape.OfAsync(http, node.ClientUrl)).Sum("etcd_network_peer_received_bytes_total");
+    }
+
+    /// <summary>Waits until a member has everything that was written before.</summary>
+    private static async Task<long> WaitForAsync(Node first, Node second)
+    {
         using var leader = new Client(first.ClientUrl);
         using var joined = new Client(second.ClientUrl);
         while (true)
@@ -252,7 +265,4 @@ internal static partial class LargeStore
         new Random(7).NextBytes(bytes);
         return bytes;
     }
-
-    [GeneratedRegex("sent a snapshot of ([0-9]+) bytes")]
-    private static partial Regex SentSnapshot();
 }
