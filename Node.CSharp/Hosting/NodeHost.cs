@@ -177,7 +177,7 @@ internal static class NodeHost
             await warmUp.Unwrap().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
             WarmUp.PromoteObjects();
-            await Task.Delay(Timeout.InfiniteTimeSpan, stop);
+            await HeapGuard.CollectWhileIdleAsync(stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

@@ -9,6 +9,11 @@ internal static class HeapGuard
     /// <summary>Smaller heaps are compacted quickly, and the runtime collects them often enough.</summary>
     private const long LargeBytes = 256L << 20;
 
+    /// <summary>An idle process allocates less than this in <see cref="IdleInterval"/>.</summary>
+    private const long IdleBytes = 512 << 10;
+
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>Call this ten times a second.</summary>
     public static HeapAdvice Check()
     {
@@ -35,6 +40,25 @@ internal static class HeapGuard
         }
 
         return heap.Advice;
+    }
+
+    /// <summary>Collects young objects early while the process is nearly idle, until the token is cancelled. Otherwise the garbage
+    /// of heartbeats would fill their whole budget of 16 MB.</summary>
+    public static async Task CollectWhileIdleAsync(CancellationToken token)
+    {
+        using var timer = new PeriodicTimer(IdleInterval);
+        var (collected, previous) = (0L, 0L);
+        while (await timer.WaitForNextTickAsync(token))
+        {
+            var allocated = GC.GetTotalAllocatedBytes();
+            if (allocated - previous < IdleBytes && allocated - collected >= IdleBytes && GC.GetTotalMemory(forceFullCollection: false) < LargeBytes)
+            {
+                GC.Collect(0);
+                collected = allocated;
+            }
+
+            previous = allocated;
+        }
     }
 
     /// <summary>True if a response of this size fits into the free memory twice: it may be copied when it is encoded.</summary>
