@@ -15,6 +15,7 @@ internal sealed class Options
           --consoles N  measure kvnode with N open web consoles
           --backup      compare kvnode with and without --backup-to instead of with etcd
           --list        list the rows
+        The variable KVNODE selects another kvnode than artifacts/kvnode/kvnode.
         Charts of latencies and throughput are written to artifacts/bench.
         """;
 

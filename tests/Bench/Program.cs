@@ -38,7 +38,7 @@ try
     }
 
     var data = Path.Combine(folder.FullName, Data + Environment.ProcessId);
-    var program = Path.Combine(root, "artifacts/kvnode/kvnode");
+    var program = Harness.Tools.KvNode;
     var kvnode = new Contender(options.IsBackup ? "backup" : "kvnode", program, data, options.Consoles, options.IsBackup);
     var etcd = options.IsBackup
         ? new Contender("no backup", program, data, options.Consoles)

@@ -16,7 +16,7 @@ internal static class Catalogue
     [
         new("put", "put, 1,000 clients", 1, Calls("puts/s", 2.2, Target.RatioAtMost(0.5)), PutOnOne),
         new("put-one", "put, one client", 1, DiskBoundPut, PutAlone),
-        new("put-three", "put, 1,000 clients, three nodes", 3, Calls("puts/s", 2), PutOnThree),
+        new("put-three", "put, 1,000 clients, three nodes", 3, Calls("puts/s", 4, p999: Target.RatioAtMost(0.5)), PutOnThree),
         new("get", "get, linearizable, 1,000 clients", 1, Calls("gets/s", 2.5), contender => Get(contender.Shared(1), isSerializable: false)),
         new("get-three", "get, linearizable, 1,000 clients, three nodes", 3, Calls("gets/s", 2.5), contender => Get(contender.Shared(3), isSerializable: false)),
         new("get-large", "get of 8,000 bytes, 100 clients", 1, Calls("gets/s", 1), contender => GetLarge(contender.Shared(1))),
@@ -41,7 +41,7 @@ internal static class Catalogue
         new("p50, ms", "F3", Target.RatioAtMost(0.7)),
         new("p99, ms", "F3"),
         new("p99.9, ms", "F3"),
-        new("p50 ÷ bare write and sync", "F2", Target.AtMost(2)),
+        new("p50 ÷ bare write and sync", "F2", Target.AtMost(1.5)),
     ];
 
     private static Measure[] WithMaintenance =>
@@ -81,7 +81,7 @@ internal static class Catalogue
     [
         new("s until ready", "F2", Target.AtMost(0.7)),
         new("CPU, % of one", "F2", Target.RatioAtMost(1)),
-        new("MB memory", "N0", Target.AtMost(150)),
+        new("MB memory", "N0", Target.AtMost(60)),
     ];
 
     private static Measure[] Events =>
@@ -98,12 +98,12 @@ internal static class Catalogue
         new("renewal p99, ms", "F2"),
     ];
 
-    private static Measure[] Calls(string rate, double atLeast, Target? p99 = null) =>
+    private static Measure[] Calls(string rate, double atLeast, Target? p99 = null, Target? p999 = null) =>
     [
         new(rate, "N0", Target.RatioAtLeast(atLeast)),
         new("p50, ms", "F2"),
         new("p99, ms", "F2", p99),
-        new("p99.9, ms", "F2"),
+        new("p99.9, ms", "F2", p999),
     ];
 
     private static UnaryCalls PutOnOne(Contender contender) => PutBy(contender.Shared(1), Connections, ClientsEach);
