@@ -330,7 +330,7 @@ type internal StoreEditor(start: StoreData, mayDefer: bool) =
         let command = asOthersDo command
         defers <- mayDefer && isDeferrable command
 
-        if not defers then
+        if not defers || space.NeedsFlush then
             flush ()
 
         let denied =

@@ -31,6 +31,10 @@ type internal DeferredPuts() =
                | Operation.Put put -> DeferredPuts.Accepts put
                | _ -> false)
 
+    /// True if further puts would need too much memory next to a store with this many rows. Each needs about as
+    /// much as two small rows.
+    member _.IsFull(rowCount: int) : bool = keys.Count >= max 4_096 (rowCount / 8)
+
     member _.Add(request: PutRequest, at: RevisionKey) : unit =
         keys.Add(KeySlice.Of request.Key)
         rest.Add(struct (request.Value, at))

@@ -134,6 +134,7 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
         deferred.Add(request, nextPosition ())
 
     member _.HasDeferred = not (isNull deferred)
+    member this.NeedsFlush = this.HasDeferred && deferred.IsFull history.Weight
 
     /// Writes the deferred puts, and calls `onReplaced` with each row that one of them replaces.
     member _.Flush(onReplaced: Row -> unit) : unit =

@@ -278,3 +278,16 @@ let ``a state read from its snapshot goes on like the one it was written from`` 
 
     check random commands twin.State model
     Assert.Equal<byte[][]>(Snapshot.blocks store.State, Snapshot.blocks twin.State)
+
+[<Fact>]
+let ``a batch may have more puts than are sorted at once`` () =
+    let store = TestStore()
+    let empty = store.State
+
+    for i in 1..10_000 do
+        store.Put($"k{i * 7_919 % 3_000}", $"{i}") |> ignore
+
+    let state = StoreMachine.Apply(empty, store.Entries.ToArray(), List())
+    state.Data.Space.Keys.CheckStructure()
+    Assert.Equal<byte[][]>(Snapshot.blocks store.State, Snapshot.blocks state)
+    Assert.Equal(store.State.HashKv 0L, state.HashKv 0L)
