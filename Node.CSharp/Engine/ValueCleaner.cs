@@ -22,6 +22,8 @@ internal sealed class ValueCleaner(
     /// <summary>Rows that are searched for one slice, at most.</summary>
     private const int SliceRowsMax = 8_192;
 
+    private const long HurriedSliceBytes = 2 << 20;
+
     /// <summary>Leaves the disk and the processor to clients after each slice.</summary>
     private static readonly TimeSpan SlicePause = TimeSpan.FromMilliseconds(4);
 
@@ -62,7 +64,7 @@ internal sealed class ValueCleaner(
 
         if (cleans || values.HasUnused)
         {
-            _running = node.RunInBackground(() => RunAsync(cleans, waste, defragments ? DefragmentedShareMin : UsedShareMin));
+            _running = node.RunInBackground(() => RunAsync(cleans, waste, defragments));
         }
     }
 
@@ -103,20 +105,21 @@ internal sealed class ValueCleaner(
 #endif
     }
 
-    private async Task RunAsync(bool cleans, long waste, double shareMin)
+    private async Task RunAsync(bool cleans, long waste, bool defragments)
     {
         values.DeleteUnused();
         if (cleans)
         {
-            _checkedWaste = waste + await CleanAsync(shareMin);
+            _checkedWaste = waste + await CleanAsync(defragments);
             _emptied = copies.WhenAppliedAsync();
             Collect();
         }
     }
 
     /// <summary>Copies the values out of sparse and damaged files, and returns their size.</summary>
-    private async Task<long> CleanAsync(double shareMin)
+    private async Task<long> CleanAsync(bool defragments)
     {
+        var (isUrgent, shareMin) = (defragments || values.HasDamage, defragments ? DefragmentedShareMin : UsedShareMin);
         values.HasDamage = false;
         var open = mover.OpenFile;
         var used = CountUsedBytes();
@@ -125,10 +128,12 @@ internal sealed class ValueCleaner(
         var writer = new ValueWriter(values) { SyncsEachFlush = true };
         var movedBefore = mover.MovedBytes;
         Row? position = null;
-        while (left.Count > 0 && TryCopySlice(left, writer, ref position))
+        // If clients wrote faster than the files are cleaned, the disk would fill up.
+        bool MustHurry() => isUrgent || _isDefragmenting || values.HasDamage || writer.ValueBytes < mover.MovedBytes - movedBefore;
+        while (left.Count > 0 && TryCopySlice(left, writer, MustHurry() ? HurriedSliceBytes : values.Options.CleanBytes, ref position))
         {
-            // If clients wrote faster than the files are cleaned, the disk would fill up.
-            if (writer.ValueBytes >= mover.MovedBytes - movedBefore)
+            values.DeleteUnused();
+            if (!MustHurry())
             {
                 await Task.Delay(SlicePause, node.Clock, node.Stopping);
             }
@@ -165,10 +170,10 @@ internal sealed class ValueCleaner(
     /// state would keep deleted rows in memory.</summary>
     /// <param name="position">The last row that was searched.</param>
     /// <returns>False after the last row, or if the disk is full.</returns>
-    private bool TryCopySlice(HashSet<IValueFile> files, ValueWriter writer, ref Row? position)
+    private bool TryCopySlice(HashSet<IValueFile> files, ValueWriter writer, long bytesMax, ref Row? position)
     {
         var (slice, bytes, searched) = (new List<Row>(), 0L, 0);
-        bool HasRoom() => bytes < values.Options.CleanBytes && searched < SliceRowsMax;
+        bool HasRoom() => bytes < bytesMax && searched < SliceRowsMax;
         foreach (var row in latest().RowsAfter(position).TakeWhile(_ => HasRoom()))
         {
             (position, searched) = (row, searched + 1);

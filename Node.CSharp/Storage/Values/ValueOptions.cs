@@ -24,7 +24,7 @@ internal sealed record ValueOptions
     public long WasteBytes { get; init; } = 1L << 30;
 
     /// <summary>Cleaning copies and syncs this much at a time. A sync of the log may have to wait for one such slice.</summary>
-    public long CleanBytes { get; init; } = 256 << 10;
+    public long CleanBytes { get; init; } = 64 << 10;
 
     /// <summary>If values of this total size are waiting for the disk, further large ones are rejected.</summary>
     public long BacklogBytes { get; init; } = Math.Max(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
