@@ -56,7 +56,8 @@ internal static class Chromium
         }
         catch (TimeoutException timeout)
         {
-            var shown = await page.Locator("body, dialog[open]").Last.InnerTextAsync();
+            var shown = await page.Locator("body, dialog[open]").Last.InnerTextAsync()
+                .ContinueWith(read => read.IsCompletedSuccessfully ? read.Result : "nothing, because it hangs", TaskScheduler.Default);
             throw new TimeoutException(
                 $"{timeout.Message}\nThe page shows: {shown.ReplaceLineEndings(" | ")}\nErrors: {string.Join("; ", complaints)}", timeout);
         }
