@@ -191,8 +191,19 @@ core_simulation() {
   KV_SIM_SEEDS=500 project Core.Simulation
 }
 
+# The native build can differ where code uses reflection or libraries.
+native() (
+  runtime+=("KVNODE=$PWD/artifacts/kvnode-native/kvnode")
+  export "${runtime[@]}"
+  local filter
+  filter=$(printf '|FullyQualifiedName~.%sTests.' AuthReference Backup ConfigFile Discovery JsonReference Metrics Observing Replay Snapshot Tls)
+  project_as_root Compat "native kvnode" --filter "${filter#|}"
+)
+
 packages() {
   until [ -e "$logs/published" ]; do sleep 1; done
+  # Both builds use the same intermediate files, so they cannot run in parallel.
+  step "native programs" scripts/build-native.sh && native
   step packages tests/Compat/make-packages.sh && project_as_root Compat PackageTests --filter 'FullyQualifiedName~PackageTests'
 }
 

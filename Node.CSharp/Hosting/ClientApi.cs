@@ -164,13 +164,12 @@ internal static class ClientApi
     /// <summary>Registers all metrics, so that they are reported as zero before anything is counted.</summary>
     private static void RegisterMetrics()
     {
-        foreach (var owner in new[]
-        {
-            typeof(MaintenanceMetrics), typeof(HealthMetrics), typeof(MetricsEndpoint), typeof(V2Metrics), typeof(AuditLog), typeof(LogOutput),
-        })
-        {
-            RuntimeHelpers.RunClassConstructor(owner.TypeHandle);
-        }
+        RuntimeHelpers.RunClassConstructor(typeof(MaintenanceMetrics).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(HealthMetrics).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(MetricsEndpoint).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(V2Metrics).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(AuditLog).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(LogOutput).TypeHandle);
     }
 
     private static long BodyBytesMax(NodeOptions options) => GrpcMessage.ReceiveBytesMax(options) + BodyLimit.Default;

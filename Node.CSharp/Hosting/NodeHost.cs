@@ -39,7 +39,7 @@ internal static class NodeHost
     /// <summary>Same as above, but the caller can also request the shutdown.</summary>
     public static async Task<int> RunAsync(LoadedOptions loaded, StopSignals stop)
     {
-        var warmUp = Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
+        var warmUp = WarmUp.IsNative || Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
             ? Task.FromResult(Task.CompletedTask)
             : Task.Run(() => WarmUp.RunAsync(new NodeMetrics()));
         using var loggers = LoggerFactory.Create(logging => logging.AddNodeLog(loaded.Options));

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
@@ -22,6 +23,9 @@ internal static class WarmUp
 {
     private static readonly Uri[] Nowhere = [new("http://127.0.0.1:0")];
     private static readonly (string, string) JsonPut = ("/v3/kv/put", """{"key":"a2V5","value":"a2V5"}""");
+
+    /// <summary>True in the native build, which has no code to load or compile.</summary>
+    public static bool IsNative => !RuntimeFeature.IsDynamicCodeSupported;
 
     /// <summary>Completes when later calls are fast.</summary>
     /// <returns>A task that completes when the temporary member has stopped.</returns>
@@ -106,6 +110,14 @@ internal static class WarmUp
     public static void PromoteObjects()
     {
         const int YoungGenerations = 2;
+        const long TinyHeapBytes = 32 << 20;
+        if (IsNative && GC.GetTotalMemory(forceFullCollection: false) < TinyHeapBytes)
+        {
+            // Also return the memory that the start has used, because this build is for small machines.
+            HeapGuard.Shrink();
+            return;
+        }
+
         for (var i = 0; i < YoungGenerations; i++)
         {
             GC.Collect(YoungGenerations - 1, GCCollectionMode.Forced, blocking: true);

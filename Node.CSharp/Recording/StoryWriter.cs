@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace Kv.Node.Recording;
 
@@ -35,20 +36,19 @@ internal sealed class JsonStoryWriter(TextWriter output) : StoryWriter
 {
     private static readonly JsonSerializerOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public override void Write(string member, StoryLine line) => output.WriteLine(JsonSerializer.Serialize(
-        new
-        {
-            time = Show(line.Time),
-            member,
-            term = line.Term,
-            step = line.Step,
-            kind = line.Kind,
-            text = line.Text,
-            file = line.Place.File,
-            offset = line.Place.Offset,
-        },
-        Options));
+    public override void Write(string member, StoryLine line) => WriteLine(new()
+    {
+        ["time"] = Show(line.Time),
+        ["member"] = member,
+        ["term"] = line.Term,
+        ["step"] = line.Step,
+        ["kind"] = line.Kind,
+        ["text"] = line.Text,
+        ["file"] = line.Place.File,
+        ["offset"] = line.Place.Offset,
+    });
 
-    public override void End(long steps, bool isDamaged) =>
-        output.WriteLine(JsonSerializer.Serialize(new { kind = "end", steps, damaged = isDamaged }, Options));
+    public override void End(long steps, bool isDamaged) => WriteLine(new() { ["kind"] = "end", ["steps"] = steps, ["damaged"] = isDamaged });
+
+    private void WriteLine(JsonObject json) => output.WriteLine(json.ToJsonString(Options));
 }

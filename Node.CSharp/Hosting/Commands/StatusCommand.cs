@@ -47,7 +47,7 @@ internal static class StatusCommand
         if (form == "json")
         {
             return $"{{\"hash\":{summary.Hash},\"revision\":{summary.Revision},\"totalKey\":{summary.TotalKeys},"
-                + $"\"totalSize\":{summary.TotalBytes},\"version\":{JsonSerializer.Serialize(summary.Version)}}}\n";
+                + $"\"totalSize\":{summary.TotalBytes},\"version\":\"{JsonEncodedText.Encode(summary.Version)}\"}}\n";
         }
 
         string[] cells =
