@@ -6,8 +6,8 @@ namespace Kv.Node.Storage.Snapshots;
 
 internal static class SnapshotFile
 {
-    /// <summary>Returns the numbers of the files with values that a snapshot refers to, without verifying the snapshot. Reads
-    /// them twice, because a file that a misread hides could be deleted.</summary>
+    /// <summary>Returns the numbers of the files with values that a snapshot refers to, without verifying the snapshot; none if its
+    /// last frame is missing. Reads them twice, because a file that a misread hides could be deleted.</summary>
     public static long[] ReadValueFiles(IDiskFile file) => [.. ReadValueFilesOnce(file).Union(ReadValueFilesOnce(file))];
 
     private static long[] ReadValueFilesOnce(IDiskFile file)
@@ -23,9 +23,24 @@ internal static class SnapshotFile
         }
 
         file.Read(count, end);
-        var numbers = new long[Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(count), 0, end / sizeof(long))];
-        file.Read(MemoryMarshal.AsBytes(numbers.AsSpan()), end - numbers.Length * sizeof(long));
+        var listBytes = Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(count), 0, end) * sizeof(long);
+        if (!IsLastFrame(file, end - listBytes - SnapshotFormat.FrameHeadBytes))
+        {
+            return [];
+        }
+
+        var numbers = new long[listBytes / sizeof(long)];
+        file.Read(MemoryMarshal.AsBytes(numbers.AsSpan()), end - listBytes);
         return numbers;
+    }
+
+    private static bool IsLastFrame(IDiskFile file, long offset)
+    {
+        Span<byte> head = stackalloc byte[SnapshotFormat.FrameHeadBytes];
+        return offset >= SnapshotFormat.PreambleBytes
+            && file.Read(head, offset) == head.Length
+            && BinaryPrimitives.ReadUInt32LittleEndian(head[4..]) == file.Length - offset - head.Length
+            && BinaryPrimitives.ReadUInt32LittleEndian(head[8..]) == (uint)FrameKind.End;
     }
 
     /// <summary>Returns true if a file starts like a snapshot of this format. etcd files can have the same names.</summary>

@@ -52,8 +52,9 @@ internal sealed partial class SnapshotStore
                     ? early
                     : Load(_disk, path, term, index, _clusterId, _values);
                 SetCurrent(loaded.Info, loaded.State);
+                loaded = loaded with { Damaged = SetAside(damaged) };
                 KeepValues();
-                return loaded with { Damaged = SetAside(damaged) };
+                return loaded;
             }
             catch (DamagedSnapshotException damage)
             {

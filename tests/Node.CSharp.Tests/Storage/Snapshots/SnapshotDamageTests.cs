@@ -1,6 +1,8 @@
 // Flips, removes and adds every byte of a snapshot. The damage must be detected, and its position reported.
+using Kv.Core.Apply;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Xunit;
 using static Kv.Node.Tests.Storage.Snapshots.SnapshotFixture;
 
@@ -24,17 +26,46 @@ public sealed class SnapshotDamageTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
-    [InlineData(5)]
+    [InlineData(3)]
+    [InlineData(7)]
     public void AMisreadHidesNoValueFile(int wrongRead)
     {
         var disk = new FaultDisk();
-        using var file = disk.Create("/snapshot");
-        long[] rest = [SnapshotFormat.VersionWithFiles, 7, 9, 2, 0, 0];
-        file.Write([.. SnapshotFormat.Magic, .. rest.SelectMany(BitConverter.GetBytes)], 0);
+        using var file = disk.OpenRead(SaveWithValueFiles(disk));
         var reads = 0;
         disk.OnRead = bytes => bytes[..(reads++ == wrongRead ? bytes.Length : 0)].Clear();
 
-        Assert.Superset(new HashSet<long> { 7, 9 }, SnapshotFile.ReadValueFiles(file).ToHashSet());
+        Assert.Superset(new HashSet<long> { 1, 2 }, SnapshotFile.ReadValueFiles(file).ToHashSet());
+    }
+
+    /// <summary>A start creates an object for each of these files, and a large snapshot could name millions.</summary>
+    [Fact]
+    public void OtherBytesAreNotTakenForValueFiles()
+    {
+        var disk = new FaultDisk();
+        var path = SaveWithValueFiles(disk);
+        for (var at = 0; at < disk.Content(path).Length; at++)
+        {
+            var (cut, flipped) = (disk.Copy(), disk.Copy());
+            cut.Resize(path, at);
+            flipped.Flip(path, at, 0x10);
+            Assert.Empty(SnapshotFile.ReadValueFiles(cut.OpenRead(path)));
+            Assert.InRange(SnapshotFile.ReadValueFiles(flipped.OpenRead(path)).Length, 0, 2);
+        }
+    }
+
+    [Fact]
+    public void ADamagedSnapshotKeepsNoValueFile()
+    {
+        Store(_disk).Save(State(10));
+        _disk.Flip(SaveWithValueFiles(_disk), SnapshotFormat.PreambleBytes, 0x01);
+        var values = new ValueDirectory(_disk, "/values");
+        Assert.Equal(2, _disk.List("/values").Count);
+
+        Assert.Single(new SnapshotStore(_disk, SnapDirectory, ClusterId, values).LoadNewest(_log).Damaged);
+        values.DeleteUnused();
+
+        Assert.Empty(_disk.List("/values"));
     }
 
     [Theory]
@@ -88,5 +119,15 @@ public sealed class SnapshotDamageTests
         _disk.Flip(_path, headEnd + 7, 0x7F);
         var damage = Assert.Throws<DamagedSnapshotException>(() => Store(_disk).LoadNewest(_log));
         Assert.Contains("length", damage.Reason, StringComparison.Ordinal);
+    }
+
+    /// <summary>Saves a snapshot that refers to the files 1 and 2, and returns its path.</summary>
+    private static string SaveWithValueFiles(FaultDisk disk)
+    {
+        var values = new ValueDirectory(disk, "/values", new ValueOptions { LargeBytes = 1, FileBytes = 600 });
+        var (state, writer) = (State(30), values.NewWriter());
+        state = StoreMachine.MoveValues(state, [.. state.RowsAfter(null).Select(row => row.MovedTo(writer.TryAdd(row.Value.Span)))]);
+        writer.Flush();
+        return new SnapshotStore(disk, SnapDirectory, ClusterId, values).Save(state).Path;
     }
 }
