@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using Kv.Core;
 using Kv.Node.Api.Http2;
 
 namespace Kv.Node.Api.Grpc;
@@ -15,6 +16,9 @@ internal sealed class LargeMessage
 
     /// <summary>The wire type of nested messages and bytes, which start with their length.</summary>
     private const int LengthDelimited = 2;
+
+    /// <summary>Two 32-bit varints.</summary>
+    private const int HeadBytesMax = 10;
 
     private readonly ArrayBufferWriter<byte> _piece = new(Frame.LengthMax);
     private readonly IEnumerator<int> _steps;
@@ -40,7 +44,8 @@ internal sealed class LargeMessage
     public bool SendNext(GrpcCall call, FrameWriter writer)
     {
         _sent += writer.WriteData(call, _piece.WrittenSpan[_sent..]);
-        return _sent == _piece.WrittenCount && !TryEncodeMore();
+        // A short rest joins the next piece, so that the frames are full.
+        return _piece.WrittenCount - _sent <= Math.Min(_sent, Frame.LengthMax) && !TryEncodeMore();
     }
 
     /// <summary>Encodes a message. The order of its fields may differ from the usual one.</summary>
@@ -55,7 +60,25 @@ internal sealed class LargeMessage
             {
                 foreach (var part in value as IList ?? new[] { value })
                 {
-                    foreach (var step in EncodePart(output, field, part))
+                    if (part is null)
+                    {
+                        continue;
+                    }
+
+                    var nested = part as IMessage;
+                    var size = nested?.CalculateSize() ?? ((ByteString)part).Length;
+                    var head = EncodeHead(output, field, size);
+                    // A range has thousands of small rows, which need no iterators of their own.
+                    if (nested is not null && size <= StepBytes)
+                    {
+                        nested.WriteTo(output.GetSpan(size)[..size]);
+                        output.Advance(size);
+                        yield return head + size;
+                        continue;
+                    }
+
+                    yield return head;
+                    foreach (var step in nested is null ? Encode(output, (ByteString)part) : Encode(output, nested))
                     {
                         yield return step;
                     }
@@ -83,30 +106,8 @@ internal sealed class LargeMessage
         yield return rest.CalculateSize();
     }
 
-    private static IEnumerable<int> EncodePart(IBufferWriter<byte> output, FieldDescriptor field, object? part)
+    private static IEnumerable<int> Encode(IBufferWriter<byte> output, ByteString bytes)
     {
-        if (part is null)
-        {
-            yield break;
-        }
-
-        var message = part as IMessage;
-        var bytes = part as ByteString ?? ByteString.Empty;
-        var size = message?.CalculateSize() ?? bytes.Length;
-        yield return EncodeNumber(output, (field.FieldNumber << 3) | LengthDelimited) + EncodeNumber(output, size);
-        if (message is not null && size > StepBytes)
-        {
-            foreach (var step in Encode(output, message))
-            {
-                yield return step;
-            }
-        }
-        else if (message is not null)
-        {
-            message.WriteTo(output);
-            yield return size;
-        }
-
         for (var at = 0; at < bytes.Length; at += StepBytes)
         {
             var slice = bytes.Memory[at..Math.Min(bytes.Length, at + StepBytes)];
@@ -115,21 +116,21 @@ internal sealed class LargeMessage
         }
     }
 
-    private static int EncodeNumber(IBufferWriter<byte> output, int number)
+    /// <summary>Writes a field's tag and size, and returns their length.</summary>
+    private static int EncodeHead(IBufferWriter<byte> output, FieldDescriptor field, int size)
     {
-        var length = CodedOutputStream.ComputeUInt32Size((uint)number);
-        for (var i = 1; i < length; i++, number >>>= 7)
-        {
-            output.Write([(byte)(number | 0x80)]);
-        }
-
-        output.Write([(byte)number]);
+        var head = output.GetSpan(HeadBytesMax);
+        var length = FieldWriter.WriteVarint(head, (uint)((field.FieldNumber << 3) | LengthDelimited));
+        length += FieldWriter.WriteVarint(head[length..], (uint)size);
+        output.Advance(length);
         return length;
     }
 
     private bool TryEncodeMore()
     {
+        var rest = _piece.WrittenSpan[_sent..];
         _piece.ResetWrittenCount();
+        _piece.Write(rest);
         _sent = 0;
         while (_piece.WrittenCount < Frame.LengthMax && _steps.MoveNext())
         {
