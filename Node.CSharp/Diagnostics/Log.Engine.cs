@@ -86,6 +86,9 @@ internal static partial class Log
     [LoggerMessage(234, LogLevel.Warning, "the disk is full: large values stay in memory, which may run out")]
     public static partial void ValuesNotMoved(this ILogger logger);
 
+    [LoggerMessage(253, LogLevel.Warning, "cannot reclaim the space of deleted values: this needs {Size} MiB of free disk space")]
+    public static partial void NoRoomToClean(this ILogger logger, long size);
+
     [LoggerMessage(235, LogLevel.Error,
         "the value written at revision {Revision} is damaged ({File} at offset {Offset}): replaced it with that of member {Member}. Check the disk")]
     public static partial void ValueRestored(this ILogger logger, long revision, string file, long offset, string member);

@@ -2,6 +2,7 @@
 // and a garbage collection finds that no state refers to it either.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
@@ -13,12 +14,6 @@ namespace Kv.Node.Engine;
 internal sealed class ValueCleaner(
     NodeContext node, ValueDirectory values, ValueCopies copies, ValueMover mover, SnapshotKeeper snapshots, Func<StoreState> latest, Action write)
 {
-    /// <summary>A file is emptied if less than this share of it is in use.</summary>
-    private const double UsedShareMin = 0.5;
-
-    /// <summary>The same after <see cref="Defragment"/>.</summary>
-    private const double DefragmentedShareMin = 0.9;
-
     /// <summary>Rows that are searched for one slice, at most.</summary>
     private const int SliceRowsMax = 8_192;
 
@@ -39,6 +34,9 @@ internal sealed class ValueCleaner(
     /// <summary>Calls of <see cref="Release"/> since files were released; null before the first time.</summary>
     private long? _sinceRelease;
 
+    /// <summary>The round that follows one for which the disk was too small, and the free space that it needs.</summary>
+    private (long FreeBytes, bool Defragments)? _next;
+
     /// <summary>Requests a thorough cleaning, however little space is unused. Can be called by any thread.</summary>
     public void Defragment() => _isDefragmenting = values.Bytes > 0;
 
@@ -55,8 +53,11 @@ internal sealed class ValueCleaner(
         _checkedWaste = Math.Min(_checkedWaste, waste);
         // Operators defragment right after a compaction, whose rows would still count as used.
         var defragments = _isDefragmenting && state.IsSwept;
-        var isWasteful = waste - _checkedWaste >= Math.Max(values.Options.WasteBytes, state.DiskBytes / 2);
-        var cleans = (defragments || isWasteful || values.HasDamage) && !copies.IsPausing;
+        var newWaste = waste - _checkedWaste;
+        var isWasteful = newWaste >= values.Options.WasteBytes && (newWaste >= state.DiskBytes / 2 || values.Space.IsNearlyFull);
+        // One call of Release later, the files of the last round are usually gone.
+        var continues = _next is { } next && _emptied is null && _sinceRelease > 0 && values.Space.Free >= next.FreeBytes;
+        var cleans = (defragments || isWasteful || continues || values.HasDamage) && !copies.IsPausing;
         if (cleans && defragments)
         {
             _isDefragmenting = false;
@@ -110,7 +111,7 @@ internal sealed class ValueCleaner(
         values.DeleteUnused();
         if (cleans)
         {
-            _checkedWaste = waste + await CleanAsync(defragments);
+            _checkedWaste = waste + await CleanAsync(defragments || _next is { Defragments: true });
             _emptied = copies.WhenAppliedAsync();
             Collect();
         }
@@ -119,11 +120,15 @@ internal sealed class ValueCleaner(
     /// <summary>Copies the values out of sparse and damaged files, and returns their size.</summary>
     private async Task<long> CleanAsync(bool defragments)
     {
-        var (isUrgent, shareMin) = (defragments || values.HasDamage, defragments ? DefragmentedShareMin : UsedShareMin);
+        var space = values.Space;
+        var isUrgent = defragments || values.HasDamage || space.IsNearlyFull;
         values.HasDamage = false;
-        var open = mover.OpenFile;
-        var used = CountUsedBytes();
-        var left = used.Keys.Cast<ValueFile>().Where(file => file.IsDamaged || (file != open && used[file] < file.Length * shareMin)).ToHashSet<IValueFile>();
+        var (left, nextFreeBytes) = CleaningPlan.Of(mover.OpenFile, latest, space, defragments);
+        if (left.Count == 0 && nextFreeBytes is { } needed)
+        {
+            node.Logger.NoRoomToClean((needed >> 20) + 1);
+        }
+
         // Fresh values go to other files, because they will be deleted at other times.
         var writer = new ValueWriter(values) { SyncsEachFlush = true };
         var movedBefore = mover.MovedBytes;
@@ -139,10 +144,12 @@ internal sealed class ValueCleaner(
             }
         }
 
+        // If the disk became full during this round, the next one finds out what it needs.
+        _next = (copies.IsPausing ? 0 : nextFreeBytes) is { } free ? (free, defragments) : null;
 #if SIMULATION
         if (Core.Mutants.Has(Core.Mutant.DeleteUsedValues))
         {
-            used.Keys.ToList().ForEach(file => values.OnUnused((ValueFile)file));
+            latest().RowsAfter(null).Select(row => row.Place?.File).OfType<ValueFile>().Distinct().ToList().ForEach(values.OnUnused);
         }
         else if (Core.Mutants.Has(Core.Mutant.DeleteKeptValues))
         {
@@ -150,20 +157,6 @@ internal sealed class ValueCleaner(
         }
 #endif
         return writer.ValueBytes;
-    }
-
-    private Dictionary<IValueFile, long> CountUsedBytes()
-    {
-        var used = new Dictionary<IValueFile, long>();
-        foreach (var row in latest().RowsAfter(null))
-        {
-            if (row.Place is { } place)
-            {
-                used[place.File] = used.GetValueOrDefault(place.File) + row.ValueLength;
-            }
-        }
-
-        return used;
     }
 
     /// <summary>Copies the next values out of these files. Each slice reads the latest state: cleaning can take minutes, and an old

@@ -3,6 +3,8 @@ namespace Kv.Node.Platform;
 /// <summary>The free and the total bytes of a file system.</summary>
 internal readonly record struct DiskSpace(long Free, long Size)
 {
+    public bool IsNearlyFull => Free < Size / 10;
+
     /// <summary>Returns the space of the file system that contains a directory, or will contain it; zeros if it is unknown.</summary>
     public static DiskSpace Of(string directory)
     {

@@ -30,6 +30,9 @@ internal interface IDisk
     /// <summary>Makes created, renamed and deleted names in a directory durable.</summary>
     void SyncDirectory(string directory);
 
+    /// <inheritdoc cref="DiskSpace.Of"/>
+    DiskSpace SpaceOf(string directory);
+
     /// <summary>Locks a directory for this process until the result is disposed or the process ends.</summary>
     /// <exception cref="DirectoryInUseException">Another process has locked the directory.</exception>
     IDisposable LockDirectory(string directory);

@@ -29,6 +29,8 @@ internal sealed class NullDisk : IDisk
     {
     }
 
+    public DiskSpace SpaceOf(string directory) => default;
+
     public IDisposable LockDirectory(string directory) => new File(directory);
 
     private sealed class File(string path) : IDiskFile

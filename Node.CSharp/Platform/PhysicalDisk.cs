@@ -59,6 +59,8 @@ internal sealed class PhysicalDisk(bool syncs = true) : IDisk
         return true;
     });
 
+    public DiskSpace SpaceOf(string directory) => DiskSpace.Of(directory);
+
     public IDisposable LockDirectory(string directory)
     {
         FileStream? file = null;

@@ -66,6 +66,9 @@ internal sealed class FaultDisk : IDisk
     /// <summary>Called with the bytes of each read, which it may change.</summary>
     public Action<Span<byte>>? OnRead { get; set; }
 
+    /// <summary>What the disk reports, independent of its files.</summary>
+    public DiskSpace Space { get; set; }
+
     public int SyncCount { get; set; }
 
     public int WriteCount { get; set; }
@@ -130,6 +133,8 @@ internal sealed class FaultDisk : IDisk
         _pendingNames.ForEach(change => change(_durableNames));
         _pendingNames.Clear();
     }
+
+    public DiskSpace SpaceOf(string directory) => Space;
 
     public IDisposable LockDirectory(string directory)
     {

@@ -77,6 +77,8 @@ internal sealed class MemoryDisk : IDisk
     {
     }
 
+    public DiskSpace SpaceOf(string directory) => default;
+
     public IDisposable LockDirectory(string directory) => new Unlocked();
 
     private sealed class Unlocked : IDisposable

@@ -42,6 +42,8 @@ internal sealed class ValueDirectory
     /// <summary>Total size of the files, including those that are unused but not yet released.</summary>
     public long Bytes => Interlocked.Read(ref _bytes);
 
+    public DiskSpace Space => _disk.SpaceOf(_directory);
+
     /// <summary>True after a damaged value was found. <see cref="ValueFile.IsDamaged"/> names the file.</summary>
     public bool HasDamage { get; set; }
 

@@ -144,6 +144,9 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
         _unsyncedNames.RemoveAll(change => change.Directory == directory);
     }
 
+    /// <summary>Some processes are told that only a few values fit, so that they clean their files in several rounds.</summary>
+    public DiskSpace SpaceOf(string directory) => _power % 3 == 1 ? new(Free: 1_500, Size: 100_000) : default;
+
     public IDisposable LockDirectory(string directory)
     {
         var power = Operate();

@@ -1,0 +1,154 @@
+using Kv.Core.Apply;
+using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine;
+using Kv.Node.Platform;
+using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
+using Kv.Node.Tests.Leases;
+using Kv.Node.Tests.Storage.Log;
+using Xunit;
+using static Kv.Node.Tests.Storage.Snapshots.SnapshotFixture;
+
+namespace Kv.Node.Tests.Engine;
+
+/// <summary>Tests which files are emptied when disk space is scarce.</summary>
+public sealed class ValueCleanerTests : IDisposable
+{
+    private const int ValueBytes = 100;
+    private const int FileBytes = 2_000;
+
+    /// <summary>The bytes that are in use in the files 1 to 6.</summary>
+    private static readonly int[] UsedBytes = [800, 200, 1_400, 400, 1_700, 1_900];
+
+    private readonly FaultDisk _disk = new();
+    private readonly ManualClock _clock = new();
+    private readonly WriteAheadLog _log = WalFixture.Create(new FaultDisk());
+    private readonly ValueDirectory _values;
+    private readonly ValueCopies _copies;
+    private readonly SnapshotKeeper _snapshots;
+    private readonly ValueCleaner _cleaner;
+    private StoreState _state = State(UsedBytes.Sum() / ValueBytes, ValueBytes);
+
+    public ValueCleanerTests()
+    {
+        var node = TestNode.Context(clock: _clock);
+        _values = new ValueDirectory(_disk, "/values", new ValueOptions { LargeBytes = ValueBytes, FileBytes = FileBytes, WasteBytes = 1 });
+        _copies = new ValueCopies(node);
+        _snapshots = new SnapshotKeeper(node, Store(new FaultDisk()), new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()), 0, 0);
+        _cleaner = new ValueCleaner(node, _values, _copies, new ValueMover(node, _values, _copies, 0), _snapshots, () => _state, Write);
+        foreach (var bytes in UsedBytes)
+        {
+            var writer = _values.NewWriter();
+            writer.TryAdd(new byte[FileBytes - bytes]);
+            _copies.TryCopy(_state.RowsAfter(null).Where(row => row.Place is null).Take(bytes / ValueBytes), writer);
+            _state = _copies.Apply(_state);
+        }
+    }
+
+    public void Dispose() => _log.Dispose();
+
+    [Theory]
+    [InlineData(0, 0, false, "1 2 4")]
+    [InlineData(20_000, 200_000, false, "1 2 4")]
+    [InlineData(19_999, 200_000, false, "1 2 3 4")]
+    [InlineData(20_000, 200_000, true, "1 2 3 4 5")]
+    [InlineData(1_200, 200_000, true, "2 4")]
+    [InlineData(1_199, 200_000, true, "2")]
+    [InlineData(0, 200_000, true, "")]
+    public async Task The_emptiest_files_are_copied_to_half_of_the_free_space(long free, long size, bool defragments, string emptied)
+    {
+        _disk.Space = new DiskSpace(free, size);
+        if (defragments)
+        {
+            _cleaner.Defragment();
+        }
+
+        Assert.Equal(emptied, await CheckAsync());
+    }
+
+    [Fact]
+    public async Task A_damaged_file_comes_first_and_may_use_all_free_space()
+    {
+        _disk.Space = new DiskSpace(2_000, 200_000);
+        ((ValueFile)_state.RowsAfter(null).Last().Place.File).IsDamaged = true;
+
+        Assert.Equal("6", await CheckAsync());
+    }
+
+    [Fact]
+    public async Task A_nearly_full_disk_is_cleaned_when_little_more_is_unused()
+    {
+        Assert.Equal("1 2 4", await CheckAsync());
+        await SettleAsync();
+        _values.OnWritten(ValueBytes);
+        Assert.Equal("1 2 4", await CheckAsync());
+
+        _disk.Space = new DiskSpace(10_000, 200_000);
+
+        Assert.Equal("1 2 3 4", await CheckAsync());
+    }
+
+    [Fact]
+    public async Task The_remaining_files_follow_when_there_is_room()
+    {
+        _disk.Space = new DiskSpace(1_200, 200_000);
+        _cleaner.Defragment();
+        await CheckAsync();
+        Assert.Equal("2 4", await SettleAsync());
+
+        _disk.Space = new DiskSpace(3_400, 200_000);
+
+        Assert.Equal("1 2 3 4 5", await SettleAsync());
+    }
+
+    [Fact]
+    public async Task Cleaning_continues_after_the_disk_was_full()
+    {
+        _disk.Full = FullFor.Create;
+        Assert.Equal("", await CheckAsync());
+
+        _disk.Full = FullFor.Nothing;
+
+        Assert.Equal("1 2 4", await SettleAsync());
+    }
+
+    /// <summary>Returns the files that the state does not refer to anymore.</summary>
+    private async Task<string> CheckAsync()
+    {
+        await _cleaner.FinishAsync();
+        _cleaner.Check();
+        await _cleaner.FinishAsync();
+        var applied = _copies.WhenAppliedAsync();
+        while (!applied.IsCompleted)
+        {
+            _state = _copies.Apply(_state);
+        }
+
+        return string.Join(' ', Enumerable.Range(1, UsedBytes.Length).Except(_state.RowsAfter(null).Select(row => (int)row.Place.File.Number)));
+    }
+
+    /// <summary>Leaves time for several rounds, and checks that the cleaner has stopped taking snapshots by then.</summary>
+    private async Task<string> SettleAsync()
+    {
+        var indexes = new List<ulong>();
+        for (var i = 0; i < 20; i++)
+        {
+            _clock.Advance(_values.Options.ReleaseInterval);
+            _cleaner.Release();
+            await _snapshots.FinishAsync();
+            await CheckAsync();
+            indexes.Add(_state.AppliedIndex);
+        }
+
+        Assert.Single(indexes.TakeLast(5).Distinct());
+        return await CheckAsync();
+    }
+
+    private void Write()
+    {
+        var before = _state;
+        _state = StoreMachine.Apply(before, [new Entry(before.AppliedIndex + 1, 1, EntryKind.Normal, Array.Empty<byte>())], []);
+        _snapshots.OnApplied(new AppliedBatch(before, _state, [], []), bytes: 0);
+    }
+}
