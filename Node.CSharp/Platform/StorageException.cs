@@ -27,7 +27,7 @@ internal sealed class DirectoryInUseException(string directory)
 /// <param name="operation">The operation as a verb: <c>write</c>, <c>sync</c>, <c>rename</c>.</param>
 /// <param name="cause">The error reported by the system.</param>
 internal sealed class DiskFailureException(string operation, string path, Exception cause)
-    : StorageException($"cannot {operation} {path}: {cause.Message}", cause)
+    : StorageException($"cannot {operation} {path}: {ReasonOf(cause, path)}", cause)
 {
     public string Path { get; } = path;
 
@@ -39,4 +39,7 @@ internal sealed class DiskFailureException(string operation, string path, Except
     /// <summary>Whether the operation may succeed later: there was no disk space, file descriptor (EMFILE, ENFILE) or
     /// memory (ENOMEM) left.</summary>
     public bool IsShortage => IsForWantOfRoom || InnerException is IOException { HResult: 24 or 23 or 12 };
+
+    /// <summary>Removes the path that .NET appends to the system's message.</summary>
+    private static string ReasonOf(Exception cause, string path) => cause.Message.Replace($" : '{path}'", "", StringComparison.Ordinal);
 }

@@ -104,6 +104,7 @@ public sealed class FullDiskTests : IDisposable
         }
 
         await node.WhenLoggedAsync("cannot write a snapshot, will retry");
+        Assert.DoesNotContain("No space left on device :", node.Log, StringComparison.Ordinal);
         Assert.False(node.HasExited);
         await client.Kv.PutAsync(new PutRequest { Key = KeyOf(30), Value = value });
     }
