@@ -86,7 +86,7 @@ internal static partial class Log
     [LoggerMessage(234, LogLevel.Warning, "the disk is full: large values stay in memory, which may run out")]
     public static partial void ValuesNotMoved(this ILogger logger);
 
-    [LoggerMessage(253, LogLevel.Warning, "cannot reclaim the space of deleted values: this needs {Size} MiB of free disk space")]
+    [LoggerMessage(253, LogLevel.Warning, "cannot rewrite the files with deleted or damaged values: this needs {Size} MiB of free disk space")]
     public static partial void NoRoomToClean(this ILogger logger, long size);
 
     [LoggerMessage(235, LogLevel.Error,

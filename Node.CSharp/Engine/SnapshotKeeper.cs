@@ -59,6 +59,9 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>Index of the oldest snapshot on disk; 0 until one was taken.</summary>
     public ulong OldestIndex => Volatile.Read(ref _oldestIndex);
 
+    /// <inheritdoc cref="SnapshotStore.FileBytes"/>
+    public long FileBytes => store.FileBytes;
+
     /// <summary>Takes a snapshot as soon as there is an entry after the last one.</summary>
     public void Request() => _isRequested = true;
 

@@ -3,6 +3,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
+using Kv.Node.Platform;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
@@ -54,10 +55,10 @@ internal sealed class ValueCleaner(
         // Operators defragment right after a compaction, whose rows would still count as used.
         var defragments = _isDefragmenting && state.IsSwept;
         var newWaste = waste - _checkedWaste;
-        var isWasteful = newWaste >= values.Options.WasteBytes && (newWaste >= state.DiskBytes / 2 || values.Space.IsNearlyFull);
+        var isWasteful = newWaste >= values.Options.WasteBytes && (newWaste >= state.DiskBytes / 2 || UsableSpace().IsNearlyFull);
         // One call of Release later, the files of the last round are usually gone.
-        var continues = _next is { } next && _emptied is null && _sinceRelease > 0 && values.Space.Free >= next.FreeBytes;
-        var cleans = (defragments || isWasteful || continues || values.HasDamage) && !copies.IsPausing;
+        var continues = _next is { } next && _emptied is null && _sinceRelease > 0 && UsableSpace().Free >= next.FreeBytes;
+        var cleans = (defragments || isWasteful || continues || (values.HasDamage && _next is null)) && !copies.IsPausing;
         if (cleans && defragments)
         {
             _isDefragmenting = false;
@@ -106,6 +107,13 @@ internal sealed class ValueCleaner(
 #endif
     }
 
+    /// <summary>Reserves room for a snapshot, without which no emptied file can be deleted.</summary>
+    private DiskSpace UsableSpace()
+    {
+        var (free, size) = values.Space;
+        return new(Math.Max(0, free - snapshots.FileBytes), size);
+    }
+
     private async Task RunAsync(bool cleans, long waste, bool defragments)
     {
         values.DeleteUnused();
@@ -120,13 +128,13 @@ internal sealed class ValueCleaner(
     /// <summary>Copies the values out of sparse and damaged files, and returns their size.</summary>
     private async Task<long> CleanAsync(bool defragments)
     {
-        var space = values.Space;
+        var space = UsableSpace();
         var isUrgent = defragments || values.HasDamage || space.IsNearlyFull;
         values.HasDamage = false;
         var (left, nextFreeBytes) = CleaningPlan.Of(mover.OpenFile, latest, space, defragments);
         if (left.Count == 0 && nextFreeBytes is { } needed)
         {
-            node.Logger.NoRoomToClean((needed >> 20) + 1);
+            node.Logger.NoRoomToClean(((needed + snapshots.FileBytes) >> 20) + 1);
         }
 
         // Fresh values go to other files, because they will be deleted at other times.

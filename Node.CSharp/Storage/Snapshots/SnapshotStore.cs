@@ -37,6 +37,9 @@ internal sealed partial class SnapshotStore
     /// <summary>Size in memory of the latest snapshot's state, without the values that it refers to in other files.</summary>
     public long CurrentBytes { get; private set; }
 
+    /// <summary>Size of the latest snapshot's file.</summary>
+    public long FileBytes { get; private set; }
+
     /// <summary>Durably saves a snapshot of a state.</summary>
     public SnapshotInfo Save(StoreState state)
     {
@@ -231,7 +234,7 @@ internal sealed partial class SnapshotStore
         lock (_lock)
         {
             _currentIndex = Math.Max(_currentIndex, info.Index);
-            CurrentBytes = state.SizeBytes - info.ValueBytes;
+            (CurrentBytes, FileBytes) = (state.SizeBytes - info.ValueBytes, info.SizeBytes);
         }
     }
 

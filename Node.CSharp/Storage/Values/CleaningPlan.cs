@@ -16,10 +16,10 @@ internal sealed record CleaningPlan(HashSet<IValueFile> Files, long? NextFreeByt
 
     private const double DefragmentedShareMin = 0.9;
 
-    /// <summary>The copies leave half of the free space to the log, and to the snapshots that release the emptied files.</summary>
+    /// <summary>The copies leave half of the free space to the log and to new values.</summary>
     private const int FreePerCopiedByte = 2;
 
-    /// <summary>Chooses all damaged files, and as many of the emptiest as the disk has room for.</summary>
+    /// <summary>Chooses as many files as the disk has room for: first the damaged ones, then the emptiest.</summary>
     /// <param name="open">The file that still receives values.</param>
     /// <param name="latest">Returns the latest state, which the caller thus does not keep in memory while it copies.</param>
     public static CleaningPlan Of(ValueFile? open, Func<StoreState> latest, DiskSpace space, bool defragments)
@@ -31,7 +31,7 @@ internal sealed record CleaningPlan(HashSet<IValueFile> Files, long? NextFreeByt
         foreach (var file in used.Keys.Where(file => ShareOf(file) < shareMin).OrderBy(ShareOf))
         {
             var needed = FreePerCopiedByte * used[file];
-            if (needed > free && !file.IsDamaged)
+            if (needed > free)
             {
                 return new(files, needed);
             }

@@ -12,7 +12,7 @@ using static Kv.Node.Tests.Storage.Snapshots.SnapshotFixture;
 
 namespace Kv.Node.Tests.Engine;
 
-/// <summary>Tests which files are emptied when disk space is scarce.</summary>
+/// <summary>Tests which files are emptied, and how fast.</summary>
 public sealed class ValueCleanerTests : IDisposable
 {
     private const int ValueBytes = 100;
@@ -27,16 +27,18 @@ public sealed class ValueCleanerTests : IDisposable
     private readonly ValueDirectory _values;
     private readonly ValueCopies _copies;
     private readonly SnapshotKeeper _snapshots;
+    private readonly ValueMover _mover;
     private readonly ValueCleaner _cleaner;
     private StoreState _state = State(UsedBytes.Sum() / ValueBytes, ValueBytes);
 
     public ValueCleanerTests()
     {
         var node = TestNode.Context(clock: _clock);
-        _values = new ValueDirectory(_disk, "/values", new ValueOptions { LargeBytes = ValueBytes, FileBytes = FileBytes, WasteBytes = 1 });
+        _values = new ValueDirectory(_disk, "/values", new ValueOptions { LargeBytes = ValueBytes, FileBytes = FileBytes, FreshBytes = 0, WasteBytes = 1 });
         _copies = new ValueCopies(node);
         _snapshots = new SnapshotKeeper(node, Store(new FaultDisk()), new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()), 0, 0);
-        _cleaner = new ValueCleaner(node, _values, _copies, new ValueMover(node, _values, _copies, 0), _snapshots, () => _state, Write);
+        _mover = new ValueMover(node, _values, _copies, movedUpTo: 0);
+        _cleaner = new ValueCleaner(node, _values, _copies, _mover, _snapshots, () => _state, Write);
         foreach (var bytes in UsedBytes)
         {
             var writer = _values.NewWriter();
@@ -44,6 +46,9 @@ public sealed class ValueCleanerTests : IDisposable
             _copies.TryCopy(_state.RowsAfter(null).Where(row => row.Place is null).Take(bytes / ValueBytes), writer);
             _state = _copies.Apply(_state);
         }
+
+        // Otherwise the unused space would depend on when the garbage collector runs.
+        _values.Keep("snapshot", _state.RowsAfter(null).Select(row => row.Place.File));
     }
 
     public void Dispose() => _log.Dispose();
@@ -67,13 +72,15 @@ public sealed class ValueCleanerTests : IDisposable
         Assert.Equal(emptied, await CheckAsync());
     }
 
-    [Fact]
-    public async Task A_damaged_file_comes_first_and_may_use_all_free_space()
+    [Theory]
+    [InlineData(3_800, "6")]
+    [InlineData(3_799, "")]
+    public async Task A_damaged_file_comes_first_and_does_not_fill_the_disk_either(long free, string emptied)
     {
-        _disk.Space = new DiskSpace(2_000, 200_000);
+        _disk.Space = new DiskSpace(free, 200_000);
         ((ValueFile)_state.RowsAfter(null).Last().Place.File).IsDamaged = true;
 
-        Assert.Equal("6", await CheckAsync());
+        Assert.Equal(emptied, await CheckAsync());
     }
 
     [Fact]
@@ -84,20 +91,21 @@ public sealed class ValueCleanerTests : IDisposable
         _values.OnWritten(ValueBytes);
         Assert.Equal("1 2 4", await CheckAsync());
 
-        _disk.Space = new DiskSpace(10_000, 200_000);
+        _disk.Space = new DiskSpace(19_000, 200_000);
 
         Assert.Equal("1 2 3 4", await CheckAsync());
     }
 
     [Fact]
-    public async Task The_remaining_files_follow_when_there_is_room()
+    public async Task The_remaining_files_follow_when_there_is_room_for_them_and_a_snapshot()
     {
         _disk.Space = new DiskSpace(1_200, 200_000);
         _cleaner.Defragment();
         await CheckAsync();
+        _disk.Space = new DiskSpace(3_500, 200_000);
         Assert.Equal("2 4", await SettleAsync());
 
-        _disk.Space = new DiskSpace(3_400, 200_000);
+        _disk.Space = new DiskSpace(3_500 + _snapshots.FileBytes, 200_000);
 
         Assert.Equal("1 2 3 4 5", await SettleAsync());
     }
@@ -111,6 +119,49 @@ public sealed class ValueCleanerTests : IDisposable
         _disk.Full = FullFor.Nothing;
 
         Assert.Equal("1 2 4", await SettleAsync());
+    }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("defrag")]
+    [InlineData("damage")]
+    [InlineData("writes")]
+    public async Task Cleaning_pauses_after_each_slice_until_it_has_a_reason_to_hurry(string reason)
+    {
+        const int Puts = 20;
+        var values = new ValueDirectory(new FaultDisk(), "/values", new ValueOptions { LargeBytes = ValueBytes, WasteBytes = 1, CleanBytes = 3 * ValueBytes });
+        var (state, writer) = (State(Puts, ValueBytes), values.NewWriter());
+        writer.TryAdd(new byte[2 * Puts * ValueBytes]);
+        var copies = new ValueCopies(TestNode.Context());
+        copies.TryCopy(state.RowsAfter(null), writer);
+        state = copies.Apply(state);
+        var (hash, before) = (state.StateHash(), values.Bytes);
+        var cleaner = new ValueCleaner(TestNode.Context(clock: _clock), values, copies, _mover, _snapshots, Latest, write: null!);
+
+        cleaner.Check();
+        for (var copied = 3; copied < (reason == "nothing" ? Puts : 4); copied += 3)
+        {
+            Assert.True(SpinWait.SpinUntil(() => _clock.HasTimers, TimeSpan.FromMinutes(2)));
+            Assert.Equal(copied * ValueBytes, values.Bytes - before);
+            values.HasDamage = reason == "damage";
+            if (reason == "defrag")
+            {
+                cleaner.Defragment();
+            }
+            else if (reason == "writes")
+            {
+                _mover.OnApplied(new AppliedBatch(state, State(Puts, ValueBytes), [], []));
+                await _mover.FinishAsync();
+            }
+
+            _clock.Advance(TimeSpan.FromMilliseconds(4));
+        }
+
+        await cleaner.FinishAsync();
+        Assert.All(Latest().RowsAfter(null), row => Assert.NotSame(writer.File, row.Place!.File));
+        Assert.Equal(hash, state.StateHash());
+
+        StoreState Latest() => state = copies.Apply(state);
     }
 
     /// <summary>Returns the files that the state does not refer to anymore.</summary>

@@ -136,47 +136,6 @@ public sealed class ValueMoverTests
         Assert.Empty(_disk.Paths());
     }
 
-    [Theory]
-    [InlineData("nothing")]
-    [InlineData("defrag")]
-    [InlineData("damage")]
-    [InlineData("writes")]
-    public async Task Cleaning_pauses_after_each_slice_until_it_has_a_reason_to_hurry(string reason)
-    {
-        var values = new ValueDirectory(new FaultDisk(), Directory, new ValueOptions { LargeBytes = ValueBytes, WasteBytes = 1, CleanBytes = 3 * ValueBytes });
-        var (state, writer) = (State(Puts, ValueBytes), values.NewWriter());
-        writer.TryAdd(new byte[2 * Puts * ValueBytes]);
-        var copies = new ValueCopies(TestNode.Context());
-        copies.TryCopy(Rows(state), writer);
-        state = copies.Apply(state);
-        var (hash, before) = (state.StateHash(), values.Bytes);
-        var cleaner = new ValueCleaner(TestNode.Context(clock: _clock), values, copies, _mover, snapshots: null!, Latest, write: null!);
-
-        cleaner.Check();
-        for (var copied = 3; copied < (reason == "nothing" ? Puts : 4); copied += 3)
-        {
-            Assert.True(SpinWait.SpinUntil(() => _clock.HasTimers, TimeSpan.FromMinutes(2)));
-            Assert.Equal(copied * ValueBytes, values.Bytes - before);
-            values.HasDamage = reason == "damage";
-            if (reason == "defrag")
-            {
-                cleaner.Defragment();
-            }
-            else if (reason == "writes")
-            {
-                await ConsiderAsync(State(Puts, ValueBytes), 2_000);
-            }
-
-            _clock.Advance(TimeSpan.FromMilliseconds(4));
-        }
-
-        await cleaner.FinishAsync();
-        Assert.All(Rows(Latest()), row => Assert.NotSame(writer.File, row.Place!.File));
-        Assert.Equal(hash, state.StateHash());
-
-        StoreState Latest() => state = copies.Apply(state);
-    }
-
     [Fact]
     public void A_new_file_with_the_number_of_a_missing_one_is_not_deleted()
     {

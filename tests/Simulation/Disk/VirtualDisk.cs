@@ -145,7 +145,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     }
 
     /// <summary>Some processes are told that only a few values fit, so that they clean their files in several rounds.</summary>
-    public DiskSpace SpaceOf(string directory) => _power % 3 == 1 ? new(Free: 1_500, Size: 100_000) : default;
+    public DiskSpace SpaceOf(string directory) => _power % 3 == 1 ? new(Free: 6_000, Size: 100_000) : default;
 
     public IDisposable LockDirectory(string directory)
     {
