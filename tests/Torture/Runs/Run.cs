@@ -30,23 +30,22 @@ internal sealed class Run(Options options, TextWriter output)
     private async Task<bool> RunAsync(int size, TimeSpan length)
     {
         var directory = Directory.CreateTempSubdirectory("kv-torture-").FullName;
-        try
+        bool isGood;
+        using (var cluster = await Cluster.StartAsync(size, directory, options.Etcds > 0))
         {
-            using var cluster = await Cluster.StartAsync(size, directory, options.Etcds > 0);
             foreach (var member in cluster.Members[..(options.Etcds > 0 ? size - options.Etcds : 0)])
             {
                 member.IsEtcd = false;
                 await new Operators(cluster).ReplaceAsync(member);
             }
 
-            var isGood = await RunAsync(cluster, length);
+            isGood = await RunAsync(cluster, length);
             _statistics.Add(cluster);
-            return isGood;
         }
-        finally
-        {
-            Directory.Delete(directory, recursive: true);
-        }
+
+        // Not after an exception: a disk may still be mounted, and that error would hide the first one.
+        Directory.Delete(directory, recursive: true);
+        return isGood;
     }
 
     private async Task<bool> RunAsync(Cluster cluster, TimeSpan length)
