@@ -46,7 +46,8 @@ internal static class LargeStore
         using (var stop = new CancellationTokenSource())
         {
             var load = LoadAsync(client, count, stop.Token);
-            await table.RunAsync($"a member joins, {LoadBytes / 1_000_000} MB/s written", second, _ => JoinAsync(first, second));
+            var join = table.RunAsync($"a member joins, {LoadBytes / 1_000_000} MB/s written", second, _ => JoinAsync(first, second));
+            await await Task.WhenAny(join, load);
             await stop.CancelAsync();
             await load;
         }
@@ -164,6 +165,12 @@ internal static class LargeStore
         var clock = Stopwatch.StartNew();
         for (long written = 0; !stop.IsCancellationRequested; written += ValuesPerRequest)
         {
+            // Otherwise a member that never catches up would let the disk fill up.
+            if (written * ValueBytes > Math.Max(2e9, from / 2.0 * ValueBytes))
+            {
+                throw new TimeoutException($"the new member has not caught up after {clock.Elapsed.TotalSeconds:N0} s of writes");
+            }
+
             var start = from + (int)written;
             await client.Kv.TxnAsync(PutAll(start, start + ValuesPerRequest), cancellationToken: CancellationToken.None);
             var due = TimeSpan.FromSeconds((double)written * ValueBytes / LoadBytes) - clock.Elapsed;
