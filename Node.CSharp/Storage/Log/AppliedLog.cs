@@ -125,7 +125,7 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
         {
             if (records.NextEntry(next, replacements) is not { } entry)
             {
-                throw new DiskFailureException("read", directory, new IOException("the log was deleted while it was read"));
+                throw new DiskFailureException("read", directory, new IOException($"entry {next} is damaged or was deleted"));
             }
 
             if (onlyTerm is null || entry.Term == onlyTerm)
@@ -157,9 +157,9 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
 
         public bool TryNext(out RecordType type, out ReadOnlySpan<byte> payload)
         {
-            while (_scanner is not null || OpenNext())
+            do
             {
-                while (_scanner!.TryNext(out var record))
+                while (_scanner is not null && _scanner.TryNext(out var record))
                 {
                     if (record.Type is RecordType.Entry or RecordType.SnapshotInstalled)
                     {
@@ -169,9 +169,8 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
                         return true;
                     }
                 }
-
-                _scanner = null;
             }
+            while (OpenNext());
 
             type = default;
             payload = default;
@@ -213,13 +212,12 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
 
         private bool OpenNext()
         {
-            _file?.Dispose();
-            _file = null;
             if (_nextFile == files.Count)
             {
                 return false;
             }
 
+            _file?.Dispose();
             var path = files[_nextFile++];
             _file = new BufferedFileReader(disk.OpenRead(path));
             // The log may have reused the file since it was listed.
@@ -227,6 +225,12 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
                 || Path.GetFileName(path) != WalFormat.SegmentName(header.Sequence, header.FirstIndex))
             {
                 throw new DiskFailureException("read", path, new IOException("the segment was deleted"));
+            }
+
+            // The records after a damaged one may replace entries, which would otherwise pass for the final ones.
+            if (_scanner is not null && !_scanner.IsFollowedBy(header))
+            {
+                throw new DiskFailureException("read", files[_nextFile - 2], new IOException($"damaged record at offset {_scanner.Offset}"));
             }
 
             _scanner = new SegmentScanner(_file, path, seed, header);

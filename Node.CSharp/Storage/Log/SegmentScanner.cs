@@ -57,6 +57,18 @@ internal sealed class SegmentScanner
         return true;
     }
 
+    /// <summary>True if a segment continues after the last valid record. The end record may not have been written yet.</summary>
+    public bool IsFollowedBy(SegmentHeader next)
+    {
+        var last = Chain;
+        if (!IsEnded)
+        {
+            RecordCodec.MakeEnd(_seed, Offset, Chain, out last);
+        }
+
+        return next.PreviousCrc == last;
+    }
+
     /// <summary>Continues after a record that was read before.</summary>
     /// <param name="offset">The <see cref="Offset"/> after that record.</param>
     /// <param name="chain">Its checksum.</param>

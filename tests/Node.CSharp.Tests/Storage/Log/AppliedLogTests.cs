@@ -1,4 +1,5 @@
 using Kv.Core.Raft;
+using Kv.Node.Platform;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 using Xunit;
@@ -66,6 +67,28 @@ public sealed class AppliedLogTests
         Assert.True(_written.Contains(4, 7, 2));
         Assert.Equal(LogCoverage.Complete, reader.Find(4, 7, 2, out var entries));
         Assert.Equal(Describe([.. batches[1], .. batches[2]]), Describe(entries.Select(entry => entry.Copy())));
+    }
+
+    [Fact]
+    public void A_damaged_record_does_not_hide_that_entries_were_replaced()
+    {
+        var marker = "replacement"u8.ToArray();
+        using var log = Create(_disk, SmallSegments with { SegmentBytes = 1 << 10 });
+        log.Append(Batch(Entries(1, 3, term: 1, dataBytes: 10)));
+        log.Append(Batch([new Entry(3, 2, EntryKind.Normal, marker)]));
+        log.Append(Batch(Entries(4, 2, term: 2, dataBytes: 900)));
+        log.Flush(sync: true);
+        _disk.OnRead = bytes =>
+        {
+            if (bytes.IndexOf(marker) is >= 0 and var at)
+            {
+                bytes[at] ^= 1;
+            }
+        };
+
+        var error = Assert.Throws<DiskFailureException>(() => new AppliedLog(_disk, WalDirectory, _written).Find(1, 5, 2, out _));
+
+        Assert.Contains("damaged record", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
