@@ -53,6 +53,10 @@ internal sealed class SnapshotSender(
             {
                 problem = PeerHttp.Describe(exception);
             }
+            catch (DamagedValueException lost)
+            {
+                problem = lost.Message;
+            }
 
             if (problem.Length == 0)
             {
