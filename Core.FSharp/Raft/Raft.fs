@@ -26,6 +26,13 @@ type RaftState internal (node: NodeState) =
     /// The first entry that the log has or will have. Earlier entries are covered by a snapshot.
     member _.FirstIndex: LogIndex = node.Log.FirstIndex
 
+    /// The last entry that is both applied and durable on this member.
+    member _.LastSettled: LogIndex =
+        max node.Log.BaseIndex (min node.Applied node.Durability.Durable)
+
+    /// The term of an entry in memory or of the one before them; 0 for any other.
+    member _.TermAt(index: LogIndex) : Term = node.Log.TermAt index
+
     /// The configuration entries in the log after an index.
     member _.ChangesAfter(index: LogIndex) : Entry[] =
         let last = node.Membership.LastEntry

@@ -59,4 +59,10 @@ internal static partial class Log
 
     [LoggerMessage(414, LogLevel.Information, "reading {Kind} from peer {Peer} at {Url}, an etcd member")]
     public static partial void EtcdPeerConnected(this ILogger logger, string peer, string url, string kind);
+
+    [LoggerMessage(415, LogLevel.Information, "sending the log from index {Index} to peer {Peer}")]
+    public static partial void LogSending(this ILogger logger, ulong index, string peer);
+
+    [LoggerMessage(416, LogLevel.Warning, "cannot send the log to peer {Peer}, sending a snapshot instead: {Reason}")]
+    public static partial void LogNotSent(this ILogger logger, string peer, string reason);
 }

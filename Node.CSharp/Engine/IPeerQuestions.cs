@@ -33,6 +33,10 @@ internal interface IPeerQuestions
     /// <returns>Null if the member did not respond.</returns>
     Task<StoreRoom?> RoomAsync(PeerAddress member, CancellationToken token);
 
+    /// <summary>Requests how far a follower's log is committed.</summary>
+    /// <returns>Null if the member did not respond or runs an older release.</returns>
+    Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token);
+
     /// <summary>Requests the value of a row, which is the same on all members.</summary>
     /// <param name="subRevision">Position of the row within its transaction.</param>
     /// <returns>Null if the member did not respond or does not have the value.</returns>

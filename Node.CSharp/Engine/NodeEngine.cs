@@ -75,7 +75,9 @@ internal sealed class NodeEngine : IAsyncDisposable
         _values = new ValueMover(Context, storage.Values, _applier.Copies, storage.ValuesMovedUpTo);
         Cleaner = new ValueCleaner(
             Context, storage.Values, _applier.Copies, _values, _snapshots, () => _applier.State, () => _ = TryPublishAsync(Context.Stopping));
-        SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier);
+        AppliedLog OpenLog() => new(storage.Disk, DataDirectory.Log(options), _log.Written);
+        var logSender = new LogSender(Context, storage.Log.Options, OpenLog, _snapshots, network, peers, () => Raft!.State);
+        SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier, logSender);
         Leadership = new Leadership(Context, new LeadershipHistory(NameOf, clock));
         Raft = new RaftLoop(
             Context, RaftMachine.Restore(NewRaftOptions(), storage.HardState, storage.State.Mark, storage.Entries),
@@ -109,11 +111,13 @@ internal sealed class NodeEngine : IAsyncDisposable
 
         if (storage.Backup is { } destination)
         {
-            var log = new AppliedLog(storage.Disk, DataDirectory.Log(options), _log.Written);
+            var log = OpenLog();
             var own = new BackupIdentity(identity.ClusterId, storage.Disk, DataDirectory.Backup(options), log);
             Backups = new BackupKeeper(Context, Store, Leadership, calls, network, destination, log, own);
-            _snapshots.LimitRelease = index => _log.Shortage is null ? Backups.LimitRelease(index) : index;
         }
+
+        _snapshots.LimitRelease = index =>
+            _log.Shortage is null ? Math.Min(logSender.LimitRelease(index), Backups?.LimitRelease(index) ?? index) : index;
 
         metrics.AttachSource(ReadMetrics);
         Store.QuotaExceeded += quotaAlarm.Raise;

@@ -10,7 +10,7 @@ namespace Kv.Node.Engine;
 
 /// <summary>Sends the applied state to followers that are too far behind for the log, and holds received states until
 /// Raft accepts or ignores them.</summary>
-internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier)
+internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log)
 {
     /// <summary>States that Raft has not processed. A leader may send the next one before that.</summary>
     private readonly ConcurrentDictionary<(ulong Term, ulong Index), StoreState> _received = new();
@@ -18,8 +18,11 @@ internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IP
     /// <summary>Followers that receive a state because they cannot read the log.</summary>
     private readonly ConcurrentDictionary<ulong, bool> _replacing = new();
 
-    /// <summary>Starts sending a state and reports the result to Raft.</summary>
-    public void Send(ulong peer, ulong term, StoreState state) => _ = SendAsync(peer, term, state);
+    /// <summary>Starts sending a state, or in a large store the log on disk, and reports the result to Raft.</summary>
+    public void Send(ulong peer, ulong term, StoreState state) =>
+        _ = log.Suits(state) && state.Members.FirstOrDefault(member => member.Id == peer) is { } follower
+            ? CatchUpAsync(PeerAddress.Of(follower), term)
+            : SendAsync(peer, term, state);
 
     /// <summary>Starts sending a state to a follower that cannot read its next log entries, unless that is already in
     /// progress. Raft continues after the state as soon as the follower confirms that it has it.</summary>
@@ -89,12 +92,10 @@ internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IP
     /// <summary>Never throws. Raft always receives the result and retries if necessary.</summary>
     private async Task SendAsync(ulong peer, ulong term, StoreState state)
     {
-        var mark = state.Mark;
         var sent = false;
         try
         {
-            var message = new Message(node.MemberId, peer, term, MessageBody.NewInstallSnapshot(mark));
-            sent = await network.Snapshots.SendAsync(message, state, node.Stopping);
+            sent = await TransferAsync(peer, term, state);
         }
         catch (OperationCanceledException) when (node.Stopping.IsCancellationRequested)
         {
@@ -102,7 +103,39 @@ internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IP
         }
         finally
         {
-            mailbox.Post(Input.NewSnapshotSent(peer, mark.Index, sent));
+            mailbox.Post(Input.NewSnapshotSent(peer, state.AppliedIndex, sent));
         }
     }
+
+    /// <summary>Sends the log if it reaches back far enough, otherwise a snapshot and the log after it.</summary>
+    private async Task CatchUpAsync(PeerAddress peer, ulong term)
+    {
+        var transfer = log.Begin(peer, term);
+        var sent = false;
+        try
+        {
+            await log.SendAsync(transfer);
+            if (log.IsAwaited(transfer))
+            {
+                sent = await TransferAsync(peer.Id, term, transfer.ContinueAfter(applier.State));
+            }
+
+            if (sent)
+            {
+                await log.SendAsync(transfer);
+            }
+        }
+        finally
+        {
+            if (log.IsAwaited(transfer))
+            {
+                mailbox.Post(Input.NewSnapshotSent(peer.Id, transfer.Index, sent));
+            }
+
+            log.End(transfer);
+        }
+    }
+
+    private Task<bool> TransferAsync(ulong peer, ulong term, StoreState state) =>
+        network.Snapshots.SendAsync(new Message(node.MemberId, peer, term, MessageBody.NewInstallSnapshot(state.Mark)), state, node.Stopping);
 }

@@ -140,6 +140,9 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
     public Task<StoreRoom?> RoomAsync(PeerAddress member, CancellationToken token) =>
         AskAsync(member, PeerPaths.Room, [], PeerJson.Default.StoreRoom, token, HttpMethod.Get);
 
+    public Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token) =>
+        AskAsync(member, PeerPaths.Position, [], PeerJson.Default.LogPosition, token, HttpMethod.Get);
+
     public Task<byte[]?> ValueAsync(PeerAddress member, long revision, long subRevision, CancellationToken token)
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(new ValueQuery(revision, subRevision), PeerJson.Default.ValueQuery);

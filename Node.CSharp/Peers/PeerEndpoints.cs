@@ -27,6 +27,7 @@ internal static class PeerEndpoints
         endpoints.MapPost(PeerPaths.MembershipChange, questions.ChangeMembershipAsync);
         endpoints.MapPost(PeerPaths.LeaderTransfer, questions.MoveLeaderAsync);
         endpoints.MapPost(PeerPaths.MembershipClaim, questions.ClaimChangeAsync);
+        endpoints.MapGet(PeerPaths.Position, questions.PositionAsync);
         endpoints.MapGet(PeerPaths.Value, questions.ValueAsync);
         endpoints.MapGet(PeerPaths.Backup, questions.BackupAsync);
         endpoints.MapGet(PeerPaths.HashKv, http => etcd.IsOpenQuestion(http) ? etcd.HashAsync(http) : questions.HashAsync(http));

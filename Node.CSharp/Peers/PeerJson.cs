@@ -15,6 +15,7 @@ namespace Kv.Node.Peers;
 [JsonSerializable(typeof(MembershipRequestDocument))]
 [JsonSerializable(typeof(MembershipResultDocument))]
 [JsonSerializable(typeof(StoreRoom))]
+[JsonSerializable(typeof(LogPosition))]
 [JsonSerializable(typeof(LeaderTransferRequest))]
 [JsonSerializable(typeof(LeaseQuery))]
 [JsonSerializable(typeof(LeaseRenewalRequest))]

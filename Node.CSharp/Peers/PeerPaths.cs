@@ -43,6 +43,9 @@ internal static class PeerPaths
     /// <summary>GET: size and quota of the store. Not supported by releases before 0.3.</summary>
     public const string Room = "/members/room";
 
+    /// <summary>GET: how far the log is committed. Not supported by older releases.</summary>
+    public const string Position = "/members/position";
+
     /// <summary>GET: the value of a row. Not supported by older releases.</summary>
     public const string Value = "/members/value";
 

@@ -50,6 +50,8 @@ internal sealed record PeerServerContext
 
     public required Func<StoreRoom> Room { get; init; }
 
+    public required Func<LogPosition> Position { get; init; }
+
     /// <summary>Returns the hash of this member's key space at a revision.</summary>
     public required Func<long, CancellationToken, ValueTask<KeySpaceHash>> Hash { get; init; }
 
@@ -88,6 +90,7 @@ internal sealed record PeerServerContext
         ClaimChange = engine.UnansweredChanges.ClaimAsync,
         ReadState = engine.Store.ReadAsync,
         Room = () => engine.Quota.RoomOf(engine.Store.State),
+        Position = () => engine.Store.Position,
         Hash = engine.Hashes.AtAsync,
         Value = (revision, subRevision) => engine.Context.Host.Threads.ReadAsync(() => engine.Values.Read(revision, subRevision)),
         Backup = after => engine.Backups?.ReportTo(after),

@@ -62,6 +62,15 @@ internal sealed class QuestionEndpoints(PeerServerContext context, PeerGate gate
         http, PeerJson.Default.HashQuery, PeerJson.Default.KeySpaceHash,
         async (query, token) => await context.Hash(query.Revision, token));
 
+    /// <summary>GET /members/position.</summary>
+    public async Task PositionAsync(HttpContext http)
+    {
+        if (await gate.AdmitMemberAsync(http) != 0)
+        {
+            await http.Response.WriteAsJsonAsync(context.Position(), PeerJson.Default.LogPosition, cancellationToken: http.RequestAborted);
+        }
+    }
+
     /// <summary>GET /members/value.</summary>
     public Task ValueAsync(HttpContext http) => AnswerAsync(
         http, PeerJson.Default.ValueQuery, PeerJson.Default.ByteArray,

@@ -38,6 +38,36 @@ public sealed class CatchUpTests
         Assert.Equal(200_000, (await client.ReadAllAsync("fill/")).Count);
     }
 
+    /// <summary>The leader keeps only 50 entries in memory, and clients write more than that during any snapshot.</summary>
+    [Fact]
+    public async Task Members_of_a_large_store_catch_up_from_the_log_on_disk()
+    {
+        using var cluster = await TestCluster.StartAsync(1, "--snapshot-catchup-entries", "1");
+        var (leader, joiner) = (cluster.Nodes[0], cluster.PlanJoiner());
+        using var client = new Client(leader.ClientUrl);
+        var value = ByteString.CopyFrom(new byte[1_000_000]);
+        for (var i = 0; i < 280; i++)
+        {
+            await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"large/{i}"), Value = value });
+        }
+
+        var writer = new Writer([leader.ClientUrl], "k/");
+        await using (writer)
+        {
+            await Membership.AddAsync(leader.ClientUrl, joiner);
+            await joiner.Start().WhenReadyAsync();
+            joiner.Kill();
+            await writer.WaitForMoreAsync(1_000);
+            await joiner.Start().WhenReadyAsync();
+        }
+
+        await Membership.PromoteAsync(leader.ClientUrl, joiner);
+        await DurabilityTests.AssertSame(cluster);
+        using var http = new HttpClient();
+        Assert.Contains("sending the log from index", leader.Process!.Log, StringComparison.Ordinal);
+        Assert.Equal(1, (await Scrape.OfAsync(http, leader.ClientUrl)).Sum("etcd_network_snapshot_send_success"));
+    }
+
     [Fact]
     public async Task Log_and_snapshot_directories_stay_bounded_under_overwrites()
     {

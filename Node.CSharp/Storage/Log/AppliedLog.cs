@@ -58,6 +58,9 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
         return file.Length;
     });
 
+    /// <summary>False if the entries from an index on take more disk space than is left.</summary>
+    public bool FitsTwice(ulong first) => disk.SpaceOf(directory) is var space && (space.Size == 0 || BytesFrom(first) <= space.Free);
+
     /// <summary>Lists the segments that may contain the entries. When a segment starts, the log ends before its first
     /// index, so older segments cannot contain the final version of that entry.</summary>
     /// <param name="isCovered">False if the log starts after the entry.</param>

@@ -12,6 +12,12 @@ internal sealed record WalOptions
     /// <summary>Maximum number of released segments kept for reuse.</summary>
     public int ReusedMax { get; init; } = 8;
 
+    /// <summary>In a store of this size or more, followers catch up from the log's files if possible.</summary>
+    public long CatchUpStoreBytes { get; init; } = 256L << 20;
+
+    /// <summary>Such a follower receives this much at a time.</summary>
+    public long CatchUpWindowBytes { get; init; } = 16L << 20;
+
     /// <summary>Create the next segment and delete old ones in the background instead of in the call that needs it.</summary>
     public bool InBackground { get; init; } = true;
 }

@@ -127,7 +127,7 @@ internal sealed partial class WriteAheadLog
         _seed = reader.Seed;
         _stamp = reader.Header.Stamp;
         _offset = last.Bytes;
-        _limit = reader.Header.ReservedBytes > 0 ? reader.Header.ReservedBytes : _options.SegmentBytes;
+        _limit = reader.Header.ReservedBytes > 0 ? reader.Header.ReservedBytes : Options.SegmentBytes;
         RewriteUnconfirmed(_file, reader);
         // Keep the file size, which allows the next recovery to detect a truncated file.
         _file.Clear(_offset, reader.Header.IsReused ? _file.Length - _offset : reader.Tail?.BytesCut ?? 0);

@@ -81,7 +81,7 @@ internal sealed partial class WriteAheadLog
         {
             var next = _preparer.Take();
             using var file = next.File;
-            _limit = Math.Max(_options.SegmentBytes, (long)OpeningBytes + needed + WalFormat.ReservedBytes);
+            _limit = Math.Max(Options.SegmentBytes, (long)OpeningBytes + needed + WalFormat.ReservedBytes);
             file.Preallocate(_limit);
             file.Truncate(_limit);
             WriteOpening(file, new SegmentHeader(

@@ -177,7 +177,7 @@ internal sealed partial class WriteAheadLog
         {
             Rotate(size);
         }
-        else if (_buffer.Length > 0 && _buffer.Length + size > _options.BufferBytesMax)
+        else if (_buffer.Length > 0 && _buffer.Length + size > Options.BufferBytesMax)
         {
             WriteBuffer();
         }

@@ -12,7 +12,6 @@ internal sealed partial class WriteAheadLog : IDisposable
 {
     private readonly IDisk _disk;
     private readonly string _directory;
-    private readonly WalOptions _options;
     private readonly WalIdentity _identity;
     private readonly IDisposable _lock;
     private readonly SegmentPreparer _preparer;
@@ -52,12 +51,14 @@ internal sealed partial class WriteAheadLog : IDisposable
     {
         _disk = disk;
         _directory = directory;
-        _options = options;
+        Options = options;
         _identity = identity;
         _lock = directoryLock;
         _remover = new SegmentRemover(disk, directory, options, host);
         _preparer = new SegmentPreparer(disk, directory, options, host, _remover);
     }
+
+    public WalOptions Options { get; }
 
     /// <summary>Why there is currently no space for another segment; null if there is space. The current segment can
     /// usually still be written. Thread-safe.</summary>

@@ -98,7 +98,13 @@ internal sealed class SimMember
 
     public int Starts { get; private set; }
 
-    private WalOptions Wal => new() { SegmentBytes = _world.Swarm.SegmentBytes };
+    /// <summary>Every second seed treats the store as a large one.</summary>
+    private WalOptions Wal => new()
+    {
+        SegmentBytes = _world.Swarm.SegmentBytes,
+        CatchUpStoreBytes = _world.Swarm.Seed % 2 == 0 ? 0 : long.MaxValue,
+        CatchUpWindowBytes = 16_000,
+    };
 
     /// <summary>Values move to small files as soon as they are applied. Every second start treats the log as a long one.</summary>
     private ValueOptions Values => new()

@@ -40,6 +40,12 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
     public async Task<StoreRoom?> RoomAsync(PeerAddress member, CancellationToken token) =>
         (await AskAsync(member, engine => Task.FromResult(engine.Quota.RoomOf(engine.Store.State)))).Value;
 
+    public async Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token)
+    {
+        world.Observers.Statistics.Count("positions requested");
+        return (await AskAsync(member, engine => Task.FromResult(engine.Store.Position))).Value;
+    }
+
     /// <summary>Answers at once, because the caller blocks until then.</summary>
     public Task<byte[]?> ValueAsync(PeerAddress member, long revision, long subRevision, CancellationToken token)
     {

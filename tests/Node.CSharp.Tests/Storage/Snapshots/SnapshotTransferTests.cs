@@ -79,7 +79,7 @@ public sealed class SnapshotTransferTests
     {
         var (node, mailbox) = (TestNode.Context(), new Mailbox());
         var applier = new Applier(node, State(0), mailbox, proposals: null!, reads: null!);
-        var exchange = new SnapshotExchange(node, _store, network: null!, mailbox, applier);
+        var exchange = new SnapshotExchange(node, _store, network: null!, mailbox, applier, log: null!);
         var (first, second) = (State(10), State(20));
         foreach (var state in (StoreState[])[first, second])
         {

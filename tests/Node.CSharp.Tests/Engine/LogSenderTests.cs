@@ -1,0 +1,67 @@
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine;
+using Kv.Node.Platform;
+using Kv.Node.Storage.Log;
+using Kv.Node.Tests.Storage.Snapshots;
+using Xunit;
+using static Kv.Node.Tests.Storage.Log.WalFixture;
+
+namespace Kv.Node.Tests.Engine;
+
+/// <summary>Tests how long the log is kept for followers that catch up. Simulated and real clusters test the transfer.</summary>
+public sealed class LogSenderTests : IDisposable
+{
+    private readonly FaultDisk _disk = new();
+    private readonly WriteAheadLog _log;
+    private readonly SnapshotKeeper _snapshots;
+    private readonly LogSender _sender;
+
+    public LogSenderTests()
+    {
+        _log = Create(_disk, SmallSegments with { SegmentBytes = 4 << 10 });
+        _log.Append(Batch(Entries(1, 1_000, dataBytes: 100)));
+        _log.Flush(sync: true);
+        var (node, writer) = (TestNode.Context(), new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()));
+        _snapshots = new SnapshotKeeper(node, SnapshotFixture.Store(_disk), writer, 0, 0);
+        _sender = new LogSender(node, _log.Options, () => new(_disk, WalDirectory, writer.Written), _snapshots, network: null!, peers: null!, latest: null!);
+    }
+
+    public void Dispose() => _log.Dispose();
+
+    [Theory]
+    [InlineData(1_000_000, 10UL)]
+    [InlineData(100_000, 800UL)]
+    [InlineData(0, 900UL)]
+    public void The_log_is_kept_for_each_follower_until_it_takes_more_space_than_is_left(long free, ulong released)
+    {
+        _disk.Space = new DiskSpace(free, Size: 10_000_000);
+        Begin(peer: 2, index: 10);
+        Begin(peer: 3, index: 800);
+        Begin(peer: 4, index: 950);
+
+        Assert.Equal(released, _sender.LimitRelease(900));
+    }
+
+    [Fact]
+    public async Task A_snapshot_deletes_the_kept_log_after_the_last_transfer()
+    {
+        var (replaced, newest) = (Begin(peer: 2, index: 10), Begin(peer: 2, index: 20));
+        _sender.End(replaced);
+        Assert.Equal(20UL, _sender.LimitRelease(900));
+
+        _sender.End(newest);
+
+        Assert.Equal(900UL, _sender.LimitRelease(900));
+        var state = SnapshotFixture.State(3);
+        _snapshots.OnApplied(new AppliedBatch(state, state, [], []), bytes: 0);
+        await _snapshots.FinishAsync();
+        Assert.Equal(3UL, _snapshots.OldestIndex);
+    }
+
+    private LogSender.Transfer Begin(ulong peer, ulong index)
+    {
+        var transfer = _sender.Begin(new PeerAddress(peer, []), term: 1);
+        transfer.Index = index;
+        return transfer;
+    }
+}
