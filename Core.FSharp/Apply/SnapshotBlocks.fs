@@ -26,6 +26,10 @@ module internal SnapshotFormat =
     [<Literal>]
     let BlockBytes = 65_536
 
+    /// The values of this many rows after the next block are requested from the disk.
+    [<Literal>]
+    let AheadRows = 64
+
     [<Literal>]
     let Position = 1uy
 
@@ -265,6 +269,9 @@ type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int6
     let mutable leases = 0L
     let mutable rows = 0L
     let mutable lastRows = 0L
+    let ahead = ReadAhead()
+    // The number of rows whose values have been requested from the disk.
+    let mutable aheadRows = 0L
     let mutable v2 = Unchecked.defaultof<V2BlockWriter>
     let mutable auth: IEnumerator<FieldWriter -> unit> = null
 
@@ -413,6 +420,25 @@ type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int6
         | SnapshotStage.Etcd -> writeEtcd writer
         | _ -> writeEnd writer
 
+    /// Prepares about as many rows as the last block had, and the values in files of some more.
+    let prefetch () =
+        let readsFiles = isNull files && data.Space.Pages.DiskBytes > 0L
+        let count = int lastRows + (if readsFiles then SnapshotFormat.AheadRows else 0)
+        buffer.Clear()
+        let mutable prefetcher = RowPrefetcher(buffer, count, nextVersion)
+        data.Space.Keys.ScanFrom(KeySlice nextKey, false, &prefetcher) |> ignore
+        prefetcher.Touch() |> ignore
+
+        if readsFiles then
+            for i in int (max 0L (aheadRows - rows)) .. buffer.Count - 1 do
+                if not (isNull buffer[i].Page.File) then
+                    let row = buffer[i].Read()
+
+                    if row.ModRevision > known then
+                        ahead.Add row
+
+            aheadRows <- max aheadRows (rows + int64 buffer.Count)
+
     let writeRows (writer: FieldWriter) =
         start writer SnapshotFormat.Rows
 
@@ -422,10 +448,7 @@ type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int6
         if isNull nextKey then
             data.Space.Keys.ScanAll(false, &visitor) |> ignore
         else
-            buffer.Clear()
-            let mutable prefetcher = RowPrefetcher(buffer, int lastRows, nextVersion)
-            data.Space.Keys.ScanFrom(KeySlice nextKey, false, &prefetcher) |> ignore
-            prefetcher.Touch() |> ignore
+            prefetch ()
             data.Space.Keys.ScanFrom(KeySlice nextKey, false, &visitor) |> ignore
 
         rows <- rows + visitor.Written

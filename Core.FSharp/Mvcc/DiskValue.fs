@@ -20,6 +20,9 @@ type IValueFile =
     /// have to wait for the disk.
     abstract TryRead: offset: int64 * crc: uint32 * into: Span<byte> * waits: bool -> bool
 
+    /// Starts to read bytes that are needed soon, without waiting for them.
+    abstract Prefetch: offset: int64 * length: int -> unit
+
 /// The place and the checksum of a value in a file.
 [<Sealed; AllowNullLiteral>]
 type DiskValue(file: IValueFile, offset: int64, crc: uint32) =

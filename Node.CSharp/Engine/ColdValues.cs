@@ -54,12 +54,23 @@ internal static class ColdValues
         var loading = Interlocked.Add(ref _loadingBytes, bytes);
         try
         {
-            return await threads.ReadAsync(() => HeapGuard.HasRoomFor(loading) ? (T)reply.Map(Read) : throw EtcdErrors.ResponseTooLarge);
+            return await threads.ReadAsync(() => HeapGuard.HasRoomFor(loading) ? (T)ReadAll(reply) : throw EtcdErrors.ResponseTooLarge);
         }
         finally
         {
             Interlocked.Add(ref _loadingBytes, -bytes);
         }
+    }
+
+    private static Reply ReadAll(Reply reply)
+    {
+        var ahead = new ReadAhead();
+        reply.Map(row =>
+        {
+            ahead.Add(row);
+            return row;
+        });
+        return reply.Map(Read);
     }
 
     private static Row Read(Row row)

@@ -37,6 +37,7 @@ internal sealed class ValueCopies(NodeContext node)
         {
             foreach (var slice in rows.Chunk(SliceRows).TakeWhile(_ => !node.Stopping.IsCancellationRequested))
             {
+                ReadAhead.Of(slice);
                 Row[] moved = [.. slice.Select(row => writer.TryAdd(ValueOf(row)) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
 #if SIMULATION
                 if (!Core.Mutants.Has(Core.Mutant.DropUnwrittenValues))

@@ -19,6 +19,11 @@ internal interface IDiskFile : IDisposable
     /// <returns>False if the buffer was not filled.</returns>
     bool TryRead(Span<byte> buffer, long offset) => false;
 
+    /// <summary>Lets the operating system read a range into memory in the background, if it supports that. Never fails.</summary>
+    void Prefetch(long offset, int length)
+    {
+    }
+
     /// <summary>Writes all bytes and extends the file if necessary. They are not durable until <see cref="Sync"/>.</summary>
     void Write(ReadOnlySpan<byte> bytes, long offset);
 

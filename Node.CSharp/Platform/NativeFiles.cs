@@ -52,6 +52,13 @@ internal static partial class NativeFiles
         }
     }
 
+    /// <summary>posix_fadvise(2) with POSIX_FADV_WILLNEED. If it fails, the later read only takes longer.</summary>
+    public static void Prefetch(SafeFileHandle file, long offset, long length)
+    {
+        const int willNeed = 3;
+        _ = PosixFAdvise(file, offset, length, willNeed);
+    }
+
     /// <summary>posix_fallocate(3). Returns false if the file system does not support it.</summary>
     /// <exception cref="IOException">The disk is full, or another error occurred.</exception>
     public static bool TryAllocate(SafeFileHandle file, long offset, long length)
@@ -241,6 +248,9 @@ internal static partial class NativeFiles
 
     [LibraryImport("libc", EntryPoint = "preadv2")]
     private static unsafe partial nint PReadV2(SafeFileHandle file, Vector* vectors, int count, long offset, int flags);
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int PosixFAdvise(SafeFileHandle file, long offset, long length, int advice);
 
     [LibraryImport("libc", EntryPoint = "posix_fallocate")]
     private static partial int PosixFAllocate(SafeFileHandle file, long offset, long length);

@@ -42,6 +42,14 @@ internal sealed class PhysicalFile(string path, SafeFileHandle handle, bool sync
 
     public bool TryRead(Span<byte> buffer, long offset) => OperatingSystem.IsLinux() && NativeFiles.TryReadCached(handle, buffer, offset);
 
+    public void Prefetch(long offset, int length)
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            NativeFiles.Prefetch(handle, offset, length);
+        }
+    }
+
     public void Write(ReadOnlySpan<byte> bytes, long offset)
     {
         try

@@ -11,6 +11,7 @@ internal sealed class RowPairs(StoreState state) : PairSource
 
     private readonly List<Row> _rows = new(BatchRows);
     private int _at = -1;
+    private bool _isReadingAhead;
 
     public override int KeyLength => StoredRow.KeyLength(_rows[_at]);
 
@@ -25,12 +26,22 @@ internal sealed class RowPairs(StoreState state) : PairSource
 
         var last = _rows.Count > 0 ? _rows[^1] : null;
         _rows.Clear();
-        _at = 0;
+        (_at, _isReadingAhead) = (0, false);
         state.ReadRows(last, BatchRows, _rows);
         return _rows.Count > 0;
     }
 
     public override void WriteKey(Span<byte> into) => StoredRow.WriteKey(_rows[_at], into);
 
-    public override void WriteValue(Span<byte> into) => StoredRow.WriteValue(_rows[_at], into);
+    public override void WriteValue(Span<byte> into)
+    {
+        // Only now, because the layout of a file is computed without the values.
+        if (!_isReadingAhead)
+        {
+            ReadAhead.Of(_rows);
+            _isReadingAhead = true;
+        }
+
+        StoredRow.WriteValue(_rows[_at], into);
+    }
 }

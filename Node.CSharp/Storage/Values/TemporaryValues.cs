@@ -65,6 +65,8 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
     public bool TryRead(long offset, uint crc, Span<byte> into, bool waits) =>
         _file!.Read(into, offset) == into.Length && Crc32C.Append(0, into) == crc;
 
+    public void Prefetch(long offset, int length) => _file!.Prefetch(offset, length);
+
     public void Dispose() => _file?.Dispose();
 
     private IDiskFile CreateFile()

@@ -67,6 +67,8 @@ internal sealed class ValueFile : IValueFile
         }
     }
 
+    public void Prefetch(long offset, int length) => _file.Prefetch(offset, length);
+
     public bool TryRead(long offset, uint crc, Span<byte> into, bool waits)
     {
         try

@@ -17,6 +17,7 @@ type private MemoryFile() =
     let mutable reads = 0
     member _.Reads = reads
     member val IsCached = true with get, set
+    member val Prefetched = List<int64>()
 
     member this.Add(value: ReadOnlySpan<byte>) : DiskValue =
         let place = DiskValue(this, int64 content.Count, Crc32C.Append(0u, value))
@@ -30,6 +31,8 @@ type private MemoryFile() =
             reads <- reads + 1
             content.GetRange(int offset, into.Length).ToArray().CopyTo into
             Assert.Equal(crc, Crc32C.Append(0u, into))
+
+        member this.Prefetch(offset, _) = this.Prefetched.Add offset
 
         member this.TryRead(offset, crc, into, waits) =
             let isRead = waits || this.IsCached
@@ -257,3 +260,20 @@ let ``a receiver takes the values that it has from its own state`` () =
         other.Put($"k{i % 30}", long (i + 1)) |> ignore
 
     Assert.Null(read other.State blocks)
+
+[<Theory>]
+[<InlineData(1, 1)>]
+[<InlineData(37, 184)>]
+let ``a snapshot requests values ahead unless they are consecutive`` (step: int) (expected: int) =
+    let store, file = TestStore(), MemoryFile()
+
+    for i in 0..199 do
+        store.Put($"k{i * step % 200:D3}", String('v', 4_100)) |> ignore
+
+    moveAll file store
+
+    Snapshot.blocks store.State |> ignore
+
+    // The 16 values of the first block are read immediately.
+    Assert.Equal(expected, file.Prefetched.Count)
+    Assert.Distinct file.Prefetched
