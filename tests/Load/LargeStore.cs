@@ -34,12 +34,15 @@ internal static class LargeStore
         using var cluster = StepTable.Plan(memory);
         var (first, second, table) = (cluster.Nodes[0], cluster.Nodes[1], new StepTable("MB"));
         table.PrintHead($"{count:N0} values of {ValueBytes:N0} bytes, {memory} GiB of memory");
+
+        // Keys are not written in their order, so the values of neighbouring keys are far apart on the disk.
+        int Shuffled(int position) => (int)(position * 1_000_003L % count);
         await table.RunAsync("start without data", first, _ => StepTable.StartAsync(first));
         using var client = new Client(first.ClientUrl);
-        await table.RunAsync("write all", first, times => WriteAsync(client, 0, count, times));
+        await table.RunAsync("write all", first, times => WriteAsync(client, count, Shuffled, times));
         await table.RunAsync("kill and restart", first, _ => StepTable.RestartAsync(first));
         var random = new Random(1);
-        await table.RunAsync("read the newest 1,000 often", first, times => ReadAsync(client, () => count - 1 - random.Next(1_000), times));
+        await table.RunAsync("read the newest 1,000 often", first, times => ReadAsync(client, () => Shuffled(count - 1 - random.Next(1_000)), times));
         await table.RunAsync("read any", first, times => ReadAsync(client, () => random.Next(count), times));
         await table.RunAsync("watch the last tenth again", first, _ => WatchAsync(client, count / 10));
         await table.RunAsync("save a snapshot", first, _ => SaveAsync(client));
@@ -55,7 +58,7 @@ internal static class LargeStore
         await WaitForAsync(first, second);
         var joined = await ReceivedBytesAsync(second);
         second.Kill();
-        await WriteAsync(client, 0, count / 100, []);
+        await WriteAsync(client, count / 100, Shuffled, []);
         await table.RunAsync("it returns after missing 1 %", second, _ => CatchUpAsync(first, second));
         var returned = await ReceivedBytesAsync(second);
         await Membership.RemoveAsync(first.ClientUrl, second);
@@ -69,34 +72,28 @@ internal static class LargeStore
         return 0;
     }
 
-    private static async Task<long> WriteAsync(Client client, int from, int to, List<double> times)
+    private static async Task<long> WriteAsync(Client client, int count, Func<int, int> keyAt, List<double> times)
     {
-        var next = from;
+        var next = 0;
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
         {
-            for (int start; (start = Interlocked.Add(ref next, ValuesPerRequest) - ValuesPerRequest) < to;)
+            for (int start; (start = Interlocked.Add(ref next, ValuesPerRequest) - ValuesPerRequest) < count;)
             {
                 var clock = Stopwatch.StartNew();
-                await client.Kv.TxnAsync(PutAll(start, Math.Min(to, start + ValuesPerRequest)));
+                await client.Kv.TxnAsync(PutAll(Enumerable.Range(start, Math.Min(ValuesPerRequest, count - start)).Select(keyAt)));
                 lock (times)
                 {
                     times.Add(clock.Elapsed.TotalMilliseconds);
                 }
             }
         }));
-        return (long)(to - from) * ValueBytes;
+        return (long)count * ValueBytes;
     }
 
-    private static TxnRequest PutAll(int from, int to)
+    private static TxnRequest PutAll(IEnumerable<int> keys) => new()
     {
-        var request = new TxnRequest();
-        for (var i = from; i < to; i++)
-        {
-            request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = Key(i), Value = Value(i) } });
-        }
-
-        return request;
-    }
+        Success = { keys.Select(i => new RequestOp { RequestPut = new PutRequest { Key = Key(i), Value = Value(i) } }) },
+    };
 
     private static async Task<long> ReadAsync(Client client, Func<int> next, List<double> times)
     {
@@ -172,7 +169,7 @@ internal static class LargeStore
             }
 
             var start = from + (int)written;
-            await client.Kv.TxnAsync(PutAll(start, start + ValuesPerRequest), cancellationToken: CancellationToken.None);
+            await client.Kv.TxnAsync(PutAll(Enumerable.Range(start, ValuesPerRequest)), cancellationToken: CancellationToken.None);
             var due = TimeSpan.FromSeconds((double)written * ValueBytes / LoadBytes) - clock.Elapsed;
             await Task.Delay(due > TimeSpan.Zero ? due : TimeSpan.Zero, CancellationToken.None);
         }
@@ -195,7 +192,7 @@ internal static class LargeStore
         return 0;
     }
 
-    /// <summary>Deletes two thirds of the values in each file, and compacts the history.</summary>
+    /// <summary>Deletes two thirds of the values, and compacts the history.</summary>
     private static async Task DeleteMostAsync(Client client, int count)
     {
         foreach (var firsts in Enumerable.Range(0, count / 30).Select(i => i * 30).Chunk(ValuesPerRequest))
