@@ -65,10 +65,6 @@ module internal SnapshotFormat =
     [<Literal>]
     let Elsewhere = 8uy
 
-    /// Smaller values are sent even if the receiver has them.
-    [<Literal>]
-    let KnownValueMin = 32
-
 /// Writes leases until the block is full.
 [<Struct; NoEquality; NoComparison>]
 type private LeaseBlockVisitor =
@@ -102,7 +98,7 @@ type private LeaseBlockVisitor =
 type private RowBlockVisitor =
     val Writer: FieldWriter
     val Files: Dictionary<IValueFile, int64>
-    val Known: Revision
+    val Known: KnownValues
     val Compacted: Revision
     /// Holds some versions of the current key.
     val Buffer: List<RowRef>
@@ -143,8 +139,7 @@ type private RowBlockVisitor =
         let writer = this.Writer
         let place = if isNull this.Files then null else row.Place
 
-        let isKnown =
-            row.ModRevision <= this.Known && row.ValueLength >= SnapshotFormat.KnownValueMin
+        let isKnown = not (isNull this.Known) && this.Known.Has row
 
         writer.Byte(
             (if isSameKey then SnapshotFormat.SameKey else 0uy)
@@ -255,10 +250,10 @@ type private SnapshotStage =
     | Done = 10
 
 /// Writes the blocks of a state. If `files` is not null, rows refer to the values that are in files, and `files` receives
-/// the total length of these values in each file. Omits large values up to the revision `known`.
+/// the total length of these values in each file. Omits the `known` values; that can be null.
 [<Sealed>]
-type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int64>, known: Revision)
-    =
+type internal SnapshotBlocks
+    (data: StoreData, files: Dictionary<IValueFile, int64>, known: KnownValues) =
     let buffer = List<RowRef>(64)
     let mutable stage = SnapshotStage.Position
     let mutable number = 0UL
@@ -434,7 +429,7 @@ type internal SnapshotBlocks(data: StoreData, files: Dictionary<IValueFile, int6
                 if not (isNull buffer[i].Page.File) then
                     let row = buffer[i].Read()
 
-                    if row.ModRevision > known then
+                    if isNull known || not (known.Has row) then
                         ahead.Add row
 
             aheadRows <- max aheadRows (rows + int64 buffer.Count)

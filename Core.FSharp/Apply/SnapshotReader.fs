@@ -12,9 +12,10 @@ open Kv.Core.Auth
 
 /// Restores a state from the blocks of a `SnapshotWriter`. `values` receives the large values and finds those that are
 /// already in files. If it is null, all values stay in memory, and none may be in a file. Rows that the state `known`
-/// also has are taken from there, so that their values are neither stored twice nor needed in the blocks; it can be null.
+/// or the `earlier` attempt also has are taken from there, so that their values are neither stored twice nor needed in the
+/// blocks; both can be null.
 [<Sealed>]
-type SnapshotReader(values: IValueStore, known: StoreState) =
+type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnapshot) =
     let leases = List<Lease>()
     let scratch = Row.Tombstone(KeySlice [||], 0L, 0L)
     let mutable data = Unchecked.defaultof<StoreData>
@@ -158,9 +159,15 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
             else
                 leases.Add(Lease(id, ttl, remaining))
 
-    /// Returns the same row of the known state, or null.
+    /// Returns the same row of the known state or the earlier attempt, or null.
     let findKnown (key: KeySlice) (main: Revision) (sub: int64) (length: int) (crc: uint32) : Row =
         let row = if isNull known then null else known.FindRow(main, sub)
+
+        let row =
+            if isNull row && not (isNull earlier) then
+                earlier.Find(key, RevisionKey(main, sub))
+            else
+                row
 
         if
             not (isNull row)
@@ -225,7 +232,7 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
                 let value = reader.Bytes()
 
                 let row =
-                    if isNull known then
+                    if isNull known && isNull earlier then
                         null
                     else
                         findKnown key main sub value.Length (Crc32C.Append(0u, value.Span))
@@ -359,8 +366,8 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
         | SnapshotFormat.Etcd -> readEtcd &reader
         | _ -> finish &reader
 
-    new(values) = SnapshotReader(values, null)
-    new() = SnapshotReader(null, null)
+    new(values) = SnapshotReader(values, null, null)
+    new() = SnapshotReader(null, null, null)
 
     /// Runs two independent actions and waits for them. A host may run them in parallel.
     member _.Both
@@ -381,6 +388,13 @@ type SnapshotReader(values: IValueStore, known: StoreState) =
             isFailed <- not reader.IsComplete
 
         not isFailed
+
+    /// Ends the reading of blocks early. Returns what the next attempt can use; null if there is nothing.
+    member _.BreakOff() : PartialSnapshot =
+        if isFailed || kind < SnapshotFormat.Rows || not (isNull result) then
+            null
+        else
+            builder.BreakOff()
 
     /// The state, or null if blocks are missing.
     member _.Complete() : StoreState = if isFailed then null else result

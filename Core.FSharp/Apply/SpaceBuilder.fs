@@ -114,6 +114,10 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
 
         isFitting
 
+    /// The keys that are complete so far. Do not use the builder afterwards.
+    member _.BreakOff() : PartialSnapshot =
+        PartialSnapshot.Of(revision, KeyTree.Build keys)
+
     /// The keys of a lease, in order.
     member _.LeaseKeys(id: LeaseId) : LeaseKeyTree =
         let mutable keys: List<KeyBytes> = null

@@ -39,7 +39,7 @@ module internal StateHash =
         folded ^^^ (folded >>> 29)
 
     let compute (data: StoreData) : uint64 =
-        let blocks = SnapshotBlocks(data, null, 0L)
+        let blocks = SnapshotBlocks(data, null, null)
         let writer = FieldWriter(SnapshotFormat.BlockBytes + 4_096)
         let mutable hash = 0UL
         // The first block contains only the applied index and term.

@@ -45,8 +45,8 @@ internal sealed class LogSender(
         }
     }
 
-    /// <summary>True until Raft serves the follower itself, or no longer leads.</summary>
-    public bool IsAwaited(Transfer transfer) => MatchOf(transfer, latest()) is not null;
+    /// <summary>False once Raft serves the follower itself, or this member no longer leads.</summary>
+    public bool IsAwaited(Transfer transfer) => !node.Stopping.IsCancellationRequested && MatchOf(transfer, latest()) is not null;
 
     /// <summary>Keeps the log that a follower needs, unless it takes more disk space than is left.</summary>
     /// <param name="index">The index up to which the node itself no longer needs the log.</param>
@@ -77,12 +77,12 @@ internal sealed class LogSender(
         }
     });
 
+    /// <summary>Requests the follower's position before each window, so that lost messages and restarts need no handling.</summary>
     private async Task SendWindowsAsync(Transfer transfer)
     {
         using var cursor = new LogCursor(open());
         var isLogged = false;
-        // Older releases do not report their position, and a member without any entry lacks the first configuration.
-        while (await WaitForResponseAsync(transfer) && await peers.PositionAsync(transfer.Peer, node.Stopping) is { Index: > 0 } position)
+        while (await WaitForResponseAsync(transfer) && await peers.PositionAsync(transfer.Peer, node.Stopping) is { } position)
         {
             transfer.Index = position.Index;
             if (position.IsBusy)
@@ -91,9 +91,10 @@ internal sealed class LogSender(
                 continue;
             }
 
-            // Only the log of this term's leader may be sent in its name.
+            // Only the log of this term's leader may be sent in its name. A member without any entry lacks the first configuration.
             var raft = latest();
-            if (MatchOf(transfer, raft) is null || !cursor.TryMoveAfter(position.Index, raft.LastSettled, raft.TermAt(raft.LastSettled)))
+            if (MatchOf(transfer, raft) is null || position.Index == 0
+                || !cursor.TryMoveAfter(position.Index, raft.LastSettled, raft.TermAt(raft.LastSettled)))
             {
                 return;
             }
@@ -180,8 +181,10 @@ internal sealed class LogSender(
 }
 
 /// <summary>The last entry that a member knows to be committed. Every leader has the same log up to it.</summary>
-/// <param name="IsBusy">True if further entries would only wait in the member's memory.</param>
+/// <param name="IsBusy">True if the member is receiving a snapshot, or if further entries would only wait in its memory.</param>
+/// <param name="Received">What it has kept of a snapshot whose transfer broke off.</param>
 internal sealed record LogPosition(
     [property: JsonPropertyName("index")] ulong Index,
     [property: JsonPropertyName("term")] ulong Term,
-    [property: JsonPropertyName("busy")] bool IsBusy);
+    [property: JsonPropertyName("busy")] bool IsBusy,
+    [property: JsonPropertyName("received")] ReceivedPart? Received = null);

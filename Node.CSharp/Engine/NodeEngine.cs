@@ -146,6 +146,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, mixed.Check);
         _housekeeping.Every(5 * HousekeepingInterval, EtcdComparison.Check);
         _housekeeping.Every(5 * HousekeepingInterval, () => _members.NotifyRemoved(Store.State));
+        _housekeeping.Every(5 * HousekeepingInterval, SnapshotExchange.Expire);
         _housekeeping.Every(5 * HousekeepingInterval, () => _snapshots.Consider(Store.State));
         _housekeeping.Every(5 * HousekeepingInterval, () => _values.Consider(() => Store.State));
         _housekeeping.Every(HousekeepingInterval, () => _applier.Heap.Follow(host.CheckHeap(), _applier.Signal));
@@ -211,6 +212,16 @@ internal sealed class NodeEngine : IAsyncDisposable
     public IPeerHandler PeerHandler { get; }
 
     public SnapshotExchange SnapshotExchange { get; }
+
+    /// <summary>Reports to the leader where this member has to continue.</summary>
+    public LogPosition ReadPosition()
+    {
+        // First, so that the position is not from before a snapshot that has just arrived.
+        var isBusy = SnapshotExchange.IsReceiving || _applier.IsBehind || _values.IsBehind || _log.Shortage is not null;
+        var raft = Raft.State;
+        var commit = raft.Status.Commit;
+        return new(commit, raft.TermAt(commit), isBusy, _storage.Snapshots.Received);
+    }
 
     /// <summary>Starts the threads and timers without waiting for them.</summary>
     public void Start()

@@ -25,16 +25,6 @@ internal sealed class ReplicatedStore(
     /// <summary>Index of the last log entry recovered at startup.</summary>
     public ulong RecoveredIndex => applier.RecoveredIndex;
 
-    public LogPosition Position
-    {
-        get
-        {
-            var raft = loop.State;
-            var commit = raft.Status.Commit;
-            return new(commit, raft.TermAt(commit), IsBusy: applier.IsBehind || values.IsBehind || log.Shortage is not null);
-        }
-    }
-
     /// <summary>Raised when a write is refused because it would exceed the quota.</summary>
     public event Action? QuotaExceeded;
 

@@ -12,11 +12,28 @@ namespace Kv.Node.Engine;
 /// Raft accepts or ignores them.</summary>
 internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log)
 {
+    /// <summary>The values of a transfer that broke off are kept this long for the next attempt.</summary>
+    private static readonly TimeSpan ResumeTime = TimeSpan.FromMinutes(10);
+
     /// <summary>States that Raft has not processed. A leader may send the next one before that.</summary>
     private readonly ConcurrentDictionary<(ulong Term, ulong Index), StoreState> _received = new();
 
     /// <summary>Followers that receive a state because they cannot read the log.</summary>
     private readonly ConcurrentDictionary<ulong, bool> _replacing = new();
+    private int _arriving;
+    private long _endedAt;
+
+    /// <summary>True from the start of a transfer until Raft has processed its state.</summary>
+    public bool IsReceiving => Volatile.Read(ref _arriving) > 0 || !_received.IsEmpty;
+
+    /// <summary>Gives up the values of a transfer that was not repeated. Called periodically.</summary>
+    public void Expire()
+    {
+        if (!IsReceiving && node.Clock.GetElapsedTime(Volatile.Read(ref _endedAt)) >= ResumeTime)
+        {
+            store.ForgetReceived();
+        }
+    }
 
     /// <summary>Starts sending a state, or in a large store the log on disk, and reports the result to Raft.</summary>
     public void Send(ulong peer, ulong term, StoreState state) =>
@@ -54,12 +71,16 @@ internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IP
         }
 
         var started = Stopwatch.GetTimestamp();
-        StoreState received;
+        Interlocked.Increment(ref _arriving);
         try
         {
-            (received, var info) = await store.ReceiveAsync(frames, applier.State, install.Mark, token);
+            var (received, info) = await store.ReceiveAsync(frames, applier.State, install.Mark, token);
             node.Metrics.ReceivedSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
             node.Metrics.ReceivedFsyncDuration.Observe(info.SyncTime.TotalSeconds);
+            node.Logger.SnapshotReceived(message.From.ToString("x"), received.AppliedIndex, received.KeyCount);
+            _received[(install.Mark.Term, install.Mark.Index)] = received;
+            mailbox.Post(Input.NewReceived(message));
+            return true;
         }
         catch (Exception problem) when (problem is InvalidDataException or EndOfStreamException or DiskFailureException { IsShortage: true })
         {
@@ -71,11 +92,11 @@ internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IP
             node.OnFault(failure);
             return false;
         }
-
-        node.Logger.SnapshotReceived(message.From.ToString("x"), received.AppliedIndex, received.KeyCount);
-        _received[(install.Mark.Term, install.Mark.Index)] = received;
-        mailbox.Post(Input.NewReceived(message));
-        return true;
+        finally
+        {
+            Volatile.Write(ref _endedAt, node.Clock.GetTimestamp());
+            Interlocked.Decrement(ref _arriving);
+        }
     }
 
     /// <summary>Returns the state received for this mark.</summary>

@@ -90,7 +90,7 @@ internal sealed record PeerServerContext
         ClaimChange = engine.UnansweredChanges.ClaimAsync,
         ReadState = engine.Store.ReadAsync,
         Room = () => engine.Quota.RoomOf(engine.Store.State),
-        Position = () => engine.Store.Position,
+        Position = engine.ReadPosition,
         Hash = engine.Hashes.AtAsync,
         Value = (revision, subRevision) => engine.Context.Host.Threads.ReadAsync(() => engine.Values.Read(revision, subRevision)),
         Backup = after => engine.Backups?.ReportTo(after),

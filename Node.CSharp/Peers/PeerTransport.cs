@@ -32,10 +32,10 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
     private Task _keepingAlive = Task.CompletedTask;
     private Task _probing = Task.CompletedTask;
 
-    /// <param name="writeSnapshot">Writes the frames of a state to a stream, without large values up to a revision.</param>
+    /// <param name="writeSnapshot">Writes the frames of a state to a stream, without the values that the receiver has.</param>
     public PeerTransport(
         PeerOptions options,
-        Func<StoreState, long, Stream, CancellationToken, Task> writeSnapshot,
+        Func<StoreState, KnownValues?, Stream, CancellationToken, Task> writeSnapshot,
         NodeMetrics metrics,
         ILogger<PeerTransport> logger)
     {

@@ -12,9 +12,9 @@ namespace Kv.Node.Peers;
 
 /// <summary>Sends each snapshot on a separate connection, so that gigabytes of data never delay a heartbeat.</summary>
 /// <param name="addressOf">Returns the address of a peer; null if it is unknown.</param>
-/// <param name="writeState">Writes the frames of a state to a stream, without large values up to a revision.</param>
+/// <param name="writeState">Writes the frames of a state to a stream, without the values that the receiver has.</param>
 internal sealed class SnapshotSender(
-    PeerOptions options, Func<ulong, PeerAddress?> addressOf, Func<StoreState, long, Stream, CancellationToken, Task> writeState,
+    PeerOptions options, Func<ulong, PeerAddress?> addressOf, Func<StoreState, KnownValues?, Stream, CancellationToken, Task> writeState,
     NodeMetrics metrics, ILogger logger, CancellationToken stopping) : ISnapshotSender, IDisposable
 {
     private readonly HttpClient _client = PeerHttp.CreateClient(options);
@@ -32,17 +32,18 @@ internal sealed class SnapshotSender(
         var peerMetrics = metrics.ForPeer(PeerHeaders.Hex(options.MemberId), hex);
         using var inFlight = peerMetrics.SnapshotsInFlight.TrackInProgress();
         var problem = "no URL";
-        long? known = options.Etcd.Contains(peer.Id) ? 0 : null;
+        using var questions = new PeerClient(options, _client);
         foreach (var url in peer.Urls)
         {
             try
             {
-                known ??= await RevisionOfAsync(peer, either.Token);
-                problem = await SendToAsync(installSnapshot, state, known.Value, peer, url, peerMetrics, either.Token);
-                if (problem.Length > 0 && known > 0)
+                var known = options.Etcd.Contains(peer.Id) ? null : await ValuesOfAsync(questions, peer, either.Token);
+                problem = await SendToAsync(installSnapshot, state, known, peer, url, peerMetrics, either.Token);
+                if (problem.Length > 0 && known is not null
+                    && await questions.PositionAsync(peer, either.Token) is not ({ IsBusy: true } or { Received: not null }))
                 {
-                    // The peer may lack one of the omitted values.
-                    problem = await SendToAsync(installSnapshot, state, known: 0, peer, url, peerMetrics, either.Token);
+                    // The transfer did not just break off, so the peer may lack one of the omitted values.
+                    problem = await SendToAsync(installSnapshot, state, known: null, peer, url, peerMetrics, either.Token);
                 }
             }
             catch (OperationCanceledException)
@@ -78,17 +79,15 @@ internal sealed class SnapshotSender(
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Returns the revision of a peer's state; 0 if it runs an older release or does not respond.</summary>
-    private async Task<long> RevisionOfAsync(PeerAddress peer, CancellationToken token)
-    {
-        using var client = new PeerClient(options, _client);
-        return (await client.RoomAsync(peer, token))?.Revision ?? 0;
-    }
+    /// <summary>Returns the values that a peer has; null if it runs an older release or does not respond.</summary>
+    private static async Task<KnownValues?> ValuesOfAsync(PeerClient questions, PeerAddress peer, CancellationToken token) =>
+        await questions.RoomAsync(peer, token) is { Revision: > 0 } room
+            ? new(room.Revision, (await questions.PositionAsync(peer, token))?.Received)
+            : null;
 
-    // Returns the reason for a failure; empty if the peer has installed the snapshot. Omits large values up to the revision that the
-    // peer already has.
+    // Returns the reason for a failure; empty if the peer has installed the snapshot.
     private async Task<string> SendToAsync(
-        Message message, StoreState state, long known, PeerAddress peer, Uri url, PeerMetrics peerMetrics, CancellationToken token)
+        Message message, StoreState state, KnownValues? known, PeerAddress peer, Uri url, PeerMetrics peerMetrics, CancellationToken token)
     {
         var hex = PeerHeaders.Hex(peer.Id);
         var index = ((MessageBody.InstallSnapshot)message.Body).Mark.Index;
@@ -130,7 +129,7 @@ internal sealed class SnapshotSender(
     }
 
     // Writes what SnapshotReceiver reads.
-    private async Task WriteAsync(Message message, StoreState state, long known, Stream stream, CancellationToken token)
+    private async Task WriteAsync(Message message, StoreState state, KnownValues? known, Stream stream, CancellationToken token)
     {
         var frame = new FrameBuffer();
         if (frame.Add(message, options.FrameBytesMax) is var size && size > options.FrameBytesMax)

@@ -34,19 +34,19 @@ internal sealed class SnapshotEncoder(
     /// <param name="files">Receives the files with values that the snapshot refers to, with the total size of these values; null if the
     /// snapshot must contain all values.</param>
     public static SnapshotEncoder Of(StoreState state, bool packs, Dictionary<IValueFile, long>? files = null) =>
-        new(state.ClusterId, state.Mark, new SnapshotWriter(state, files, known: 0).WriteBlock, packs, files);
+        new(state.ClusterId, state.Mark, new SnapshotWriter(state, files, known: null).WriteBlock, packs, files);
 
     /// <summary>Encodes a state for another member.</summary>
-    /// <param name="known">The revision of the member's state. Large values up to it are omitted. 0 for a member of an older release.</param>
+    /// <param name="known">The values to omit; null for a member of an older release.</param>
     /// <remarks>Blocks are not compressed, because a receiver of release 0.1.0 could not read them.</remarks>
-    public static SnapshotEncoder For(StoreState state, long known) => new(
+    public static SnapshotEncoder For(StoreState state, KnownValues? known) => new(
         state.ClusterId, state.Mark, new SnapshotWriter(state, files: null, known).WriteBlock, packs: false,
-        known > 0 ? new Dictionary<IValueFile, long>() : null);
+        known is null ? null : new Dictionary<IValueFile, long>());
 
     /// <summary>Writes a state for another member to a stream, which may contain other data before and after it. The counterpart is
     /// <see cref="SnapshotStore.ReceiveAsync"/>.</summary>
     /// <inheritdoc cref="For"/>
-    public static async Task WriteAsync(StoreState state, long known, Stream stream, CancellationToken token)
+    public static async Task WriteAsync(StoreState state, KnownValues? known, Stream stream, CancellationToken token)
     {
         var encoder = For(state, known);
         while (encoder.TryNext(out var bytes))

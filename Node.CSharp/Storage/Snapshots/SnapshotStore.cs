@@ -21,6 +21,7 @@ internal sealed partial class SnapshotStore
     /// <summary>Index of the latest snapshot that this member saved or started from.</summary>
     private ulong _currentIndex;
     private ulong _temporaryCount;
+    private volatile PartialSnapshot? _partial;
 
     /// <summary>Opens a snapshot directory, which is created if missing.</summary>
     /// <param name="clusterId">The cluster that all snapshots must belong to.</param>
@@ -39,6 +40,12 @@ internal sealed partial class SnapshotStore
 
     /// <summary>Size of the latest snapshot's file.</summary>
     public long FileBytes { get; private set; }
+
+    /// <summary>The large values of a snapshot whose transfer broke off, which the next one may omit; null if there are none.</summary>
+    public ReceivedPart? Received => _partial is { } partial ? new(partial.Revision, partial.LastKey, _values!.Options.LargeBytes) : null;
+
+    /// <summary>Gives up the <see cref="Received"/> values.</summary>
+    public void ForgetReceived() => _partial = null;
 
     /// <summary>Durably saves a snapshot of a state.</summary>
     public SnapshotInfo Save(StoreState state)
@@ -65,11 +72,22 @@ internal sealed partial class SnapshotStore
         Stream stream, StoreState? known, SnapshotMark? expected, CancellationToken token)
     {
         var values = _values?.NewWriter();
-        var reader = new SnapshotReader(values, known);
+        var earlier = Interlocked.Exchange(ref _partial, null);
+        var reader = new SnapshotReader(values, known, earlier);
         var decoder = new SnapshotDecoder(_clusterId, reader.ReadBlock);
         while (!decoder.IsComplete)
         {
-            await stream.ReadExactlyAsync(decoder.Wanted, token);
+            try
+            {
+                await stream.ReadExactlyAsync(decoder.Wanted, token);
+            }
+            catch (Exception problem) when (problem is IOException or OperationCanceledException)
+            {
+                values?.Flush();
+                _partial = reader.BreakOff() is { } partial && partial.LastKey.AsSpan().SequenceCompareTo(earlier?.LastKey) >= 0 ? partial : earlier;
+                throw;
+            }
+
             decoder.Advance();
         }
 

@@ -235,7 +235,7 @@ let ``a receiver takes the values that it has from its own state`` () =
         store
 
     let read (known: StoreState) (blocks: byte[][]) =
-        let reader = SnapshotReader(null, known)
+        let reader = SnapshotReader(null, known, null)
 
         let areRead =
             blocks
@@ -244,7 +244,8 @@ let ``a receiver takes the values that it has from its own state`` () =
         if areRead then reader.Complete() else null
 
     let behind, ahead = (filledUpTo 100).State, (filledUpTo 110).State
-    let blocks = Snapshot.written (SnapshotWriter(ahead, null, behind.Revision))
+    let known = KnownValues(behind.Revision, null)
+    let blocks = Snapshot.written (SnapshotWriter(ahead, null, known))
 
     let received = read behind blocks
 

@@ -87,7 +87,7 @@ internal sealed class SnapshotTarget() : Target("snapshot")
     private static byte[] Encode(StoreState state)
     {
         using var frames = new MemoryStream();
-        SnapshotEncoder.WriteAsync(state, known: 0, frames, CancellationToken.None).GetAwaiter().GetResult();
+        SnapshotEncoder.WriteAsync(state, known: null, frames, CancellationToken.None).GetAwaiter().GetResult();
         return frames.ToArray();
     }
 }

@@ -212,7 +212,7 @@ internal sealed class Questions(EngineCluster cluster) : IPeerQuestions
         AskAsync(member, engine => Task.FromResult<StoreRoom?>(engine.Quota.RoomOf(engine.Store.State)), token);
 
     public Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token) =>
-        AskAsync(member, engine => Task.FromResult<LogPosition?>(engine.Store.Position), token);
+        AskAsync(member, engine => Task.FromResult<LogPosition?>(engine.ReadPosition()), token);
 
     public Task<byte[]?> ValueAsync(PeerAddress member, long revision, long subRevision, CancellationToken token) =>
         AskAsync(member, engine => Task.FromResult(engine.Values.Read(revision, subRevision)), token);

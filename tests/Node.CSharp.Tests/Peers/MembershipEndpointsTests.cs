@@ -62,6 +62,20 @@ public sealed class MembershipEndpointsTests
     }
 
     [Fact]
+    public async Task Only_members_learn_the_position_which_contains_a_key()
+    {
+        await using var member = await TestMember.StartAsync(2);
+        using var client = new PeerClient(Asking);
+        using var stranger = new PeerClient(Asking with { ClusterId = Asking.ClusterId + 1 });
+
+        var position = await client.PositionAsync(member.Address, CancellationToken.None);
+
+        Assert.Equal((7UL, 2UL, 5L, 1_024), (position!.Index, position.Term, position.Received!.Revision, position.Received.LengthMin));
+        Assert.Equal([0, 255], position.Received.LastKey);
+        Assert.Null(await stranger.PositionAsync(member.Address, CancellationToken.None));
+    }
+
+    [Fact]
     public async Task A_refusal_keeps_its_code_and_text()
     {
         await using var leader = await TestMember.StartAsync(2);

@@ -165,7 +165,7 @@ internal sealed class TestMember : IAsyncDisposable
         MoveLeader = (_, _) => Task.CompletedTask,
         ClaimChange = (request, _) => Task.FromResult(ClaimChange(request)),
         Room = () => new StoreRoom(3, 2),
-        Position = () => new LogPosition(7, 2, IsBusy: true),
+        Position = () => new LogPosition(7, 2, IsBusy: false, new ReceivedPart(5, [0, 255], 1_024)),
         Value = (_, _) => Task.FromResult<byte[]?>(null),
         PeerSeen = (id, urls) =>
         {

@@ -131,7 +131,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         }
 
         var bytes = new ArrayBufferWriter<byte>();
-        var frames = SnapshotEncoder.For(state, peer.Engine?.Store.State.Revision ?? 0);
+        var frames = SnapshotEncoder.For(state, peer.Engine is { } engine ? new(engine.Store.State.Revision, engine.ReadPosition().Received) : null);
         while (frames.TryNext(out var piece))
         {
             bytes.Write(piece.Span);

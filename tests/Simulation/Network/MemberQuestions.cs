@@ -43,7 +43,7 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
     public async Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token)
     {
         world.Observers.Statistics.Count("positions requested");
-        return (await AskAsync(member, engine => Task.FromResult(engine.Store.Position))).Value;
+        return (await AskAsync(member, engine => Task.FromResult(engine.ReadPosition()))).Value;
     }
 
     /// <summary>Answers at once, because the caller blocks until then.</summary>

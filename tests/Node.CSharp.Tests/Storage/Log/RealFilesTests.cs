@@ -106,7 +106,7 @@ public sealed class RealFilesTests : IDisposable
         var info = sender.Save(state);
         Assert.Equal(info.SizeBytes, new FileInfo(info.Path).Length);
         using var stream = new MemoryStream();
-        await SnapshotEncoder.WriteAsync(state, known: 0, stream, CancellationToken.None);
+        await SnapshotEncoder.WriteAsync(state, known: null, stream, CancellationToken.None);
         stream.Position = 0;
 
         var receiver = new SnapshotStore(_disk, _directory.Path("two"), SnapshotFixture.ClusterId);

@@ -5,7 +5,9 @@ using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Engine;
+using Kv.Node.Tests.Leases;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 using static Kv.Node.Tests.Storage.Snapshots.SnapshotFixture;
@@ -95,6 +97,52 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public async Task TheNextTransferOmitsTheValuesOfOneThatBrokeOff()
+    {
+        var store = new SnapshotStore(_disk, SnapDirectory, ClusterId, new ValueDirectory(_disk, "/values"));
+        // The second state has other values for the first keys.
+        var entries = Puts(1_000, valueBytes: 2_000);
+        var first = StoreMachine.Apply(State(0), entries, []);
+        var second = StoreMachine.Apply(
+            first, [.. Puts(10, valueBytes: 3_000).Select(entry => new Entry(entry.Index + 1_000, 1, entry.Kind, entry.Data))], []);
+        async Task BreakOffAsync(StoreState state, double share)
+        {
+            var bytes = await BytesAsync(state, new KnownValues(1, store.Received));
+            using var part = new MemoryStream(bytes, 0, (int)(bytes.Length * share));
+            await Assert.ThrowsAsync<EndOfStreamException>(() => store.ReceiveAsync(part, known: null, state.Mark, CancellationToken.None));
+        }
+
+        await BreakOffAsync(first, share: 0.5);
+        await BreakOffAsync(second, share: 0.001);
+        await BreakOffAsync(first, share: 0.5);
+        using var rest = new MemoryStream(await BytesAsync(second, new KnownValues(1, store.Received)));
+        var (received, _) = await store.ReceiveAsync(rest, known: null, second.Mark, CancellationToken.None);
+
+        Assert.Equal(second.StateHash(), received.StateHash());
+        Assert.InRange(rest.Length, 500_000, 700_000);
+        Assert.Null(store.Received);
+    }
+
+    [Fact]
+    public async Task ValuesOfATransferThatIsNotRepeatedAreGivenUp()
+    {
+        var (clock, state) = (new ManualClock(), State(100, valueBytes: 2_000));
+        var (node, mailbox) = (TestNode.Context(clock: clock), new Mailbox());
+        var store = new SnapshotStore(_disk, SnapDirectory, ClusterId, new ValueDirectory(_disk, "/values"));
+        var applier = new Applier(node, State(0), mailbox, proposals: null!, reads: null!);
+        var exchange = new SnapshotExchange(node, store, network: null!, mailbox, applier, log: null!);
+        using var part = new MemoryStream(await BytesAsync(state), 0, 150_000);
+        Assert.False(await exchange.ReceiveAsync(new Message(2, 1, 1, MessageBody.NewInstallSnapshot(state.Mark)), part, CancellationToken.None));
+
+        clock.Advance(TimeSpan.FromMinutes(9));
+        exchange.Expire();
+        Assert.NotNull(store.Received);
+        clock.Advance(TimeSpan.FromMinutes(1));
+        exchange.Expire();
+        Assert.Null(store.Received);
+    }
+
+    [Fact]
     public async Task DamageOnTheWayIsRefusedAndLeavesNothing()
     {
         var bytes = await BytesAsync(State(20));
@@ -148,10 +196,10 @@ public sealed class SnapshotTransferTests
         Assert.Equal("it belongs to cluster 5, not to c1", refused.Message);
     }
 
-    private static async Task<byte[]> BytesAsync(Core.Apply.StoreState state)
+    private static async Task<byte[]> BytesAsync(StoreState state, KnownValues? known = null)
     {
         using var stream = new MemoryStream();
-        await SnapshotEncoder.WriteAsync(state, known: 0, stream, CancellationToken.None);
+        await SnapshotEncoder.WriteAsync(state, known, stream, CancellationToken.None);
         return stream.ToArray();
     }
 
