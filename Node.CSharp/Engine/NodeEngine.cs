@@ -37,6 +37,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly Applier _applier;
     private readonly SnapshotKeeper _snapshots;
     private readonly ValueMover _values;
+    private readonly ValueScrubber _scrubber;
     private readonly MemberList _members;
     private readonly RevisionRecorder _revisions;
     private readonly CancellationTokenSource _stopping = new();
@@ -88,6 +89,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         var calls = new PeerCalls(Context, Store, Leadership, peers);
         Values = new ValueRepair(Context, Store, calls);
         storage.Values.FindElsewhere = Values.Find;
+        _scrubber = new ValueScrubber(Context, storage.Disk, DataDirectory.Scrub(options));
         Leases = new LeaseKeeper(Context, Store, calls);
         Transfer = new LeadershipTransfer(Context, Store, Leadership, Raft, _mailbox, Leases);
         Health = new HealthMonitor(Context, Store, _log, Raft, Transfer);
@@ -151,7 +153,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, () => _values.Consider(() => Store.State));
         _housekeeping.Every(HousekeepingInterval, () => _applier.Heap.Follow(host.CheckHeap(), _applier.Signal));
         _housekeeping.Every(storage.Values.Options.ReleaseInterval, Cleaner.Release);
-        _housekeeping.Every(ValueRepair.CheckInterval, () => Values.CheckNext(Store.State));
+        _housekeeping.Every(ValueScrubber.Interval, () => _scrubber.CheckNext(Store.State));
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         _housekeeping.Every(RevisionRecorder.Interval, RecordRevision);
         if (Backups is not null)
@@ -326,7 +328,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         await _snapshots.FinishAsync();
         await _values.FinishAsync();
         await Cleaner.FinishAsync();
-        await Values.FinishAsync();
+        await _scrubber.FinishAsync();
         _storage.Dispose();
         _stopping.Dispose();
     }

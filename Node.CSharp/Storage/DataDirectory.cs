@@ -17,6 +17,9 @@ internal static class DataDirectory
 
     public static string Values(NodeOptions options) => Path.Combine(options.DataDir, Member, "values");
 
+    /// <summary>How far the weekly check of the values has come.</summary>
+    public static string Scrub(NodeOptions options) => Path.Combine(options.DataDir, Member, "scrub");
+
     public static string RevisionTimes(NodeOptions options) => Path.Combine(options.DataDir, Member, "times");
 
     /// <summary>The id of the cluster's backup.</summary>
