@@ -100,12 +100,7 @@ internal sealed class ValueCleaner(
     public Task FinishAsync() => _running;
 
     /// <summary>Without this, unused files could stay for hours, because the runtime rarely collects old objects.</summary>
-    private static void Collect()
-    {
-#if !SIMULATION
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
-#endif
-    }
+    private void Collect() => node.Host.CollectGarbage();
 
     /// <summary>Reserves room for a snapshot, without which no emptied file can be deleted.</summary>
     private DiskSpace UsableSpace()

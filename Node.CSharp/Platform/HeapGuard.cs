@@ -9,9 +9,6 @@ internal static class HeapGuard
     /// <summary>Smaller heaps are compacted quickly, and the runtime collects them often enough.</summary>
     private const long LargeBytes = 256L << 20;
 
-    /// <summary>An idle process allocates less than this in <see cref="IdleInterval"/>.</summary>
-    private const long IdleBytes = 512 << 10;
-
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>Call this ten times a second.</summary>
@@ -36,7 +33,7 @@ internal static class HeapGuard
             LastUsed: full.HeapSizeBytes - full.FragmentedBytes);
         if (heap.NeedsCollection)
         {
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+            Collect();
         }
 
         return heap.Advice;
@@ -47,19 +44,18 @@ internal static class HeapGuard
     public static async Task CollectWhileIdleAsync(CancellationToken token)
     {
         using var timer = new PeriodicTimer(IdleInterval);
-        var (collected, previous) = (0L, 0L);
+        var idle = new IdleGarbage();
         while (await timer.WaitForNextTickAsync(token))
         {
-            var allocated = GC.GetTotalAllocatedBytes();
-            if (allocated - previous < IdleBytes && allocated - collected >= IdleBytes && GC.GetTotalMemory(forceFullCollection: false) < LargeBytes)
+            if (idle.NeedsCollection(GC.GetTotalAllocatedBytes()) && GC.GetTotalMemory(forceFullCollection: false) < LargeBytes)
             {
                 GC.Collect(0);
-                collected = allocated;
             }
-
-            previous = allocated;
         }
     }
+
+    /// <summary>Starts a collection of the whole heap in the background.</summary>
+    public static void Collect() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
 
     /// <summary>True if a response of this size fits into the free memory twice: it may be copied when it is encoded.</summary>
     public static bool HasRoomFor(long bytes) =>
@@ -71,6 +67,24 @@ internal static class HeapGuard
 
     /// <summary>Frees all garbage, and returns its memory to the operating system.</summary>
     public static void Shrink() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+}
+
+/// <summary>Decides when an idle process has enough garbage for a collection.</summary>
+internal sealed class IdleGarbage
+{
+    /// <summary>An idle process allocates less than this between two calls.</summary>
+    private const long IdleBytes = 512 << 10;
+
+    private long _previous;
+    private long _collected;
+
+    /// <param name="allocated">Total bytes since the start of the process.</param>
+    public bool NeedsCollection(long allocated)
+    {
+        var isDue = allocated - _previous < IdleBytes && allocated - _collected >= IdleBytes;
+        (_previous, _collected) = (allocated, isDue ? allocated : _collected);
+        return isDue;
+    }
 }
 
 /// <param name="Defragment">Copy the state in small steps, so that the gaps between its objects merge.</param>

@@ -30,10 +30,11 @@ public sealed class ValueCleanerTests : IDisposable
     private readonly ValueMover _mover;
     private readonly ValueCleaner _cleaner;
     private StoreState _state = State(UsedBytes.Sum() / ValueBytes, ValueBytes);
+    private int _collections;
 
     public ValueCleanerTests()
     {
-        var node = TestNode.Context(clock: _clock);
+        var node = TestNode.Context() with { Host = HostServices.OfProcess with { Clock = _clock, CollectGarbage = () => _collections++ } };
         _values = new ValueDirectory(_disk, "/values", new ValueOptions { LargeBytes = ValueBytes, FileBytes = FileBytes, FreshBytes = 0, WasteBytes = 1 });
         _copies = new ValueCopies(node);
         _snapshots = new SnapshotKeeper(node, Store(new FaultDisk()), new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()), 0, 0);
@@ -162,6 +163,23 @@ public sealed class ValueCleanerTests : IDisposable
         Assert.Equal(hash, state.StateHash());
 
         StoreState Latest() => state = copies.Apply(state);
+    }
+
+    /// <summary>A slow reader may keep a file through the first collection.</summary>
+    [Fact]
+    public async Task After_files_were_released_collections_follow_at_doubling_intervals()
+    {
+        await CheckAsync();
+        var calls = new List<int>();
+        for (var i = 0; i < 40; i++)
+        {
+            var before = _collections;
+            _cleaner.Release();
+            await _snapshots.FinishAsync();
+            calls.AddRange(Enumerable.Repeat(i, _collections - before));
+        }
+
+        Assert.Equal([0, 2, 4, 8, 16, 32], calls.Select(call => call - calls[0]));
     }
 
     /// <summary>Returns the files that the state does not refer to anymore.</summary>

@@ -193,6 +193,7 @@ internal sealed class SimMember
         var host = new HostServices(Clock, process, _chance.Fork())
         {
             CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: Clock.GetUtcNow().Second % 10 == 9),
+            CollectGarbage = () => { },
         };
         var questions = new MemberQuestions(_world, this, process);
         NodeStorage storage;
