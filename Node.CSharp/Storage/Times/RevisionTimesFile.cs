@@ -121,8 +121,12 @@ internal sealed class RevisionTimesFile : IDisposable
         return _disk.Open(_path);
     }
 
+    /// <summary>Reads a damaged file again, because rewriting it would make a misread permanent.</summary>
+    private static (List<RevisionPoint> Points, bool IsWhole, string? Damage) Read(IDiskFile file) =>
+        ReadOnce(file) is { Damage: null } content ? content : ReadOnce(file);
+
     /// <summary>Reads all points and drops the oldest if there are too many.</summary>
-    private static (List<RevisionPoint> Points, bool IsWhole, string? Damage) Read(IDiskFile file)
+    private static (List<RevisionPoint> Points, bool IsWhole, string? Damage) ReadOnce(IDiskFile file)
     {
         List<RevisionPoint> points = [];
         var header = new byte[HeaderBytes];

@@ -16,6 +16,25 @@ public sealed class RevisionTimesTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_misread_drops_no_points(int misread)
+    {
+        var (disk, reads) = (new FaultDisk(), 0);
+        RevisionPoint[] points = [new(1_000, 2), new(2_000, 3)];
+        using (var written = RevisionTimesFile.Open(disk, "/data/times"))
+        {
+            written.Append(points);
+        }
+
+        disk.OnRead = bytes => bytes[0] ^= (byte)(++reads == misread ? 1 : 0);
+        using var file = RevisionTimesFile.Open(disk, "/data/times");
+
+        Assert.Null(file.Damage);
+        Assert.Equal(points, file.Points);
+    }
+
     [Fact]
     public void A_time_between_two_looks_has_the_revision_of_the_earlier_if_they_are_close_or_saw_the_same()
     {
