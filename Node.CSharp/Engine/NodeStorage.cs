@@ -135,6 +135,7 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.ValuesMissing(file);
             }
 
+            RefuseOtherCluster(options, recovered, loaded.State);
             logger.Recovered(
                 recovered.Identity.MemberId.ToString("x"), recovered.Identity.ClusterId.ToString("x"),
                 loaded.State.AppliedIndex, (int)(recovered.LastIndex - loaded.State.AppliedIndex));
@@ -146,7 +147,6 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.DiscoveryNotNeeded(options.DataDir);
             }
 
-            RefuseOtherCluster(options, recovered.Identity, state, entries);
             if (options.ForceNewCluster)
             {
                 (hardState, entries) = ForcedCluster.Make(recovered.Identity, state, hardState, entries, log, logger);
@@ -194,16 +194,16 @@ internal sealed partial class NodeStorage : IDisposable
     /// updated since the directory was created.</summary>
     /// <exception cref="OptionsException">The initial cluster does not include this member.</exception>
     /// <exception cref="DataDirectoryException">The initial cluster gives this member another identity.</exception>
-    public static void RefuseOtherCluster(NodeOptions options, WalIdentity identity, StoreState state, Entry[] entries)
+    public static void RefuseOtherCluster(NodeOptions options, RecoveredLog log, StoreState snapshot)
     {
         if (!options.InitialClusterGiven || options.JoinsExistingCluster || options.ForceNewCluster)
         {
             return;
         }
 
-        var asked = ClusterIdentity.OfNewCluster(options);
+        var (asked, identity) = (ClusterIdentity.OfNewCluster(options), log.Identity);
         if ((asked.ClusterId == identity.ClusterId && asked.MemberId == identity.MemberId)
-            || StoreMachine.Apply(state, entries, []).Members.Any(
+            || LatestMembers(log, snapshot).Any(
                 member => member.Id == identity.MemberId
                     && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls)))
         {
@@ -215,5 +215,13 @@ internal sealed partial class NodeStorage : IDisposable
             + $"--initial-cluster makes this member {asked.MemberId:x} of cluster {asked.ClusterId:x}; use another "
             + "--data-dir, or specify the --initial-cluster and token it was created with; if this member was moved, use "
             + "--initial-cluster-state=existing");
+    }
+
+    /// <summary>Applies only the membership changes, because the whole log can take minutes.</summary>
+    private static IReadOnlyList<Member> LatestMembers(RecoveredLog log, StoreState snapshot)
+    {
+        var changes = log.Read(snapshot.AppliedIndex + 1, log.LastIndex).Where(entry => entry.Kind == EntryKind.Configuration)
+            .Select((entry, i) => new Entry(snapshot.AppliedIndex + 1 + (ulong)i, entry.Term, entry.Kind, entry.Data));
+        return StoreMachine.Apply(snapshot, [.. changes], []).Members;
     }
 }

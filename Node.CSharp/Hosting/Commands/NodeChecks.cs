@@ -200,7 +200,7 @@ internal static class NodeChecks
             var log = WriteAheadLog.Inspect(disk, DataDirectory.Log(options));
             var values = ValueDirectory.ForReading(disk, DataDirectory.Values(options));
             var loaded = new SnapshotStore(disk, DataDirectory.Snapshots(options), log.Identity.ClusterId, values).LoadNewest(log);
-            NodeStorage.RefuseOtherCluster(options, log.Identity, loaded.State, log.EntriesAfter(loaded.Mark));
+            NodeStorage.RefuseOtherCluster(options, log, loaded.State);
             var text = $"member {PeerHeaders.Hex(log.Identity.MemberId)} of cluster {PeerHeaders.Hex(log.Identity.ClusterId)}, "
                 + $"log up to index {log.LastIndex}";
             return values.Incomplete.Count > 0 ? new(CheckGrade.Warning, what, $"{text}; {values.Incomplete.Min} is missing or too short, so some values are lost here")
