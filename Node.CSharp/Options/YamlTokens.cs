@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using System.IO;
-using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Tokens;
 
@@ -26,7 +25,7 @@ internal sealed class YamlTokens(TextReader text, YamlBlocks blocks) : IScanner
     public static Parser ParserOf(string text)
     {
         var blocks = new YamlBlocks();
-        return new Parser(new YamlTokens(new StringReader(string.Concat(blocks.Mend(Regex.Split(text, @"(?<=[\r\n])")))), blocks));
+        return new Parser(new YamlTokens(new LineReader(new StringReader(text), blocks.Mend), blocks));
     }
 
     /// <summary>The parser calls this twice after a value with an anchor inside braces, where YamlDotNet's scanner skips the comma.</summary>

@@ -3,6 +3,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using Kv.Node.Options;
 using Newtonsoft.Json;
 
 namespace Kv.Formats;

@@ -5,7 +5,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Text;
 
-namespace Kv.Formats;
+namespace Kv.Node.Options;
 
 /// <param name="text">The text.</param>
 /// <param name="change">Turns the lines, which include their line breaks, into the text for the parser.</param>
