@@ -15,14 +15,15 @@ namespace Kv.Node.Hosting;
 /// <summary>An HTTP/1.1 server with a single connection from this process.</summary>
 internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListener, IHttpApplication<HttpContext>
 {
-    private readonly (ConnectionContext Server, Stream Client) _ends = Connect();
+    private readonly (ConnectionContext Server, Stream Client) _ends;
     private readonly CancellationTokenSource _unbound = new();
     private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly RequestDelegate _serve;
     private readonly Queue<(string Path, string Body)> _calls;
     private bool _isAccepted;
 
-    private LocalHttp(RequestDelegate serve, (string Path, string Body)[] calls) => (_serve, _calls) = (serve, new(calls));
+    private LocalHttp(RequestDelegate serve, bool usesEpoll, (string Path, string Body)[] calls) =>
+        (_serve, _ends, _calls) = (serve, Connect(usesEpoll), new(calls));
 
     EndPoint IConnectionListener.EndPoint { get; } = new IPEndPoint(IPAddress.Loopback, 0);
 
@@ -31,9 +32,9 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
 
     /// <summary>Posts JSON bodies one after the other. Completes when all responses have arrived, and ignores them.</summary>
     /// <param name="options">Settings with the client API's services and one address, which is not opened.</param>
-    public static async Task CallAsync(KestrelServerOptions options, params (string Path, string Body)[] calls)
+    public static async Task CallAsync(KestrelServerOptions options, bool usesEpoll, params (string Path, string Body)[] calls)
     {
-        var local = new LocalHttp(options.ApplicationServices.GetRequiredService<ClientHttp>().HandleAsync, calls);
+        var local = new LocalHttp(options.ApplicationServices.GetRequiredService<ClientHttp>().HandleAsync, usesEpoll, calls);
         await using var client = local._ends.Client;
         using var server = new KestrelServer(Microsoft.Extensions.Options.Options.Create(options), local, NullLoggerFactory.Instance);
         await server.StartAsync(local, CancellationToken.None);
@@ -82,10 +83,9 @@ internal sealed class LocalHttp : IConnectionListenerFactory, IConnectionListene
         }
     }
 
-    /// <summary>On Linux, uses sockets, so that the code of <see cref="EpollConnection"/> is warmed up too.</summary>
-    private static (ConnectionContext, Stream) Connect()
+    private static (ConnectionContext, Stream) Connect(bool usesEpoll)
     {
-        if (OperatingSystem.IsLinux())
+        if (usesEpoll && OperatingSystem.IsLinux())
         {
             var (server, client) = SocketPair.Open();
             var connection = new EpollConnection(server, new SocketTransportOptions(), new TransportMemoryPool());

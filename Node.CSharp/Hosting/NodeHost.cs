@@ -41,7 +41,7 @@ internal static class NodeHost
     {
         var warmUp = WarmUp.IsNative || Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
             ? Task.FromResult(Task.CompletedTask)
-            : Task.Run(() => WarmUp.RunAsync(new NodeMetrics()));
+            : Task.Run(() => WarmUp.RunAsync(new NodeMetrics(), OperatingSystem.IsLinux()));
         using var loggers = LoggerFactory.Create(logging => logging.AddNodeLog(loaded.Options));
         var logger = loggers.CreateLogger("Kv.Node");
         foreach (var warning in loaded.Warnings)

@@ -28,8 +28,9 @@ internal static class WarmUp
     public static bool IsNative => !RuntimeFeature.IsDynamicCodeSupported;
 
     /// <summary>Completes when later calls are fast.</summary>
+    /// <param name="usesEpoll">True on Linux, whose sockets have code of their own to warm up.</param>
     /// <returns>A task that completes when the temporary member has stopped.</returns>
-    public static async Task<Task> RunAsync(NodeMetrics metrics)
+    public static async Task<Task> RunAsync(NodeMetrics metrics, bool usesEpoll)
     {
         // Make the calls children of an activity that is not recorded, so that they are not traced.
         using var untraced = new Activity("warm-up").Start();
@@ -74,7 +75,7 @@ internal static class WarmUp
         {
             var kestrel = new KestrelServerOptions { ApplicationServices = services };
             kestrel.ListenClients(options, tls: null, NullLogger.Instance);
-            return LocalHttp.CallAsync(kestrel, calls);
+            return LocalHttp.CallAsync(kestrel, usesEpoll, calls);
         }
 
         // The node does not wait for these calls, which are rare and never needed right after a start.
@@ -85,6 +86,11 @@ internal static class WarmUp
             await AskAsync(engine, network, metrics);
             // An overloaded machine suspends the process again and again, and a call then waits to see if its client has left.
             clock.Skip(TimeSpan.FromSeconds(1));
+            if (!engine.Store.IsResuming)
+            {
+                throw new InvalidOperationException("the engine did not notice the suspension in the warm-up");
+            }
+
             await PostAsync(JsonPut);
         }
 

@@ -10,11 +10,13 @@ namespace Kv.Node.Tests.Bootstrap;
 /// <summary>Tests the warm-up calls that a node makes during its start.</summary>
 public sealed class WarmUpTests
 {
-    [Fact]
-    public async Task Calls_of_each_usual_kind_succeed()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Calls_of_each_usual_kind_succeed(bool usesEpoll)
     {
         var metrics = new NodeMetrics();
-        var stopped = await WarmUp.RunAsync(metrics).WaitAsync(Eventually.Patience);
+        var stopped = await WarmUp.RunAsync(metrics, usesEpoll).WaitAsync(Eventually.Patience);
         await stopped.WaitAsync(Eventually.Patience);
         // Put and Range are also called over JSON.
         (string, string, int)[] expected =
