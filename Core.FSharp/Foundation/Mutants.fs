@@ -92,6 +92,8 @@ type Mutant =
     | NameBeforeValues = 42
     /// Values leave the memory while their copies are still being written.
     | DropUnwrittenValues = 43
+    /// A leader sends entries from its files that were replaced later.
+    | SendReplacedEntries = 44
 
 [<AbstractClass; Sealed>]
 type Mutants private () =
