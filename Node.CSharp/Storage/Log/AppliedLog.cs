@@ -54,8 +54,16 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
     /// <summary>Returns the disk space used by the segments with the entries from an index on.</summary>
     public long BytesFrom(ulong first) => FilesFrom(first, out _).Sum(path =>
     {
-        using var file = disk.OpenRead(path);
-        return file.Length;
+        try
+        {
+            using var file = disk.OpenRead(path);
+            return file.Length;
+        }
+        catch (DiskFailureException) when (!disk.Exists(path))
+        {
+            // The log deletes and reuses released segments in the background.
+            return 0;
+        }
     });
 
     /// <summary>False if the entries from an index on take more disk space than is left.</summary>
