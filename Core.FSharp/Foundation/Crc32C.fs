@@ -5,7 +5,8 @@ namespace Kv.Core
 open System
 open System.Buffers.Binary
 open System.Numerics
-open System.Runtime.CompilerServices
+open System.Runtime.InteropServices
+open System.Runtime.Intrinsics.X86
 
 /// Arithmetic with polynomials over GF(2), modulo that of CRC-32C. The highest bit is the coefficient of x^0.
 [<RequireQualifiedAccess>]
@@ -60,12 +61,19 @@ module private Polynomial =
 /// The checksum of all files, which etcd also uses to compare members.
 [<AbstractClass; Sealed>]
 type Crc32C private () =
-    /// Extends the checksum `crc` (0: no previous bytes). Always optimized: at startup, the whole log is read
-    /// before the runtime would recompile this method with optimizations.
-    [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
+    /// Extends the checksum `crc` (0: no previous bytes).
     static member Append(crc: uint32, bytes: ReadOnlySpan<byte>) : uint32 =
         let mutable register = ~~~crc
         let mutable at = 0
+
+        // A start reads the whole log with precompiled code, in which the portable loop makes three calls per word.
+        if Sse42.X64.IsSupported then
+            let words = MemoryMarshal.Cast<byte, uint64> bytes
+
+            for i in 0 .. words.Length - 1 do
+                register <- uint32 (Sse42.X64.Crc32(uint64 register, words[i]))
+
+            at <- 8 * words.Length
 
         while bytes.Length - at >= 8 do
             let word = BinaryPrimitives.ReadUInt64LittleEndian(bytes.Slice at)

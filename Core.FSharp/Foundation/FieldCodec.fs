@@ -118,35 +118,42 @@ type FieldWriter(capacity: int) =
 /// decoders need to check only once, at the end.
 [<Struct; NoEquality; NoComparison>]
 type FieldReader =
-    val private memory: ReadOnlyMemory<byte>
+    // An array, because getting the span of a memory costs more than reading a number.
+    val private bytes: byte[]
+    val private start: int
+    val private stop: int
     val mutable private position: int
     val mutable private failed: bool
 
-    new(memory) =
+    new(memory: ReadOnlyMemory<byte>) =
+        let slice = KeySlice.Of memory
+
         {
-            memory = memory
-            position = 0
+            bytes = slice.Array
+            start = slice.Offset
+            stop = slice.Offset + slice.Length
+            position = slice.Offset
             failed = false
         }
 
     member this.IsFailed = this.failed
     /// Position of the next field.
-    member this.Position = this.position
-    member this.Left = this.memory.Length - this.position
+    member this.Position = this.position - this.start
+    member this.Left = this.stop - this.position
     /// True if all input was read without errors.
-    member this.IsComplete = not this.failed && this.position = this.memory.Length
+    member this.IsComplete = not this.failed && this.position = this.stop
 
     /// Marks the input as malformed.
     member this.Fail() : unit =
         this.failed <- true
-        this.position <- this.memory.Length
+        this.position <- this.stop
 
     member this.Byte() : byte =
         if this.Left < 1 then
             this.Fail()
             0uy
         else
-            let value = this.memory.Span[this.position]
+            let value = this.bytes[this.position]
             this.position <- this.position + 1
             value
 
@@ -168,7 +175,7 @@ type FieldReader =
             0u
         else
             let value =
-                BinaryPrimitives.ReadUInt32LittleEndian(this.memory.Span.Slice(this.position, 4))
+                BinaryPrimitives.ReadUInt32LittleEndian(ReadOnlySpan(this.bytes, this.position, 4))
 
             this.position <- this.position + 4
             value
@@ -179,32 +186,32 @@ type FieldReader =
             0UL<_>
         else
             let value =
-                BinaryPrimitives.ReadUInt64LittleEndian(this.memory.Span.Slice(this.position, 8))
+                BinaryPrimitives.ReadUInt64LittleEndian(ReadOnlySpan(this.bytes, this.position, 8))
 
             this.position <- this.position + 8
             LanguagePrimitives.UInt64WithMeasure value
 
     /// Accepts only the shortest encoding of a number of at most 64 bits.
     member this.Varint() : uint64<'unit> =
-        let span = this.memory.Span
+        let bytes = this.bytes
         let mutable at = this.position
         let mutable value = 0UL
         let mutable shift = 0
 
-        while at < span.Length && span[at] >= 0x80uy && shift < 63 do
-            value <- value ||| (uint64 (span[at] &&& 0x7Fuy) <<< shift)
+        while at < this.stop && bytes[at] >= 0x80uy && shift < 63 do
+            value <- value ||| (uint64 (bytes[at] &&& 0x7Fuy) <<< shift)
             shift <- shift + 7
             at <- at + 1
 
         if
-            at >= span.Length
-            || (shift = 63 && span[at] > 1uy)
-            || (shift > 0 && span[at] = 0uy)
+            at >= this.stop
+            || (shift = 63 && bytes[at] > 1uy)
+            || (shift > 0 && bytes[at] = 0uy)
         then
             this.Fail()
             value <- 0UL
         else
-            value <- value ||| (uint64 span[at] <<< shift)
+            value <- value ||| (uint64 bytes[at] <<< shift)
             this.position <- at + 1
 
         LanguagePrimitives.UInt64WithMeasure<'unit> value
@@ -224,14 +231,14 @@ type FieldReader =
     /// A slice of the input.
     member this.Bytes() : ReadOnlyMemory<byte> =
         let length = this.Count 1
-        let bytes = this.memory.Slice(this.position, length)
+        let bytes = ReadOnlyMemory(this.bytes, this.position, length)
         this.position <- this.position + length
         bytes
 
     /// All remaining input.
     member this.Rest() : ReadOnlyMemory<byte> =
-        let bytes = this.memory.Slice this.position
-        this.position <- this.memory.Length
+        let bytes = ReadOnlyMemory(this.bytes, this.position, this.Left)
+        this.position <- this.stop
         bytes
 
     member this.Text() : string =
