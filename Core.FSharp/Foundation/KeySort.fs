@@ -24,13 +24,22 @@ module internal KeySort =
 
             part
 
+    /// The length of the prefix that all keys share.
+    let private sharedBytes (keys: List<KeySlice>) : int =
+        let mutable length = if keys.Count = 0 then 0 else keys[0].Length
+
+        for i in 1 .. keys.Count - 1 do
+            length <- keys[0].Span.Slice(0, length).CommonPrefixLength keys[i].Span
+
+        length
+
     /// The positions of the keys in ascending order of the keys. Equal keys keep their order.
     let order (keys: List<KeySlice>) : int[] =
         let positions = Array.init keys.Count id
         let parts = Array.zeroCreate<uint64> keys.Count
         // Runs of positions whose keys are equal up to a depth.
         let runs = Stack<struct (int * int * int)>()
-        runs.Push(struct (0, keys.Count, 0))
+        runs.Push(struct (0, keys.Count, sharedBytes keys))
 
         while runs.Count > 0 do
             let struct (first, stop, depth) = runs.Pop()

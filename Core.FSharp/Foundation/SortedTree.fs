@@ -128,6 +128,13 @@ type internal SortedTree<'Probe, 'Key, 'Item, 'Order
                 .Update<PutEdit<'Item>>(this.root, token, probe, &edit)
         )
 
+    member this.Merge
+        (token: EditToken, changes: ITreeChanges<'Probe, 'Item>)
+        : SortedTree<'Probe, 'Key, 'Item, 'Order> =
+        SortedTree<'Probe, 'Key, 'Item, 'Order>(
+            TreeMerge<'Probe, 'Key, 'Item, 'Order>(token, changes).Into this.root
+        )
+
     member this.Remove(token: EditToken, probe: 'Probe) : SortedTree<'Probe, 'Key, 'Item, 'Order> =
         let mutable item = Unchecked.defaultof<'Item>
 

@@ -69,6 +69,11 @@ type internal SortedTree<'Probe, 'Key, 'Item, 'Order
     member Put:
         token: EditToken * probe: 'Probe * item: 'Item -> SortedTree<'Probe, 'Key, 'Item, 'Order>
 
+    /// Inserts or replaces many items, faster than `Update` for each.
+    member Merge:
+        token: EditToken * changes: ITreeChanges<'Probe, 'Item> ->
+            SortedTree<'Probe, 'Key, 'Item, 'Order>
+
     /// Removes the item with the probe's key, if there is one.
     member Remove: token: EditToken * probe: 'Probe -> SortedTree<'Probe, 'Key, 'Item, 'Order>
 

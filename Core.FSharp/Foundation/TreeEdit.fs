@@ -20,7 +20,7 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
     static member LeafOf(token: EditToken, items: 'Item[], start: int, count: int) =
         TreeLeaf<'Key, 'Item>(
             token,
-            Array.sub items start count,
+            TreeNode.slice items start count,
             count,
             TreeSearch<'Probe, 'Key, 'Item, 'Order>.WeightOf(items, start, count)
         )
@@ -42,7 +42,7 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
 
     /// Position of the probe's item, or where to insert it. Tries the right edge first, for trees that grow
     /// there.
-    static member private PlaceInLeaf(leaf: TreeLeaf<'Key, 'Item>, probe: 'Probe, isEdge: bool) =
+    static member PlaceInLeaf(leaf: TreeLeaf<'Key, 'Item>, probe: 'Probe, isEdge: bool) =
         let isAfterLast =
             isEdge
             && Unchecked.defaultof<'Order>.CompareItem(probe, leaf.Items[leaf.Length - 1]) > 0
@@ -52,9 +52,7 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
         else
             TreeSearch<'Probe, 'Key, 'Item, 'Order>.FindInLeaf(leaf, probe)
 
-    static member private PlaceInBranch
-        (branch: TreeBranch<'Key, 'Item>, probe: 'Probe, isEdge: bool)
-        =
+    static member PlaceInBranch(branch: TreeBranch<'Key, 'Item>, probe: 'Probe, isEdge: bool) =
         let last = branch.Length - 1
 
         if
@@ -140,7 +138,7 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
                 .SplitLeaf(leaf, token, ~~~at, edit.Insert(), isEdge, &sibling)
 
     /// The first key of a node that was just split off.
-    static member private FirstKey(node: TreeNode<'Key, 'Item>) : 'Key =
+    static member FirstKey(node: TreeNode<'Key, 'Item>) : 'Key =
         match node with
         | :? TreeLeaf<'Key, 'Item> as leaf -> Unchecked.defaultof<'Order>.KeyOf(leaf.Items[0])
         | _ -> (node :?> TreeBranch<'Key, 'Item>).Keys[0]

@@ -90,6 +90,12 @@ module internal TreeNode =
         Array.Copy(source, target, length)
         target
 
+    /// Like `Array.sub`, which copies short arrays item by item.
+    let slice (source: 'T[]) (start: int) (count: int) : 'T[] =
+        let target = Array.zeroCreate<'T> count
+        Array.Copy(source, start, target, 0, count)
+        target
+
     let inline isOwned (node: TreeNode<'Key, 'Item>) (token: EditToken) =
         not (isNull token) && Object.ReferenceEquals(node.Owner, token)
 
@@ -173,8 +179,8 @@ module internal TreeNode =
         =
         TreeBranch(
             token,
-            Array.sub keys start count,
-            Array.sub children start count,
+            slice keys start count,
+            slice children start count,
             count,
             weightOf children start count
         )

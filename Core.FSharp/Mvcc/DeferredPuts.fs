@@ -7,11 +7,19 @@ open System.Collections.Generic
 open System.Runtime.CompilerServices
 open Kv.Core
 
+/// `rowCount` is that of the store.
 [<Sealed; AllowNullLiteral>]
-type internal DeferredPuts() =
+type internal DeferredPuts(rowCount: int) =
     /// Number of puts that are prefetched together.
     [<Literal>]
     static let GroupSize = 64
+
+    /// Only a start has batches with more puts, and they usually reach the maximum.
+    [<Literal>]
+    static let GrownMax = 262_144
+
+    // Each put needs about as much memory as two small rows.
+    let countMax = max 4_096 (rowCount / 8)
 
     // As objects, the requests would have to be moved by the garbage collector.
     let keys = List<KeySlice>()
@@ -31,13 +39,19 @@ type internal DeferredPuts() =
                | Operation.Put put -> DeferredPuts.Accepts put
                | _ -> false)
 
-    /// True if further puts would need too much memory next to a store with this many rows. Each needs about as
-    /// much as two small rows.
-    member _.IsFull(rowCount: int) : bool = keys.Count >= max 4_096 (rowCount / 8)
+    /// True if further puts would need too much memory.
+    member _.IsFull: bool = keys.Count >= countMax
 
     member _.Add(request: PutRequest, at: RevisionKey) : unit =
+        if keys.Count = GrownMax then
+            // The last transaction may exceed the maximum.
+            rest.Capacity <- keys.EnsureCapacity(countMax + 4_096)
+
         keys.Add(KeySlice.Of request.Key)
         rest.Add(struct (request.Value, at))
+
+    static member private GroupAt(all: int[], start: int) : ReadOnlySpan<int> =
+        ReadOnlySpan(all, start, min GroupSize (all.Length - start))
 
     /// Lets the processor wait for many cache misses at once. The result only keeps the compiler from removing
     /// the reads.
@@ -67,36 +81,56 @@ type internal DeferredPuts() =
 
         sum
 
-    /// Calls `write` for all puts in key order, then `record` with its results in revision order.
-    member this.Run
-        (write: Func<PutRequest, RevisionKey, RowRef>, record: Action<RevisionKey, RowRef>)
-        : unit =
+    /// Returns the trees with all puts. `write` creates the row for a key, a value, a position, and the row that it
+    /// replaces (null if none).
+    member this.MergeInto
+        (
+            token: EditToken,
+            keyTree: KeyTree,
+            history: HistoryTree,
+            write: Func<KeySlice, ReadOnlyMemory<byte>, RevisionKey, Row, RowRef>
+        ) : struct (KeyTree * HistoryTree) =
         let order = KeySort.order keys
         // In key order: after stores all over the array, each garbage collection would scan all of it.
         let rows = Array.zeroCreate<RowRef> order.Length
         let ranks = Array.zeroCreate<int> order.Length
 
-        for i in 0 .. order.Length - 1 do
-            if i % GroupSize = 0 then
-                this.Prefetch(ReadOnlySpan(order, i, min GroupSize (order.Length - i)))
-                |> ignore
+        for rank in 0 .. order.Length - 1 do
+            ranks[order[rank]] <- rank
 
-            let key = keys[order[i]]
-            let struct (value, at) = rest[order[i]]
+        let put (rank: int) (previous: Row) =
+            let struct (value, at) = rest[order[rank]]
+            rows[rank] <- write.Invoke(keys[order[rank]], value, at, previous)
+            rows[rank]
 
-            let request =
-                PutRequest(ReadOnlyMemory(key.Array, key.Offset, key.Length), value, 0L)
+        let byKey = {
+            new ITreeChanges<KeySlice, KeyEntry> with
+                member _.Count = order.Length
+                member _.Insert rank = KeyEntry(put rank null)
 
-            rows[i] <- write.Invoke(request, at)
-            ranks[order[i]] <- i
+                member _.Replace(rank, entry) =
+                    Versions.append token (put rank ((Versions.newest entry).ReadLive())) entry
 
-        for i in 0 .. ranks.Length - 1 do
-            if i % GroupSize = 0 then
-                DeferredPuts.Prefetch(
-                    rows,
-                    ReadOnlySpan(ranks, i, min GroupSize (ranks.Length - i))
-                )
-                |> ignore
+                member _.Probe rank =
+                    if rank % GroupSize = 0 then
+                        this.Prefetch(DeferredPuts.GroupAt(order, rank)) |> ignore
 
-            let struct (_, at) = rest[i]
-            record.Invoke(at, rows[ranks[i]])
+                    keys[order[rank]]
+        }
+
+        let byRevision = {
+            new ITreeChanges<RevisionKey, RowRef> with
+                member _.Count = ranks.Length
+                member _.Insert i = rows[ranks[i]]
+                member _.Replace(i, _) = rows[ranks[i]]
+
+                member _.Probe i =
+                    if i % GroupSize = 0 then
+                        DeferredPuts.Prefetch(rows, DeferredPuts.GroupAt(ranks, i)) |> ignore
+
+                    let struct (_, at) = rest[i]
+                    at
+        }
+
+        let merged = keyTree.Merge(token, byKey)
+        struct (merged, history.Merge(token, byRevision))

@@ -105,12 +105,6 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
         if not (isNull previous) then
             liveBytes <- liveBytes - RowBytes.size previous
 
-    let write (request: PutRequest) (at: RevisionKey) : PutEdit =
-        let mutable edit = PutEdit(KeySlice.Of request.Key, request, at, token, pages)
-        keys <- keys.Update<PutEdit>(token, edit.Key, &edit)
-        count edit.Written edit.Previous
-        edit
-
     /// The revision that operations see and report: the committed one, plus one after a change.
     member _.VisibleRevision = if changes > 0L then revision + 1L else revision
 
@@ -120,7 +114,11 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     /// keeps the value or lease of a key that does not exist, the new row has none; callers must check for
     /// this.
     member _.Put(request: PutRequest, previous: byref<Row>) : Row =
-        let edit = write request (nextPosition ())
+        let mutable edit =
+            PutEdit(KeySlice.Of request.Key, request, nextPosition (), token, pages)
+
+        keys <- keys.Update<PutEdit>(token, edit.Key, &edit)
+        count edit.Written edit.Previous
         record edit.At edit.Packed
         previous <- edit.Previous
         edit.Written
@@ -129,24 +127,32 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     /// another way.
     member _.Defer(request: PutRequest) : unit =
         if isNull deferred then
-            deferred <- DeferredPuts()
+            deferred <- DeferredPuts history.Weight
 
         deferred.Add(request, nextPosition ())
 
     member _.HasDeferred = not (isNull deferred)
-    member this.NeedsFlush = this.HasDeferred && deferred.IsFull history.Weight
+    member this.NeedsFlush = this.HasDeferred && deferred.IsFull
 
     /// Writes the deferred puts, and calls `onReplaced` with each row that one of them replaces.
     member _.Flush(onReplaced: Row -> unit) : unit =
-        let put request at =
-            let edit = write request at
+        let scratch = Row.Tombstone(KeySlice [||], 0L, 0L)
 
-            if not (isNull edit.Previous) then
-                onReplaced edit.Previous
+        let write key value (at: RevisionKey) (previous: Row) =
+            let row =
+                if isNull previous then
+                    scratch.Reuse(key, value, at.Main, at.Main, at.Sub, 1L, 0L)
+                else
+                    onReplaced previous
+                    let version = previous.Version + 1L
+                    scratch.Reuse(key, value, previous.CreateRevision, at.Main, at.Sub, version, 0L)
 
-            edit.Packed
+            count row previous
+            pages.Add row
 
-        deferred.Run(put, record)
+        let struct (newKeys, newHistory) = deferred.MergeInto(token, keys, history, write)
+        keys <- newKeys
+        history <- newHistory
         deferred <- null
 
     /// Deletes a live key, given its newest row.

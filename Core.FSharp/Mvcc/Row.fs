@@ -104,7 +104,7 @@ type Row =
     static member internal Tombstone(key: KeySlice, modRevision: Revision, subRevision: int64) =
         Row(key, ReadOnlyMemory<byte>.Empty, 0L, modRevision, subRevision, 0L, 0L)
 
-    /// Turns this object into another row, so nothing else may refer to it. Reading a snapshot uses one object
+    /// Turns this object into another row, so nothing else may refer to it. Bulk writes use one object
     /// for most rows: with garbage between them, the collector would move all pages and nodes twice.
     member internal this.Reuse
         (

@@ -154,6 +154,51 @@ let ``random edits under tokens equal SortedDictionary and leave old roots alone
         same expected old
         allFound expected old
 
+/// Adds `amount` to the value of each key, once for each time that it occurs.
+let private additions (keys: int[]) (amount: int) = {
+    new ITreeChanges<int, Pair> with
+        member _.Count = keys.Length
+        member _.Probe i = keys[i]
+        member _.Insert i = Pair(keys[i], amount)
+        member _.Replace(i, existing) = Pair(keys[i], existing.Value + amount)
+}
+
+[<Property(MaxTest = 60)>]
+let ``merges between other edits equal SortedDictionary and leave old roots alone`` (seed: int) =
+    let random = Random seed
+    let range = [| 20; 2_000; 200_000 |][random.Next 3]
+    let model = SortedDictionary<int, int>()
+    let mutable tree = PairTree.Empty
+    let kept = List<struct (PairTree * SortedDictionary<int, int>)>()
+
+    for _ in 1..6 do
+        let token = EditToken()
+
+        for _ in 1 .. random.Next(1, 3) do
+            // All over the tree, in one place, or after the last key.
+            let low, width =
+                match random.Next 3 with
+                | 0 -> 0, range
+                | 1 -> random.Next range, 1 + range / 100
+                | _ -> Seq.fold max 0 model.Keys, range
+
+            let count = random.Next([| 4; 100; 3_000 |][random.Next 3])
+            let keys = Array.init count (fun _ -> low + random.Next width) |> Array.sort
+            let amount = random.Next(1, 3)
+            tree <- tree.Merge(token, additions keys amount)
+
+            for key in keys do
+                model[key] <- model.GetValueOrDefault key + amount
+
+            for _ in 1 .. random.Next 200 do
+                tree <- edit random range 80 token tree model
+
+        kept.Add(struct (tree, SortedDictionary<int, int>(model)))
+
+    for struct (old, expected) in kept do
+        same expected old
+        allFound expected old
+
 [<Property(MaxTest = 40)>]
 let ``find, floor, ceiling, rank and scans equal the model`` (seed: int) =
     let random = Random seed
