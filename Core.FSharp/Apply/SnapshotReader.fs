@@ -26,7 +26,7 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
     let mutable auth: AuthBlockReader = null
     let mutable result: StoreState = null
     let mutable isFailed = false
-    let mutable both = RevisionSort.InTurn
+    let mutable fork = Forks.inTurn ()
     // The kind of the last block, and the number of the next.
     let mutable kind = 0uy
     let mutable number = 0UL
@@ -126,7 +126,7 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
         then
             reader.Fail()
 
-        builder <- SpaceBuilder(revision, compacted, hasLease)
+        builder <- SpaceBuilder(revision, compacted, hasLease, fork)
 
         data <- {
             ClusterId = clusterId
@@ -314,7 +314,7 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
         then
             let v2State = finishV2 ()
 
-            match builder.Build both with
+            match builder.Build() with
             | ValueSome space when not (isNull v2State) ->
                 let entries =
                     Array.init leases.Count (fun i ->
@@ -369,9 +369,9 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
     new(values) = SnapshotReader(values, null, null)
     new() = SnapshotReader(null, null, null)
 
-    /// Runs two independent actions and waits for them. A host may run them in parallel.
-    member _.Both
-        with set (value: Action<Action, Action>) = both <- value
+    /// Shares the work with another thread. Set it before the first block.
+    member _.Fork
+        with set (value: Fork) = fork <- value
 
     /// Reads the next block. Returns false if it is malformed or out of order; all later calls then also
     /// fail. Keeps no reference to `block`.

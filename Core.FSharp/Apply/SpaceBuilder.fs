@@ -4,17 +4,37 @@ namespace Kv.Core.Apply
 
 open System
 open System.Collections.Generic
+open System.Runtime.InteropServices
 open Kv.Core
 open Kv.Core.Mvcc
 
+type private KeyTreeBuilder = TreeBuilder<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>
+
+/// The part of the work that may run on another thread.
+[<RequireQualifiedAccess>]
+module private Indexing =
+    let into (keys: KeyTreeBuilder) (history: RevisionSort) =
+        Action<List<KeyEntry>>(fun entries ->
+            let rows = List<RowRef>()
+
+            for entry in CollectionsMarshal.AsSpan entries do
+                keys.Add entry
+                rows.Clear()
+                Versions.copyTo rows Int32.MaxValue 0 entry
+
+                for i in 0 .. rows.Count - 1 do
+                    history.Add rows[i])
+
 /// Collects the rows of a snapshot and builds the key space from them.
 [<Sealed>]
-type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: LeaseId -> bool) =
+type internal SpaceBuilder
+    (revision: Revision, compacted: Revision, hasLease: LeaseId -> bool, fork: Fork) =
     let pages = PageWriter Pages.Empty
     // In key order, each row may refer to another file than the previous one.
     let pagesByFile = Dictionary<IValueFile, PageWriter>(HashIdentity.Reference)
-    let keys = TreeBuilder<KeySlice, KeyBytes, KeyEntry, KeyEntryOrder>()
+    let keys = KeyTreeBuilder()
     let history = RevisionSort revision
+    let closed = Pipeline<KeyEntry>(fork, Indexing.into keys history)
     let attached = Dictionary<LeaseId, List<KeyBytes>>()
     // The versions of the current key. Of the newest one: its lease, and its size unless it is a deletion.
     let versions = List<RowRef>()
@@ -47,7 +67,7 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
                 else
                     Versions.withRows first (versions.ToArray())
 
-            keys.Add entry
+            closed.Add entry
             liveBytes <- liveBytes + newestBytes
             let isAttached = lease <> 0L && hasLease lease
 
@@ -81,9 +101,7 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
         writer
 
     let push (row: Row) =
-        let packed = (pagesFor row.Place).Add row
-        versions.Add packed
-        history.Add packed
+        versions.Add((pagesFor row.Place).Add row)
         lease <- row.Lease
         newestBytes <- if row.IsTombstone then 0L else RowBytes.size row
         count <- count + 1
@@ -116,6 +134,7 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
 
     /// The keys that are complete so far. Do not use the builder afterwards.
     member _.BreakOff() : PartialSnapshot =
+        closed.Drain()
         PartialSnapshot.Of(revision, KeyTree.Build keys)
 
     /// The keys of a lease, in order.
@@ -128,14 +147,15 @@ type internal SpaceBuilder(revision: Revision, compacted: Revision, hasLease: Le
             LeaseKeyTree.Empty
 
     /// The key space with all rows; no value if the rows are inconsistent.
-    member _.Build(both: Action<Action, Action>) : Keyspace voption =
+    member _.Build() : Keyspace voption =
         if not (close ()) then
             ValueNone
         else
+            closed.Drain()
             let inMemory = pages.Seal()
             let onDisk = [ for writer in pagesByFile.Values -> writer.Seal() ]
 
-            history.Build both
+            history.Build fork
             |> ValueOption.map (fun history -> {
                 Keys = KeyTree.Build keys
                 History = history

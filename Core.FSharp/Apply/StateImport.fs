@@ -90,10 +90,7 @@ type StateImport() =
             isFitting <- addKey builder first stop
             first <- stop
 
-        if isFitting then
-            builder.Build RevisionSort.InTurn
-        else
-            ValueNone
+        if isFitting then builder.Build() else ValueNone
 
     /// Largest revision that can be imported.
     static member RevisionMax: Revision = int64 Limits.countMax
@@ -177,7 +174,7 @@ type StateImport() =
         let revision = this.Revision
         Array.Sort(rows, 0, count, byKey)
         suppliedLeases ()
-        let builder = SpaceBuilder(revision, compacted, hasLease)
+        let builder = SpaceBuilder(revision, compacted, hasLease, Forks.inTurn ())
 
         match buildSpace builder with
         | ValueNone -> null

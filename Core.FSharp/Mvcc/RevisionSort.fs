@@ -5,7 +5,6 @@ namespace Kv.Core.Mvcc
 open System
 open System.Collections.Generic
 open System.Numerics
-open System.Runtime.CompilerServices
 open Kv.Core
 
 /// A row with its position. Sorting needs no access to its page, which would be a cache miss, and the garbage
@@ -61,7 +60,6 @@ type private RadixSort() =
     let mutable spare = Array.Empty<SortItem>()
 
     /// Sorts the items by one digit of their positions; stable.
-    [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
     member private _.ByDigit(count: int, shift: int) : unit =
         let source, target = items, spare
         Array.Clear places
@@ -127,7 +125,6 @@ type internal RevisionSort(last: Revision) =
         (Array.distinctBy (fun (row: RowRef) -> row.SubRevision) rows).Length = rows.Length
 
     /// Adds sorted items to the history. Returns false if two have the same position.
-    [<MethodImpl(MethodImplOptions.AggressiveOptimization)>]
     member private _.Append(history: HistoryBuilder, items: SortItem[], count: int) : bool =
         let mutable start = 0
         let mutable isAscending = true
@@ -175,23 +172,14 @@ type internal RevisionSort(last: Revision) =
 
         if isAscending then ValueSome history else ValueNone
 
-    /// Runs two actions on the calling thread.
-    static member InTurn =
-        Action<Action, Action>(fun first second ->
-            first.Invoke()
-            second.Invoke())
-
-    /// The history; no value if two rows have the same position. `both` runs the sorting of its two halves.
-    /// Call it only once.
-    member this.Build(both: Action<Action, Action>) : HistoryTree voption =
+    /// The history; no value if two rows have the same position. Call it only once.
+    member this.Build(fork: Fork) : HistoryTree voption =
         let sums = ranges |> Array.scan (fun sum range -> sum + range.Count) 0
         let middle = sums |> Array.findIndex (fun before -> before >= Array.last sums / 2)
         let halves = [| ValueNone; ValueNone |]
-
-        both.Invoke(
-            Action(fun () -> halves[0] <- this.Sort(0, middle)),
-            Action(fun () -> halves[1] <- this.Sort(middle, ranges.Length))
-        )
+        let join = fork.Invoke(Action(fun () -> halves[0] <- this.Sort(0, middle)))
+        halves[1] <- this.Sort(middle, ranges.Length)
+        join.Invoke()
 
         match halves with
         | [| ValueSome older; ValueSome newer |] ->

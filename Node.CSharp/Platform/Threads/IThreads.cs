@@ -20,6 +20,9 @@ internal interface IThreads
     /// <param name="first">May throw; the exception is passed to the caller.</param>
     /// <param name="second">Must only throw on fatal errors.</param>
     void Both(Action first, Action second);
+
+    /// <inheritdoc cref="Core.Fork"/>
+    Action Fork(Action work) => work;
 }
 
 /// <summary>Recurring work.</summary>

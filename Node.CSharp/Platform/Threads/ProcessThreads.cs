@@ -25,16 +25,18 @@ internal sealed class ProcessThreads : IThreads
 
     public Task<T> ReadAsync<T>(Func<T> read) => _readers.Value.RunAsync(read, CancellationToken.None);
 
+    public Action Fork(Action work) => Task.Run(work).GetAwaiter().GetResult;
+
     public void Both(Action first, Action second)
     {
-        var other = Task.Run(second);
+        var join = Fork(second);
         try
         {
             first();
         }
         finally
         {
-            other.GetAwaiter().GetResult();
+            join();
         }
     }
 }

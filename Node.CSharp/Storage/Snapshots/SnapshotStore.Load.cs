@@ -91,7 +91,7 @@ internal sealed partial class SnapshotStore
         var reader = new SnapshotReader(values);
         if (threads is not null)
         {
-            reader.Both = threads.Both;
+            reader.Fork = threads.Fork;
         }
 
         var decoder = new SnapshotDecoder(clusterId, reader.ReadBlock);

@@ -169,3 +169,27 @@ let ``changed bytes are refused or are another state, and never an exception`` (
     // Every accepted state is valid: it can be written and read again.
     if not (isNull loaded) then
         same loaded (Snapshot.read (Snapshot.blocks loaded))
+
+[<Theory>]
+[<InlineData(false)>]
+[<InlineData(true)>]
+let ``a large snapshot gives the same state with one thread and with two`` (hasThread: bool) =
+    let store = TestStore()
+    let random = Random 7
+
+    for i in 1..40_000 do
+        store.Get<PutReply>(Command.Put(Ask.leased (string (random.Next 50_000)) (string i) 0L))
+        |> ignore
+
+    let reader = SnapshotReader()
+
+    if hasThread then
+        reader.Fork <-
+            Fork(fun work ->
+                let task = Threading.Tasks.Task.Run work
+                Action(fun () -> task.Wait()))
+
+    for block in Snapshot.blocks store.State do
+        Assert.True(reader.ReadBlock(ReadOnlyMemory block))
+
+    same store.State (reader.Complete())

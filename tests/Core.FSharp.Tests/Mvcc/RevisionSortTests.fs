@@ -5,6 +5,7 @@ open System
 open System.Threading.Tasks
 open FsCheck.Xunit
 open Xunit
+open Kv.Core
 open Kv.Core.Mvcc
 
 let private row (main: int64) (sub: int64) =
@@ -17,7 +18,11 @@ let private sorted (places: (int64 * int64)[]) =
     for main, sub in places do
         sort.Add(pages.Add(row main sub))
 
-    sort.Build(Action<Action, Action>(fun first second -> Parallel.Invoke(first, second)))
+    sort.Build(
+        Fork(fun work ->
+            let task = Task.Run work
+            Action(fun () -> task.Wait()))
+    )
     |> ValueOption.map (fun history -> [
         for row in history.ToArray() -> row.ModRevision, row.SubRevision
     ])
@@ -66,5 +71,5 @@ let ``keys may have any length`` () =
         let key = ReadOnlyMemory(Array.create length 1uy)
         sort.Add(pages.Add(Row(key, ReadOnlyMemory<byte>.Empty, 2L, 2L, sub, 1L, 0L, false)))
 
-    let rows = (sort.Build RevisionSort.InTurn).Value.ToArray()
+    let rows = (sort.Build(Forks.inTurn ())).Value.ToArray()
     Assert.Equal<int list>(lengths, [ for row in rows -> row.Read().Key.Length ])
