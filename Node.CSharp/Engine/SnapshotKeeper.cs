@@ -21,11 +21,9 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>Approximate ratio of a state's size in memory to its size in the log.</summary>
     private const int MemoryFactor = 2;
 
-    /// <summary>A start needs a few seconds to apply this many changes to a large store.</summary>
-    private const long ChangesMax = 300_000;
-
-    /// <summary>Snapshots that only shorten the start take at most this share of the time.</summary>
-    private const int TimeShare = 20;
+    /// <summary>Snapshots that only shorten the start: after how many changes one is due, and the largest share of the time that they
+    /// may take. A start needs 3 to 10 s to apply a million changes to a large store.</summary>
+    private static readonly (long Changes, double TimeShare) Relaxed = (300_000, 0.05), Urgent = (800_000, 0.25);
 
     /// <summary>Approximate speed of a snapshot.</summary>
     private const double BytesPerSecond = 200e6;
@@ -99,12 +97,14 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     {
         var logBytes = _applied.Bytes - _saved.Bytes;
         var isLong = state.AppliedIndex - _lastIndex >= node.Options.SnapshotCount || logBytes >= LogBytesMax;
-        var isSlow = _applied.Changes - _saved.Changes >= ChangesMax && node.Clock.GetElapsedTime(_last.At) >= TimeShare * _last.Took;
         return state.AppliedIndex == _appliedIndex
             && state.AppliedIndex > _lastIndex
-            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || isSlow || _isRequested)
+            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || ShortensStart(Relaxed) || ShortensStart(Urgent) || _isRequested)
             && (_failedAt == 0 || node.Clock.GetElapsedTime(_failedAt) >= RetryPause);
     }
+
+    private bool ShortensStart((long Changes, double TimeShare) rule) =>
+        _applied.Changes - _saved.Changes >= rule.Changes && rule.TimeShare * node.Clock.GetElapsedTime(_last.At) >= _last.Took;
 
     private void Run(StoreState state, (long Bytes, long Changes) saved)
     {

@@ -13,6 +13,8 @@ internal static class ManyKeys
 
     private const int SinglePuts = 300_000;
 
+    private const int SnapshotPuts = 800_000;
+
     private const int Clients = 500;
 
     /// <param name="millions">Number of writes.</param>
@@ -53,12 +55,13 @@ internal static class ManyKeys
                 throw new InvalidOperationException($"{put.Key.ToStringUtf8()} has another value");
             }
         });
+        await Measure("put until a snapshot is due", 0, SnapshotPuts, KeysPerRequest, 8, PutManyAsync);
         await table.RunAsync("wait for a snapshot", node, times => WhileReadingAsync(node, times, SnapshotAsync(node)));
         await table.RunAsync("kill and restart", node, _ => StepTable.RestartAsync(node));
         return 0;
     }
 
-    /// <summary>Waits for the snapshot that follows the changes which the start had to apply.</summary>
+    /// <summary>Waits for the first snapshot after the start.</summary>
     private static async Task<long> SnapshotAsync(Node node)
     {
         while (!node.Process!.Log.Contains("snapshot written", StringComparison.Ordinal))

@@ -40,8 +40,10 @@ public sealed class SnapshotKeeperTests
         Assert.Equal(isDue, _disk.Paths().Contains(PathOf((ulong)entries)));
     }
 
-    [Fact]
-    public async Task A_large_store_gets_a_snapshot_some_time_after_many_changes_even_if_no_write_follows()
+    [Theory]
+    [InlineData(300, 200)]
+    [InlineData(800, 40)]
+    public async Task A_large_store_gets_a_snapshot_some_time_after_many_changes_even_if_no_write_follows(int thousands, int seconds)
     {
         using var log = WalFixture.Create(_disk);
         var clock = new ManualClock();
@@ -49,7 +51,8 @@ public sealed class SnapshotKeeperTests
             TestNode.Context(clock: clock), Store(_disk), new LogWriter(log, new Mailbox(), send: null!, new NodeMetrics()), lastIndex: 0,
             lastBytes: 2_000_000_000);
         var batch = new AppliedBatch(State(0), State(1_000), [], []);
-        for (var i = 0; i < 300; i++)
+        clock.Advance(TimeSpan.FromSeconds(seconds - 1));
+        for (var i = 0; i < thousands; i++)
         {
             keeper.OnApplied(batch, bytes: 100_000);
         }
@@ -57,7 +60,7 @@ public sealed class SnapshotKeeperTests
         await keeper.FinishAsync();
         Assert.DoesNotContain(PathOf(1_000), _disk.Paths());
 
-        clock.Advance(TimeSpan.FromMinutes(5));
+        clock.Advance(TimeSpan.FromSeconds(2));
         // A state that was not applied here came from the leader, together with its snapshot.
         keeper.Consider(State(2_000));
         await keeper.FinishAsync();
