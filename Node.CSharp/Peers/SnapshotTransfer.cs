@@ -40,19 +40,15 @@ internal sealed class SnapshotSender(
                 var known = options.Etcd.Contains(peer.Id) ? null : await ValuesOfAsync(questions, peer, either.Token);
                 problem = await SendToAsync(installSnapshot, state, known, peer, url, peerMetrics, either.Token);
                 if (problem.Length > 0 && known is not null
-                    && await questions.PositionAsync(peer, either.Token) is not ({ IsBusy: true } or { Received: not null }))
+                    && await questions.PositionAsync(peer, either.Token) is { IsBusy: false, Received: null })
                 {
-                    // The transfer did not just break off, so the peer may lack one of the omitted values.
+                    // The peer has kept nothing, so it may lack one of the omitted values.
                     problem = await SendToAsync(installSnapshot, state, known: null, peer, url, peerMetrics, either.Token);
                 }
             }
             catch (OperationCanceledException)
             {
                 problem = "timeout without progress";
-            }
-            catch (Exception exception) when (exception is HttpRequestException or IOException)
-            {
-                problem = PeerHttp.Describe(exception);
             }
             catch (DamagedValueException lost)
             {
@@ -117,6 +113,11 @@ internal sealed class SnapshotSender(
                 var reason = (await response.Content.ReadAsStringAsync(exchange.Token)).Trim().ReplaceLineEndings(" ");
                 return $"{(int)response.StatusCode} {reason}";
             }
+        }
+        catch (Exception exception) when (exception is HttpRequestException or IOException)
+        {
+            // A peer that refuses a large snapshot resets the connection before its response is read.
+            return PeerHttp.Describe(exception);
         }
         finally
         {

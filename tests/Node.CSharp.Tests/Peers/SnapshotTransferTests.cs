@@ -51,17 +51,28 @@ public sealed class SnapshotTransferTests
         await using var a = new TestMember(1);
         await using var b = await TestMember.StartAsync(2);
         b.Handler.OnSnapshot = (_, _, _) => Task.FromResult(false);
-        a.WriteSnapshot = async (stream, token) =>
-        {
-            while (true)
-            {
-                await stream.WriteAsync(new byte[100_000], token);
-            }
-        };
+        a.WriteSnapshot = WriteForeverAsync;
         a.Transport.SetPeers([b.Address]);
 
         Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None));
         Assert.Single(b.Handler.Snapshots);
+    }
+
+    [Theory]
+    [InlineData(false, new[] { true, false })]
+    [InlineData(true, new[] { true })]
+    public async Task A_snapshot_that_fails_halfway_is_repeated_with_all_values_unless_the_peer_has_kept_a_part(bool keepsPart, bool[] omitted)
+    {
+        await using var a = new TestMember(1);
+        await using var b = await TestMember.StartAsync(2);
+        b.Room = b.Room with { Revision = 5 };
+        b.Position = keepsPart ? b.Position : b.Position with { Received = null };
+        b.Handler.OnSnapshot = (_, _, _) => Task.FromResult(false);
+        a.WriteSnapshot = WriteForeverAsync;
+        a.Transport.SetPeers([b.Address]);
+
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None));
+        Assert.Equal(omitted, a.OmittedValues);
     }
 
     [Fact]
@@ -152,6 +163,14 @@ public sealed class SnapshotTransferTests
 
     private static PeerOptions WithShortTimeouts(PeerOptions options) =>
         options with { SnapshotStallTimeout = TimeSpan.FromMilliseconds(100) };
+
+    private static async Task WriteForeverAsync(Stream stream, CancellationToken token)
+    {
+        while (true)
+        {
+            await stream.WriteAsync(new byte[100_000], token);
+        }
+    }
 
     private static async Task StallAfterTenBytesAsync(Stream stream, CancellationToken token)
     {

@@ -37,8 +37,14 @@ internal sealed class TestMember : IAsyncDisposable
             UnreachableReportInterval = TimeSpan.FromMilliseconds(20),
         };
         Options = adjust?.Invoke(options) ?? options;
-        Transport = new PeerTransport(Options, (state, _, stream, token) => WriteSnapshot(stream, token), Metrics, NullLogger<PeerTransport>.Instance);
+        Transport = new PeerTransport(Options, Write, Metrics, NullLogger<PeerTransport>.Instance);
         Transport.Start(Handler);
+
+        Task Write(StoreState state, KnownValues? known, Stream stream, CancellationToken token)
+        {
+            OmittedValues.Add(known is not null);
+            return WriteSnapshot(stream, token);
+        }
     }
 
     public PeerOptions Options { get; }
@@ -53,6 +59,13 @@ internal sealed class TestMember : IAsyncDisposable
 
     /// <summary>Writes the frames of a snapshot.</summary>
     public Func<Stream, CancellationToken, Task> WriteSnapshot { get; set; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>For each snapshot that was written, whether it omitted the values that the receiver has.</summary>
+    public List<bool> OmittedValues { get; } = [];
+
+    public StoreRoom Room { get; set; } = new(3, 2);
+
+    public LogPosition Position { get; set; } = new(7, 2, IsBusy: false, new ReceivedPart(5, [0, 255], 1_024));
 
     public Func<ulong, bool> IsRemoved { get; set; } = _ => false;
 
@@ -164,8 +177,8 @@ internal sealed class TestMember : IAsyncDisposable
         ReadState = _ => ValueTask.FromResult(Handler.State),
         MoveLeader = (_, _) => Task.CompletedTask,
         ClaimChange = (request, _) => Task.FromResult(ClaimChange(request)),
-        Room = () => new StoreRoom(3, 2),
-        Position = () => new LogPosition(7, 2, IsBusy: false, new ReceivedPart(5, [0, 255], 1_024)),
+        Room = () => Room,
+        Position = () => Position,
         Value = (_, _) => Task.FromResult<byte[]?>(null),
         PeerSeen = (id, urls) =>
         {
