@@ -53,9 +53,10 @@ internal sealed class LogSender(
     /// <returns>The index up to which the log may be deleted.</returns>
     public ulong LimitRelease(ulong index)
     {
+        var log = open();
         foreach (var transfer in _transfers.Values)
         {
-            if (transfer.Index is var kept && kept < index && open().FitsTwice(kept + 1))
+            if (transfer.Index is var kept && kept < index && log.ReachesBackTo(kept + 1) && log.FitsTwice(kept + 1))
             {
                 (index, transfer.HasKeptLog) = (kept, true);
             }

@@ -66,6 +66,9 @@ internal sealed class FaultDisk : IDisk
     /// <summary>Called with the bytes of each read, which it may change.</summary>
     public Action<Span<byte>>? OnRead { get; set; }
 
+    /// <summary>Called with the path before an existing file is opened.</summary>
+    public Action<string>? OnOpen { get; set; }
+
     /// <summary>What the disk reports, independent of its files.</summary>
     public DiskSpace Space { get; set; }
 
@@ -87,6 +90,7 @@ internal sealed class FaultDisk : IDisk
     public IDiskFile OpenRead(string path)
     {
         Step();
+        OnOpen?.Invoke(path);
         return new FaultHandle(this, path, Find(path));
     }
 

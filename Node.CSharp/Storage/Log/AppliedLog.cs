@@ -51,6 +51,13 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
         }
     }
 
+    /// <summary>False if the log starts after this entry.</summary>
+    public bool ReachesBackTo(ulong index)
+    {
+        FilesFrom(index, out var isCovered);
+        return isCovered;
+    }
+
     /// <summary>Returns the disk space used by the segments with the entries from an index on.</summary>
     public long BytesFrom(ulong first) => FilesFrom(first, out _).Sum(path =>
     {

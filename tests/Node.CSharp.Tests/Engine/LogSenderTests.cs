@@ -43,6 +43,16 @@ public sealed class LogSenderTests : IDisposable
     }
 
     [Fact]
+    public void No_log_is_kept_for_a_follower_whose_next_entry_is_gone()
+    {
+        _log.AppendSnapshotMark(Mark(500));
+        _log.Release(500);
+        Begin(peer: 2, index: 10);
+
+        Assert.Equal(900UL, _sender.LimitRelease(900));
+    }
+
+    [Fact]
     public async Task A_snapshot_deletes_the_kept_log_after_the_last_transfer()
     {
         var (replaced, newest) = (Begin(peer: 2, index: 10), Begin(peer: 2, index: 20));

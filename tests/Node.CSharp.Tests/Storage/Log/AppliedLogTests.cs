@@ -136,6 +136,18 @@ public sealed class AppliedLogTests
     }
 
     [Fact]
+    public void A_segment_that_is_deleted_while_the_log_is_measured_takes_no_space()
+    {
+        using var log = Create(_disk);
+        var reader = new AppliedLog(_disk, WalDirectory, _written);
+        Assert.NotEqual(0, reader.BytesFrom(1));
+
+        _disk.OnOpen = _disk.Delete;
+
+        Assert.Equal(0, reader.BytesFrom(1));
+    }
+
+    [Fact]
     public void Deleted_and_skipped_entries_are_not_there()
     {
         using var log = Create(_disk);
