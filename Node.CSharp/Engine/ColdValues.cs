@@ -35,6 +35,17 @@ internal static class ColdValues
     public static ValueTask<Row> LoadAsync(this IThreads threads, Row row) =>
         row.Load(waits: false) is { } loaded ? new(loaded) : new(threads.ReadAsync(() => Read(row)));
 
+    /// <summary>Returns the rows with their values in memory. The disk reads those that are not cached in parallel.</summary>
+    public static ValueTask<Row[]> LoadAsync(this IThreads threads, Row[] rows)
+    {
+        var loaded = Array.ConvertAll(rows, row => row.Load(waits: false) ?? row);
+        return Array.TrueForAll(loaded, row => row.Place is null) ? new(loaded) : new(threads.ReadAsync(() =>
+        {
+            ReadAhead.Of(loaded);
+            return Array.ConvertAll(loaded, Read);
+        }));
+    }
+
     private static ValueTask<T> LoadSmallAsync<T>(IThreads threads, T reply)
         where T : Reply
     {

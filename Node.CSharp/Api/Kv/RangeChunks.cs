@@ -29,14 +29,18 @@ internal sealed class RangeChunks(RangeReply reply, ResponseHeader header, bool 
             return null;
         }
 
-        var chunk = new RangeResponse();
         var keysMax = _taken == 0 ? FirstKeys : ChunkKeys;
-        var bytes = 0;
-        while (_taken < reply.Rows.Length && chunk.Kvs.Count < keysMax && bytes < ChunkBytes)
+        var (first, bytes) = (_taken, 0);
+        while (_taken < reply.Rows.Length && _taken - first < keysMax && bytes < ChunkBytes)
         {
             var row = reply.Rows[_taken++];
-            chunk.Kvs.Add(KvMessages.ToProto(keysOnly ? row : await threads.LoadAsync(row), keysOnly));
             bytes += row.Key.Length + (keysOnly ? 0 : row.ValueLength);
+        }
+
+        var (chunk, rows) = (new RangeResponse(), reply.Rows[first.._taken]);
+        foreach (var row in keysOnly ? rows : await threads.LoadAsync(rows))
+        {
+            chunk.Kvs.Add(KvMessages.ToProto(row, keysOnly));
         }
 
         if (_taken == reply.Rows.Length)
