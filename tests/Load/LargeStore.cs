@@ -24,7 +24,7 @@ internal static class LargeStore
     /// <summary>Writes per second while the new member joins, in bytes.</summary>
     private const int LoadBytes = 20_000_000;
 
-    private static readonly byte[] Content = RandomBytes(1 << 20);
+    private static readonly byte[] Content = NewContent();
 
     /// <param name="gigabytes">Total size of the values.</param>
     /// <param name="memory">Memory limit of each member in GiB.</param>
@@ -61,6 +61,7 @@ internal static class LargeStore
         await WriteAsync(client, count / 100, Shuffled, []);
         await table.RunAsync("it returns after missing 1 %", second, _ => CatchUpAsync(first, second));
         var returned = await ReceivedBytesAsync(second);
+        table.PrintHead($"\nThe member received {joined / 1e6:N0} MB when it joined, and {returned / 1e6:N0} MB when it returned. Without it:");
         await Membership.RemoveAsync(first.ClientUrl, second);
         second.Kill();
         second.Wipe();
@@ -68,7 +69,6 @@ internal static class LargeStore
         var full = ValueFileBytes(first);
         await DeleteMostAsync(client, count);
         await table.RunAsync("the same while files are cleaned", first, times => PutWhileAsync(client, () => ValueFileBytes(first) > full * 0.8, times));
-        Console.WriteLine($"\nThe member received {joined / 1e6:N0} MB when it joined, and {returned / 1e6:N0} MB when it returned.");
         return 0;
     }
 
@@ -263,10 +263,15 @@ internal static class LargeStore
     private static ByteString Value(int number) =>
         ByteString.CopyFrom(Content, (int)(number * 7919L % (Content.Length - ValueBytes)), ValueBytes);
 
-    private static byte[] RandomBytes(int count)
+    /// <summary>Mostly zeros, so that a file system with compression can hold a store that is larger than its disk.</summary>
+    private static byte[] NewContent()
     {
-        var bytes = new byte[count];
-        new Random(7).NextBytes(bytes);
+        var (bytes, random) = (new byte[1 << 20], new Random(7));
+        for (var at = 0; at < bytes.Length; at += 512)
+        {
+            random.NextBytes(bytes.AsSpan(at, 16));
+        }
+
         return bytes;
     }
 }
