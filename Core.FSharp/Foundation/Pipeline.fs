@@ -20,7 +20,7 @@ type internal Pipeline<'T>(fork: Fork, consume: Action<List<'T>>) =
     let BatchSize = 8_192
 
     let mutable filling = List<'T>()
-    let mutable passed: List<'T> = null
+    let mutable passed = List<'T>()
     let mutable join = Action ignore
 
     member _.Add(item: 'T) : unit =
@@ -29,7 +29,7 @@ type internal Pipeline<'T>(fork: Fork, consume: Action<List<'T>>) =
         if filling.Count = BatchSize then
             join.Invoke()
             let full = filling
-            filling <- if isNull passed then List<'T> BatchSize else passed
+            filling <- passed
             filling.Clear()
             passed <- full
             join <- fork.Invoke(Action(fun () -> consume.Invoke full))

@@ -26,7 +26,7 @@ type internal TreeEdit<'Probe, 'Key, 'Item, 'Order
         )
 
     /// Part of a leaf, with room for `more` items. Computes the weight item by item only if the items differ in weight.
-    static member private PartOf
+    static member PartOf
         (token: EditToken, leaf: TreeLeaf<'Key, 'Item>, start: int, count: int, more: int)
         =
         let items = Array.zeroCreate<'Item>(count + more)

@@ -33,7 +33,7 @@ type internal TreeMerge<'Probe, 'Key, 'Item, 'Order
     let items = List<Placed<'Item>>()
     // Nodes that were split off and have no parent yet. Those of lower levels come last.
     let siblings = List<Placed<TreeNode<'Key, 'Item>>>()
-    let mutable overfull = Array.Empty<'Item>()
+    let overfull = TreeLeaf<'Key, 'Item>(token, Array.Empty(), 0, 0)
     let mutable probe = Unchecked.defaultof<'Probe>
     let mutable next = -1
     let mutable roundEnd = 0
@@ -104,26 +104,18 @@ type internal TreeMerge<'Probe, 'Key, 'Item, 'Order
                 target[at + shift] <- item.Value
                 stop <- at
 
-    let splitLeaf (length: int) (weight: int) (isAppended: bool) (place: int) =
-        let mutable first: TreeNode<'Key, 'Item> = null
-        let mutable start = 0
+    let splitLeaf (isAppended: bool) (place: int) : TreeNode<'Key, 'Item> =
+        let partFrom start =
+            let width = partWidth (overfull.Length - start) isAppended
+            TreeEdit<'Probe, 'Key, 'Item, 'Order>.PartOf(token, overfull, start, width, 0)
 
-        while start < length do
-            let width = partWidth (length - start) isAppended
+        let first = partFrom 0
+        let mutable start = first.Length
 
-            // Weighing an item may be a cache miss.
-            let part =
-                if weight = length then
-                    TreeLeaf(token, TreeNode.slice overfull start width, width, width)
-                else
-                    TreeEdit<'Probe, 'Key, 'Item, 'Order>.LeafOf(token, overfull, start, width)
-
-            if start = 0 then
-                first <- part
-            else
-                siblings.Add { At = place + 1; Value = part }
-
-            start <- start + width
+        while start < overfull.Length do
+            let part = partFrom start
+            siblings.Add { At = place + 1; Value = part }
+            start <- start + part.Length
 
         first
 
@@ -142,19 +134,24 @@ type internal TreeMerge<'Probe, 'Key, 'Item, 'Order
 
         let length = leaf.Length + added
 
+        let target =
+            if length <= TreeNode.WidthMax then
+                TreeNode.ownLeaf leaf token added
+            else
+                if overfull.Items.Length < length then
+                    overfull.Items <- Array.zeroCreate (length + TreeNode.WidthMax)
+
+                Array.Copy(leaf.Items, overfull.Items, leaf.Length)
+                overfull
+
+        spread target.Items leaf.Length added
+        target.Length <- length
+        target.Weight <- weight
+
         if length <= TreeNode.WidthMax then
-            let target = TreeNode.ownLeaf leaf token added
-            spread target.Items target.Length added
-            target.Length <- length
-            target.Weight <- weight
             target :> TreeNode<'Key, 'Item>
         else
-            if overfull.Length < length then
-                overfull <- Array.zeroCreate (length + TreeNode.WidthMax)
-
-            Array.Copy(leaf.Items, overfull, leaf.Length)
-            spread overfull leaf.Length added
-            splitLeaf length weight (isEdge && items[0].At = ~~~leaf.Length) place
+            splitLeaf (isEdge && items[0].At = ~~~leaf.Length) place
 
     /// Moves the siblings from `first` on into a branch of this token, and splits it if they do not fit.
     let adopt (branch: TreeBranch<'Key, 'Item>) (first: int) (place: int) (isEdge: bool) =
