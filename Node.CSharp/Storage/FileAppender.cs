@@ -9,12 +9,16 @@ internal sealed class FileAppender(IDiskFile file)
 {
     private const long SyncBytes = 2 << 20;
 
+    private readonly Lock _syncing = new();
     private long _synced;
 
     public long Length { get; private set; }
 
     /// <summary>Total duration of the syncs.</summary>
     public TimeSpan SyncTime { get; private set; }
+
+    /// <summary>The error of a failed sync, after which the content of the file is unknown; null if there was none.</summary>
+    public DiskFailureException? SyncFailure { get; private set; }
 
     public void Write(ReadOnlySpan<byte> bytes)
     {
@@ -26,14 +30,33 @@ internal sealed class FileAppender(IDiskFile file)
         }
     }
 
-    /// <summary>Makes everything written durable.</summary>
+    /// <summary>Makes everything written durable. After a failure, all further calls fail: the system reports lost writes only once,
+    /// and to only one of several threads.</summary>
     public void Sync()
     {
-        var length = Length;
-        if (length > _synced)
+        lock (_syncing)
         {
-            var started = Stopwatch.GetTimestamp();
-            file.Sync();
+            if (SyncFailure is not null)
+            {
+                throw SyncFailure;
+            }
+
+            var (length, started) = (Length, Stopwatch.GetTimestamp());
+            if (length == _synced)
+            {
+                return;
+            }
+
+            try
+            {
+                file.Sync();
+            }
+            catch (DiskFailureException failure)
+            {
+                SyncFailure = failure;
+                throw;
+            }
+
             SyncTime += Stopwatch.GetElapsedTime(started);
             _synced = length;
         }

@@ -50,13 +50,34 @@ internal sealed class ValueFile : IValueFile
     /// <summary>True if a damaged value was found. All values are then moved to other files.</summary>
     public bool IsDamaged { get; set; }
 
+    /// <exception cref="DiskFailureException">These values were not written. The earlier ones are intact.</exception>
+    /// <exception cref="ValuesNotDurableException">A sync failed.</exception>
     public void Append(ReadOnlySpan<byte> values)
     {
-        _appender!.Write(values);
+        try
+        {
+            _appender!.Write(values);
+        }
+        catch (DiskFailureException) when (_appender!.SyncFailure is { } failure)
+        {
+            throw new ValuesNotDurableException(failure);
+        }
+
         _directory.OnWritten(values.Length);
     }
 
-    public void Sync() => _appender?.Sync();
+    /// <exception cref="ValuesNotDurableException">The sync failed.</exception>
+    public void Sync()
+    {
+        try
+        {
+            _appender?.Sync();
+        }
+        catch (DiskFailureException failure)
+        {
+            throw new ValuesNotDurableException(failure);
+        }
+    }
 
     public void Read(long offset, uint crc, long revision, long subRevision, Span<byte> into)
     {
@@ -83,6 +104,10 @@ internal sealed class ValueFile : IValueFile
         }
     }
 }
+
+/// <summary>Thrown when a sync of a file with values fails, even for lack of space. Rows already refer to values that may be lost, so
+/// the node has to stop while its log still has them.</summary>
+internal sealed class ValuesNotDurableException(DiskFailureException cause) : StorageException(cause.Message, cause);
 
 /// <summary>A value that cannot be read from its file.</summary>
 /// <param name="Revision">The revision of the row, which is the same on all members.</param>

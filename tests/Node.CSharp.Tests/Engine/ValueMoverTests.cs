@@ -2,11 +2,13 @@ using System.Runtime.CompilerServices;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Leases;
+using Kv.Node.Tests.Storage.Log;
 using Xunit;
 using static Kv.Node.Tests.Storage.Snapshots.SnapshotFixture;
 
@@ -109,6 +111,39 @@ public sealed class ValueMoverTests
         Assert.Equal(state.StateHash(), loaded.State.StateHash());
         Assert.Equal(15, Rows(loaded.State).Count(row => row.Place is not null));
         Assert.False(loaded.AreValuesInFiles);
+    }
+
+    [Fact]
+    public async Task After_a_failed_sync_no_snapshot_refers_to_the_file_and_the_node_stops()
+    {
+        var state = await ConsiderAsync(State(Puts, ValueBytes), 2_000);
+        var values = new ValueDirectory(_disk, Directory);
+        values.Find(number: 1, end: 0);
+        using var log = WalFixture.Create(_disk);
+        var faults = new List<Exception>();
+        var keeper = new SnapshotKeeper(
+            TestNode.Context() with { OnFault = faults.Add }, new SnapshotStore(_disk, SnapDirectory, ClusterId, values),
+            new LogWriter(log, new Mailbox(), send: null!, new NodeMetrics()), lastIndex: 0, lastBytes: 0);
+        _disk.FailNextSync = true;
+        Assert.Throws<ValuesNotDurableException>(_mover.OpenFile!.Sync);
+
+        // The disk reports the error only once.
+        keeper.Request();
+        keeper.OnApplied(new AppliedBatch(state, state, [], []), bytes: 0);
+        await keeper.FinishAsync();
+
+        Assert.IsType<ValuesNotDurableException>(Assert.Single(faults));
+        Assert.Empty(_disk.List(SnapDirectory));
+    }
+
+    [Fact]
+    public void A_sync_that_fails_while_values_are_written_is_not_treated_as_a_full_disk()
+    {
+        var writer = new ValueDirectory(_disk, Directory).NewWriter();
+        writer.TryAdd(new byte[2 << 20]);
+        _disk.FailNextSync = true;
+
+        Assert.Throws<ValuesNotDurableException>(writer.Flush);
     }
 
     [Fact]

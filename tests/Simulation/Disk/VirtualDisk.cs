@@ -1,4 +1,5 @@
 using Kv.Node.Platform;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
 
 namespace Kv.Simulation.Disk;
@@ -14,6 +15,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     private readonly List<NameChange> _unsyncedNames = [];
     private readonly SortedSet<string> _directories = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _locks = new(StringComparer.Ordinal);
+    private readonly HashSet<Inode> _failedFiles = [];
     private int _power;
     private int _operationsLeft = int.MaxValue;
     private Action _onCut = () => { };
@@ -43,6 +45,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     {
         _power++;
         _locks.Clear();
+        _failedFiles.Clear();
         _operationsLeft = int.MaxValue;
     }
 
@@ -192,11 +195,19 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
         }
     }
 
+    /// <exception cref="Violation">The process repeats a failed sync, which would report lost writes as durable.</exception>
     internal void SyncOrFail(string path, Inode file)
     {
-        if (FailsSync)
+        if (_failedFiles.Contains(file))
+        {
+            throw new Violation("sync-repeated", $"{path} is synced again after a failure");
+        }
+
+        // The next sync is nearly always that of the log, so some processes keep the failure for a file with values.
+        if (FailsSync && (_power % 3 != 2 || ValueDirectory.IsValueFile(path)))
         {
             FailsSync = false;
+            _failedFiles.Add(file);
             file.FailSync(chance);
             throw Failure("sync", path, "input/output error");
         }
