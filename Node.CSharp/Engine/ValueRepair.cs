@@ -1,3 +1,4 @@
+using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Values;
 
@@ -6,16 +7,34 @@ namespace Kv.Node.Engine;
 /// <summary>Gets the values that are damaged on this member from the others, and gives them those that they have lost.</summary>
 internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerCalls calls)
 {
-    /// <summary>Returns a damaged value from another member; null if none has it. Blocks until a member responds.</summary>
+    /// <summary>The member that returned the last value, which gets the next request first.</summary>
+    private ulong _source;
+
+    /// <summary>Returns a damaged value from another member; null if none has it. Blocks until then. A member that is down may take
+    /// seconds to time out, so the next one gets the request after a heartbeat interval.</summary>
     public byte[]? Find(DamagedValue damaged)
     {
-        foreach (var member in store.State.Members.Where(member => member.Id != node.MemberId))
+        var left = new Queue<Member>(store.State.Members.Where(member => member.Id != node.MemberId).OrderBy(member => member.Id != _source));
+        var pending = new List<(Member Member, Task<byte[]?> Response)>();
+        while (left.Count + pending.Count > 0)
         {
-            var value = calls.AskAsync(
-                member, (peers, address, token) => peers.ValueAsync(address, damaged.Revision, damaged.SubRevision, token), node.Stopping)
-                .GetAwaiter().GetResult();
-            if (value is not null && damaged.Matches(value))
+            if (left.TryDequeue(out var next))
             {
+                pending.Add((next, calls.AskAsync(
+                    next, (peers, address, token) => peers.ValueAsync(address, damaged.Revision, damaged.SubRevision, token), node.Stopping)));
+            }
+
+            var done = Task.WaitAny([.. pending.Select(request => request.Response)], node.Options.HeartbeatInterval);
+            if (done < 0)
+            {
+                continue;
+            }
+
+            var (member, response) = pending[done];
+            pending.RemoveAt(done);
+            if (response.GetAwaiter().GetResult() is { } value && damaged.Matches(value))
+            {
+                _source = member.Id;
                 node.Logger.ValueRestored(damaged.Revision, damaged.File, damaged.Offset, member.Name);
                 return value;
             }
