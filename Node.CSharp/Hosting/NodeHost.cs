@@ -7,6 +7,8 @@ using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Hosting;
 
@@ -23,6 +25,10 @@ internal static class NodeHost
     /// <summary>The environment variable that disables the warm-up if it is 0. This saves CPU time in tests that start many
     /// nodes.</summary>
     private const string WarmUpVariable = "KVNODE_WARM_UP";
+
+    /// <summary>The environment variable that makes a node treat a few megabytes like a large store if it is 1. Tests then reach
+    /// the code for value files and long logs within seconds.</summary>
+    private const string SmallFilesVariable = "KVNODE_SMALL_FILES";
 
     /// <summary>Minimum number of threads in the pool. The pool adds threads only after half a second without progress, and a few
     /// large or malicious requests can block two of them.</summary>
@@ -146,7 +152,9 @@ internal static class NodeHost
             Tls = tls.Peers,
         });
         var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync);
-        return await NodeStorage.OpenAsync(options, search, disk, HostServices.OfProcess, logger, token);
+        var isSmall = Environment.GetEnvironmentVariable(SmallFilesVariable) == "1";
+        return await NodeStorage.OpenAsync(
+            options, search, disk, HostServices.OfProcess, logger, token, isSmall ? WalOptions.Small : null, isSmall ? ValueOptions.Small : null);
     }
 
     /// <summary>Serves until the token is cancelled.</summary>

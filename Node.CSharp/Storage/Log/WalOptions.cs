@@ -3,6 +3,9 @@ namespace Kv.Node.Storage.Log;
 /// <summary>Settings of the write-ahead log. The defaults are for production; tests and simulators use small segments.</summary>
 internal sealed record WalOptions
 {
+    /// <summary>Sizes for tests with real processes.</summary>
+    public static WalOptions Small => new() { SegmentBytes = 2 << 20, CatchUpStoreBytes = 256 << 10, CatchUpWindowBytes = 256 << 10 };
+
     /// <summary>Maximum segment size in bytes, which is preallocated. A larger record gets a segment of its own size.</summary>
     public long SegmentBytes { get; init; } = 64 << 20;
 

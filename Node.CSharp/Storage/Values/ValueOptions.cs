@@ -5,6 +5,17 @@ namespace Kv.Node.Storage.Values;
 /// <summary>Determines which values are moved from memory to disk. Tests use small sizes.</summary>
 internal sealed record ValueOptions
 {
+    /// <summary>Sizes for tests with real processes.</summary>
+    public static ValueOptions Small => new()
+    {
+        FreshBytes = 64 << 10,
+        StepBytes = 16 << 10,
+        ReplayBytes = 256 << 10,
+        FileBytes = 512 << 10,
+        WasteBytes = 1 << 20,
+        ReleaseInterval = TimeSpan.FromSeconds(2),
+    };
+
     /// <summary>Smaller values stay in memory.</summary>
     public int LargeBytes { get; init; } = DiskValue.LargeBytes;
 

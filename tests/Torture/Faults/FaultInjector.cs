@@ -80,7 +80,8 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators)
             FaultKind.Delay => DelayAsync(member, last),
             FaultKind.FullDisk => FillAsync(member, last),
             FaultKind.FailedSync => FailSyncAsync(member, end),
-            FaultKind.SlowSync => SlowSyncAsync(member, TimeSpan.FromMilliseconds(10 + (fault.Strength * 500)), last),
+            FaultKind.SlowDisk => SlowDiskAsync(member, TimeSpan.FromMilliseconds(10 + (fault.Strength * 500)), last),
+            FaultKind.Misread => MisreadAsync(member, Math.Min(100, 10 + (int)(fault.Strength * 120)), last),
             FaultKind.ClockJump => JumpAsync(member, TimeSpan.FromHours((fault.Strength - 0.5) * 48), last),
             FaultKind.MemberChange => member.ApartAsync(() => operators.ReplaceAsync(member)),
             _ => operators.TransferAsync(member, end),
@@ -173,11 +174,18 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators)
         member.Start();
     }
 
-    private static async Task SlowSyncAsync(Member member, TimeSpan delay, Func<Task> last)
+    private static async Task SlowDiskAsync(Member member, TimeSpan delay, Func<Task> last)
     {
-        member.System.SyncDelay = delay;
+        member.System.DiskDelay = delay;
         await last();
-        member.System.SyncDelay = TimeSpan.Zero;
+        member.System.DiskDelay = TimeSpan.Zero;
+    }
+
+    private static async Task MisreadAsync(Member member, int percent, Func<Task> last)
+    {
+        member.System.MisreadPercent = percent;
+        await last();
+        member.System.MisreadPercent = 0;
     }
 
     private static async Task JumpAsync(Member member, TimeSpan offset, Func<Task> last)

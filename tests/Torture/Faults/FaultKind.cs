@@ -33,8 +33,11 @@ internal enum FaultKind
     /// <summary>A sync fails, which must end the member.</summary>
     FailedSync,
 
-    /// <summary>Syncs are slow.</summary>
-    SlowSync,
+    /// <summary>Syncs and reads of values are slow.</summary>
+    SlowDisk,
+
+    /// <summary>Some or all reads of values fail or return a wrong bit.</summary>
+    Misread,
 
     /// <summary>A member's wall clock jumps and returns to the correct time.</summary>
     ClockJump,

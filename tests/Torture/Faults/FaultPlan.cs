@@ -11,7 +11,7 @@ internal sealed record FaultPlan(IReadOnlyList<Fault> Faults, int OccupiedMax)
     [
         (FaultKind.Kill, 7), (FaultKind.KillAll, 1), (FaultKind.Restart, 3), (FaultKind.Pause, 5), (FaultKind.Partition, 6),
         (FaultKind.OneWay, 4), (FaultKind.Loss, 3), (FaultKind.Delay, 3), (FaultKind.FullDisk, 4), (FaultKind.FailedSync, 4),
-        (FaultKind.SlowSync, 3), (FaultKind.ClockJump, 4), (FaultKind.MemberChange, 2), (FaultKind.Transfer, 4),
+        (FaultKind.SlowDisk, 3), (FaultKind.Misread, 5), (FaultKind.ClockJump, 4), (FaultKind.MemberChange, 2), (FaultKind.Transfer, 4),
     ];
 
     /// <summary>Creates a random plan.</summary>

@@ -16,7 +16,7 @@ internal sealed class Interposer : IDisposable
     /// <param name="file">The shared file.</param>
     public Interposer(string library, string file)
     {
-        _file = MemoryMappedFile.CreateFromFile(file, FileMode.Create, null, 6 * FieldBytes);
+        _file = MemoryMappedFile.CreateFromFile(file, FileMode.Create, null, 9 * FieldBytes);
         _orders = _file.CreateViewAccessor();
         Environment = new Dictionary<string, string> { ["LD_PRELOAD"] = library, ["TORTURE_ORDERS"] = file };
     }
@@ -27,8 +27,8 @@ internal sealed class Interposer : IDisposable
     /// <summary>The error of the wall clock.</summary>
     public TimeSpan ClockOffset { set => Write(0, Nanoseconds(value)); }
 
-    /// <summary>The additional duration of every sync.</summary>
-    public TimeSpan SyncDelay { set => Write(1, Nanoseconds(value)); }
+    /// <summary>The additional duration of every sync, and of every read of a file with values.</summary>
+    public TimeSpan DiskDelay { set => Write(1, Nanoseconds(value)); }
 
     /// <summary>The number of syncs that will fail next.</summary>
     public int SyncsToFail { set => Write(2, value); }
@@ -41,6 +41,15 @@ internal sealed class Interposer : IDisposable
 
     /// <summary>The number of times that a wrong time was returned.</summary>
     public long WrongTimes => _orders.ReadInt64(5 * FieldBytes);
+
+    /// <summary>The share of the reads of files with values that fail or return a wrong bit.</summary>
+    public int MisreadPercent { set => Write(6, value); }
+
+    /// <summary>The number of such reads.</summary>
+    public long Misreads => _orders.ReadInt64(7 * FieldBytes);
+
+    /// <summary>The number of delayed reads.</summary>
+    public long ReadsDelayed => _orders.ReadInt64(8 * FieldBytes);
 
     /// <summary>Compiles the library.</summary>
     public static async Task<string> BuildAsync(string directory)

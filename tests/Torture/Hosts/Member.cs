@@ -16,6 +16,7 @@ internal sealed class Member : IDisposable
 
     private readonly TestHosts _hosts;
     private readonly string[] _flags;
+    private int _starts;
 
     private Member(TestHosts hosts, int host, string[] flags, string log, SmallDisk disk, Interposer system) =>
         (_hosts, Host, _flags, LogFile, Disk, System, Client) = (hosts, host, flags, log, disk, system, new Client(ClientUrlOf(host)));
@@ -64,7 +65,7 @@ internal sealed class Member : IDisposable
             "--initial-cluster", string.Join(',', Enumerable.Range(0, count).Select(i => $"{NameOf(i)}={PeerUrlOf(i)}")),
 
             // Creates several snapshots per round, and members that need one.
-            "--snapshot-count", "3000", "--experimental-snapshot-catchup-entries", "1000", "--experimental-watch-progress-notify-interval", "1s",
+            "--snapshot-count", "3000", "--experimental-snapshot-catchup-entries", "300", "--experimental-watch-progress-notify-interval", "1s",
         ];
         return new Member(
             hosts, host, flags, Path.Combine(directory, $"{name}.log"),
@@ -77,11 +78,17 @@ internal sealed class Member : IDisposable
     public void Start(string? joins = null)
     {
         Started = DateTime.UtcNow;
+        // With the default sizes, this workload moves hardly any value to a file. So two of three processes use small ones.
+        var environment = new Dictionary<string, string>(System.Environment) { ["KVNODE_SMALL_FILES"] = (Host + _starts++) % 3 == 0 ? "0" : "1" };
         Process = _hosts.Start(
             Host, IsEtcd ? Tools.Etcd : Tools.KvNode,
             joins is null ? _flags : [.. _flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
-            IsEtcd ? null : System.Environment);
+            IsEtcd ? null : environment);
     }
+
+    /// <summary>Counts the lines with this text in the logs of all its processes.</summary>
+    public int CountLogged(string text) => (File.Exists(LogFile) ? File.ReadLines(LogFile) : []).Concat(Process?.Log.Split('\n') ?? [])
+        .Count(line => line.Contains(text, StringComparison.Ordinal));
 
     /// <summary>Runs an action that isolates it from the other members.</summary>
     public async Task ApartAsync(Func<Task> doAsync)

@@ -19,6 +19,11 @@ internal sealed class RunStatistics
     private long _syncsFailed;
     private long _syncsDelayed;
     private long _wrongTimes;
+    private long _misreads;
+    private long _readsDelayed;
+    private long _repairs;
+    private long _logTransfers;
+    private long _lostValues;
 
     public int Rounds { get; private set; }
 
@@ -37,6 +42,7 @@ internal sealed class RunStatistics
             _faults[fault.Kind] = _faults.GetValueOrDefault(fault.Kind) + 1;
         }
 
+        _lostValues += round.History.Operations.Count(operation => operation.Error.StartsWith("DataLoss", StringComparison.Ordinal));
         _watches += round.History.Watches.Count;
         _watchEvents += round.History.Watches.Sum(watch => watch.Responses.Sum(response => (long)response.Events.Count));
         _locks += round.History.Locks.Count;
@@ -52,6 +58,10 @@ internal sealed class RunStatistics
         _syncsFailed += cluster.Members.Sum(member => member.System.SyncsFailed);
         _syncsDelayed += cluster.Members.Sum(member => member.System.SyncsDelayed);
         _wrongTimes += cluster.Members.Sum(member => member.System.WrongTimes);
+        _misreads += cluster.Members.Sum(member => member.System.Misreads);
+        _readsDelayed += cluster.Members.Sum(member => member.System.ReadsDelayed);
+        _repairs += cluster.Members.Sum(member => member.CountLogged("replaced it with that of member"));
+        _logTransfers += cluster.Members.Sum(member => member.CountLogged("sending the log from index"));
     }
 
     public void Print(TextWriter output)
@@ -64,6 +74,9 @@ internal sealed class RunStatistics
 
         output.WriteLine($"{"in all",-24}{_faults.Values.Sum(),10}");
         output.WriteLine($"({_syncsFailed:n0} syncs failed, {_syncsDelayed:n0} were slow; the clock was wrong in {_wrongTimes:n0} reads)");
+        output.WriteLine(
+            $"({_misreads:n0} reads of values were wrong, {_readsDelayed:n0} slow; {_repairs:n0} values came from other members, and {_lostValues:n0} requests found none)");
+        output.WriteLine($"({_logTransfers:n0} times, a leader sent the log from its disk)");
         output.WriteLine();
         output.WriteLine($"{"operation",-24}{"answered",10}{"refused",10}{"unknown",10}");
         foreach (var (name, counts) in _operations)
@@ -105,7 +118,8 @@ internal sealed class RunStatistics
         FaultKind.Delay => "delay",
         FaultKind.FullDisk => "full disk",
         FaultKind.FailedSync => "failed sync",
-        FaultKind.SlowSync => "slow syncs",
+        FaultKind.SlowDisk => "slow disk",
+        FaultKind.Misread => "misread values",
         FaultKind.ClockJump => "clock jump",
         FaultKind.MemberChange => "member replaced",
         _ => "leadership transfer",
