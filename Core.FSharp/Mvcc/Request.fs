@@ -115,5 +115,19 @@ and [<Sealed; AllowNullLiteral>] TxnRequest
     member _.Success = success
     /// Runs otherwise.
     member _.Failure = failure
+
+    /// True if the transaction may compare values or sort by them.
+    member _.NeedsValues: bool =
+        let needs operation =
+            match operation with
+            | Operation.Range range -> range.SortTarget = SortTarget.Value
+            | Operation.Txn nested -> nested.NeedsValues
+            | Operation.Put _
+            | Operation.Delete _ -> false
+
+        compares |> Array.exists (fun guard -> guard.Target = CompareTarget.Value)
+        || Array.exists needs success
+        || Array.exists needs failure
+
     /// An etcd member proposed this transaction. The other members may execute it without its reads.
     member val IsOfEtcd = false with get, set

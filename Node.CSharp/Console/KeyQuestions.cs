@@ -20,7 +20,7 @@ namespace Kv.Node.Console;
 /// <summary>Serves the console's requests for keys that the API could only answer slowly: the folders among a million keys, a
 /// search inside keys and values, the changes between two revisions, and the queues of locks. Responses contain only keys that
 /// the caller may read. They use this member's own state, like serializable reads.</summary>
-internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revisions, RpcGate gate)
+internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revisions, RpcGate gate, NodeContext node)
 {
     /// <summary>Maximum number of folder items per response.</summary>
     private const int ItemsMax = 10_000;
@@ -266,7 +266,7 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
             var found = await gate.ServeAsync(
                 CallOrigin.OfGateway(context),
                 AccessRule.Content,
-                caller => ValueTask.FromResult(answer(question, caller)),
+                caller => node.Host.Threads.EvaluateAsync(store.State, () => answer(question, caller)),
                 context.RequestAborted);
             context.Response.ContentType = JsonErrors.ContentType;
             await JsonSerializer.SerializeAsync(context.Response.Body, found, answers, context.RequestAborted);

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
@@ -33,18 +34,23 @@ internal static class ColdValues
 
     /// <summary>Returns the row with its value in memory.</summary>
     public static ValueTask<Row> LoadAsync(this IThreads threads, Row row) =>
-        row.Load(waits: false) is { } loaded ? new(loaded) : new(threads.ReadAsync(() => Read(row)));
+        row.Load(waits: false) is { } loaded ? new(loaded) : new(ReadAsync(threads, () => Read(row)));
 
     /// <summary>Returns the rows with their values in memory. The disk reads those that are not cached in parallel.</summary>
     public static ValueTask<Row[]> LoadAsync(this IThreads threads, Row[] rows)
     {
         var loaded = Array.ConvertAll(rows, row => row.Load(waits: false) ?? row);
-        return Array.TrueForAll(loaded, row => row.Place is null) ? new(loaded) : new(threads.ReadAsync(() =>
+        return Array.TrueForAll(loaded, row => row.Place is null) ? new(loaded) : new(ReadAsync(threads, () =>
         {
             ReadAhead.Of(loaded);
             return Array.ConvertAll(loaded, Read);
         }));
     }
+
+    /// <summary>Runs a function that compares, sorts or searches the values of a state.</summary>
+    /// <exception cref="EtcdException">A value is lost.</exception>
+    public static ValueTask<T> EvaluateAsync<T>(this IThreads threads, StoreState state, Func<T> evaluate) =>
+        state.DiskBytes == 0 ? new(evaluate()) : new(ReadAsync(threads, evaluate));
 
     private static ValueTask<T> LoadSmallAsync<T>(IThreads threads, T reply)
         where T : Reply
@@ -56,7 +62,7 @@ internal static class ColdValues
             isComplete &= next is not null;
             return next ?? row;
         });
-        return isComplete ? new((T)loaded) : new(threads.ReadAsync(() => (T)loaded.Map(Read)));
+        return isComplete ? new((T)loaded) : new(ReadAsync(threads, () => (T)loaded.Map(Read)));
     }
 
     private static async Task<T> ReadLargeAsync<T>(IThreads threads, T reply, long bytes)
@@ -65,7 +71,7 @@ internal static class ColdValues
         var loading = Interlocked.Add(ref _loadingBytes, bytes);
         try
         {
-            return await threads.ReadAsync(() => HeapGuard.HasRoomFor(loading) ? (T)ReadAll(reply) : throw EtcdErrors.ResponseTooLarge);
+            return await ReadAsync(threads, () => HeapGuard.HasRoomFor(loading) ? (T)ReadAll(reply) : throw EtcdErrors.ResponseTooLarge);
         }
         finally
         {
@@ -84,15 +90,17 @@ internal static class ColdValues
         return reply.Map(Read);
     }
 
-    private static Row Read(Row row)
+    private static Row Read(Row row) => row.Load(waits: true);
+
+    private static Task<T> ReadAsync<T>(IThreads threads, Func<T> read) => threads.ReadAsync(() =>
     {
         try
         {
-            return row.Load(waits: true);
+            return read();
         }
         catch (DamagedValueException damage)
         {
             throw new EtcdException(StatusCode.DataLoss, damage.Message);
         }
-    }
+    });
 }

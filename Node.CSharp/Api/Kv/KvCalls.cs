@@ -88,7 +88,7 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     {
         var txn = TxnMessages.ToCore(request, options.MaxTxnOps);
         var reply = TxnMessages.IsReadOnly(request)
-            ? Read(txn, TxnMessages.IsSerializable(request) ? store.State : await store.ReadAsync(token), caller)
+            ? await ReadAsync(txn, TxnMessages.IsSerializable(request) ? store.State : await store.ReadAsync(token), caller)
             : (await store.ProposeAsync(Command.NewTxn(txn), caller, TxnMessages.CostOf(request), token)).ReplyOrThrow<TxnReply>();
         return TxnMessages.ToProto(await node.Host.Threads.LoadAsync(reply), request, headers.At(reply.Revision));
     }
@@ -133,7 +133,15 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
             throw StoreErrors.ToException(refusal);
         }
 
-        var (error, reply) = state.Range(range);
+        return range.SortTarget == SortTarget.Value ? SortByValueAsync(state, range, started) : RespondAsync(state.Range(range), range, started);
+    }
+
+    private async ValueTask<RangeResponse> SortByValueAsync(StoreState state, Mvcc.RangeRequest range, long started) =>
+        await RespondAsync(await node.Host.Threads.EvaluateAsync(state, () => state.Range(range)), range, started);
+
+    private ValueTask<RangeResponse> RespondAsync((StoreError, RangeReply) result, Mvcc.RangeRequest range, long started)
+    {
+        var (error, reply) = result;
         _metrics.TimeRange(started, error == StoreError.None);
         StoreErrors.ThrowIfAny(error);
         return range.KeysOnly || reply.DiskBytes == 0
@@ -144,10 +152,10 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     private async ValueTask<RangeResponse> LoadAsync(RangeReply reply) =>
         KvMessages.ToProto(await node.Host.Threads.LoadAsync(reply), headers.At(reply.Revision), keysOnly: false);
 
-    private TxnReply Read(Mvcc.TxnRequest txn, StoreState state, Caller caller)
+    private async ValueTask<TxnReply> ReadAsync(Mvcc.TxnRequest txn, StoreState state, Caller caller)
     {
         StoreErrors.ThrowIfAny(state.CheckTxn(caller, txn));
-        var (error, reply) = state.ReadTxn(txn);
+        var (error, reply) = txn.NeedsValues ? await node.Host.Threads.EvaluateAsync(state, () => state.ReadTxn(txn)) : state.ReadTxn(txn);
         StoreErrors.ThrowIfAny(error);
         _metrics.CountOperations(AppliedOperations.Of(reply));
         return reply;

@@ -18,7 +18,7 @@ namespace Kv.Node.Api.Locks;
 /// <summary>Handles the Election service. Methods throw <see cref="EtcdException"/>. The leader is the candidate with the oldest
 /// key, and the value of that key is the value it proclaims.</summary>
 internal sealed class ElectionCalls(
-    ReplicatedStore store, LockQueue queue, WatchHub hub, LeaseKeeper keeper, LeaseCalls leases, ResponseHeaders headers)
+    ReplicatedStore store, LockQueue queue, WatchHub hub, LeaseKeeper keeper, LeaseCalls leases, ResponseHeaders headers, NodeContext node)
 {
     /// <summary>Maximum number of changes read from the history at a time.</summary>
     private const int SliceRows = 1024;
@@ -29,7 +29,8 @@ internal sealed class ElectionCalls(
         await using var session = await SessionLease.OpenAsync(keeper, leases, request.Lease, caller, token);
         var value = request.Value.Memory;
         var entry = await queue.EnterAsync(new QueueKeys(request.Name), session.Id, value, caller, token);
-        if (!entry.Value.Span.SequenceEqual(value.Span)
+        if (entry.Found is { } found
+            && !(await node.Host.Threads.LoadAsync(found)).Value.Span.SequenceEqual(value.Span)
             && await queue.ReplaceAsync(entry.Key, entry.Created, value, session.Id, caller, token) is null)
         {
             throw EtcdErrors.ElectionNotLeader;
@@ -81,7 +82,7 @@ internal sealed class ElectionCalls(
         var keys = new QueueKeys(request.Name);
         var state = await ReadAsync(keys, caller, token);
         return FirstIn(state, keys) is { } first
-            ? new LeaderResponse { Header = headers.At(state.Revision), Kv = KvMessages.ToProto(first) }
+            ? await DescribeAsync(first, state.Revision)
             : throw EtcdErrors.ElectionNoLeader;
     }
 
@@ -102,8 +103,7 @@ internal sealed class ElectionCalls(
                 // After a compaction, this can be the row that was sent last.
                 if ((leader.ModRevision, leader.SubRevision) != (sent?.ModRevision, sent?.SubRevision))
                 {
-                    await responses.WriteAsync(
-                        new LeaderResponse { Header = headers.At(state.Revision), Kv = KvMessages.ToProto(leader) }, token);
+                    await responses.WriteAsync(await DescribeAsync(leader, state.Revision), token);
                 }
 
                 sent = await FollowAsync(leader, state.Revision + 1, responses, token);
@@ -156,8 +156,7 @@ internal sealed class ElectionCalls(
                         return leader;
                     }
 
-                    await responses.WriteAsync(
-                        new LeaderResponse { Header = headers.At(row.ModRevision), Kv = KvMessages.ToProto(row) }, token);
+                    await responses.WriteAsync(await DescribeAsync(row, row.ModRevision), token);
                     leader = row;
                 }
             }
@@ -165,6 +164,9 @@ internal sealed class ElectionCalls(
             next = await change.Revision.WaitAsync(token);
         }
     }
+
+    private async ValueTask<LeaderResponse> DescribeAsync(Row leader, long revision) =>
+        new() { Header = headers.At(revision), Kv = KvMessages.ToProto(await node.Host.Threads.LoadAsync(leader)) };
 
     private static Row? FirstIn(StoreState state, QueueKeys keys)
     {

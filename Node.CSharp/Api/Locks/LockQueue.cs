@@ -13,17 +13,13 @@ namespace Kv.Node.Api.Locks;
 /// <param name="Created">The revision at which the key was created. If the key is deleted and created again, it is a new
 /// place.</param>
 /// <param name="Revision">The revision of the store when the entry was created or found.</param>
-/// <param name="IsNew">True if this call created the key; false if the lease already had it.</param>
 /// <param name="IsFirst">True if the entry was first in the queue at <paramref name="Revision"/>.</param>
-/// <param name="Value">The key's value when the entry was created or found.</param>
-internal sealed record QueueEntry(
-    QueueKeys Keys,
-    ReadOnlyMemory<byte> Key,
-    long Created,
-    long Revision,
-    bool IsNew,
-    bool IsFirst,
-    ReadOnlyMemory<byte> Value);
+/// <param name="Found">The key's row if the lease already had it; otherwise null.</param>
+internal sealed record QueueEntry(QueueKeys Keys, ReadOnlyMemory<byte> Key, long Created, long Revision, bool IsFirst, Row? Found)
+{
+    /// <summary>True if this call created the key.</summary>
+    public bool IsNew => Found is null;
+}
 
 /// <summary>The queues of locks and elections. A client joins by creating a key with its lease, and is first when no key with the
 /// same prefix is older.</summary>
@@ -46,8 +42,7 @@ internal sealed class LockQueue(ReplicatedStore store, WatchHub hub, IHostApplic
         var own = reply.Succeeded ? null : ((RangeReply)reply.Replies[0]).Rows[0];
         var created = own?.CreateRevision ?? reply.Revision;
         var head = ((RangeReply)reply.Replies[1]).Rows[0];
-        return new QueueEntry(
-            keys, key, created, reply.Revision, reply.Succeeded, head.CreateRevision == created, own?.Value ?? value);
+        return new QueueEntry(keys, key, created, reply.Revision, head.CreateRevision == created, own);
     }
 
     /// <summary>Waits until an entry is first. If the caller cancels, its entry is removed from the queue.</summary>

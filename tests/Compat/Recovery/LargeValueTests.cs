@@ -64,6 +64,39 @@ public sealed class LargeValueTests
     }
 
     [Fact]
+    public async Task Every_request_that_needs_a_lost_value_reports_the_loss()
+    {
+        using var cluster = await TestCluster.StartAsync(1, Flags);
+        var node = cluster.Nodes[0];
+        using var client = new Client(node.ClientUrl);
+        // Elections see the oldest key below their name as the leader.
+        var (key, end) = (ByteString.CopyFromUtf8("seat/1"), ByteString.CopyFromUtf8("seat0"));
+        await client.Kv.PutAsync(new PutRequest { Key = key, Value = Value(0, 'a') });
+        await PutAllAsync(client, 'a');
+        await node.Process!.WhenLoggedAsync("snapshot written");
+        await RestartAsync(node);
+        Damage(node, content => content.Write(new byte[content.Length]));
+
+        var (first, stop, name) = (key.ToBase64(), end.ToBase64(), ByteString.CopyFromUtf8("seat").ToBase64());
+        var sorted = $$"""{"key":"{{first}}","range_end":"{{stop}}","keys_only":true,"sort_target":"VALUE"}""";
+        (string Path, string Body)[] requests =
+        [
+            ("/v3/kv/range", sorted),
+            ("/v3/kv/txn", $$"""{"success":[{"request_range":{{sorted}}}]}"""),
+            ("/v3/kv/txn", $$"""{"compare":[{"key":"{{first}}","target":"VALUE","result":"LESS","value":"{{name}}"}]}"""),
+            ("/v3/election/leader", $$"""{"name":"{{name}}"}"""),
+            ("/console/api/search", $$"""{"key":"{{first}}","rangeEnd":"{{stop}}","text":"{{stop}}","inValues":true,"limit":1}"""),
+        ];
+        using var http = new HttpClient();
+        foreach (var (path, body) in requests)
+        {
+            using var response = await http.PostAsync(new Uri(node.ClientUrl + path), new StringContent(body, null, "application/json"));
+            var error = await response.Content.ReadAsStringAsync();
+            Assert.True(error.Contains("the value written at revision 2 is damaged", StringComparison.Ordinal), $"{path} {body}: {error}");
+        }
+    }
+
+    [Fact]
     public async Task A_node_starts_with_a_log_that_is_larger_than_its_memory()
     {
         const int Count = 700;

@@ -79,7 +79,7 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
         });
         using var ending = new CancellationTokenSource(RunningNode.Patience);
         var observing = new ElectionCalls(
-            engine.Store, null!, hub, null!, null!, new ResponseHeaders(engine.Store, engine.Context, engine.Leadership)).ObserveAsync(
+            engine.Store, null!, hub, null!, null!, new ResponseHeaders(engine.Store, engine.Context, engine.Leadership), engine.Context).ObserveAsync(
             new LeaderRequest { Name = Text("throne") }, observer, CallIdentity.Node, ending.Token);
         await observer.Heard.Reader.WaitToReadAsync(ending.Token);
         await _node.CallAsync<ProclaimRequest, ProclaimResponse>(
