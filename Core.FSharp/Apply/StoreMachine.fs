@@ -81,12 +81,24 @@ type StoreMachine private () =
     [<Literal>]
     static let DeferredEntriesMin = 4
 
+    /// Lets the disk read the values that the entries compare in parallel, instead of one after the other.
+    static let readAhead (space: Keyspace) (entries: Entry[]) =
+        let ahead = ReadAhead()
+
+        for entry in entries do
+            if entry.Kind = EntryKind.Normal then
+                for guard in CommandCodec.ComparesOf entry.Data do
+                    CompareEval.prepare (KeyspaceView space) ahead guard
+
     /// Applies entries, which must follow `AppliedIndex` without a gap. Adds one outcome to `outcomes` for
     /// each Normal entry with data and for each Configuration entry.
     static member Apply(state: StoreState, entries: Entry[], outcomes: List<Outcome>) : StoreState =
         if entries.Length = 0 then
             state
         else
+            if state.DiskBytes > 0L then
+                readAhead state.Data.Space entries
+
             let run = ApplyRun(state.Data, outcomes, entries.Length >= DeferredEntriesMin)
 
             for entry in entries do

@@ -20,11 +20,13 @@ module private Comparison =
         | CompareTarget.Mod -> row.ModRevision
         | _ -> row.Lease
 
-    let private valueHolds (guard: Compare) (row: Row) : bool =
-        let isEquality =
-            guard.Result = CompareResult.Equal || guard.Result = CompareResult.NotEqual
+    /// True if the result of a comparison of values is known without reading the row's.
+    let isDecided (guard: Compare) (row: Row) : bool =
+        (guard.Result = CompareResult.Equal || guard.Result = CompareResult.NotEqual)
+        && row.IsSurelyNot guard.Value.Span
 
-        if isEquality && row.IsSurelyNot guard.Value.Span then
+    let private valueHolds (guard: Compare) (row: Row) : bool =
+        if isDecided guard row then
             guard.Result = CompareResult.NotEqual
         else
             isMet
@@ -77,6 +79,14 @@ module internal CompareEval =
                     true
 
             if visitor.Seen then all else Comparison.holds guard null
+
+    /// Starts to read the value that a comparison of a single key needs.
+    let prepare (view: KeyspaceView) (ahead: ReadAhead) (guard: Compare) : unit =
+        if guard.Target = CompareTarget.Value && guard.RangeEnd.IsEmpty then
+            let row = view.Newest(KeySlice.Of guard.Key)
+
+            if not (isNull row || Comparison.isDecided guard row) then
+                ahead.Add row
 
     let allHold (view: KeyspaceView) (guards: Compare[]) : bool =
         let mutable i = 0

@@ -114,18 +114,27 @@ module internal RangeRead =
     [<Literal>]
     let private SortBytesMax = 67_108_864
 
+    /// Values that the disk reads in parallel for sorting.
+    [<Literal>]
+    let private SortAheadRows = 256
+
     /// Compares values by their beginnings, and reads them again only if those are equal. All values together
     /// may not fit in memory.
     let private compareValues (rows: Row[]) : Comparison<int> =
         let headBytes = max 16 (SortBytesMax / max 1 rows.Length)
 
+        let headOf (row: Row) =
+            if isNull row.Place || row.ValueLength <= headBytes then
+                row.Value.Slice(0, min headBytes row.ValueLength)
+            else
+                ReadOnlyMemory<byte>(row.Value.Slice(0, headBytes).ToArray())
+
         let heads =
             rows
-            |> Array.map (fun row ->
-                if isNull row.Place || row.ValueLength <= headBytes then
-                    row.Value.Slice(0, min headBytes row.ValueLength)
-                else
-                    ReadOnlyMemory<byte>(row.Value.Slice(0, headBytes).ToArray()))
+            |> Array.chunkBySize SortAheadRows
+            |> Array.collect (fun chunk ->
+                ReadAhead.Of chunk
+                Array.map headOf chunk)
 
         Comparison<int>(fun a b ->
             match MemoryExtensions.SequenceCompareTo(heads[a].Span, heads[b].Span) with

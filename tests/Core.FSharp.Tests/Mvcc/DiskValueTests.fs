@@ -18,6 +18,7 @@ type private MemoryFile() =
     member _.Reads = reads
     member val IsCached = true with get, set
     member val Prefetched = List<int64>()
+    member val PrefetchedAtFirstRead = 0 with get, set
 
     member this.Add(value: ReadOnlySpan<byte>) : DiskValue =
         let place = DiskValue(this, int64 content.Count, Crc32C.Append(0u, value))
@@ -27,7 +28,10 @@ type private MemoryFile() =
     interface IValueFile with
         member _.Number = 1L
 
-        member _.Read(offset, crc, _, _, into) =
+        member this.Read(offset, crc, _, _, into) =
+            if reads = 0 then
+                this.PrefetchedAtFirstRead <- this.Prefetched.Count
+
             reads <- reads + 1
             content.GetRange(int offset, into.Length).ToArray().CopyTo into
             Assert.Equal(crc, Crc32C.Append(0u, into))
@@ -278,3 +282,53 @@ let ``a snapshot requests values ahead unless they are consecutive`` (step: int)
     // The 16 values of the first block are read immediately.
     Assert.Equal(expected, file.Prefetched.Count)
     Assert.Distinct file.Prefetched
+
+let private withColdValues () : TestStore * MemoryFile =
+    let store, file = TestStore(), MemoryFile()
+
+    for key in [ "c"; "b"; "a" ] do
+        store.Put(key, $"{key}-value") |> ignore
+
+    moveAll file store
+    store, file
+
+[<Fact>]
+let ``a batch requests the values that it compares before it reads the first`` () =
+    let store, file = withColdValues ()
+
+    let guards = [
+        Ask.value "a" CompareResult.Equal "a-value"
+        // Another checksum, a missing key and a revision need no value.
+        Ask.value "b" CompareResult.Equal "x-value"
+        Ask.value "d" CompareResult.Equal "d-value"
+        Ask.number "b" CompareTarget.Mod CompareResult.Equal 3L
+        Ask.value "c" CompareResult.Greater "c"
+    ]
+
+    let entries = [|
+        for i, guard in List.indexed guards do
+            let data = CommandCodec.Encode(1UL, Command.Txn(Ask.txn [ guard ] [] []))
+            let index = store.State.AppliedIndex + uint64 (i + 1) * 1UL<index>
+            Raft.Entry(index, 3UL<term>, Raft.EntryKind.Normal, ReadOnlyMemory<byte> data)
+    |]
+
+    let outcomes = List<Outcome>()
+    StoreMachine.Apply(store.State, entries, outcomes) |> ignore
+
+    Assert.Equal<bool>(
+        [ true; false; false; true; true ],
+        [ for outcome in outcomes -> (outcome.Reply :?> TxnReply).Succeeded ]
+    )
+
+    Assert.Equal<int64>([ 14L; 0L ], file.Prefetched)
+    Assert.Equal(2, file.PrefetchedAtFirstRead)
+
+[<Fact>]
+let ``sorting requests the values before it reads the first`` () =
+    let store, file = withColdValues ()
+    let byValue = Ask.range "a" "d"
+    byValue.SortTarget <- SortTarget.Value
+
+    store.State.Range byValue |> ignore
+
+    Assert.Equal(3, file.PrefetchedAtFirstRead)
