@@ -30,6 +30,13 @@ internal sealed partial class NodeMetrics
     public IHistogram ReceivedFsyncDuration { get; } = DiskDuration(
         factory, "etcd_snap_db_fsync_duration_seconds", "Duration of the data syncs for a received snapshot.");
 
+    public IHistogram ValueReadDuration { get; } = factory.CreateHistogram(
+        "kv_value_read_duration_seconds", "Duration of the reads of values that may have to wait for the disk.",
+        new HistogramConfiguration { Buckets = NetworkBuckets });
+
+    public ICounter ValuesCleanedBytes { get; } = factory.CreateCounter(
+        "kv_values_cleaned_bytes_total", "Bytes of values copied out of damaged or mostly unused files.");
+
     private static Histogram DiskDuration(MetricFactory factory, string name, string help) =>
         factory.CreateHistogram(name, help, new HistogramConfiguration { Buckets = DiskBuckets });
 }

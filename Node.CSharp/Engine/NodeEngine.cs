@@ -89,6 +89,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         var calls = new PeerCalls(Context, Store, Leadership, peers);
         Values = new ValueRepair(Context, Store, calls);
         storage.Values.FindElsewhere = Values.Find;
+        storage.Values.OnRead = took => metrics.ValueReadDuration.Observe(took.TotalSeconds);
         _scrubber = new ValueScrubber(Context, storage.Disk, DataDirectory.Scrub(options));
         Leases = new LeaseKeeper(Context, Store, calls);
         Transfer = new LeadershipTransfer(Context, Store, Leadership, Raft, _mailbox, Leases);

@@ -180,6 +180,9 @@ internal sealed class ValueCleaner(
             }
         }
 
-        return copies.TryCopy(slice, writer) && !HasRoom();
+        var before = writer.ValueBytes;
+        var isCopied = copies.TryCopy(slice, writer);
+        node.Metrics.ValuesCleanedBytes.Inc(writer.ValueBytes - before);
+        return isCopied && !HasRoom();
     }
 }

@@ -56,6 +56,9 @@ internal sealed class ValueDirectory
     /// <summary>Returns a damaged value from another member; null if none has it. May block.</summary>
     public Func<DamagedValue, byte[]?> FindElsewhere { get; set; } = _ => null;
 
+    /// <summary>Called with the duration of each read that may wait for the disk.</summary>
+    public Action<TimeSpan> OnRead { get; set; } = _ => { };
+
     /// <summary>Opens a directory without ever changing it: new values stay in memory.</summary>
     public static ValueDirectory ForReading(IDisk disk, string directory) =>
         new(disk, directory, new ValueOptions { LargeBytes = int.MaxValue });

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Kv.Core;
 using Kv.Core.Mvcc;
 using Kv.Node.Platform;
@@ -81,8 +82,11 @@ internal sealed class ValueFile : IValueFile
 
     public void Read(long offset, uint crc, long revision, long subRevision, Span<byte> into)
     {
+        var started = Stopwatch.GetTimestamp();
         // A second attempt helps against errors on the way from the disk.
-        if (!TryRead(offset, crc, into, waits: true) && !TryRead(offset, crc, into, waits: true))
+        var isRead = TryRead(offset, crc, into, waits: true) || TryRead(offset, crc, into, waits: true);
+        _directory.OnRead(Stopwatch.GetElapsedTime(started));
+        if (!isRead)
         {
             _directory.Restore(this, new DamagedValue(Path, offset, revision, subRevision, into.Length, crc), into);
         }
