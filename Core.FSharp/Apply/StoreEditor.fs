@@ -23,6 +23,8 @@ type internal StoreEditor(start: StoreData, mayDefer: bool) =
     let mutable refusals = ClusterState.refusals start.Cluster
     // True if the puts of the current command are deferred.
     let mutable defers = false
+    // The puts of a transaction share a reply, because replies live as long as their batch.
+    let mutable plainPut: PutReply = null
 
     let empty () : struct (StoreError * Reply) =
         struct (StoreError.None, EmptyReply space.VisibleRevision)
@@ -39,7 +41,13 @@ type internal StoreEditor(start: StoreData, mayDefer: bool) =
             let before = if isNull previous then 0L else previous.Lease
             leases <- Leases.move token row.KeyBytes before row.Lease leases
 
-        PutReply(space.VisibleRevision, (if request.PreviousWanted then previous else null))
+        if request.PreviousWanted then
+            PutReply(space.VisibleRevision, previous)
+        else
+            if isNull plainPut || plainPut.Revision <> space.VisibleRevision then
+                plainPut <- PutReply(space.VisibleRevision, null)
+
+            plainPut
 
     let detach (row: Row) : unit =
         leases <- Leases.move token row.KeyBytes row.Lease 0L leases

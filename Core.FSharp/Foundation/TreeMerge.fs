@@ -6,9 +6,11 @@ namespace Kv.Core
 open System
 open System.Collections.Generic
 
-/// Provides the items to store, by their position in ascending key order. Keys may repeat.
+/// Provides the items to store, by their position in ascending key order.
 type internal ITreeChanges<'Probe, 'Item> =
     abstract Count: int
+    /// False if all keys differ. The new items are then not read, which saves a cache miss for each.
+    abstract MayRepeat: bool
     /// Called once for each position, in order.
     abstract Probe: position: int -> 'Probe
     /// Creates the item for a key that does not exist yet.
@@ -65,6 +67,7 @@ type internal TreeMerge<'Probe, 'Key, 'Item, 'Order
         let isRepeated =
             last >= 0
             && items[last].At = at
+            && changes.MayRepeat
             && Unchecked.defaultof<'Order>.CompareItem(probe, items[last].Value) = 0
 
         let mutable removed = 0

@@ -14,12 +14,12 @@ type internal DeferredPuts(rowCount: int) =
     [<Literal>]
     static let GroupSize = 64
 
-    /// Only a start has batches with more puts, and they usually reach the maximum.
+    /// Only a start has batches with more puts. Doubling the lists from here on would touch twice the memory.
     [<Literal>]
     static let GrownMax = 262_144
 
-    // Each put needs about as much memory as two small rows.
-    let countMax = max 4_096 (rowCount / 8)
+    // Each merge copies most of the key tree, but a waiting put needs as much memory as a small row.
+    let countMax = max 4_096 (rowCount / 2)
 
     // As objects, the requests would have to be moved by the garbage collector.
     let keys = List<KeySlice>()
@@ -50,9 +50,6 @@ type internal DeferredPuts(rowCount: int) =
         keys.Add(KeySlice.Of request.Key)
         rest.Add(struct (request.Value, at))
 
-    static member private GroupAt(all: int[], start: int) : ReadOnlySpan<int> =
-        ReadOnlySpan(all, start, min GroupSize (all.Length - start))
-
     /// Lets the processor wait for many cache misses at once. The result only keeps the compiler from removing
     /// the reads.
     [<MethodImpl(MethodImplOptions.NoInlining)>]
@@ -69,15 +66,6 @@ type internal DeferredPuts(rowCount: int) =
                     + value.Length
                     + int key.Array[key.Offset]
                     + int key.Array[key.Offset + key.Length - 1]
-
-        sum
-
-    [<MethodImpl(MethodImplOptions.NoInlining)>]
-    static member private Prefetch(rows: RowRef[], ranks: ReadOnlySpan<int>) : int64 =
-        let mutable sum = 0L
-
-        for rank in ranks do
-            sum <- sum + rows[rank].ModRevision
 
         sum
 
@@ -106,6 +94,7 @@ type internal DeferredPuts(rowCount: int) =
         let byKey = {
             new ITreeChanges<KeySlice, KeyEntry> with
                 member _.Count = order.Length
+                member _.MayRepeat = true
                 member _.Insert rank = KeyEntry(put rank null)
 
                 member _.Replace(rank, entry) =
@@ -113,7 +102,8 @@ type internal DeferredPuts(rowCount: int) =
 
                 member _.Probe rank =
                     if rank % GroupSize = 0 then
-                        this.Prefetch(DeferredPuts.GroupAt(order, rank)) |> ignore
+                        let count = min GroupSize (order.Length - rank)
+                        this.Prefetch(ReadOnlySpan(order, rank, count)) |> ignore
 
                     keys[order[rank]]
         }
@@ -121,13 +111,11 @@ type internal DeferredPuts(rowCount: int) =
         let byRevision = {
             new ITreeChanges<RevisionKey, RowRef> with
                 member _.Count = ranks.Length
+                member _.MayRepeat = false
                 member _.Insert i = rows[ranks[i]]
                 member _.Replace(i, _) = rows[ranks[i]]
 
                 member _.Probe i =
-                    if i % GroupSize = 0 then
-                        DeferredPuts.Prefetch(rows, DeferredPuts.GroupAt(ranks, i)) |> ignore
-
                     let struct (_, at) = rest[i]
                     at
         }

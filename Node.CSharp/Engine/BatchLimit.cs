@@ -7,7 +7,7 @@ namespace Kv.Node.Engine;
 internal readonly record struct BatchLimit(long Bytes, long Entries = 2_048)
 {
     /// <summary>A replayed batch may be this fraction of the state's size in memory.</summary>
-    private const int ReplayShare = 16;
+    private const int ReplayShare = 4;
 
     /// <summary>Approximate memory for an entry and its outcome, without the data.</summary>
     private const int EntryBytes = 128;

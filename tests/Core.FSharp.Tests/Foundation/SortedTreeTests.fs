@@ -155,13 +155,17 @@ let ``random edits under tokens equal SortedDictionary and leave old roots alone
         allFound expected old
 
 /// Adds `amount` to the value of each key, once for each time that it occurs.
-let private additions (keys: int[]) (amount: int) = {
-    new ITreeChanges<int, Pair> with
-        member _.Count = keys.Length
-        member _.Probe i = keys[i]
-        member _.Insert i = Pair(keys[i], amount)
-        member _.Replace(i, existing) = Pair(keys[i], existing.Value + amount)
-}
+let private additions (keys: int[]) (amount: int) =
+    let mayRepeat = (Array.distinct keys).Length < keys.Length
+
+    {
+        new ITreeChanges<int, Pair> with
+            member _.Count = keys.Length
+            member _.MayRepeat = mayRepeat
+            member _.Probe i = keys[i]
+            member _.Insert i = Pair(keys[i], amount)
+            member _.Replace(i, existing) = Pair(keys[i], existing.Value + amount)
+    }
 
 [<Property(MaxTest = 60)>]
 let ``merges between other edits equal SortedDictionary and leave old roots alone`` (seed: int) =
