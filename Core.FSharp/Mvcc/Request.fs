@@ -129,5 +129,17 @@ and [<Sealed; AllowNullLiteral>] TxnRequest
         || Array.exists needs success
         || Array.exists needs failure
 
+    /// A transaction without writes that reads the same values.
+    member _.ValueReads: TxnRequest =
+        let keep operation =
+            match operation with
+            | Operation.Range range when range.SortTarget = SortTarget.Value -> Some operation
+            | Operation.Txn nested -> Some(Operation.Txn nested.ValueReads)
+            | Operation.Range _
+            | Operation.Put _
+            | Operation.Delete _ -> None
+
+        TxnRequest(compares, Array.choose keep success, Array.choose keep failure)
+
     /// An etcd member proposed this transaction. The other members may execute it without its reads.
     member val IsOfEtcd = false with get, set

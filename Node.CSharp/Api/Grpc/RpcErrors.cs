@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -15,6 +16,7 @@ internal static class RpcErrors
     {
         RpcException rpc => rpc,
         EtcdException etcd => new RpcException(new Status(etcd.Code, etcd.Message), etcd.Message),
+        DamagedValueException lost => new RpcException(new Status(StatusCode.DataLoss, lost.Message), lost.Message),
         OperationCanceledException => new RpcException(
             new Status(StatusCode.Cancelled, "context canceled"),
             "context canceled"),

@@ -87,7 +87,13 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, Caller caller, CallToken token)
     {
         var txn = TxnMessages.ToCore(request, options.MaxTxnOps);
-        var reply = TxnMessages.IsReadOnly(request)
+        var isReadOnly = TxnMessages.IsReadOnly(request);
+        if (!isReadOnly && store.State is { DiskBytes: > 0 } state && txn.NeedsValues && state.CheckTxn(caller, txn) == StoreError.None)
+        {
+            await RequireValuesAsync(txn, state);
+        }
+
+        var reply = isReadOnly
             ? await ReadAsync(txn, TxnMessages.IsSerializable(request) ? store.State : await store.ReadAsync(token), caller)
             : (await store.ProposeAsync(Command.NewTxn(txn), caller, TxnMessages.CostOf(request), token)).ReplyOrThrow<TxnReply>();
         return TxnMessages.ToProto(await node.Host.Threads.LoadAsync(reply), request, headers.At(reply.Revision));
@@ -151,6 +157,10 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
 
     private async ValueTask<RangeResponse> LoadAsync(RangeReply reply) =>
         KvMessages.ToProto(await node.Host.Threads.LoadAsync(reply), headers.At(reply.Revision), keysOnly: false);
+
+    /// <summary>Keeps a transaction that needs a lost value out of the log, where it would stop the node at every start.</summary>
+    private async ValueTask RequireValuesAsync(Mvcc.TxnRequest txn, StoreState state) =>
+        await node.Host.Threads.EvaluateAsync(state, () => state.ReadTxn(txn.ValueReads));
 
     private async ValueTask<TxnReply> ReadAsync(Mvcc.TxnRequest txn, StoreState state, Caller caller)
     {

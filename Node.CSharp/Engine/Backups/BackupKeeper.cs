@@ -5,6 +5,7 @@ using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Backups;
 
@@ -331,7 +332,8 @@ internal sealed class BackupKeeper
     }
 
     private static bool IsExpected(Exception problem) =>
-        problem is BackupStoreException or DamagedBackupException or InvalidDataException or DiskFailureException or EtcdException or OperationCanceledException;
+        problem is BackupStoreException or DamagedBackupException or InvalidDataException or DiskFailureException or DamagedValueException
+            or EtcdException or OperationCanceledException;
 
     private void Fail(Exception problem)
     {

@@ -79,12 +79,18 @@ public sealed class LargeValueTests
 
         var (first, stop, name) = (key.ToBase64(), end.ToBase64(), ByteString.CopyFromUtf8("seat").ToBase64());
         var sorted = $$"""{"key":"{{first}}","range_end":"{{stop}}","keys_only":true,"sort_target":"VALUE"}""";
+        var compare = $$"""{"key":"{{first}}","target":"VALUE","result":"LESS","value":"{{name}}"}""";
+        var put = $$$"""{"request_put":{"key":"{{{name}}}"}}""";
         (string Path, string Body)[] requests =
         [
             ("/v3/kv/range", sorted),
             ("/v3/kv/txn", $$"""{"success":[{"request_range":{{sorted}}}]}"""),
-            ("/v3/kv/txn", $$"""{"compare":[{"key":"{{first}}","target":"VALUE","result":"LESS","value":"{{name}}"}]}"""),
+            ("/v3/kv/txn", $$"""{"success":[{{put}},{"request_range":{{sorted}}}]}"""),
+            ("/v3/kv/txn", $$"""{"compare":[{{compare}}]}"""),
+            ("/v3/kv/txn", $$"""{"compare":[{{compare}}],"success":[{{put}}]}"""),
+            ("/v3/kv/txn", $$$"""{"success":[{"request_txn":{"compare":[{{{compare}}}]}}]}"""),
             ("/v3/election/leader", $$"""{"name":"{{name}}"}"""),
+            ("/v3/maintenance/snapshot", "{}"),
             ("/console/api/search", $$"""{"key":"{{first}}","rangeEnd":"{{stop}}","text":"{{stop}}","inValues":true,"limit":1}"""),
         ];
         using var http = new HttpClient();
@@ -92,8 +98,33 @@ public sealed class LargeValueTests
         {
             using var response = await http.PostAsync(new Uri(node.ClientUrl + path), new StringContent(body, null, "application/json"));
             var error = await response.Content.ReadAsStringAsync();
-            Assert.True(error.Contains("the value written at revision 2 is damaged", StringComparison.Ordinal), $"{path} {body}: {error}");
+            Assert.True(error.Contains("no other member returned it", StringComparison.Ordinal), $"{path} {body}: {error}");
         }
+    }
+
+    [Fact]
+    public async Task A_backup_that_needs_a_lost_value_fails_without_stopping_the_node()
+    {
+        using var cluster = await TestCluster.StartAsync(1, Flags);
+        var node = cluster.Nodes[0];
+        using var client = new Client(node.ClientUrl);
+        await PutAllAsync(client, 'a');
+        await node.Process!.WhenLoggedAsync("snapshot written");
+        await RestartAsync(node);
+        await PutAllAsync(client, 'b');
+        await node.Process!.WhenLoggedAsync("snapshot written");
+        node.Kill();
+        Damage(node, content => content.Write(new byte[content.Length]));
+        var backup = Path.Combine(cluster.Directory, "backup");
+
+        await node.Start("--backup-to", backup).WhenLoggedAsync("no other member returned it");
+
+        await node.Process!.WhenReadyAsync();
+        using var writer = new Client(node.ClientUrl);
+        await PutAllAsync(writer, 'c');
+        await writer.Kv.CompactAsync(new CompactionRequest { Revision = await writer.RevisionAsync() });
+        await Eventually.Holds(
+            async () => (await Command.TryAsync(Tools.KvNode, "backup", "verify", backup)).ExitCode == 0, "the backup works without the lost values");
     }
 
     [Fact]
