@@ -153,7 +153,7 @@ internal sealed partial class SnapshotStore
         try
         {
             // Without files, write the older format, which older releases can read.
-            var files = _values is { Bytes: > 0 } ? new Dictionary<IValueFile, long>() : null;
+            var files = _values is not null && state.DiskBytes > 0 ? new Dictionary<IValueFile, long>() : null;
             FileAppender written;
             using (var file = _disk.Create(temporary))
             {

@@ -109,6 +109,8 @@ internal sealed class ValueDirectory
             file.Sync();
         }
 
+        // Rows may refer to files that were lost together with their directory.
+        _disk.CreateDirectory(_directory);
         _disk.SyncDirectory(_directory);
     }
 

@@ -103,17 +103,25 @@ public sealed class LargeValueTests
     }
 
     [Fact]
+    public async Task A_node_that_has_lost_all_value_files_still_takes_snapshots()
+    {
+        using var cluster = await TestCluster.StartAsync(1, Flags);
+        var node = cluster.Nodes[0];
+        await MoveAllToFilesAsync(node);
+        Directory.Delete(ValuesOf(node), recursive: true);
+        await node.Start().WhenReadyAsync();
+
+        await PutUntilSnapshotAsync(node);
+
+        Assert.DoesNotContain("fatal", node.Process!.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_backup_that_needs_a_lost_value_fails_without_stopping_the_node()
     {
         using var cluster = await TestCluster.StartAsync(1, Flags);
         var node = cluster.Nodes[0];
-        using var client = new Client(node.ClientUrl);
-        await PutAllAsync(client, 'a');
-        await node.Process!.WhenLoggedAsync("snapshot written");
-        await RestartAsync(node);
-        await PutAllAsync(client, 'b');
-        await node.Process!.WhenLoggedAsync("snapshot written");
-        node.Kill();
+        await MoveAllToFilesAsync(node);
         Damage(node, content => content.Write(new byte[content.Length]));
         var backup = Path.Combine(cluster.Directory, "backup");
 
@@ -207,6 +215,30 @@ public sealed class LargeValueTests
     {
         node.Kill();
         await node.Start().WhenReadyAsync();
+    }
+
+    /// <summary>Writes all keys, and kills the node once its snapshot refers to files for all of their values.</summary>
+    private static async Task MoveAllToFilesAsync(Node node)
+    {
+        using var client = new Client(node.ClientUrl);
+        await PutAllAsync(client, 'a');
+        // The first snapshot may have begun before the last put. A start moves the values in its snapshot to files.
+        await PutUntilSnapshotAsync(node);
+        await PutUntilSnapshotAsync(node);
+        await RestartAsync(node);
+        await PutUntilSnapshotAsync(node);
+        node.Kill();
+    }
+
+    /// <summary>Writes values that stay in memory.</summary>
+    private static async Task PutUntilSnapshotAsync(Node node)
+    {
+        using var client = new Client(node.ClientUrl);
+        int Count() => node.Process!.Log.AsSpan().Count("snapshot written");
+        for (var before = Count(); Count() == before;)
+        {
+            await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("small"), Value = ByteString.CopyFrom(new byte[1_000]) });
+        }
     }
 
     private static string ValuesOf(Node node) => Path.Combine(node.DataDirectory, "member", "values");

@@ -102,7 +102,6 @@ public sealed class ValueMoverTests
     {
         var state = await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory, new ValueOptions { LargeBytes = ValueBytes });
-        values.Find(number: 1, end: 0);
         var saved = new SnapshotStore(_disk, SnapDirectory, ClusterId, values).Save(state);
         _disk.Full = what;
 
@@ -118,7 +117,6 @@ public sealed class ValueMoverTests
     {
         var state = await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory);
-        values.Find(number: 1, end: 0);
         using var log = WalFixture.Create(_disk);
         var faults = new List<Exception>();
         var keeper = new SnapshotKeeper(
