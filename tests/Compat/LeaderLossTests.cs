@@ -87,12 +87,11 @@ public sealed class LeaderLossTests
     private static async Task<RpcException?> TryWatchAsync(Client client)
     {
         using var watch = client.Watch.Watch(new Metadata { { "hasleader", "true" } });
+        // A write that races with the refusal can fail as cancelled. Only the response stream always has the server's status.
+        await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("k") } })
+            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         try
         {
-            await watch.RequestStream.WriteAsync(new WatchRequest
-            {
-                CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("k") },
-            });
             Assert.True(await watch.ResponseStream.MoveNext(CancellationToken.None));
             Assert.True(watch.ResponseStream.Current.Created);
             return null;
