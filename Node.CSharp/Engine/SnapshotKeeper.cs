@@ -22,7 +22,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     private const int MemoryFactor = 2;
 
     /// <summary>Snapshots that only shorten the start: after how many changes one is due, and the largest share of the time that they
-    /// may take. A start needs 3 to 10 s to apply a million changes to a large store.</summary>
+    /// may take. A start needs 2 to 10 s to apply a million changes to a large store.</summary>
     private static readonly (long Changes, double TimeShare) Relaxed = (300_000, 0.05), Urgent = (800_000, 0.25);
 
     /// <summary>Approximate speed of a snapshot.</summary>
