@@ -9,8 +9,11 @@ open Kv.Core
 type RaftState internal (node: NodeState) =
     member internal _.Node = node
 
-    /// The term in which this member leads as the only voter; 0 if it does not. Once an entry of that term is
-    /// applied here, so is every acknowledged write, and reads need no confirmation from other members.
+    /// The last entry that this member knows to be committed.
+    member _.Commit: LogIndex = node.Commit
+
+    /// The term in which this member leads as the only voter; 0 if it does not. Reads then need no confirmation
+    /// from other members.
     member _.SoleTerm: Term =
         let configuration = NodeState.configuration node
 

@@ -162,9 +162,11 @@ internal sealed class ReplicatedStore(
         }
     }
 
-    /// <summary>True if the state includes every acknowledged write because no other member could have acknowledged
-    /// one.</summary>
-    private bool IsAll(StoreState present) => present.AppliedTerm == loop.State.SoleTerm && present.AppliedTerm != 0;
+    /// <summary>True if this member is the only voter and the state includes every acknowledged write. A removed member may have
+    /// applied committed entries sooner, so the state may lag behind the log only if there has never been another voter.</summary>
+    private bool IsAll(StoreState present) =>
+        loop.State is var raft && present.AppliedTerm == raft.SoleTerm && present.AppliedTerm != 0
+        && (present.AppliedIndex >= raft.Commit || (present.Configuration.Voters.Length == 1 && present.RemovedMembers is []));
 
     /// <summary>True if the caller may have disconnected while the process was suspended. Requests are read before
     /// disconnects are detected, so the proposal waits briefly for them.</summary>
