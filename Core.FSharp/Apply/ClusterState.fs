@@ -38,6 +38,8 @@ type ChangeConditions = {
     /// How long each of the other members has been connected; null if it is not.
     Connected: struct (NodeId * Nullable<TimeSpan>)[]
     Raft: RaftStatus
+    /// For a promotion: the leader's last index when the request arrived.
+    RequestedAt: LogIndex
 }
 
 /// Which kinds of commands are currently refused.
@@ -249,9 +251,12 @@ module internal ClusterState =
     let private isLearner (state: ClusterState) (id: NodeId) : bool =
         Array.exists (fun (m: Member) -> m.Id = id && m.IsLearner) state.Members
 
+    /// A dead learner keeps its match index, and as a voter it could cost the quorum. Only an entry that is
+    /// newer than the request proves that the learner is running, reachable and able to write.
     let private isReady (conditions: ChangeConditions) (id: NodeId) : bool =
         let hasEnough (follower: FollowerStatus) =
             follower.Node = id
+            && follower.Match > conditions.RequestedAt
             && float follower.Match >= float conditions.Raft.LastIndex * ReadyPart
 
         id = conditions.Self || Array.exists hasEnough conditions.Raft.Followers

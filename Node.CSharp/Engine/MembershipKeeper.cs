@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
@@ -189,6 +190,7 @@ internal sealed class MembershipKeeper(
     {
         try
         {
+            await RequireLiveLearnerAsync(CommandOf(request), token);
             await quotas.RequireRoomAsync(request.Id, token);
             var result = await ProposeAsync(request, token);
             node.Metrics.LearnerPromotions.Inc();
@@ -199,6 +201,32 @@ internal sealed class MembershipKeeper(
             node.Metrics.LearnerPromotionFailures.WithLabels(error.Message).Inc();
             throw;
         }
+    }
+
+    /// <summary>Appends an empty entry, and waits until the learner has stored it.</summary>
+    /// <exception cref="EtcdException">The learner cannot be promoted.</exception>
+    /// <exception cref="ChangeRefusedException">This member is no longer the leader.</exception>
+    private async Task RequireLiveLearnerAsync(Command promotion, CancellationToken token)
+    {
+        Check(promotion);
+        var (requested, started) = (loop.State.Status, node.Clock.GetTimestamp());
+        mailbox.Propose(new LoopProposal(ReadOnlyMemory<byte>.Empty, requested.Term), runInline: false);
+
+        // Half of the timeout, so that the caller receives the reason before it gives up.
+        var patience = node.RequestTimeout / 2;
+        StoreError error;
+        do
+        {
+            await node.PauseAsync(token);
+            error = ErrorOf(store.State, promotion, requested.LastIndex);
+            if (!leadership.IsHere || leadership.Term != requested.Term)
+            {
+                throw new ChangeRefusedException(Refusal.NoLeader);
+            }
+        }
+        while (error == StoreError.LearnerNotReady && node.Clock.GetElapsedTime(started) < patience);
+
+        StoreErrors.ThrowIfAny(error);
     }
 
     /// <summary>Forwards a change to the etcd leader.</summary>
@@ -233,11 +261,14 @@ internal sealed class MembershipKeeper(
     private IReadOnlyList<Member> Check(Command change)
     {
         var state = store.State;
-        StoreErrors.ThrowIfAny(StoreMachine.CheckChange(state, change, new ChangeConditions(
-            node.Options.StrictReconfigCheck, node.Options.MaxLearners, node.MemberId,
-            [.. state.Members.Select(member => (member.Id, network.ConnectedFor(member.Id)))], loop.State.Status)));
+        StoreErrors.ThrowIfAny(ErrorOf(state, change, requestedAt: 0));
         return state.Members;
     }
+
+    private StoreError ErrorOf(StoreState state, Command change, ulong requestedAt) =>
+        StoreMachine.CheckChange(state, change, new ChangeConditions(
+            node.Options.StrictReconfigCheck, node.Options.MaxLearners, node.MemberId,
+            [.. state.Members.Select(member => (member.Id, network.ConnectedFor(member.Id)))], loop.State.Status, requestedAt));
 
     private Command CommandOf(MembershipRequest request) => request.Action switch
     {

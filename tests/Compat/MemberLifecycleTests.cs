@@ -45,6 +45,32 @@ public sealed class MemberLifecycleTests
     }
 
     [Fact]
+    public async Task A_learner_that_has_just_stopped_is_not_promoted()
+    {
+        using var cluster = await TestCluster.StartAsync(1);
+        var voter = cluster.Nodes[0].ClientUrl;
+        var learner = cluster.PlanJoiner();
+        await Membership.AddAsync(voter, learner);
+        await learner.Start().WhenReadyAsync();
+        var id = await Membership.IdOfAsync(voter, learner);
+
+        // The hardest case: it has the whole log, and its connections stay open.
+        learner.Process!.Pause();
+        await Eventually.Holds(
+            async () =>
+            {
+                var promotion = await EtcdCtl.TryAsync(voter, "member", "promote", id);
+                Assert.NotEqual(0, promotion.ExitCode);
+                return promotion.Error.Contains("in sync with leader", StringComparison.Ordinal);
+            },
+            "the promotion is refused");
+
+        await EtcdCtl.RunAsync(voter, "put", "quorum", "intact");
+        learner.Process.Resume();
+        await Membership.PromoteAsync(voter, learner);
+    }
+
+    [Fact]
     public async Task The_member_asked_knows_of_the_change_when_it_answers()
     {
         using var cluster = await TestCluster.StartAsync(3, "--strict-reconfig-check=false");

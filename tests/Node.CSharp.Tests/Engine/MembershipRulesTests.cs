@@ -16,6 +16,7 @@ public sealed class MembershipRulesTests
     private readonly Dictionary<ulong, TimeSpan?> _connected = [];
     private Member[] _members = [Voter(1)];
     private FollowerStatus[] _followers = [];
+    private ulong _requestedAt;
 
     [Fact]
     public void The_second_voter_is_let_in_by_the_first_alone() => Allowed(Add(NewUrls));
@@ -123,6 +124,17 @@ public sealed class MembershipRulesTests
     }
 
     [Fact]
+    public void A_learner_must_store_an_entry_that_is_newer_than_the_request()
+    {
+        (_members, _requestedAt) = ([Voter(1), Learner(2)], 99);
+
+        _followers = [Follower(2, 99)];
+        Refused(EtcdErrors.LearnerNotReady, Command.NewMemberPromote(2));
+        _followers = [Follower(2, 100)];
+        Allowed(Command.NewMemberPromote(2));
+    }
+
+    [Fact]
     public void Only_a_learner_is_promoted_and_only_into_a_started_quorum()
     {
         _members = [Voter(1), Voter(2, isStarted: false), Voter(3, isStarted: false), Learner(4), Learner(5)];
@@ -200,6 +212,6 @@ public sealed class MembershipRulesTests
         var state = StoreState.Create(0xc1, _members);
         return StoreMachine.CheckChange(state, change, new ChangeConditions(
             isStrict, learnersMax, 1, [.. _members.Select(member => (member.Id, _connected.GetValueOrDefault(member.Id)))],
-            new RaftStatus(Role.Leader, 1, 1, 100, 100, 1, 100, state.Configuration, _followers)));
+            new RaftStatus(Role.Leader, 1, 1, 100, 100, 1, 100, state.Configuration, _followers), _requestedAt));
     }
 }
