@@ -30,6 +30,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
     private static readonly TimeSpan HashPatience = TimeSpan.FromSeconds(30);
 
     private readonly HttpClient _client = shared ?? PeerHttp.CreateClient(options);
+    private readonly EtcdQuestions _etcd = new(options);
 
     public async Task<long[]?> RenewLeasesAsync(PeerAddress leader, long[] ids, CancellationToken token)
     {
@@ -167,6 +168,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
 
     public void Dispose()
     {
+        _etcd.Dispose();
         if (shared is null)
         {
             _client.Dispose();
@@ -281,7 +283,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
             using var limit = LimitOf(token);
             try
             {
-                return await ask(new EtcdQuestions(_client, options), url, limit.Token);
+                return await ask(_etcd, url, limit.Token);
             }
             catch (Exception problem) when (IsNoAnswer(problem, token) || problem is InvalidProtocolBufferException)
             {

@@ -23,7 +23,8 @@ internal static class PeerHttp
     private const int TcpUserTimeout = 18;
 
     /// <summary>Creates a client with its own connections. Requests end only through their cancellation token.</summary>
-    public static HttpClient CreateClient(PeerOptions options) => new(CreateHandler(options))
+    /// <param name="connectionsMax">Maximum connections per peer. Further requests wait for a free one.</param>
+    public static HttpClient CreateClient(PeerOptions options, int connectionsMax = int.MaxValue) => new(CreateHandler(options, connectionsMax))
     {
         Timeout = Timeout.InfiniteTimeSpan,
     };
@@ -59,8 +60,9 @@ internal static class PeerHttp
     public static string Describe(Exception problem) =>
         (problem is HttpRequestException { InnerException: { } inner } ? inner : problem).Message.ReplaceLineEndings(" ");
 
-    private static SocketsHttpHandler CreateHandler(PeerOptions options) => new()
+    private static SocketsHttpHandler CreateHandler(PeerOptions options, int connectionsMax) => new()
     {
+        MaxConnectionsPerServer = connectionsMax,
         UseProxy = false,
         UseCookies = false,
         AllowAutoRedirect = false,

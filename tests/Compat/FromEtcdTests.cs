@@ -1,4 +1,6 @@
 // Tests a kvnode in a cluster of etcd while members are replaced.
+using System.Net.NetworkInformation;
+using Etcdserverpb;
 using Harness;
 using Xunit;
 
@@ -65,6 +67,46 @@ public sealed class FromEtcdTests : IDisposable
         var refusal = await EtcdCtl.TryAsync(first.ClientUrl, User, "member", "promote", id);
 
         Assert.Contains("can only promote a learner member which is in sync with leader", refusal.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Renewals_share_a_few_connections_to_an_etcd_leader()
+    {
+        const int Leases = 250;
+        var etcd = await StartEtcdAsync();
+        using var leader = new Client(etcd.ClientUrl);
+        await Task.WhenAll(Enumerable.Range(1, Leases).Select(
+            id => leader.Lease.LeaseGrantAsync(new LeaseGrantRequest { ID = id, TTL = 600 }).ResponseAsync));
+        var node = await JoinAsVoterAsync(etcd);
+        using var follower = new Client(node.ClientUrl);
+
+        using var renewals = follower.Lease.LeaseKeepAlive(deadline: DateTime.UtcNow + Eventually.Patience);
+        etcd.Process!.Pause();
+        for (var id = 1; id <= Leases; id++)
+        {
+            await renewals.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = id });
+        }
+
+        etcd.Process.Resume();
+        for (var id = 1; id <= Leases; id++)
+        {
+            Assert.True(await renewals.ResponseStream.MoveNext(CancellationToken.None));
+            Assert.Equal((id, 600), (renewals.ResponseStream.Current.ID, renewals.ResponseStream.Current.TTL));
+        }
+
+        var port = new Uri(etcd.PeerUrl).Port;
+        var connections = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
+            .Where(connection => connection.State == TcpState.Established && connection.RemoteEndPoint.Port == port);
+        Assert.InRange(connections.DistinctBy(connection => connection.LocalEndPoint).Count(), 1, 45);
+    }
+
+    private async Task<Node> JoinAsVoterAsync(Node etcd)
+    {
+        var node = await JoinAsync(etcd);
+        await Membership.PromoteAsync(etcd.ClientUrl, node);
+        await Eventually.Holds(
+            async () => (await EtcdCtl.TryAsync(node.ClientUrl, EtcdCtl.Briefly, "get", "k")).ExitCode == 0, "the new voter serves clients");
+        return node;
     }
 
     private async Task<Node> StartEtcdAsync()

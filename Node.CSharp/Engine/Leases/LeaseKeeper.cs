@@ -33,7 +33,7 @@ internal sealed partial class LeaseKeeper
         (_store, _calls, _metrics, _time) = (store, calls, node.Metrics, node.Clock);
         _electionTimeout = node.Options.ElectionTimeout;
         (_expiring, _storing) = (new BackgroundTask(node.OnFault), new BackgroundTask(node.OnFault));
-        _renewals = new RenewalBatches(node.Host.Threads, RenewManyAsync);
+        _renewals = new RenewalBatches(node.Host.Threads, RenewManyAsync, () => store.State.Etcd is not null);
         MinimumTtl = (long)Math.Ceiling(_electionTimeout.TotalSeconds * 1.5);
     }
 

@@ -10,9 +10,15 @@ using Kv.Node.Protos;
 namespace Kv.Node.Peers.Etcd;
 
 /// <summary>Sends requests to an etcd leader in etcd's own format.</summary>
-internal sealed class EtcdQuestions(HttpClient client, PeerOptions options)
+internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
 {
+    /// <summary>etcd takes one lease per request, and one request per connection at a time. Hundreds of TLS handshakes at once
+    /// would delay the leader's heartbeats.</summary>
+    private const int ConnectionsMax = 32;
+
     private static readonly MediaTypeHeaderValue Protobuf = new(EtcdEndpoints.Protobuf);
+
+    private readonly HttpClient _client = PeerHttp.CreateClient(options, ConnectionsMax);
 
     /// <inheritdoc cref="IPeerQuestions.RenewLeasesAsync"/>
     public async Task<long[]?> RenewLeasesAsync(Uri url, ulong leader, long[] ids, CancellationToken token)
@@ -50,6 +56,8 @@ internal sealed class EtcdQuestions(HttpClient client, PeerOptions options)
         };
     }
 
+    public void Dispose() => _client.Dispose();
+
     private static EtcdException PromotionRefused(string reason) =>
         new[] { EtcdErrors.MemberNotLearner, EtcdErrors.LearnerNotReady }.FirstOrDefault(
             known => known.Message.EndsWith(reason, StringComparison.Ordinal))
@@ -72,7 +80,7 @@ internal sealed class EtcdQuestions(HttpClient client, PeerOptions options)
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, url, path, options, leader);
         request.Content = new ByteArrayContent(question?.ToByteArray() ?? []);
         request.Content.Headers.ContentType = Protobuf;
-        using var response = await client.SendAsync(request, token);
+        using var response = await _client.SendAsync(request, token);
         return (response.StatusCode, await response.Content.ReadAsByteArrayAsync(token));
     }
 }
