@@ -43,12 +43,23 @@ module internal Proposing =
             Replication.append step EntryKind.Normal payloads
             Replication.feedAll step
 
+    /// True for a change that an etcd follower forwarded and that every member will refuse when it applies it.
+    /// It must still be appended, because the follower responds to its client only when it applies the entry.
+    let private isRefusedOnApply (origin: ProposalOrigin) (change: ConfigurationChange) =
+        origin = ProposalOrigin.Peer
+        && change.Operation = ConfigurationOperation.Update
+        && change.Node = 0UL<node>
+
     let private proposeChange (step: StepContext) origin (leadership: Leadership) change =
         if leadership.TransferTarget <> 0UL<node> then
             refuseChange step origin change Refusal.Transferring
         else
             match Configuring.refusal step.State change with
-            | ValueSome reason -> refuseChange step origin change reason
+            | ValueSome reason when
+                reason <> Refusal.InvalidChange || not (isRefusedOnApply origin change)
+                ->
+                refuseChange step origin change reason
+            | ValueSome _
             | ValueNone ->
                 Replication.appendConfiguration step change
                 Replication.feedAll step

@@ -18,7 +18,7 @@ internal static class RefusedChanges
             case MessageBody.Propose { Kind: EntryKind.Configuration } passed:
                 // The core accepts the change only if every earlier change has been applied.
                 return With(message, MessageBody.NewPropose(
-                    passed.Kind, Array.ConvertAll(passed.Payloads, payload => Mark(state, [], payload, learnersMax)), []));
+                    passed.Kind, [.. passed.Payloads.Where(IsReadable).Select(payload => Mark(state, [], payload, learnersMax))], []));
             case MessageBody.Append append when Array.FindIndex(append.Entries, entry => entry.Kind == EntryKind.Configuration) is >= 0 and var first:
                 if (state.AppliedIndex + 1 < raft.FirstIndex)
                 {
@@ -49,6 +49,10 @@ internal static class RefusedChanges
         EtcdEntry.TryExportPayload(EntryKind.Configuration, payload, out var data)
             ? EtcdEntry.ImportPayload(isChange: true, data, EtcdEntry.IsRefused(state, pending, data, learnersMax))
             : payload;
+
+    /// <summary>A change that members cannot decode must stay out of the log, where it would stop them.</summary>
+    private static bool IsReadable(ReadOnlyMemory<byte> payload) =>
+        ConfigurationCodec.TryDecode(payload, out var change) && CommandCodec.TryDecode(change.Context, out _, out _, out _);
 
     private static Message With(Message message, MessageBody body) => new(message.From, message.To, message.Term, body);
 }

@@ -100,6 +100,34 @@ public sealed class FromEtcdTests : IDisposable
         Assert.InRange(connections.DistinctBy(connection => connection.LocalEndPoint).Count(), 1, 45);
     }
 
+    [Fact]
+    public async Task Invalid_membership_requests_to_a_follower_fail_with_their_reason()
+    {
+        var etcd = await StartEtcdAsync();
+        var node = await JoinAsVoterAsync(etcd);
+        var (etcdId, nodeId) = (await Membership.IdOfAsync(etcd.ClientUrl, etcd), await Membership.IdOfAsync(etcd.ClientUrl, node));
+
+        await RefusedAsync(etcd, "member not found", "remove", "123");
+        await RefusedAsync(etcd, "member not found", "update", "123", "--peer-urls=http://127.0.0.1:1");
+        await RefusedAsync(etcd, "member not found", "promote", "123");
+        await RefusedAsync(etcd, "Peer URLs already exists", "update", etcdId, $"--peer-urls={node.PeerUrl}");
+        await RefusedAsync(etcd, "Peer URLs already exists", "add", "twin", "--learner", $"--peer-urls={node.PeerUrl}");
+        await RefusedAsync(etcd, "can only promote a learner member", "promote", etcdId);
+        await RefusedAsync(node, "can only promote a learner member", "promote", nodeId);
+
+        Assert.Equal(await Membership.ListAsync(etcd.ClientUrl), await Membership.ListAsync(node.ClientUrl));
+
+        Task RefusedAsync(Node follower, string reason, params string[] command) => Eventually.Holds(
+            async () =>
+            {
+                await EtcdCtl.TryAsync(follower.ClientUrl, EtcdCtl.Briefly, "move-leader", follower == etcd ? nodeId : etcdId);
+                var result = await EtcdCtl.TryAsync(follower.ClientUrl, [EtcdCtl.Briefly, "member", .. command]);
+                return result.Error.EndsWith($"Error: etcdserver: {reason}\n", StringComparison.Ordinal)
+                    && await TestCluster.LeaderAsync(_nodes) != follower;
+            },
+            $"{follower.Name} refuses member {string.Join(' ', command)}");
+    }
+
     private async Task<Node> JoinAsVoterAsync(Node etcd)
     {
         var node = await JoinAsync(etcd);

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
-using Grpc.Core;
 using Kv.Node.Engine;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -181,10 +180,8 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
         }
         catch (EtcdException error)
         {
-            await RefuseAsync(
-                http,
-                error.Code == StatusCode.NotFound ? StatusCodes.Status404NotFound : StatusCodes.Status412PreconditionFailed,
-                error.Message);
+            var (status, reason) = EtcdPromotionErrors.ToResponse(error);
+            await RefuseAsync(http, status, reason);
         }
     }
 

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using Google.Protobuf;
-using Grpc.Core;
 using Kv.Node.Engine;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -51,17 +50,12 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
             HttpStatusCode.OK => new MembershipResult(
                 [.. (PeerDocuments.Read(body, PeerJson.Default.MemberDocumentArray) ?? []).Select(member => member.ToMember())], 0),
             HttpStatusCode.NotFound => throw EtcdErrors.MemberNotFound,
-            HttpStatusCode.PreconditionFailed => throw PromotionRefused(System.Text.Encoding.UTF8.GetString(body).Trim()),
+            HttpStatusCode.PreconditionFailed => throw EtcdPromotionErrors.FromRefusal(System.Text.Encoding.UTF8.GetString(body).Trim()),
             _ => null,
         };
     }
 
     public void Dispose() => _client.Dispose();
-
-    private static EtcdException PromotionRefused(string reason) =>
-        new[] { EtcdErrors.MemberNotLearner, EtcdErrors.LearnerNotReady }.FirstOrDefault(
-            known => known.Message.EndsWith(reason, StringComparison.Ordinal))
-        ?? new EtcdException(StatusCode.FailedPrecondition, "etcdserver: " + reason);
 
     private async Task<long?> RenewLeaseAsync(Uri url, ulong leader, long id, CancellationToken token)
     {

@@ -40,6 +40,17 @@ public class RefusedChangesTests
         Assert.Equal([put], judged.Entries);
     }
 
+    [Fact]
+    public void A_forwarded_change_that_cannot_be_decoded_is_dropped()
+    {
+        var garbage = EtcdEntry.ImportPayload(isChange: true, new byte[] { 0xff }, isRefused: false);
+        var proposal = MessageBody.NewPropose(EntryKind.Configuration, [garbage, Add(1, 2, "http://b").Data], []);
+
+        var judged = (MessageBody.Propose)RefusedChanges.Mark(State, Raft, new Message(1, 9, 1, proposal), learnersMax: 1).Body;
+
+        Assert.Equal(Add(1, 2, "http://b").Data.ToArray(), Assert.Single(judged.Payloads).ToArray());
+    }
+
     private static ConfigurationChange ChangeOf(Entry entry) =>
         ConfigurationCodec.TryDecode(entry.Data, out var change) ? change : throw new InvalidDataException();
 
