@@ -84,9 +84,6 @@ public sealed class FromEtcdDocsTests : IDisposable
         "--initial-cluster", string.Join(',', Enumerable.Range(1, Old).Select(other => $"e{other}=http://10.0.0.{other}:2380")),
     ]);
 
-    /// <summary>The removed member may be the one that received the request, and exit before it responds.</summary>
-    private const string OrIsGone = """ || { etcdctl member list >members.txt && ! grep -q ", $old," members.txt; }""";
-
     /// <summary>The commands of the page in the order of an operator who goes back once. He repeats refused commands, and leaves
     /// servers running.</summary>
     private string Script()
@@ -122,7 +119,8 @@ public sealed class FromEtcdDocsTests : IDisposable
             [.. blocks.Where(block => block.Kind == "back").Select(block => block.Text)]);
     }
 
+    /// <summary>Each command must succeed twice, as if the first response had been lost.</summary>
     private static string Repeat(string block) => Regex.IsMatch(block, "^ *(kvnode|etcd) ", RegexOptions.Multiline)
         ? $"{block.TrimEnd()} >$new.log 2>&1 &\n"
-        : $"until {{\n{block}}}{(block.Contains("member remove", StringComparison.Ordinal) ? OrIsGone : "")}; do sleep 0.1; done\n";
+        : $"for _ in 1 2; do until {{\n{block}}}; do sleep 0.1; done; done\n";
 }
