@@ -9,7 +9,7 @@ internal sealed class Options
           Compares kvnode and etcd in a table with ratios and targets.
           --only NAME   run only this row; can be repeated
           --quick       run only the main rows with short runs, in about three minutes
-          --all         also run the rows that take many minutes
+          --all         also run the rows that take many minutes or need root
           --runs N      runs on each system, of which the median is shown (default: 5; with --quick 3)
           --etcd PATH   use this etcd instead of Debian 13's
           --consoles N  measure kvnode with N open web consoles

@@ -17,7 +17,7 @@ internal sealed class Failover(Cluster cluster) : Experiment
     public override Outcome Run(TimeSpan time)
     {
         using var poller = new Poller();
-        var leader = cluster.Members.Single(member => IsLeader(member));
+        var leader = cluster.Members.Single(member => member.IsLeader());
         Connection[] others = [.. cluster.Members.Where(member => member != leader).Select(member => poller.Connect(member.Client))];
         poller.RunOnce(milliseconds: 100);
 
@@ -51,13 +51,6 @@ internal sealed class Failover(Cluster cluster) : Experiment
 
     public override void Dispose()
     {
-    }
-
-    private static bool IsLeader(Server member)
-    {
-        using var poller = new Poller();
-        var status = BlockingCall.Ask(poller, poller.Connect(member.Client), Paths.Status, new StatusRequest(), StatusResponse.Parser);
-        return status.Leader == status.Header.MemberId;
     }
 
     private sealed class Attempt : Call

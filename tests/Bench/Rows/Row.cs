@@ -38,7 +38,7 @@ internal enum Pace
     /// <summary>Takes minutes, and does not run with --quick.</summary>
     Slow,
 
-    /// <summary>Takes many minutes, and runs only with --only or --all.</summary>
+    /// <summary>Takes many minutes or needs root, and runs only with --only or --all.</summary>
     Endless,
 }
 

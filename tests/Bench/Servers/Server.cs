@@ -55,6 +55,24 @@ internal sealed partial class Server(string program, string folder, IPEndPoint c
 
     public void Start() => _process = ServerProcess.Start(program, arguments);
 
+    public bool IsLeader()
+    {
+        using var poller = new Poller();
+        var status = BlockingCall.Ask(poller, poller.Connect(client), Paths.Status, new StatusRequest(), StatusResponse.Parser);
+        return status.Leader == status.Header.MemberId;
+    }
+
+    /// <summary>Blocks the server's syncs until the result is disposed. Uses strace, because etcd does not call libc.</summary>
+    public IDisposable HangSyncs()
+    {
+        const string Strace = "/usr/bin/strace";
+        var tracer = ServerProcess.Start(
+            File.Exists(Strace) ? Strace : throw new InvalidOperationException($"{Strace} is missing: apt-get install strace"),
+            ["--follow-forks", "--output=/dev/null", "--trace=fsync,fdatasync", "--inject=fsync,fdatasync:delay_enter=600s", $"--attach={_process!.Pid}"]);
+        tracer.WhenLoggedAsync("attached").GetAwaiter().GetResult();
+        return tracer;
+    }
+
     public void Kill() => _process!.Kill();
 
     /// <summary>Shuts the server down gracefully.</summary>

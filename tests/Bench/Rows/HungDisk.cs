@@ -1,0 +1,77 @@
+using System.Diagnostics;
+using Bench.Http2;
+using Bench.Loads;
+using Bench.Servers;
+using Kv.Node.Protos;
+
+namespace Bench.Rows;
+
+/// <summary>Blocks the syncs of the leader of three members, while a client writes and renews a lease through a follower. The
+/// result is the longest time without a successful renewal, in milliseconds.</summary>
+internal sealed class HungDisk(Contender contender) : Experiment
+{
+    private const int TryMilliseconds = 50;
+    private const long Lease = 1;
+
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Hang = TimeSpan.FromSeconds(12);
+
+    public override Outcome Run(TimeSpan time)
+    {
+        using var cluster = contender.Fresh(3);
+        using var poller = new Poller();
+        var first = cluster.Members[0];
+        BlockingCall.Ask(poller, poller.Connect(first.Client), Paths.LeaseGrant, new LeaseGrantRequest { ID = Lease, TTL = 10 }, LeaseGrantResponse.Parser);
+        LongestGap(poller, first, WarmUp);
+
+        var leader = cluster.Members.Single(member => member.IsLeader());
+        using var hang = leader.HangSyncs();
+        return new Outcome([LongestGap(poller, cluster.Members.First(member => member != leader), Hang)]);
+    }
+
+    public override void Dispose()
+    {
+    }
+
+    /// <summary>Each renewal has its own stream, so that one that hangs does not delay the next.</summary>
+    private static double LongestGap(Poller poller, Server member, TimeSpan duration)
+    {
+        var connection = poller.Connect(member.Client);
+        var clock = Stopwatch.StartNew();
+        List<double> renewed = [0];
+        for (var sent = 0; clock.Elapsed < duration; poller.RunOnce(milliseconds: 1))
+        {
+            if (sent * TryMilliseconds <= clock.ElapsedMilliseconds)
+            {
+                // Without writes, the leader would not use its disk.
+                var put = new Attempt(_ => { });
+                connection.Open(put, Paths.Put);
+                connection.Send(put, new PutRequest { Key = Text.Key('h', 0), Value = Text.Value(sent++) }, isLast: true);
+
+                var renewal = new Attempt(OnRenewal);
+                connection.Open(renewal, Paths.LeaseKeepAlive);
+                connection.Send(renewal, new LeaseKeepAliveRequest { ID = Lease }, isLast: true);
+            }
+        }
+
+        renewed.Add(clock.Elapsed.TotalMilliseconds);
+        return renewed.Zip(renewed.Skip(1), (earlier, later) => later - earlier).Max();
+
+        void OnRenewal(ReadOnlySpan<byte> response)
+        {
+            if (LeaseKeepAliveResponse.Parser.ParseFrom(response).TTL > 0)
+            {
+                renewed.Add(clock.Elapsed.TotalMilliseconds);
+            }
+        }
+    }
+
+    private sealed class Attempt(Action<ReadOnlySpan<byte>> onResponse) : Call
+    {
+        public override void OnEnd(int status)
+        {
+        }
+
+        protected override void OnMessage(ReadOnlySpan<byte> message) => onResponse(message);
+    }
+}
