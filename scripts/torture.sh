@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Tests clusters of real nodes under load while processes, networks, disks and clocks fail (tests/Torture), and checks all results
 # that clients received. Needs root; uses its own hosts, links and mounts, which disappear with it.
-#   scripts/torture.sh --minutes 10               3 members, then 5; reports faults, operations and violations
+#   scripts/torture.sh --minutes 10               3 members, 5, then 1 voter with learners; reports faults, operations and violations
+#   scripts/torture.sh --fault HungSync …         one lasting fault per round, during which the cluster must stay available
 #   scripts/torture.sh --minutes 60 --endurance   a long run that also reports resource usage
 #   scripts/torture.sh --etcd 2                   2 etcd members and 1 kvnode; with 1, the reverse
 #   scripts/torture.sh --seed S …                 repeats the faults and requests of an earlier run
@@ -11,16 +12,18 @@ while read -r program package; do
   [ -x "$program" ] || { echo "$program is missing: apt-get install $package" >&2; exit 1; }
 done <<'END'
 /usr/sbin/ip iproute2
+/usr/sbin/tc iproute2
 /usr/sbin/nft nftables
 /usr/bin/vde_switch vde-switch
 /usr/bin/wirefilter vde-wirefilter
 /usr/bin/gcc gcc libc6-dev
 /usr/bin/unshare util-linux
+/usr/sbin/fsfreeze util-linux
 /usr/sbin/mkfs.ext4 e2fsprogs
 /usr/sbin/mkfs.xfs xfsprogs
 /usr/sbin/mkfs.btrfs btrfs-progs
 END
-[ -x "$root/artifacts/kvnode/kvnode" ] || "$root/scripts/build.sh" >&2
+[ -x "${KVNODE:-$root/artifacts/kvnode/kvnode}" ] || "$root/scripts/build.sh" >&2
 case " $* " in *' --etcd '*) "$root/scripts/fetch-etcd.sh" >&2 ;; esac
 if [ "${1:-}" = --no-build ]; then
   shift

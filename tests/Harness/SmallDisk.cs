@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace Harness;
 
@@ -14,6 +15,7 @@ internal sealed class SmallDisk : IDisposable
     private const long SmallestPart = 4 << 10;
 
     private readonly string _filler;
+    private bool _isUnmounted;
 
     private SmallDisk(string directory) => (Directory, _filler) = (directory, Path.Combine(directory, "filler"));
 
@@ -65,8 +67,33 @@ internal sealed class SmallDisk : IDisposable
     /// <summary>Frees the space that <see cref="FillAsync"/> used.</summary>
     public void Empty() => File.Delete(_filler);
 
+    /// <summary>Blocks all writes to the file system while an action runs.</summary>
+    public async Task FreezeAsync(Func<Task> during)
+    {
+        // The directory would then belong to the machine's own file system.
+        ObjectDisposedException.ThrowIf(_isUnmounted, this);
+
+        // A process that waits for a frozen file system cannot be killed, so an interrupted run must also thaw it.
+        var handlers = Array.ConvertAll(
+            [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP],
+            signal => PosixSignalRegistration.Create(signal, _ => ThawAsync().Wait()));
+        try
+        {
+            await Command.RunAsync("/usr/sbin/fsfreeze", "--freeze", Directory);
+            await during();
+        }
+        finally
+        {
+            await ThawAsync();
+            Array.ForEach(handlers, handler => handler.Dispose());
+        }
+
+        Task ThawAsync() => Command.TryAsync("/usr/sbin/fsfreeze", "--unfreeze", Directory);
+    }
+
     public void Dispose()
     {
+        _isUnmounted = true;
         Unmount(Directory);
         Unmount(Directory);
     }

@@ -53,6 +53,12 @@ internal sealed class TestHosts : IDisposable
     /// <summary>Connects a host to another bridge.</summary>
     public Task MoveAsync(int host, string bridge) => IpAsync("link", "set", $"{_id}o{host}", "master", bridge);
 
+    /// <summary>Limits the rate of packets to a host, with a queue of 100 ms.</summary>
+    public Task ThrottleAsync(int host, int megabitsPerSecond) => Command.RunAsync(
+        "/usr/sbin/tc", "qdisc", "add", "dev", $"{_id}o{host}", "root", "tbf", "rate", $"{megabitsPerSecond}mbit", "burst", "32k", "latency", "100ms");
+
+    public Task UnthrottleAsync(int host) => Command.RunAsync("/usr/sbin/tc", "qdisc", "del", "dev", $"{_id}o{host}", "root");
+
     /// <summary>Removes all interfaces of a host except loopback.</summary>
     public Task CutAsync(int host) => IpAsync("-n", _names[host], "link", "del", $"{_id}i{host}");
 

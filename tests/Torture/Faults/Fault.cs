@@ -14,10 +14,12 @@ internal sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Lasts, int[] 
 
     /// <summary>True if the fault makes system calls fail. This is not possible for etcd members, because Go does not use
     /// libc.</summary>
-    public bool NeedsSystemCalls => Kind is FaultKind.FailedSync or FaultKind.SlowDisk or FaultKind.Misread or FaultKind.ClockJump;
+    public bool NeedsSystemCalls =>
+        Kind is FaultKind.FailedSync or FaultKind.HungSync or FaultKind.SlowDisk or FaultKind.Misread or FaultKind.ClockJump;
 
     /// <summary>True if a member can have only one such fault at the same time.</summary>
-    public bool OccupiesMembers => EndsProcesses || Kind is FaultKind.Pause or FaultKind.FullDisk;
+    public bool OccupiesMembers =>
+        EndsProcesses || Kind is FaultKind.Pause or FaultKind.FullDisk or FaultKind.HungSync or FaultKind.FrozenDisk;
 
     /// <inheritdoc/>
     public override string ToString() =>

@@ -1,10 +1,19 @@
+using Checking;
 using Torture.Hosts;
+using Torture.Workload;
 
 namespace Torture.Faults;
 
 /// <summary>Injects the faults of a round, and ends each after its duration or at the end of the round.</summary>
-internal sealed class FaultInjector(Cluster cluster, Operators operators)
+internal sealed class FaultInjector(Cluster cluster, Operators operators, WorkloadContext context)
 {
+    private const int ThinLinkMegabits = 10;
+    private const int BulkPuts = 10;
+    private const int BulkBytes = 1_000_000;
+
+    /// <summary>The time that a thin link needs for the large puts.</summary>
+    public static readonly TimeSpan BulkTime = TimeSpan.FromMicroseconds(8L * BulkPuts * BulkBytes / ThinLinkMegabits);
+
     private readonly HashSet<int> _occupied = [];
 
     /// <summary>The injected faults. A fault is skipped if its member still has another one.</summary>
@@ -47,8 +56,20 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators)
             return false;
         }
 
+        // A replaced member would become a voter.
+        if (fault.Kind == FaultKind.MemberChange && cluster.Size.Learners > 0)
+        {
+            return false;
+        }
+
         lock (_occupied)
         {
+            // A link cannot be throttled twice.
+            if (fault.Kind == FaultKind.ThinLink && Done.Exists(done => done.Kind == fault.Kind))
+            {
+                return false;
+            }
+
             var isTooMuch = fault.Kind != FaultKind.KillAll && _occupied.Count + fault.Members.Length > occupiedMax;
             if (fault.OccupiesMembers && (isTooMuch || _occupied.Overlaps(fault.Members)))
             {
@@ -77,7 +98,11 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators)
             FaultKind.Partition => BlockAsync(fault.Members, last, both: true),
             FaultKind.OneWay => BlockAsync(fault.Strength < 0.5 ? fault.Members : Others(fault.Members), last, both: false),
             FaultKind.Loss => LoseAsync(member, 5 + (int)(fault.Strength * 40), last),
-            FaultKind.Delay => DelayAsync(member, last),
+            FaultKind.Delay => DelayAsync(cluster.Jittery, member, last),
+            FaultKind.SlowLink => DelayAsync(cluster.Slow, member, last),
+            FaultKind.ThinLink => PutOverThinLinksAsync(member, last),
+            FaultKind.HungSync => member.System.HangSyncsAsync(last),
+            FaultKind.FrozenDisk => member.ApartAsync(() => member.Disk.FreezeAsync(last)),
             FaultKind.FullDisk => FillAsync(member, last),
             FaultKind.FailedSync => FailSyncAsync(member, end),
             FaultKind.SlowDisk => SlowDiskAsync(member, TimeSpan.FromMilliseconds(10 + (fault.Strength * 500)), last),
@@ -137,11 +162,22 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators)
         await cluster.Filter.StopLosingAsync(member.Host, percent);
     }
 
-    private async Task DelayAsync(Member member, Func<Task> last)
+    private static async Task DelayAsync(SlowLink link, Member member, Func<Task> last)
     {
-        await cluster.Slow.SlowAsync(member.Host);
+        await link.SlowAsync(member.Host);
         await last();
-        await cluster.Slow.RestoreAsync(member.Host);
+        await link.RestoreAsync(member.Host);
+    }
+
+    private async Task PutOverThinLinksAsync(Member member, Func<Task> last)
+    {
+        var others = Others([member.Host]);
+        await Task.WhenAll(others.Select(host => cluster.Hosts.ThrottleAsync(host, ThinLinkMegabits)));
+        var puts = Task.WhenAll(Enumerable.Range(0, BulkPuts).Select(
+            _ => context.NewCaller().AskAsync(member.Endpoint, new Put("bulk", $"{WorkloadContext.Now}~{BulkBytes}"))));
+        await last();
+        await Task.WhenAll(others.Select(cluster.Hosts.UnthrottleAsync));
+        await puts;
     }
 
     private static async Task FillAsync(Member member, Func<Task> last)

@@ -27,6 +27,12 @@ internal enum FaultKind
     /// <summary>Packets to a member are delayed.</summary>
     Delay,
 
+    /// <summary>A member is far away from the others.</summary>
+    SlowLink,
+
+    /// <summary>A member receives large puts, while the links to the others have little bandwidth.</summary>
+    ThinLink,
+
     /// <summary>A member's disk is full.</summary>
     FullDisk,
 
@@ -35,6 +41,12 @@ internal enum FaultKind
 
     /// <summary>Syncs and reads of values are slow.</summary>
     SlowDisk,
+
+    /// <summary>Syncs do not return.</summary>
+    HungSync,
+
+    /// <summary>A member's file system is frozen, so no write returns.</summary>
+    FrozenDisk,
 
     /// <summary>Some or all reads of values fail or return a wrong bit.</summary>
     Misread,

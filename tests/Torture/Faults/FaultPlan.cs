@@ -12,7 +12,24 @@ internal sealed record FaultPlan(IReadOnlyList<Fault> Faults, int OccupiedMax)
         (FaultKind.Kill, 7), (FaultKind.KillAll, 1), (FaultKind.Restart, 3), (FaultKind.Pause, 5), (FaultKind.Partition, 6),
         (FaultKind.OneWay, 4), (FaultKind.Loss, 3), (FaultKind.Delay, 3), (FaultKind.FullDisk, 4), (FaultKind.FailedSync, 4),
         (FaultKind.SlowDisk, 3), (FaultKind.Misread, 5), (FaultKind.ClockJump, 4), (FaultKind.MemberChange, 2), (FaultKind.Transfer, 4),
+        (FaultKind.HungSync, 3), (FaultKind.FrozenDisk, 3), (FaultKind.SlowLink, 2), (FaultKind.ThinLink, 1),
     ];
+
+    /// <summary>The kinds for <see cref="Lasting"/>.</summary>
+    public static FaultKind[] LastingKinds { get; } =
+    [
+        FaultKind.HungSync, FaultKind.SlowLink, FaultKind.ThinLink, FaultKind.FrozenDisk, FaultKind.Partition, FaultKind.Pause, FaultKind.Kill,
+    ];
+
+    /// <summary>True if the plan has a single fault, during which the cluster must stay available.</summary>
+    public bool IsLasting { get; private init; }
+
+    /// <summary>Creates a plan with one fault that lasts until the end of the round, and leaves a majority healthy.</summary>
+    public static FaultPlan Lasting(FaultKind kind, int member, TimeSpan length)
+    {
+        var at = TimeSpan.FromSeconds(1);
+        return new FaultPlan([new Fault(kind, at, length - at, [member], Strength: 1)], OccupiedMax: 1) { IsLasting = true };
+    }
 
     /// <summary>Creates a random plan.</summary>
     /// <param name="random">The source of randomness.</param>

@@ -28,6 +28,13 @@ internal sealed class Operators(Cluster cluster)
         });
         member.Kill();
         member.Wipe();
+        await JoinAsync(member, promote: true);
+    }
+
+    /// <summary>Adds a member without data as a learner, and starts it.</summary>
+    /// <exception cref="TimeoutException">The cluster did not accept a change in time.</exception>
+    public async Task JoinAsync(Member member, bool promote)
+    {
         await UntilAsync(member, "added", async (client, row) =>
         {
             if (row is null)
@@ -38,7 +45,7 @@ internal sealed class Operators(Cluster cluster)
 
             return row is not null;
         });
-        await UntilAsync(member, "promoted", async (client, row) =>
+        await UntilAsync(member, promote ? "promoted" : "started", async (client, row) =>
         {
             // A member that finds no cluster to join, or unexpected members, exits with an error.
             if (member.Process is null or { HasExited: true })
@@ -47,12 +54,12 @@ internal sealed class Operators(Cluster cluster)
                 member.Start(joins: await PresentAsync(client));
             }
 
-            if (row is { IsLearner: true })
+            if (promote && row is { IsLearner: true })
             {
                 await client.Cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = row.ID }, deadline: Deadline());
             }
 
-            return row is { IsLearner: false };
+            return promote ? row is { IsLearner: false } : row is { Name.Length: > 0 };
         });
     }
 
@@ -92,7 +99,7 @@ internal sealed class Operators(Cluster cluster)
     private async Task UntilAsync(Member member, string what, Func<Client, Etcdserverpb.Member?, Task<bool>> stepAsync)
     {
         var last = "no request was sent";
-        var others = cluster.Members.Where(other => other != member).ToArray();
+        var others = cluster.Voters.Where(other => other != member).ToArray();
         var attempt = 0;
         var isDone = await Polling.UntilAsync(Limit, async () =>
         {

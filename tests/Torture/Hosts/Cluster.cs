@@ -5,39 +5,58 @@ namespace Torture.Hosts;
 /// <summary>Members on separate hosts, and the network between them.</summary>
 internal sealed class Cluster : IDisposable
 {
-    private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(40);
+    private Cluster()
+    {
+    }
 
-    private readonly TestHosts _hosts;
+    public required TestHosts Hosts { get; init; }
 
-    private Cluster(TestHosts hosts, Member[] members, PacketFilter filter, SlowLink slow) =>
-        (_hosts, Members, Filter, Slow) = (hosts, members, filter, slow);
+    public required ClusterSize Size { get; init; }
 
-    public Member[] Members { get; }
+    /// <summary>The voters, followed by the learners.</summary>
+    public required Member[] Members { get; init; }
 
-    public PacketFilter Filter { get; }
+    public Member[] Voters => Members[..Size.Voters];
 
-    public SlowLink Slow { get; }
+    public Member[] Learners => Members[Size.Voters..];
 
-    /// <summary>Creates a cluster and starts all its members.</summary>
-    /// <param name="count">The number of members.</param>
+    public required PacketFilter Filter { get; init; }
+
+    /// <summary>A link with a short delay that varies.</summary>
+    public required SlowLink Jittery { get; init; }
+
+    /// <summary>A link with a round trip of 400 ms.</summary>
+    public required SlowLink Slow { get; init; }
+
+    /// <summary>Creates a cluster and starts its voters. The caller adds the learners.</summary>
+    /// <param name="size">The number of members.</param>
     /// <param name="directory">The directory for their disks.</param>
     /// <param name="isEtcd">Whether the members run etcd.</param>
-    public static async Task<Cluster> StartAsync(int count, string directory, bool isEtcd)
+    /// <param name="flags">Additional flags for all members.</param>
+    public static async Task<Cluster> StartAsync(ClusterSize size, string directory, bool isEtcd = false, params string[] flags)
     {
         var library = await Interposer.BuildAsync(directory);
-        var hosts = await TestHosts.MakeAsync(count);
-        var members = new Member[count];
-        for (var i = 0; i < count; i++)
+        var hosts = await TestHosts.MakeAsync(size.Members);
+        var members = new Member[size.Members];
+        for (var i = 0; i < members.Length; i++)
         {
-            members[i] = await Member.MakeAsync(hosts, i, count, directory, library);
+            members[i] = await Member.MakeAsync(hosts, i, size.Voters, directory, library, flags);
             members[i].IsEtcd = isEtcd;
         }
 
-        var cluster = new Cluster(hosts, members, new PacketFilter(hosts, directory), await SlowLink.MakeAsync(hosts, directory, Delay));
+        var cluster = new Cluster
+        {
+            Hosts = hosts,
+            Size = size,
+            Members = members,
+            Filter = new PacketFilter(hosts, directory),
+            Jittery = await SlowLink.MakeAsync(hosts, directory, "jittery", delayMs: 40, jitterMs: 40),
+            Slow = await SlowLink.MakeAsync(hosts, directory, "slow", delayMs: 200, jitterMs: 0),
+        };
         try
         {
-            Array.ForEach(members, member => member.Start());
-            foreach (var member in members)
+            Array.ForEach(cluster.Voters, member => member.Start());
+            foreach (var member in cluster.Voters)
             {
                 await member.Process!.WhenReadyAsync();
             }
@@ -52,6 +71,16 @@ internal sealed class Cluster : IDisposable
         }
     }
 
+    /// <summary>Waits until one of these members is the leader, and returns it.</summary>
+    public static async Task<Member> LeaderAsync(Member[] members)
+    {
+        var leader = -1;
+        await Eventually.Holds(
+            async () => (leader = Array.IndexOf(await Task.WhenAll(members.Select(member => member.Client.LeadsAsync())), true)) >= 0,
+            $"one of {string.Join(", ", members.Select(member => member.Name))} is the leader");
+        return members[leader];
+    }
+
     public void Dispose()
     {
         foreach (var member in Members)
@@ -61,6 +90,7 @@ internal sealed class Cluster : IDisposable
 
         Filter.Dispose();
         Slow.Dispose();
-        _hosts.Dispose();
+        Jittery.Dispose();
+        Hosts.Dispose();
     }
 }

@@ -16,7 +16,7 @@ internal sealed class Interposer : IDisposable
     /// <param name="file">The shared file.</param>
     public Interposer(string library, string file)
     {
-        _file = MemoryMappedFile.CreateFromFile(file, FileMode.Create, null, 9 * FieldBytes);
+        _file = MemoryMappedFile.CreateFromFile(file, FileMode.Create, null, 11 * FieldBytes);
         _orders = _file.CreateViewAccessor();
         Environment = new Dictionary<string, string> { ["LD_PRELOAD"] = library, ["TORTURE_ORDERS"] = file };
     }
@@ -50,6 +50,23 @@ internal sealed class Interposer : IDisposable
 
     /// <summary>The number of delayed reads.</summary>
     public long ReadsDelayed => _orders.ReadInt64(8 * FieldBytes);
+
+    /// <summary>The number of syncs that <see cref="HangSyncsAsync"/> has blocked.</summary>
+    public long SyncsHung => _orders.ReadInt64(10 * FieldBytes);
+
+    /// <summary>Blocks all syncs while an action runs.</summary>
+    public async Task HangSyncsAsync(Func<Task> during)
+    {
+        Write(9, 1);
+        try
+        {
+            await during();
+        }
+        finally
+        {
+            Write(9, 0);
+        }
+    }
 
     /// <summary>Compiles the library.</summary>
     public static async Task<string> BuildAsync(string directory)

@@ -41,6 +41,8 @@ internal sealed class Member : IDisposable
 
     public Client Client { get; }
 
+    public Endpoint Endpoint => new(Name, Client);
+
     public ServerProcess? Process { get; private set; }
 
     /// <summary>True if the process has exited unexpectedly.</summary>
@@ -54,7 +56,7 @@ internal sealed class Member : IDisposable
     public long ApartUntil { get; private set; }
 
     /// <summary>Creates a member without starting it.</summary>
-    public static async Task<Member> MakeAsync(TestHosts hosts, int host, int count, string directory, string library)
+    public static async Task<Member> MakeAsync(TestHosts hosts, int host, int voters, string directory, string library, string[] moreFlags)
     {
         var name = NameOf(host);
         string[] flags =
@@ -62,10 +64,11 @@ internal sealed class Member : IDisposable
             "--name", name, "--data-dir", Path.Combine(directory, name, "data"),
             "--listen-client-urls", ClientUrlOf(host), "--advertise-client-urls", ClientUrlOf(host),
             "--listen-peer-urls", PeerUrlOf(host), "--initial-advertise-peer-urls", PeerUrlOf(host),
-            "--initial-cluster", string.Join(',', Enumerable.Range(0, count).Select(i => $"{NameOf(i)}={PeerUrlOf(i)}")),
+            "--initial-cluster", string.Join(',', Enumerable.Range(0, voters).Union([host]).Select(i => $"{NameOf(i)}={PeerUrlOf(i)}")),
 
             // Creates several snapshots per round, and members that need one.
             "--snapshot-count", "3000", "--experimental-snapshot-catchup-entries", "300", "--experimental-watch-progress-notify-interval", "1s",
+            .. moreFlags,
         ];
         return new Member(
             hosts, host, flags, Path.Combine(directory, $"{name}.log"),

@@ -8,31 +8,31 @@ namespace Torture.Hosts;
 /// bridge.</summary>
 internal sealed class SlowLink : IDisposable
 {
-    private const string Bridge = "slow";
-    private const string InnerTap = "slow-in";
-    private const string OuterTap = "slow-out";
-
+    private readonly string _bridge;
     private readonly TestHosts _hosts;
     private readonly Process _switch;
     private readonly Process _filter;
 
-    private SlowLink(TestHosts hosts, Process hub, Process filter) => (_hosts, _switch, _filter) = (hosts, hub, filter);
+    private SlowLink(TestHosts hosts, string bridge, Process hub, Process filter) =>
+        (_hosts, _bridge, _switch, _filter) = (hosts, bridge, hub, filter);
 
     /// <param name="hosts">The hosts.</param>
     /// <param name="directory">The directory for the filter's sockets.</param>
-    /// <param name="delay">The delay in one direction, to which a random delay of up to the same length is added.</param>
-    public static async Task<SlowLink> MakeAsync(TestHosts hosts, string directory, TimeSpan delay)
+    /// <param name="name">The name of the second bridge.</param>
+    /// <param name="delayMs">The delay in one direction.</param>
+    /// <param name="jitterMs">The maximum random variation of the delay.</param>
+    public static async Task<SlowLink> MakeAsync(TestHosts hosts, string directory, string name, int delayMs, int jitterMs)
     {
-        await IpAsync("link", "add", Bridge, "type", "bridge");
-        await IpAsync("link", "set", Bridge, "up");
-        foreach (var (tap, bridge) in new[] { (InnerTap, Bridge), (OuterTap, hosts.Bridge) })
+        await IpAsync("link", "add", name, "type", "bridge");
+        await IpAsync("link", "set", name, "up");
+        foreach (var (tap, bridge) in new[] { (InnerTap(name), name), (OuterTap(name), hosts.Bridge) })
         {
             await IpAsync("tuntap", "add", "dev", tap, "mode", "tap");
             await IpAsync("link", "set", tap, "master", bridge, "up");
         }
 
-        var socket = Path.Combine(directory, "hub");
-        var hub = Open("/usr/bin/vde_switch", "--hub", "--tap", InnerTap, "--sock", socket);
+        var socket = Path.Combine(directory, $"{name}-hub");
+        var hub = Open("/usr/bin/vde_switch", "--hub", "--tap", InnerTap(name), "--sock", socket);
         while (!Directory.Exists(socket) || !File.Exists(Path.Combine(socket, "ctl")))
         {
             if (hub.HasExited)
@@ -43,13 +43,12 @@ internal sealed class SlowLink : IDisposable
             await Task.Delay(20);
         }
 
-        var milliseconds = (int)delay.TotalMilliseconds;
         return new SlowLink(
-            hosts, hub, Open("/usr/bin/wirefilter", "-v", $"{socket}:tap://{OuterTap}", "-d", $"{milliseconds}+{milliseconds}"));
+            hosts, name, hub, Open("/usr/bin/wirefilter", "-v", $"{socket}:tap://{OuterTap(name)}", "-d", $"{delayMs}+{jitterMs}"));
     }
 
     /// <summary>Delays the packets of a host.</summary>
-    public Task SlowAsync(int host) => _hosts.MoveAsync(host, Bridge);
+    public Task SlowAsync(int host) => _hosts.MoveAsync(host, _bridge);
 
     /// <summary>Stops delaying the packets of a host.</summary>
     public Task RestoreAsync(int host) => _hosts.MoveAsync(host, _hosts.Bridge);
@@ -63,12 +62,16 @@ internal sealed class SlowLink : IDisposable
             process.Dispose();
         }
 
-        foreach (var link in new[] { InnerTap, OuterTap, Bridge })
+        foreach (var link in new[] { InnerTap(_bridge), OuterTap(_bridge), _bridge })
         {
             using var ip = Process.Start("/usr/sbin/ip", ["link", "del", link]);
             ip.WaitForExit();
         }
     }
+
+    private static string InnerTap(string bridge) => $"{bridge}-in";
+
+    private static string OuterTap(string bridge) => $"{bridge}-out";
 
     /// <summary>Keeps the standard input open, because both programs exit when it is closed.</summary>
     private static Process Open(string program, params string[] arguments)

@@ -1,5 +1,5 @@
-// Modifies the system calls of a node for a torture test: makes syncs slow or fail, reads of values slow or wrong, and the wall
-// clock wrong. It is loaded with LD_PRELOAD, and controlled through a shared file (Interposer.cs).
+// Modifies the system calls of a node for a torture test: makes syncs slow, hang or fail, reads of values slow or wrong, and the
+// wall clock wrong. It is loaded with LD_PRELOAD, and controlled through a shared file (Interposer.cs).
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -25,6 +25,8 @@ struct orders {
     _Atomic int64_t misread_percent;
     _Atomic int64_t misreads;
     _Atomic int64_t reads_delayed;
+    _Atomic int64_t syncs_hang;
+    _Atomic int64_t syncs_hung;
 };
 
 static struct orders *orders;
@@ -58,6 +60,10 @@ static void wait_for_disk(_Atomic int64_t *count)
 static int sync_file(const char *name, int file)
 {
     if (orders) {
+        if (orders->syncs_hang)
+            orders->syncs_hung++;
+        while (orders->syncs_hang)
+            usleep(10000);
         wait_for_disk(&orders->syncs_delayed);
         if (orders->syncs_to_fail > 0) {
             orders->syncs_to_fail--;

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Torture.Faults;
+using Torture.Hosts;
 
 namespace Torture.Runs;
 
@@ -6,9 +8,11 @@ namespace Torture.Runs;
 internal sealed record Options
 {
     public const string Usage = """
-        usage: torture.sh [--minutes M | --seconds S] [--nodes N] [--seed S] [--etcd N] [--endurance] [--keep DIR]
+        usage: torture.sh [--minutes M | --seconds S] [--nodes N] [--fault KIND] [--seed S] [--etcd N] [--endurance] [--keep DIR]
           --minutes M    duration, without the end of the last round (default: 10)
-          --nodes N      number of members (default: first 3, then 5, for half of the time each)
+          --nodes N      number of voters; a single voter gets two learners (default: first 3, then 5, then 1)
+          --fault KIND   in every round, inject only this fault and check availability: HungSync, FrozenDisk, SlowLink, ThinLink,
+                         Partition, Pause or Kill
           --etcd N       number of etcd members in a cluster of 3; the others are kvnodes that have replaced etcd members
           --seed S       seed for faults and requests (default: from the clock)
           --endurance    one member is never restarted, and its memory, handles, threads, files and log must not grow
@@ -17,7 +21,9 @@ internal sealed record Options
 
     public TimeSpan Length { get; private init; } = TimeSpan.FromMinutes(10);
 
-    public int[] Sizes { get; private init; } = [3, 5];
+    public ClusterSize[] Sizes { get; private init; } = [new(3), new(5), ClusterSize.SingleVoter];
+
+    public FaultKind? Fault { get; private init; }
 
     public int Etcds { get; private init; }
 
@@ -45,8 +51,11 @@ internal sealed record Options
                 ("--endurance", _) => options with { IsEndurance = true, Sizes = [options.Sizes[0]] },
                 ("--minutes", > 0) => options with { Length = TimeSpan.FromMinutes(number) },
                 ("--seconds", > 0) => options with { Length = TimeSpan.FromSeconds(number) },
-                ("--nodes", 3 or 5 or 7) => options with { Sizes = [(int)number] },
-                ("--etcd", 1 or 2 or 3) => options with { Etcds = (int)number, Sizes = [3] },
+                ("--nodes", 3 or 5 or 7) => options with { Sizes = [new((int)number)] },
+                ("--nodes", 1) => options with { Sizes = [ClusterSize.SingleVoter] },
+                ("--fault", _) when words.Length > 1 && Enum.TryParse(words[1], ignoreCase: true, out FaultKind kind)
+                    && FaultPlan.LastingKinds.Contains(kind) => options with { Fault = kind },
+                ("--etcd", 1 or 2 or 3) => options with { Etcds = (int)number, Sizes = [new(3)] },
                 ("--seed", > 0) => options with { Seed = (int)number },
                 ("--keep", _) when words.Length > 1 => options with { Keep = words[1] },
                 _ => null,

@@ -33,7 +33,7 @@ internal sealed class RecoveryCheck(WorkloadContext context, Caller caller, List
         }
 
         var revision = context.Seen;
-        foreach (var member in context.Endpoints)
+        foreach (var member in context.Endpoints.Concat(context.Learners))
         {
             await UntilAsync(async () => await member.Client.RevisionAsync() >= revision, () => $"{member.Name} does not reach revision {revision}");
         }
@@ -45,7 +45,7 @@ internal sealed class RecoveryCheck(WorkloadContext context, Caller caller, List
 
         if (violations.Count == 0)
         {
-            foreach (var member in context.Endpoints)
+            foreach (var member in context.Endpoints.Concat(context.Learners))
             {
                 await ObserveAsync(member, revision);
             }
@@ -54,8 +54,13 @@ internal sealed class RecoveryCheck(WorkloadContext context, Caller caller, List
 
     private async Task ObserveAsync(Endpoint member, long revision)
     {
-        var (hash, _, compacted) = await member.Client.HashAsync(revision);
-        context.History.Observe(new StateObservation(member.Name, StateNumber.Revision, revision, compacted, $"{hash:x8}"));
+        // Learners do not serve hashes to clients.
+        if (!context.Learners.Contains(member))
+        {
+            var (hash, _, compacted) = await member.Client.HashAsync(revision);
+            context.History.Observe(new StateObservation(member.Name, StateNumber.Revision, revision, compacted, $"{hash:x8}"));
+        }
+
         var all = MessageMapping.Of(await member.Client.Kv.RangeAsync(MessageMapping.Of(new ReadRange(KeyRange.All, Serializable: true)), deadline: Caller.Deadline));
         context.History.Final(new FinalState(member.Name, all.Revision, all.Rows));
     }

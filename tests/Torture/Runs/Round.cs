@@ -19,15 +19,16 @@ internal sealed class Round
     /// <param name="cluster">The cluster.</param>
     /// <param name="random">The source of randomness.</param>
     /// <param name="length">The duration of the faults.</param>
-    /// <param name="spared">A member whose process must not end.</param>
+    /// <param name="plan">The faults.</param>
     /// <param name="before">The previous round; null for the first.</param>
-    public Round(Cluster cluster, Random random, TimeSpan length, int? spared, Round? before)
+    public Round(Cluster cluster, Random random, TimeSpan length, FaultPlan plan, Round? before)
     {
-        (_cluster, _random, Length) = (cluster, random, length);
-        _plan = FaultPlan.Draw(random, cluster.Members.Length, length, spared);
+        (_cluster, _random, Length, _plan) = (cluster, random, length, plan);
         History = before is null ? new History() : new History(before.End, before.StillOpen);
-        _context = new WorkloadContext(History, [.. cluster.Members.Select(member => new Endpoint(member.Name, member.Client))])
+        _context = new WorkloadContext(History, [.. cluster.Voters.Select(member => member.Endpoint)])
         {
+            Learners = [.. cluster.Learners.Select(member => member.Endpoint)],
+
             // An etcd leader responds without asking the others, and may not know yet that one of them is the new leader. A
             // kvnode forwards the request to the member that it considers the leader, which may also be wrong shortly after it
             // was suspended or removed.
@@ -44,6 +45,9 @@ internal sealed class Round
     public History History { get; }
 
     public List<Violation> Violations { get; } = [];
+
+    /// <summary>How long clients waited during a lasting fault; empty for other rounds.</summary>
+    public string Availability { get; private set; } = "";
 
     /// <summary>The result of the checkers.</summary>
     public Report Report { get; private set; } = new();
@@ -62,7 +66,16 @@ internal sealed class Round
     public async Task RunAsync()
     {
         using var load = new Load(_context, _random, Size);
-        await InjectFaultsAsync();
+        if (_plan.IsLasting)
+        {
+            Availability = await new AvailabilityCheck(_context, _cluster, _plan.Faults[0], Violations)
+                .RunAsync(InjectFaultsAsync, new Random(_random.Next()));
+        }
+        else
+        {
+            await InjectFaultsAsync();
+        }
+
         await load.EndWorkAsync();
         await new RecoveryCheck(_context, new Caller(_context, 0), Violations).RunAsync(load.Followers);
         await load.EndWatchesAsync();
@@ -79,7 +92,7 @@ internal sealed class Round
     private async Task InjectFaultsAsync()
     {
         using var faultsEnd = new CancellationTokenSource(Length);
-        var injector = new FaultInjector(_cluster, new Operators(_cluster));
+        var injector = new FaultInjector(_cluster, new Operators(_cluster), _context);
         Faults = injector.Done;
         try
         {

@@ -10,6 +10,7 @@ internal sealed class Run(Options options, TextWriter output)
     private static readonly TimeSpan RoundLength = TimeSpan.FromSeconds(20);
 
     private readonly RunStatistics _statistics = new();
+    private int _lastingRounds;
 
     /// <returns>True if no rule was violated.</returns>
     public async Task<bool> RunAsync()
@@ -18,7 +19,7 @@ internal sealed class Run(Options options, TextWriter output)
         var isGood = true;
         foreach (var size in options.Sizes)
         {
-            isGood = isGood && await RunAsync(size, options.Length / options.Sizes.Length);
+            isGood = isGood && await RunAsync(size, options.Length * ShareOf(size) / options.Sizes.Sum(ShareOf));
         }
 
         output.WriteLine();
@@ -27,13 +28,21 @@ internal sealed class Run(Options options, TextWriter output)
         return isGood;
     }
 
-    private async Task<bool> RunAsync(int size, TimeSpan length)
+    private static int ShareOf(ClusterSize size) => size.Voters == 1 ? 1 : 2;
+
+    private async Task<bool> RunAsync(ClusterSize size, TimeSpan length)
     {
         var directory = Directory.CreateTempSubdirectory("kv-torture-").FullName;
+        string[] flags = size.Learners > 0 ? [$"--max-learners={size.Learners}"] : [];
         bool isGood;
-        using (var cluster = await Cluster.StartAsync(size, directory, options.Etcds > 0))
+        using (var cluster = await Cluster.StartAsync(size, directory, options.Etcds > 0, flags))
         {
-            foreach (var member in cluster.Members[..(options.Etcds > 0 ? size - options.Etcds : 0)])
+            foreach (var learner in cluster.Learners)
+            {
+                await new Operators(cluster).JoinAsync(learner, promote: false);
+            }
+
+            foreach (var member in cluster.Members[..(options.Etcds > 0 ? size.Members - options.Etcds : 0)])
             {
                 member.IsEtcd = false;
                 await new Operators(cluster).ReplaceAsync(member);
@@ -51,17 +60,22 @@ internal sealed class Run(Options options, TextWriter output)
     private async Task<bool> RunAsync(Cluster cluster, TimeSpan length)
     {
         using var samples = new ResourceSamples();
-        var random = new Random(options.Seed + cluster.Members.Length);
+        var random = new Random(options.Seed + cluster.Size.Voters);
         Round? last = null;
         var begun = Stopwatch.GetTimestamp();
         while (length - Stopwatch.GetElapsedTime(begun) is var left && left > TimeSpan.Zero)
         {
-            var round = new Round(cluster, random, left < RoundLength ? left : RoundLength, options.IsEndurance ? 0 : null, last);
+            var round = await PlanRoundAsync(cluster, random, left, last);
             await round.RunAsync();
             last = round;
             _statistics.Add(round);
             output.WriteLine(
-                $"{DateTime.UtcNow:HH:mm:ss} {cluster.Members.Length} members, round {_statistics.Rounds}: {round.Faults.Count} faults, {round.History.Operations.Count:n0} operations, {round.Violations.Count} violations");
+                $"{DateTime.UtcNow:HH:mm:ss} {cluster.Size}, round {_statistics.Rounds}: {round.Faults.Count} faults, {round.History.Operations.Count:n0} operations, {round.Violations.Count} violations");
+            if (round.Availability.Length > 0)
+            {
+                output.WriteLine($"         {round.Availability}");
+            }
+
             if (round.Violations.Count > 0)
             {
                 ReportViolations(round, cluster);
@@ -79,6 +93,26 @@ internal sealed class Run(Options options, TextWriter output)
 
         output.WriteLine();
         return samples.Print(output, $"n1, up {(DateTime.UtcNow - cluster.Members[0].Started).TotalMinutes:f0} minutes") && isGood;
+    }
+
+    /// <summary>Two rounds of random faults alternate with two rounds of a lasting fault. Runs with etcd have only the former,
+    /// because etcd does not promise the same availability; so do endurance runs, which must not kill an arbitrary member.</summary>
+    private async Task<Round> PlanRoundAsync(Cluster cluster, Random random, TimeSpan left, Round? last)
+    {
+        if (options.Fault is null && (_statistics.Rounds % 4 < 2 || options.Etcds > 0 || options.IsEndurance))
+        {
+            var length = left < RoundLength ? left : RoundLength;
+            return new Round(cluster, random, length, FaultPlan.Draw(random, cluster.Members.Length, length, options.IsEndurance ? 0 : null), last);
+        }
+
+        // Each kind first hits the leader, and from then on any member that the majority does not need.
+        var kinds = options.Fault is { } only ? [only] : FaultPlan.LastingKinds;
+        var kind = kinds[_lastingRounds % kinds.Length];
+        Member[] targets = cluster.Size.Voters == 1 && kind != FaultKind.ThinLink ? cluster.Learners
+            : _lastingRounds < kinds.Length ? [await Cluster.LeaderAsync(cluster.Voters)]
+            : cluster.Voters;
+        _lastingRounds++;
+        return new Round(cluster, random, RoundLength, FaultPlan.Lasting(kind, targets[random.Next(targets.Length)].Host, RoundLength), last);
     }
 
     private void ReportViolations(Round round, Cluster cluster)

@@ -18,6 +18,7 @@ internal sealed class RunStatistics
     private long _statesCompared;
     private long _syncsFailed;
     private long _syncsDelayed;
+    private long _syncsHung;
     private long _wrongTimes;
     private long _misreads;
     private long _readsDelayed;
@@ -57,6 +58,7 @@ internal sealed class RunStatistics
     {
         _syncsFailed += cluster.Members.Sum(member => member.System.SyncsFailed);
         _syncsDelayed += cluster.Members.Sum(member => member.System.SyncsDelayed);
+        _syncsHung += cluster.Members.Sum(member => member.System.SyncsHung);
         _wrongTimes += cluster.Members.Sum(member => member.System.WrongTimes);
         _misreads += cluster.Members.Sum(member => member.System.Misreads);
         _readsDelayed += cluster.Members.Sum(member => member.System.ReadsDelayed);
@@ -73,7 +75,7 @@ internal sealed class RunStatistics
         }
 
         output.WriteLine($"{"in all",-24}{_faults.Values.Sum(),10}");
-        output.WriteLine($"({_syncsFailed:n0} syncs failed, {_syncsDelayed:n0} were slow; the clock was wrong in {_wrongTimes:n0} reads)");
+        output.WriteLine($"({_syncsFailed:n0} syncs failed, {_syncsDelayed:n0} were slow, {_syncsHung:n0} hung; the clock was wrong in {_wrongTimes:n0} reads)");
         output.WriteLine(
             $"({_misreads:n0} reads of values were wrong, {_readsDelayed:n0} slow; {_repairs:n0} values came from other members, and {_lostValues:n0} requests found none)");
         output.WriteLine($"({_logTransfers:n0} times, a leader sent the log from its disk)");
@@ -116,9 +118,13 @@ internal sealed class RunStatistics
         FaultKind.OneWay => "one-way partition",
         FaultKind.Loss => "packet loss",
         FaultKind.Delay => "delay",
+        FaultKind.SlowLink => "slow link",
+        FaultKind.ThinLink => "thin link, large puts",
         FaultKind.FullDisk => "full disk",
         FaultKind.FailedSync => "failed sync",
         FaultKind.SlowDisk => "slow disk",
+        FaultKind.HungSync => "hung sync",
+        FaultKind.FrozenDisk => "frozen file system",
         FaultKind.Misread => "misread values",
         FaultKind.ClockJump => "clock jump",
         FaultKind.MemberChange => "member replaced",

@@ -19,7 +19,6 @@ internal sealed class Load : IDisposable
     private readonly CancellationTokenSource _watching = new();
     private readonly Task[] _watches;
     private readonly Task[] _work;
-    private int _callers;
 
     /// <param name="context">The shared state of the clients.</param>
     /// <param name="random">The source of randomness.</param>
@@ -39,6 +38,7 @@ internal sealed class Load : IDisposable
             .. Start(size.Keys, (caller, own) => new KeyClient(context, caller, own).RunAsync(_working.Token)),
             .. Start(size.Leases, (caller, own) => new LeaseClient(context, caller, own).RunAsync(_working.Token)),
             .. Start(size.Locks, (caller, own) => new LockClient(context, caller, own).RunAsync(_working.Token)),
+            .. Start(context.Learners.Length, (caller, own) => new LearnerReader(context, caller, own).RunAsync(_working.Token)),
             .. Start(1, (caller, own) => new Compactor(context, caller, own, onCompacted).RunAsync(_working.Token)),
         ];
     }
@@ -67,7 +67,7 @@ internal sealed class Load : IDisposable
     }
 
     private Task[] Start(int count, Func<Caller, Random, Task> run) =>
-        [.. Enumerable.Range(0, count).Select(_ => run(new Caller(_context, ++_callers), Another()))];
+        [.. Enumerable.Range(0, count).Select(_ => run(_context.NewCaller(), Another()))];
 
     private Random Another() => new(_random.Next());
 }

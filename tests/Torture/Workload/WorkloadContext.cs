@@ -10,10 +10,14 @@ internal sealed class WorkloadContext(History history, Endpoint[] endpoints)
     private static readonly long Begun = Stopwatch.GetTimestamp();
 
     private long _seen = history.Initial.Revision;
+    private int _callers;
 
     public History History => history;
 
     public Endpoint[] Endpoints { get; } = endpoints;
+
+    /// <summary>Endpoints that serve only serializable reads. They are not in <see cref="Endpoints"/>.</summary>
+    public Endpoint[] Learners { get; init; } = [];
 
     /// <summary>The endpoints where the caller has permission to compact.</summary>
     public Endpoint[] Privileged { get; init; } = endpoints;
@@ -44,6 +48,8 @@ internal sealed class WorkloadContext(History history, Endpoint[] endpoints)
             }
         }
     }
+
+    public Caller NewCaller() => new(this, Interlocked.Increment(ref _callers));
 
     public Endpoint Any(Random random) => Endpoints[random.Next(Endpoints.Length)];
 }
