@@ -138,7 +138,7 @@ internal sealed class StateMetrics
         Counter(factory, "etcd_server_proposals_failed_total", "Writes that failed on this member.", r => r.ProposalsFailed);
         Counter(factory, "etcd_server_heartbeat_send_failures_total", "Heartbeats that this leader sent late.", r => r.HeartbeatSendFailures);
         Counter(factory, "etcd_server_read_indexes_failed_total", "Linearizable reads that failed.", r => r.ReadIndexesFailed);
-        Counter(factory, "etcd_server_slow_read_indexes_total", "Linearizable reads that repeated the request to the leader.", r => r.SlowReadIndexes);
+        Counter(factory, "etcd_server_slow_read_indexes_total", "Linearizable reads whose quorum check took over half an election timeout.", r => r.SlowReadIndexes);
         Gauge(factory, "etcd_server_snapshot_apply_in_progress_total", "1 if a received snapshot is being applied.",
             r => r.SnapshotsApplying > 0 ? 1 : 0);
         Gauge(factory, "etcd_server_quota_backend_bytes", "Quota of the store, in bytes.", r => r.QuotaBytes);

@@ -28,7 +28,7 @@ internal static class Bootstrap
             .Where(member => member.Name != options.Name)
             .SelectMany(member => member.PeerUrls)
             .ToArray();
-        var patience = options.JoinsExistingCluster ? JoinPatience : NewPatience;
+        var patience = options.PeerTimeout(options.JoinsExistingCluster ? JoinPatience : NewPatience);
         var failures = new ConcurrentDictionary<Uri, string>();
         var answers = await search.FindClustersAsync(others, patience, (url, reason) => failures[url] = reason, token);
         var identity = options.JoinsExistingCluster

@@ -115,7 +115,8 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
     /// <summary>True if entries are waiting for a check, and all releases are known or the wait for them has timed out.</summary>
     private bool MayCheck(StoreState state) =>
         _unchecked.TryPeek(out var oldest)
-        && (node.Clock.GetElapsedTime(oldest.At) >= Patience || Others(state).All(member => network.EtcdReleaseOf(member.Id) is not null));
+        && (node.Clock.GetElapsedTime(oldest.At) >= node.Options.PeerTimeout(Patience)
+            || Others(state).All(member => network.EtcdReleaseOf(member.Id) is not null));
 
     private async Task FollowAsync(ReplicatedStore store)
     {

@@ -25,9 +25,6 @@ internal sealed class NodeEngine : IAsyncDisposable
     /// <summary>If more log than this was recovered, its memory is freed before clients are served.</summary>
     private const long RecoveredBytesMax = 64 << 20;
 
-    /// <summary>How long a read waits before the quorum check is repeated.</summary>
-    private static readonly TimeSpan ReadRetryAfter = TimeSpan.FromMilliseconds(500);
-
     private readonly NodeStorage _storage;
     private readonly IPeerNetwork _network;
     private readonly Mailbox _mailbox = new();
@@ -60,7 +57,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         };
 
         _proposals = new ProposalTable(host, Context.RequestTimeout);
-        _reads = new ReadGate(_mailbox, host, Context.RequestTimeout, ReadRetryAfter);
+        _reads = new ReadGate(_mailbox, host, Context.RequestTimeout, slowAfter: options.ElectionTimeout / 2);
         _applier = new Applier(Context, storage.State, _mailbox, _proposals, _reads)
         {
             RecoveredIndex = storage.Entries is [.., var last] ? last.Index : storage.State.AppliedIndex,
@@ -443,7 +440,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             ProposalsFailed = _proposals.Failed,
             HeartbeatSendFailures = Context.Heartbeats.Late,
             ReadIndexesFailed = _reads.Failed,
-            SlowReadIndexes = _reads.AskedAgain,
+            SlowReadIndexes = _reads.Slow,
             SnapshotsApplying = _applier.Restoring,
             Members = [.. state.Members.Select(member => member.Id)],
             RemovedMembers = state.RemovedMembers,

@@ -10,7 +10,7 @@ namespace Kv.Node.Engine;
 /// one. They complete once the confirmed index has been applied.</summary>
 /// <remarks>Readers can join from any thread. <see cref="TryStartRound"/>, <see cref="Release"/>,
 /// <see cref="Refuse"/> and <see cref="Tick"/> may only be called on the Raft loop.</remarks>
-internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan timeout, TimeSpan retryAfter)
+internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan timeout, TimeSpan slowAfter)
 {
     private readonly TimeProvider _clock = host.Clock;
     private readonly Lock _lock = new();
@@ -23,13 +23,13 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     private ulong _context = (ulong)host.Random.NextInt64();
     private bool _refused;
     private long _failed;
-    private long _askedAgain;
+    private long _slow;
 
     /// <summary>Number of rounds that timed out since startup.</summary>
     public long Failed => Volatile.Read(ref _failed);
 
-    /// <summary>Number of times a round was repeated because no response arrived in time.</summary>
-    public long AskedAgain => Volatile.Read(ref _askedAgain);
+    /// <summary>Number of rounds that were not confirmed within the expected time.</summary>
+    public long Slow => Volatile.Read(ref _slow);
 
     /// <summary>Joins the next round.</summary>
     public Task<StoreState> JoinAsync()
@@ -85,7 +85,8 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         }
     }
 
-    /// <summary>Fails an overdue round, or repeats one that received no response.</summary>
+    /// <summary>Fails an overdue round, or repeats one that was refused. Raft itself repeats lost messages; a new request
+    /// would discard the response that is on its way.</summary>
     /// <returns>The context of the repeated request, or 0.</returns>
     public ulong Tick()
     {
@@ -103,13 +104,13 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
             return 0;
         }
 
-        if (!_refused && _clock.GetElapsedTime(round.AskedAt) < retryAfter)
+        if (!round.IsSlow && _clock.GetElapsedTime(round.WantedAt) >= slowAfter)
         {
-            return 0;
+            round.IsSlow = true;
+            Interlocked.Increment(ref _slow);
         }
 
-        Interlocked.Increment(ref _askedAgain);
-        return Ask();
+        return _refused ? Ask() : 0;
     }
 
     /// <summary>Completes all rounds whose index has been applied.</summary>
@@ -173,7 +174,6 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     {
         // Use a new context for each request, so that a late response to an earlier one cannot release newer readers.
         _refused = false;
-        _inFlight!.AskedAt = _clock.GetTimestamp();
         return ++_context;
     }
 
@@ -189,7 +189,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
         public long WantedAt { get; private set; }
 
-        public long AskedAt { get; set; }
+        public bool IsSlow { get; set; }
 
         /// <summary>Returns true for the first reader of the round.</summary>
         public bool MarkWanted(long now)

@@ -108,7 +108,7 @@ internal sealed class UnansweredChanges(
 
     private async Task<MembershipResult?> ClaimAnywhereAsync(MembershipRequest retry, CancellationToken token)
     {
-        using var time = new CancellationTokenSource(ClaimTimeout, node.Clock);
+        using var time = new CancellationTokenSource(node.Options.PeerTimeout(ClaimTimeout), node.Clock);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(time.Token, token);
         try
         {

@@ -150,6 +150,7 @@ internal static class NodeHost
             ClusterId = 0,
             LocalAddress = options.PeerLocalAddress,
             Tls = tls.Peers,
+            WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
         });
         var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync);
         var isSmall = Environment.GetEnvironmentVariable(SmallFilesVariable) == "1";

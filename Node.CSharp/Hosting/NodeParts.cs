@@ -41,9 +41,9 @@ internal sealed class NodeParts : IAsyncDisposable
             LocalAddress = options.PeerLocalAddress,
             Tls = tls.Peers,
             ClientTls = tls.Clients,
-            WriteTimeout = options.RaftWriteTimeout,
+            WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
             // Members send a heartbeat every second, so one that misses several has failed.
-            ReadTimeout = options.RaftReadTimeout,
+            ReadTimeout = options.PeerTimeout(options.RaftReadTimeout),
             Traffic = options.EnableV2 ? new AppendTraffic(TimeProvider.System) : null,
             SnapshotFile = DataDirectory.EtcdSnapshot(options),
         };

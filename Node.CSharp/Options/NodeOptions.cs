@@ -186,6 +186,9 @@ internal sealed record NodeOptions
 
     public TimeSpan RaftWriteTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Raises a timeout between members to the election timeout, which operators set to suit their network.</summary>
+    public TimeSpan PeerTimeout(TimeSpan minimum) => minimum > ElectionTimeout ? minimum : ElectionTimeout;
+
     public bool SocketReusePort { get; init; }
 
     public bool SocketReuseAddress { get; init; }

@@ -10,9 +10,10 @@ internal sealed class PeerClock
 
     private const long NotReported = long.MaxValue;
 
-    /// <summary>With a longer round trip, the estimate may lag by up to that time. It is used only until a better one
-    /// is available.</summary>
+    /// <summary>The estimate lags by up to a round trip, so a longer one is ignored unless it is usual for the link.</summary>
     private static readonly TimeSpan RoundTripMax = TimeSpan.FromSeconds(1);
+
+    private TimeSpan _lastRoundTrip;
 
     /// <summary>Lower bound of the difference between the peer's clock and this member's clock, in milliseconds.</summary>
     private long _ahead = Unknown;
@@ -31,7 +32,9 @@ internal sealed class PeerClock
     /// <summary>Updates the estimate from a probe response.</summary>
     public void Set(PeerProbe answer)
     {
-        if (answer.RoundTrip < RoundTripMax || Now is null)
+        var isUsual = answer.RoundTrip < 2 * _lastRoundTrip;
+        _lastRoundTrip = answer.RoundTrip;
+        if (answer.RoundTrip < RoundTripMax || isUsual || Now is null)
         {
             Volatile.Write(ref _ahead, answer.Clock is { } clock ? (long)clock - OwnNow : NotReported);
         }

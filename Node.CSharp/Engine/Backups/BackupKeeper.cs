@@ -319,7 +319,7 @@ internal sealed class BackupKeeper
     private async Task<T?> LimitAsync<T>(Func<CancellationToken, Task<T?>> ask, TimeSpan? time = null)
         where T : class
     {
-        using var limit = new CancellationTokenSource(time ?? AnswerTime, _node.Clock);
+        using var limit = new CancellationTokenSource(_node.Options.PeerTimeout(time ?? AnswerTime), _node.Clock);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _node.Stopping);
         try
         {

@@ -5,12 +5,30 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Tests.Leases;
 using Xunit;
 
 namespace Kv.Node.Tests.Engine;
 
 public sealed class ReadGateTests
 {
+    [Fact]
+    public void A_late_response_completes_the_read()
+    {
+        var (mailbox, clock, timeout) = (new Mailbox(), new ManualClock(), TimeSpan.FromSeconds(5));
+        var host = HostServices.OfProcess with { Clock = clock };
+        var reads = new ReadGate(mailbox, host, timeout, slowAfter: TimeSpan.FromMilliseconds(500));
+        var read = reads.JoinAsync();
+        var context = reads.TryStartRound();
+
+        clock.Advance(TimeSpan.FromSeconds(4));
+        Assert.Equal(0UL, reads.Tick());
+        reads.Release(context, 0, new Applier(TestNode.Context(), StoreState.Create(1, []), mailbox, new ProposalTable(host, timeout), reads));
+
+        Assert.True(read.IsCompletedSuccessfully);
+        Assert.Equal(1, reads.Slow);
+    }
+
     [Fact]
     public void A_read_ends_if_its_index_is_applied_just_when_the_quorum_answers()
     {
