@@ -50,3 +50,6 @@ type Message(from: NodeId, target: NodeId, term: Term, body: MessageBody) =
         match body with
         | MessageBody.InstallSnapshot _ -> true
         | _ -> false
+
+    /// True if the message can be large. No other message may have to wait behind such a one.
+    member _.IsBulk = body.IsAppend || body.IsPropose

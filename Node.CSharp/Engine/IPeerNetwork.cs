@@ -4,8 +4,8 @@ using Kv.Core.Raft;
 namespace Kv.Node.Engine;
 
 /// <summary>Sends messages to the other members; the simulator replaces it. Messages may be lost. Order is guaranteed
-/// only between two members while their connection lasts, which is all that Raft needs. No message may arrive twice,
-/// because a forwarded proposal would be made twice.</summary>
+/// only among the bulk messages (<see cref="Message.IsBulk"/>) of one connection; the others overtake them. No message may
+/// arrive twice, because a forwarded proposal would be made twice.</summary>
 internal interface IPeerNetwork
 {
     /// <summary>Sets the handler for incoming messages. Called once, before any other method.</summary>
@@ -22,6 +22,9 @@ internal interface IPeerNetwork
     /// <summary>How long the connection to a peer has worked without interruption; null if it does not work or the
     /// member is unknown.</summary>
     TimeSpan? ConnectedFor(ulong peerId);
+
+    /// <summary>True while bulk messages to a Kv member are being transferred.</summary>
+    bool IsSendingTo(ulong peerId) => false;
 
     /// <summary>Lower bound for the current value of a peer's monotonic clock, in milliseconds. Null if not known
     /// yet, 0 if the peer runs an older version that does not report its clock.</summary>

@@ -124,7 +124,7 @@ internal sealed class LogSender(
         var (confirmed, since) = (0UL, node.Clock.GetTimestamp());
         while (MatchOf(transfer, latest()) is { } match)
         {
-            (confirmed, since) = match > confirmed ? (match, node.Clock.GetTimestamp()) : (confirmed, since);
+            (confirmed, since) = match > confirmed || network.IsSendingTo(transfer.Peer.Id) ? (match, node.Clock.GetTimestamp()) : (confirmed, since);
             if (match >= transfer.Sent || node.Clock.GetElapsedTime(since) >= 2 * node.Options.ElectionTimeout)
             {
                 return true;

@@ -10,6 +10,9 @@ namespace Kv.Node.Peers;
 /// <param name="timeout">Maximum time without progress.</param>
 internal sealed class DeadlineStream(Stream inner, CancellationTokenSource exchange, TimeSpan timeout) : SequentialStream
 {
+    /// <summary>Larger writes are split, so that their progress is visible.</summary>
+    private const int PieceBytes = 64 << 10;
+
     public long Transferred { get; private set; }
 
     public override bool CanRead => inner.CanRead;
@@ -31,8 +34,12 @@ internal sealed class DeadlineStream(Stream inner, CancellationTokenSource excha
     {
         cancellationToken.ThrowIfCancellationRequested();
         exchange.CancelAfter(timeout);
-        await inner.WriteAsync(buffer, exchange.Token);
-        exchange.CancelAfter(timeout);
+        for (var start = 0; start < buffer.Length; start += PieceBytes)
+        {
+            await inner.WriteAsync(buffer.Slice(start, Math.Min(PieceBytes, buffer.Length - start)), exchange.Token);
+            exchange.CancelAfter(timeout);
+        }
+
         Transferred += buffer.Length;
     }
 

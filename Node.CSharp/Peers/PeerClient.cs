@@ -241,7 +241,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
             {
                 using var request = PeerHttp.CreateRequest(method ?? HttpMethod.Post, url, path, options, peer.Id);
                 request.Content = new ByteArrayContent(body);
-                using var response = await _client.SendAsync(request, limit.Token);
+                using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token);
                 if (!response.IsSuccessStatusCode)
                 {
                     onRefused?.Invoke(response.StatusCode, await response.Content.ReadAsStringAsync(limit.Token));
@@ -249,7 +249,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
                 }
 
                 await using var answer = await response.Content.ReadAsStreamAsync(limit.Token);
-                return await PeerDocuments.ReadAsync(answer, answerType, limit.Token);
+                return await PeerDocuments.ReadAsync(new DeadlineStream(answer, limit, patience ?? options.WriteTimeout), answerType, limit.Token);
             }
             catch (Exception problem) when (IsNoAnswer(problem, token))
             {

@@ -13,7 +13,8 @@ internal static class PeerEndpoints
         var gate = new PeerGate(context, logger);
         var info = new InfoEndpoints(context);
         var questions = new QuestionEndpoints(context, gate);
-        endpoints.MapPost(PeerPaths.Stream, gate.Upload(new StreamReceiver(context, logger, stopping).HandleAsync));
+        endpoints.MapPost(PeerPaths.Stream, gate.Upload(new StreamReceiver(context, isMain: true, logger, stopping).HandleAsync));
+        endpoints.MapPost(PeerPaths.UrgentStream, gate.Upload(new StreamReceiver(context, isMain: false, logger, stopping).HandleAsync));
         var etcd = new EtcdEndpoints(context, gate, stopping);
         endpoints.MapGet(PeerPaths.EtcdStreamRoute, etcd.StreamAsync);
         endpoints.MapPost(PeerPaths.EtcdMessage, etcd.MessageAsync);

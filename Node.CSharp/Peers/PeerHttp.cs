@@ -22,6 +22,11 @@ internal static class PeerHttp
     /// <summary>Linux's TCP_USER_TIMEOUT, an option of IPPROTO_TCP.</summary>
     private const int TcpUserTimeout = 18;
 
+    /// <summary>Linux's TCP_NOTSENT_LOWAT, an option of IPPROTO_TCP.</summary>
+    private const int TcpUnsentMax = 25;
+
+    private const int UnsentBytesMax = 128 << 10;
+
     /// <summary>Creates a client with its own connections. Requests end only through their cancellation token.</summary>
     /// <param name="connectionsMax">Maximum connections per peer. Further requests wait for a free one.</param>
     public static HttpClient CreateClient(PeerOptions options, int connectionsMax = int.MaxValue) => new(CreateHandler(options, connectionsMax))
@@ -101,6 +106,7 @@ internal static class PeerHttp
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
             socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, TcpKeepAliveProbes);
             GiveUpUnacknowledged(socket, options.WriteTimeout);
+            LimitUnsent(socket);
             if (options.LocalAddress is { } address)
             {
                 socket.Bind(new IPEndPoint(address, 0));
@@ -125,6 +131,23 @@ internal static class PeerHttp
         {
             socket.SetRawSocketOption(
                 (int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
+        }
+    }
+
+    /// <summary>Linux buffers megabytes, and resumes a write only after a third of them has left. On a thin link, that would look
+    /// like a write without progress.</summary>
+    private static void LimitUnsent(Socket socket)
+    {
+        try
+        {
+            if (OperatingSystem.IsLinux())
+            {
+                socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUnsentMax, BitConverter.GetBytes(UnsentBytesMax));
+            }
+        }
+        catch (SocketException problem) when (problem.SocketErrorCode == SocketError.ProtocolOption)
+        {
+            // Some emulations of Linux lack the option, and the connection works without it.
         }
     }
 

@@ -1,12 +1,13 @@
 using System.Diagnostics;
+using System.Net;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 
 namespace Kv.Node.Peers;
 
-/// <summary>The outgoing message stream to one peer. Keeps the connection open, sends queued messages and reports an
-/// unreachable peer. One loop owns the connection; other threads only add to the queue.</summary>
+/// <summary>The outgoing message streams to one peer. Keeps them open and reports an unreachable peer. Bulk messages use the
+/// main stream. All others have their own connection, because they would wait behind megabytes in queues and sockets.</summary>
 internal sealed class PeerLink : IPeerLink
 {
     /// <summary>etcd redirects requests for <see cref="PeerPaths.Stream"/> to this path, because all its streams are
@@ -22,19 +23,14 @@ internal sealed class PeerLink : IPeerLink
     private readonly Action _onEtcd;
     private readonly string _hex;
     private readonly HttpClient _client;
-    private readonly PeerQueue _queue;
-    private readonly FrameBuffer _frames = new();
+    private readonly StreamSender _main;
+    private readonly StreamSender _urgent;
     private readonly CancellationTokenSource _stopping = new();
 
     // Never disposed, because Wake may be called while the link closes. The semaphore holds no handle.
     private readonly SemaphoreSlim _wake = new(0, 1);
 
     private readonly Task _running;
-
-    private readonly FollowerTraffic? _traffic;
-
-    // Sizes of the append messages in the current batch. Used only for statistics.
-    private readonly List<int> _appends = [];
 
     private PeerAddress _address;
     private int _urlIndex;
@@ -46,6 +42,8 @@ internal sealed class PeerLink : IPeerLink
     private volatile PeerClock? _clock;
 
     private Task _readingClock = Task.CompletedTask;
+    private Task _sendingUrgent = Task.CompletedTask;
+    private volatile bool _isUrgentOpen;
 
     // False between connection attempts. Messages are then dropped, so that a returning peer does not receive outdated ones.
     private volatile bool _accepts = true;
@@ -60,9 +58,9 @@ internal sealed class PeerLink : IPeerLink
         (_logger, _onEtcd) = (logger, onEtcd);
         _hex = PeerHeaders.Hex(address.Id);
         _reports = new PeerReports(address.Id, options, handler, metrics, logger, _stopping.Token);
-        _traffic = options.Traffic?.To(address.Id);
         _client = PeerHttp.CreateClient(options);
-        _queue = new PeerQueue(options.QueueCountMax, options.QueueBytesMax);
+        _main = new StreamSender(address.Id, options, metrics, logger);
+        _urgent = new StreamSender(address.Id, options, metrics, logger);
         _running = Task.Run(RunAsync);
     }
 
@@ -77,6 +75,9 @@ internal sealed class PeerLink : IPeerLink
 
     public ulong? Clock => _clock?.Now;
 
+    /// <inheritdoc cref="IPeerNetwork.IsSendingTo"/>
+    public bool IsSending => _main.IsWriting;
+
     /// <summary>Measures the round-trip time and updates the estimate of the peer's clock.</summary>
     public async Task ProbeAsync(CancellationToken token)
     {
@@ -90,7 +91,8 @@ internal sealed class PeerLink : IPeerLink
 
     public void Send(Message message)
     {
-        if (!_accepts || !_queue.TryAdd(message))
+        var sender = _isUrgentOpen && !message.IsBulk ? _urgent : _main;
+        if (!_accepts || !sender.Queue.TryAdd(message))
         {
             _reports.Dropped();
         }
@@ -100,7 +102,8 @@ internal sealed class PeerLink : IPeerLink
     {
         if (_accepts)
         {
-            _queue.AddKeepAlive();
+            _main.Queue.AddKeepAlive();
+            _urgent.Queue.AddKeepAlive();
         }
     }
 
@@ -116,7 +119,7 @@ internal sealed class PeerLink : IPeerLink
         }
     }
 
-    /// <summary>Closes the stream and drops queued messages.</summary>
+    /// <summary>Closes the streams and drops queued messages.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -134,7 +137,7 @@ internal sealed class PeerLink : IPeerLink
         {
             var wasAccepted = await StreamOnceAsync();
             _accepts = false;
-            _reports.Dropped(_queue.Clear());
+            _reports.Dropped(_main.Queue.Clear() + _urgent.Queue.Clear());
             delay = wasAccepted ? _options.ReconnectDelayMin : delay;
             await PauseAsync(delay);
             delay = delay * 2 < _options.ReconnectDelayMax ? delay * 2 : _options.ReconnectDelayMax;
@@ -163,21 +166,15 @@ internal sealed class PeerLink : IPeerLink
 
             await _reports.RefusedAsync(url, response, attempt.Token);
         }
-        catch (Exception problem) when (problem is HttpRequestException or IOException or OperationCanceledException)
+        catch (Exception problem)
         {
-            _reports.Problem(url, problem is OperationCanceledException ? "no response in time" : PeerHttp.Describe(problem));
-        }
-        catch (Exception bug)
-        {
-            // Raft tolerates the lost messages, but the link must continue.
-            _logger.PeerLinkFaulted(bug, _hex);
+            Report(url, problem);
         }
 
         await attempt.CancelAsync();
         await content.Finished;
         await _readingClock;
-        _traffic?.Fail(_appends.Count);
-        _appends.Clear();
+        await _sendingUrgent;
         Volatile.Write(ref _connectedAt, 0);
         _clock = null;
         if (!content.WasAccepted)
@@ -199,21 +196,59 @@ internal sealed class PeerLink : IPeerLink
         _logger.PeerConnected(_hex, url.OriginalString);
         _clock = new PeerClock();
         _readingClock = ReadClockAsync(attempt.Token);
-        attempt.CancelAfter(Timeout.InfiniteTimeSpan);
-        while (true)
-        {
-            await _queue.WaitAsync(attempt.Token);
-            attempt.CancelAfter(_options.WriteTimeout);
-            while (FillFrames())
-            {
-                var started = Stopwatch.GetTimestamp();
-                await stream.WriteAsync(_frames.Written, attempt.Token);
-                _metrics.SentBytes.Inc(_frames.Written.Length);
-                CountAppends(Stopwatch.GetElapsedTime(started));
-            }
+        _sendingUrgent = StreamUrgentAsync(url, attempt);
+        await _main.RunAsync(stream, attempt);
+    }
 
-            await stream.FlushAsync(attempt.Token);
-            attempt.CancelAfter(Timeout.InfiniteTimeSpan);
+    /// <summary>Keeps the stream for urgent messages open as long as the main one. If it breaks, both reconnect.</summary>
+    private async Task StreamUrgentAsync(Uri url, CancellationTokenSource main)
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(main.Token);
+        attempt.CancelAfter(_options.WriteTimeout);
+        using var content = new UploadContent(stream =>
+        {
+            _isUrgentOpen = true;
+            return _urgent.RunAsync(stream, attempt);
+        });
+        using var request = PeerHttp.CreateUpload(url, PeerPaths.UrgentStream, _options, Address, content);
+        var isUnsupported = false;
+        try
+        {
+            using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, attempt.Token);
+            isUnsupported = response.StatusCode == HttpStatusCode.NotFound;
+            if (isUnsupported)
+            {
+                _logger.PeerHasOneStream(_hex);
+            }
+            else
+            {
+                await _reports.RefusedAsync(url, response, attempt.Token);
+            }
+        }
+        catch (Exception) when (main.IsCancellationRequested)
+        {
+            // The main stream has ended, and reports why.
+        }
+        catch (Exception problem)
+        {
+            Report(url, problem);
+        }
+
+        await (isUnsupported ? attempt : main).CancelAsync();
+        await content.Finished;
+        _isUrgentOpen = false;
+    }
+
+    private void Report(Uri url, Exception problem)
+    {
+        if (problem is HttpRequestException or IOException or OperationCanceledException)
+        {
+            _reports.Problem(url, problem is OperationCanceledException ? "no response in time" : PeerHttp.Describe(problem));
+        }
+        else
+        {
+            // Raft tolerates the lost messages, but the link must continue.
+            _logger.PeerLinkFaulted(problem, _hex);
         }
     }
 
@@ -225,45 +260,6 @@ internal sealed class PeerLink : IPeerLink
             await Task.Delay(_options.ReconnectDelayMin, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ProbeAsync(token);
         }
-    }
-
-    // Moves a batch from the queue into frames. Returns false if the queue was empty.
-    private bool FillFrames()
-    {
-        _frames.Clear();
-        while (_frames.Written.Length < _options.BatchBytes && _queue.TryTake(out var message))
-        {
-            if (message is null)
-            {
-                _frames.AddKeepAlive();
-                continue;
-            }
-
-            var size = _frames.Add(message, _options.FrameBytesMax);
-            if (_traffic is not null && message.Body.IsAppend)
-            {
-                _appends.Add(size);
-            }
-
-            if (size > _options.FrameBytesMax)
-            {
-                _logger.MessageTooLarge(_hex, size, _options.FrameBytesMax);
-                _metrics.SentFailures.Inc();
-            }
-        }
-
-        return _frames.Written.Length > 0;
-    }
-
-    private void CountAppends(TimeSpan took)
-    {
-        foreach (var size in _appends)
-        {
-            _options.Traffic!.Sent.Add(size);
-            _traffic!.Succeed(took);
-        }
-
-        _appends.Clear();
     }
 
     private async Task PauseAsync(TimeSpan delay)

@@ -9,6 +9,9 @@ internal static class PeerPaths
     /// <summary>POST: a stream of message frames that lasts as long as the connection.</summary>
     public const string Stream = "/raft/stream";
 
+    /// <summary>POST: a second such stream, for all but bulk messages. Not supported by older releases.</summary>
+    public const string UrgentStream = "/raft/urgent";
+
     /// <summary>GET: a stream of messages for an etcd member. The path contains the kind of stream and the reader's id.</summary>
     public const string EtcdStreamRoute = Stream + "/{kind}/{reader}";
 

@@ -6,7 +6,7 @@ using Kv.Node.Peers.Etcd;
 
 namespace Kv.Node.Peers;
 
-/// <summary>Sends messages to the other members over HTTP, with one outgoing stream per member.
+/// <summary>Sends messages to the other members over HTTP, with one link per member.
 /// <see cref="PeerEndpoints"/> is the receiving side. The two share only the handler and the streams of etcd members.</summary>
 internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
 {
@@ -104,6 +104,8 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
     }
 
     public TimeSpan? ConnectedFor(ulong peerId) => _links.GetValueOrDefault(peerId)?.ConnectedFor;
+
+    public bool IsSendingTo(ulong peerId) => _links.GetValueOrDefault(peerId) is PeerLink { IsSending: true };
 
     public ulong? ClockOf(ulong peerId) => _links.GetValueOrDefault(peerId)?.Clock;
 

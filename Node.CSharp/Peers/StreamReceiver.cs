@@ -7,13 +7,14 @@ namespace Kv.Node.Peers;
 
 /// <summary>Receives message streams, at most one per sender. A new stream replaces the old one, which may belong to
 /// a connection that the sender has abandoned.</summary>
-internal sealed class StreamReceiver(PeerServerContext context, ILogger logger, CancellationToken stopping)
+/// <param name="isMain">False for the streams of urgent messages, which start and end with the main ones.</param>
+internal sealed class StreamReceiver(PeerServerContext context, bool isMain, ILogger logger, CancellationToken stopping)
 {
     private const string EndedBySender = "closed by the peer";
 
     private readonly ConcurrentDictionary<ulong, CancellationTokenSource> _streams = new();
 
-    /// <summary>Serves POST /raft/stream until either side ends the stream.</summary>
+    /// <summary>Serves a stream until either side ends it.</summary>
     public async Task HandleAsync(HttpContext http, ulong sender)
     {
         if (stopping.IsCancellationRequested)
@@ -26,8 +27,12 @@ internal sealed class StreamReceiver(PeerServerContext context, ILogger logger, 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
         await ReplaceAsync(sender, ending);
         var hex = PeerHeaders.Hex(sender);
-        logger.PeerStreamOpened(hex);
-        context.PeerSeen(sender, PeerHeaders.ReadPeerUrls(http.Request.Headers));
+        if (isMain)
+        {
+            logger.PeerStreamOpened(hex);
+            context.PeerSeen(sender, PeerHeaders.ReadPeerUrls(http.Request.Headers));
+        }
+
         string reason;
         try
         {
@@ -38,7 +43,11 @@ internal sealed class StreamReceiver(PeerServerContext context, ILogger logger, 
             _streams.TryRemove(new KeyValuePair<ulong, CancellationTokenSource>(sender, ending));
         }
 
-        logger.PeerStreamEnded(hex, reason);
+        if (isMain)
+        {
+            logger.PeerStreamEnded(hex, reason);
+        }
+
         if (reason != EndedBySender)
         {
             if (!stopping.IsCancellationRequested)

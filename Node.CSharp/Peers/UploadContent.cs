@@ -2,8 +2,8 @@ using System.Net;
 
 namespace Kv.Node.Peers;
 
-/// <summary>A request body written by a function, which ends when the function returns. The HTTP client calls the
-/// function only after the peer has accepted the request (Expect: 100-continue).</summary>
+/// <summary>A request body written by a function, which ends when the function returns. With Expect: 100-continue, the
+/// HTTP client calls the function only after the peer has accepted the request.</summary>
 internal sealed class UploadContent(Func<Stream, Task> write) : HttpContent
 {
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,7 +26,7 @@ internal sealed class UploadContent(Func<Stream, Task> write) : HttpContent
         }
         finally
         {
-            _finished.SetResult();
+            _finished.TrySetResult();
         }
     }
 

@@ -11,6 +11,9 @@ namespace Kv.Node.Peers.Etcd;
 /// peer has opened its streams, each message is sent as a separate request.</summary>
 internal sealed class EtcdLink : IPeerLink
 {
+    /// <summary>Larger proposals are sent as requests, because their stream also carries heartbeats and votes.</summary>
+    private const int StreamedProposalBytesMax = 64 << 10;
+
     private readonly PeerOptions _options;
     private readonly IPeerHandler _handler;
     private readonly PeerMetrics _metrics;
@@ -81,7 +84,8 @@ internal sealed class EtcdLink : IPeerLink
     public void Send(Message message)
     {
         var outlet = message.Body.IsAppend ? _appends : _others;
-        if (!outlet.TrySend(message) && !_posts.TryAdd(message))
+        var isLarge = message.Body.IsPropose && MessageSize.Estimate(message) > StreamedProposalBytesMax;
+        if ((isLarge || !outlet.TrySend(message)) && !_posts.TryAdd(message))
         {
             _reports.Dropped();
         }
@@ -201,11 +205,11 @@ internal sealed class EtcdLink : IPeerLink
         Volatile.Write(ref _openedAt[(int)kind], Stopwatch.GetTimestamp());
         _metrics.Active.Set(ConnectedFor is null ? 0 : 1);
         _logger.EtcdPeerConnected(_hex, url.OriginalString, kind.ToString());
-        await using var body = new BufferedStream(await response.Content.ReadAsStreamAsync(attempt.Token), _options.BatchBytes);
+        await using var content = await response.Content.ReadAsStreamAsync(attempt.Token);
+        var body = new BufferedStream(new DeadlineStream(content, attempt, _options.ReadTimeout), _options.BatchBytes);
         var frames = new EtcdFrameReader(body, kind, Address.Id, _options.MemberId, _options.FrameBytesMax);
         while (true)
         {
-            attempt.CancelAfter(_options.ReadTimeout);
             var message = await frames.ReadAsync(attempt.Token);
             _metrics.ReceivedBytes.Inc(frames.Transferred);
             if (message is not null)
@@ -249,7 +253,8 @@ internal sealed class EtcdLink : IPeerLink
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         limit.CancelAfter(_options.WriteTimeout);
         using var request = PeerHttp.CreateRequest(HttpMethod.Post, Url, PeerPaths.EtcdMessage, _options, Address.Id);
-        request.Content = new ByteArrayContent(message.ToByteArray());
+        request.Content = new UploadContent(
+            body => new DeadlineStream(body, limit, _options.WriteTimeout).WriteAsync(message.ToByteArray()).AsTask());
         request.Content.Headers.ContentType = new("application/protobuf");
         using var response = await _client.SendAsync(request, limit.Token);
         if (!response.IsSuccessStatusCode)

@@ -48,7 +48,7 @@ internal sealed class EtcdOutlet(EtcdStreamKind kind, PeerOptions options, PeerM
             await http.Response.StartAsync(ending.Token);
             await http.Response.Body.FlushAsync(ending.Token);
             Volatile.Write(ref _openedAt, Stopwatch.GetTimestamp());
-            await WriteAsync(http.Response.Body, ending);
+            await WriteAsync(new DeadlineStream(http.Response.Body, ending, options.WriteTimeout), ending);
         }
         catch (Exception problem) when (problem is IOException or OperationCanceledException)
         {
@@ -69,7 +69,6 @@ internal sealed class EtcdOutlet(EtcdStreamKind kind, PeerOptions options, PeerM
         while (true)
         {
             await _queue.WaitAsync(ending.Token);
-            ending.CancelAfter(options.WriteTimeout);
             while (Fill(frames))
             {
                 await stream.WriteAsync(frames.Written, ending.Token);

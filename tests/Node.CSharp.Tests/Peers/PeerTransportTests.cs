@@ -14,7 +14,7 @@ namespace Kv.Node.Tests.Peers;
 public sealed class PeerTransportTests
 {
     [Fact]
-    public async Task Messages_arrive_in_the_order_they_were_sent_in_both_directions()
+    public async Task Appends_arrive_in_the_order_they_were_sent_in_both_directions()
     {
         await using var a = await TestMember.StartAsync(1);
         await using var b = await TestMember.StartAsync(2);
@@ -23,8 +23,8 @@ public sealed class PeerTransportTests
 
         for (var i = 1UL; i <= 2000; i++)
         {
-            a.Transport.Send(a.MessageTo(2, i, payloadBytes: i % 100 == 0 ? 100_000 : 0));
-            b.Transport.Send(b.MessageTo(1, i));
+            a.Transport.Send(a.MessageTo(2, i, payloadBytes: i % 100 == 0 ? 100_000 : 1));
+            b.Transport.Send(b.MessageTo(1, i, payloadBytes: 1));
         }
 
         for (var i = 1UL; i <= 2000; i++)
@@ -34,6 +34,75 @@ public sealed class PeerTransportTests
             Assert.Equal((1UL, 2UL, i), (forward.From, forward.To, TestMember.NumberOf(forward)));
             Assert.Equal((2UL, i), (backward.From, TestMember.NumberOf(backward)));
         }
+    }
+
+    [Fact]
+    public async Task Heartbeats_overtake_appends_that_are_stuck()
+    {
+        await using var a = new TestMember(1, o => o with { WriteTimeout = TimeSpan.FromHours(1) });
+        var finished = new TaskCompletionSource();
+        await using var b = new TestMember(2)
+        {
+            Intercept = async (http, next) =>
+            {
+                if (http.Request.Path != PeerPaths.Stream)
+                {
+                    await next(http);
+                    return;
+                }
+
+                await http.Request.Body.ReadExactlyAsync(new byte[1]);
+                await finished.Task.WaitAsync(Eventually.Patience);
+                http.Abort();
+            },
+        };
+        await b.ServeAsync();
+        a.Transport.SetPeers([b.Address]);
+        a.Transport.Send(a.MessageTo(2, 1, payloadBytes: 20_000_000));
+
+        await Eventually.Holds(
+            () =>
+            {
+                a.Transport.Send(a.MessageTo(2, 2));
+                return b.Handler.WaitingMessages > 0 && a.Transport.IsSendingTo(2);
+            },
+            "a heartbeat arrives");
+
+        finished.SetResult();
+        Assert.Equal(2UL, TestMember.NumberOf(await b.Handler.NextMessageAsync()));
+    }
+
+    [Fact]
+    public async Task An_older_release_receives_all_messages_on_one_stream()
+    {
+        await using var a = new TestMember(1);
+        var refused = new TaskCompletionSource();
+        await using var b = new TestMember(2)
+        {
+            Intercept = async (http, next) =>
+            {
+                if (http.Request.Path != PeerPaths.UrgentStream)
+                {
+                    await next(http);
+                    return;
+                }
+
+                http.Response.StatusCode = (int)HttpStatusCode.NotFound;
+                await http.Response.CompleteAsync();
+                refused.TrySetResult();
+            },
+        };
+        await b.ServeAsync();
+        a.Transport.SetPeers([b.Address]);
+        await refused.Task.WaitAsync(Eventually.Patience);
+
+        for (var i = 1UL; i <= 200; i++)
+        {
+            a.Transport.Send(a.MessageTo(2, i, payloadBytes: (int)i % 2));
+            Assert.Equal(i, TestMember.NumberOf(await b.Handler.NextMessageAsync()));
+        }
+
+        Assert.Equal(1, b.StreamsOpened);
     }
 
     [Fact]
@@ -145,8 +214,8 @@ public sealed class PeerTransportTests
     public async Task A_question_needs_no_connection_of_its_own()
     {
         await using var a = new TestMember(1, options => options with { ProbeInterval = TimeSpan.FromHours(1) });
-        // One connection for messages, and one for probes.
-        await using var b = new TestMember(2) { AdjustLimits = limits => limits.MaxConcurrentConnections = 2, RenewLeases = _ => [60] };
+        // Two connections for messages, and one for probes.
+        await using var b = new TestMember(2) { AdjustLimits = limits => limits.MaxConcurrentConnections = 3, RenewLeases = _ => [60] };
         await b.ServeAsync();
         a.Transport.SetPeers([b.Address]);
         await Eventually.Holds(() => a.Transport.ClockOf(2) is not null, "the first probe is answered");

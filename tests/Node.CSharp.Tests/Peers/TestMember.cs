@@ -10,6 +10,7 @@ using Kv.Node.Peers;
 using Kv.Node.Protocol;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -83,6 +84,9 @@ internal sealed class TestMember : IAsyncDisposable
 
     public Action<KestrelServerLimits> AdjustLimits { get; set; } = _ => { };
 
+    /// <summary>Runs before the endpoints of the peer port.</summary>
+    public Func<HttpContext, RequestDelegate, Task> Intercept { get; set; } = (http, next) => next(http);
+
     public Uri Url => new($"http://127.0.0.1:{_port}");
 
     public PeerAddress Address => new(Options.MemberId, [Url]);
@@ -116,6 +120,7 @@ internal sealed class TestMember : IAsyncDisposable
             kestrel.Listen(IPAddress.Loopback, _port, listen => listen.Protocols = HttpProtocols.Http1);
         });
         _server = builder.Build();
+        _server.Use(Intercept);
         PeerEndpoints.Map(_server, Context());
         await _server.StartAsync();
         _port = new Uri(_server.Urls.Single()).Port;

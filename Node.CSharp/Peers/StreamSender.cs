@@ -1,0 +1,91 @@
+using System.Diagnostics;
+using Kv.Node.Diagnostics;
+
+namespace Kv.Node.Peers;
+
+/// <summary>Writes queued messages to a message stream, in batches. Other threads may only add to the queue.</summary>
+internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetrics metrics, ILogger logger)
+{
+    private readonly FrameBuffer _frames = new();
+    private readonly FollowerTraffic? _traffic = options.Traffic?.To(peerId);
+
+    // Sizes of the append messages in the current batch. Used only for statistics.
+    private readonly List<int> _appends = [];
+
+    private volatile bool _isWriting;
+
+    public PeerQueue Queue { get; } = new(options.QueueCountMax, options.QueueBytesMax);
+
+    public bool IsWriting => _isWriting;
+
+    /// <summary>Writes until the stream fails.</summary>
+    /// <param name="attempt">Cancelled if a write makes no progress.</param>
+    public async Task RunAsync(Stream body, CancellationTokenSource attempt)
+    {
+        var stream = new DeadlineStream(body, attempt, options.WriteTimeout);
+        try
+        {
+            while (true)
+            {
+                attempt.CancelAfter(Timeout.InfiniteTimeSpan);
+                await Queue.WaitAsync(attempt.Token);
+                _isWriting = true;
+                while (FillFrames())
+                {
+                    var started = Stopwatch.GetTimestamp();
+                    await stream.WriteAsync(_frames.Written, attempt.Token);
+                    metrics.SentBytes.Inc(_frames.Written.Length);
+                    CountAppends(Stopwatch.GetElapsedTime(started));
+                }
+
+                await body.FlushAsync(attempt.Token);
+                _isWriting = false;
+            }
+        }
+        finally
+        {
+            _isWriting = false;
+            _traffic?.Fail(_appends.Count);
+            _appends.Clear();
+        }
+    }
+
+    // Moves a batch from the queue into frames. Returns false if the queue was empty.
+    private bool FillFrames()
+    {
+        _frames.Clear();
+        while (_frames.Written.Length < options.BatchBytes && Queue.TryTake(out var message))
+        {
+            if (message is null)
+            {
+                _frames.AddKeepAlive();
+                continue;
+            }
+
+            var size = _frames.Add(message, options.FrameBytesMax);
+            if (_traffic is not null && message.Body.IsAppend)
+            {
+                _appends.Add(size);
+            }
+
+            if (size > options.FrameBytesMax)
+            {
+                logger.MessageTooLarge(PeerHeaders.Hex(peerId), size, options.FrameBytesMax);
+                metrics.SentFailures.Inc();
+            }
+        }
+
+        return _frames.Written.Length > 0;
+    }
+
+    private void CountAppends(TimeSpan took)
+    {
+        foreach (var size in _appends)
+        {
+            options.Traffic!.Sent.Add(size);
+            _traffic!.Succeed(took);
+        }
+
+        _appends.Clear();
+    }
+}
