@@ -27,3 +27,14 @@ module internal Limits =
     /// Removed entries may stay in memory, in chunks that they share with later entries, until they exceed
     /// the size of the remaining ones by this much. Freeing them copies the remaining entries.
     let droppedBytesMax = 4L <<< 20
+
+    /// A stalled member accepts no more entries once this many bytes are not applied. That is twice what a
+    /// leader keeps in flight, so a disk that is only slow causes no repeated appends.
+    let stalledBytesMax = 32L <<< 20
+
+    /// The same limit for unfinished writes. Even an empty append adds one, which holds the response.
+    let stalledWritesMax = 16_384UL
+
+    /// A larger probe is repeated without its entries. The first one may still be on its way, and a copy per
+    /// heartbeat would fill a thin link.
+    let repeatedProbeBytesMax = 4L <<< 10

@@ -274,6 +274,14 @@ type Describe private () =
             "seed " + t.Seed.ToString "x16"
         ]
 
+    static let waits (w: Waits) =
+        Text.words [
+            "waited to write " + w.Writing.Ticks.ToString()
+            "to apply " + w.Applying.Ticks.ToString()
+            "to commit " + w.Committing.Ticks.ToString()
+            "grace " + w.Grace.ToString()
+        ]
+
     static let leadership (l: Leadership) =
         Text.words [
             "uncommitted " + l.UncommittedBytes.ToString() + " bytes"
@@ -301,6 +309,7 @@ type Describe private () =
                 log state.Log entriesMax
                 durability state.Durability
                 timers state.Timers
+                Text.unless (state.Options.StallTicks = 0) (waits state.Waits)
                 reads state.Reads
                 (match state.Ballot with
                  | ValueSome b ->

@@ -68,11 +68,14 @@ module internal Election =
 
         count step step.State.Options.Id true
 
+    let private mayLead (state: NodeState) =
+        NodeState.isPromotable state && not (Stalls.isUnfit state)
+
     /// Starts an election if this member may lead.
     let campaign (step: StepContext) =
         let state = step.State
 
-        if not (NodeState.isLeader state) && NodeState.isPromotable state then
+        if not (NodeState.isLeader state) && mayLead state then
             Reads.refuseAll step Refusal.NoLeader
 
             if state.Options.PreVote then
@@ -82,7 +85,7 @@ module internal Election =
 
     /// The leader transferred leadership: skip the pre-vote. The other members' lease check does not apply.
     let timeoutNow (step: StepContext) =
-        if step.State.Role = Role.Follower && NodeState.isPromotable step.State then
+        if step.State.Role = Role.Follower && mayLead step.State then
             Reads.refuseAll step Refusal.NoLeader
             runForElection step true
 
@@ -215,9 +218,16 @@ module internal Election =
     let private tickLeader (step: StepContext) (leadership: Leadership) =
         if step.State.Timers.Election >= step.State.Options.ElectionTicks then
             checkLeadership step leadership
+        elif leadership.TransferTarget = 0UL<node> then
+            ValueOption.iter (Replication.transfer step) (Stalls.successor step.State leadership)
 
         if NodeState.isLeader step.State && isIntervalOver step.State then
             Replication.heartbeat step
+
+    /// An election needs two syncs in a row. On slow disks, the next one must not start before they end.
+    let private timeout (state: NodeState) =
+        let isUndecided = state.Leader = 0UL<node> && state.Log.LastTerm < state.Term
+        state.Timers.Timeout + (if isUndecided then state.Waits.Grace else 0)
 
     let private tickOther (step: StepContext) =
         let state = step.State
@@ -226,8 +236,8 @@ module internal Election =
             step.Record Event.IntervalStarted
             Reads.askAgain step
 
-        if state.Timers.Election >= state.Timers.Timeout then
-            if NodeState.isPromotable state then
+        if state.Timers.Election >= timeout state then
+            if mayLead state then
                 campaign step
             elif state.Leader <> 0UL<node> then
                 // This member must not replace the leader, but should not keep waiting for it either.

@@ -336,6 +336,11 @@ module internal Evolve =
 
         {
             state with
+                Waits =
+                    (if state.Options.StallTicks > 0 then
+                         Stalls.tick state
+                     else
+                         state.Waits)
                 Timers = {
                     timers with
                         Election =

@@ -75,7 +75,7 @@ module internal Following =
         step.Defer(leader, MessageBody.AppendAccepted last)
 
     /// Handles an append from the leader. If it starts before the commit index it is outdated: up to there
-    /// the follower's log already equals the leader's.
+    /// the follower's log already equals the leader's. To the leader, an ignored append is a lost one.
     let append
         (step: StepContext)
         (message: Message)
@@ -87,7 +87,10 @@ module internal Following =
         let state = step.State
         let leader = message.From
 
-        if not (isWellFormed message.Term previous previousTerm entries) then
+        if
+            not (isWellFormed message.Term previous previousTerm entries)
+            || Stalls.isFull state
+        then
             ()
         elif needsSnapshot state then
             step.Send(leader, MessageBody.AppendRejected(0UL<index>, 0UL<index>, 0UL<term>))

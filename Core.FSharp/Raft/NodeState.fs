@@ -18,6 +18,28 @@ type internal Timers = {
     Seed: uint64
 }
 
+/// For how many ticks some work has been pending without getting beyond `Reached`.
+[<Struct; NoComparison>]
+type internal Wait = { Reached: uint64; Ticks: int }
+
+/// The waits at the last tick.
+[<NoComparison; ReferenceEquality>]
+type internal Waits = {
+    Writing: Wait
+    Applying: Wait
+    /// Only a leader waits for commits.
+    Committing: Wait
+    /// Additional ticks before a handover or another election, after recent slowness. Counts down.
+    Grace: int
+} with
+
+    static member None = {
+        Writing = { Reached = 0UL; Ticks = 0 }
+        Applying = { Reached = 0UL; Ticks = 0 }
+        Committing = { Reached = 0UL; Ticks = 0 }
+        Grace = 0
+    }
+
 /// A batch that is being written. `First` is the lowest index that it or any later batch writes.
 [<Struct; NoComparison>]
 type internal PendingWrite = { Sequence: uint64; First: LogIndex }
@@ -99,6 +121,7 @@ type internal NodeState = {
     Ballot: Ballot voption
     /// Set only on a leader.
     Leadership: Leadership voption
+    Waits: Waits
 }
 
 [<RequireQualifiedAccess>]

@@ -37,7 +37,7 @@ module internal Proposing =
     let private propose (step: StepContext) origin (leadership: Leadership) payloads =
         if leadership.TransferTarget <> 0UL<node> then
             refuse step origin payloads Refusal.Transferring
-        elif isOverloaded step.State leadership payloads then
+        elif isOverloaded step.State leadership payloads || Stalls.isFull step.State then
             refuse step origin payloads Refusal.Overloaded
         else
             Replication.append step EntryKind.Normal payloads

@@ -12,19 +12,27 @@ type RaftState internal (node: NodeState) =
     /// The last entry that this member knows to be committed.
     member _.Commit: LogIndex = node.Commit
 
-    /// The term in which this member leads as the only voter; 0 if it does not. Reads then need no confirmation
-    /// from other members.
-    member _.SoleTerm: Term =
-        let configuration = NodeState.configuration node
+    /// True if a store that has applied this index may serve a linearizable read without a quorum check.
+    /// A leader that is the only voter cannot be replaced, so once it has committed an entry of its term, no
+    /// member knows a higher commit index. A store that has reached that index therefore has every write that
+    /// any member has acknowledged or shown.
+    member _.MayReadAlone(applied: LogIndex) : bool =
+        let voters = (NodeState.configuration node).Voters
 
-        if
-            NodeState.isLeader node
-            && configuration.Voters.Length = 1
-            && configuration.Voters[0] = node.Options.Id
-        then
-            node.Term
-        else
-            0UL<term>
+        NodeState.isLeader node
+        && voters.Length = 1
+        && voters[0] = node.Options.Id
+        && applied >= node.Commit
+        && NodeState.hasCommittedInTerm node
+
+    member _.Stall: Stall = Stalls.current node
+
+    /// For how many ticks the stalled part has made no progress.
+    member this.StalledTicks: int =
+        match this.Stall with
+        | Stall.Log -> node.Waits.Writing.Ticks
+        | Stall.Store -> node.Waits.Applying.Ticks
+        | _ -> 0
 
     /// The first entry that the log has or will have. Earlier entries are covered by a snapshot.
     member _.FirstIndex: LogIndex = node.Log.FirstIndex

@@ -144,6 +144,25 @@ module private Parts =
         Seed = reader.Varint()
     }
 
+    let writeWaits (writer: FieldWriter) (waits: Waits) =
+        for wait in [ waits.Writing; waits.Applying; waits.Committing ] do
+            writer.Varint wait.Reached
+            Int.write writer wait.Ticks
+
+        Int.write writer waits.Grace
+
+    let private readWait (reader: byref<FieldReader>) : Wait = {
+        Reached = reader.Varint()
+        Ticks = Int.read &reader
+    }
+
+    let readWaits (reader: byref<FieldReader>) : Waits = {
+        Writing = readWait &reader
+        Applying = readWait &reader
+        Committing = readWait &reader
+        Grace = Int.read &reader
+    }
+
     let private writeReads (writer: FieldWriter) (reads: PendingRead[]) =
         Items.write writer reads (fun read ->
             writer.Varint read.Node
@@ -268,8 +287,12 @@ module private StateForm =
         Parts.writeSome writer state.Ballot (Parts.writeBallot writer)
         Parts.writeSome writer state.Leadership (Parts.writeLeadership writer)
 
+        if state.Options.StallTicks > 0 then
+            Int.write writer state.Options.StallTicks
+            Parts.writeWaits writer state.Waits
+
     /// F# evaluates the fields in this order, which must match the order of writing.
-    let read (reader: byref<FieldReader>) : NodeState = {
+    let private readRequired (reader: byref<FieldReader>) : NodeState = {
         Options = Parts.readOptions &reader
         Term = reader.Varint()
         Vote = reader.Varint()
@@ -293,7 +316,22 @@ module private StateForm =
                 ValueSome(Parts.readLeadership &reader)
             else
                 ValueNone
+        Waits = Waits.None
     }
+
+    /// The waits are optional, so that recordings of releases that did not detect stalls still replay.
+    let read (reader: byref<FieldReader>) : NodeState =
+        let state = readRequired &reader
+
+        if reader.IsComplete then
+            state
+        else
+            state.Options.StallTicks <- Int.read &reader
+
+            {
+                state with
+                    Waits = Parts.readWaits &reader
+            }
 
 [<RequireQualifiedAccess>]
 module private InputForm =

@@ -25,6 +25,19 @@ module internal Replication =
         else
             state.Log.SliceWithin(progress.Next, int64 options.AppendBytesMax)
 
+    let private sendAppend (step: StepContext) (progress: Progress) (entries: Entry[]) =
+        let state = step.State
+        let previous = progress.Next - 1UL<index>
+        let last = previous + LogIndex entries.Length
+        let bytes = state.Log.BytesBetween(progress.Next, last)
+        step.Record(Event.AppendSent(progress.Node, last, bytes))
+        let commit = NodeState.publicCommit state
+
+        step.Send(
+            progress.Node,
+            MessageBody.Append(previous, state.Log.TermAt previous, entries, commit)
+        )
+
     /// Sends one append if the follower may receive one; an empty one only if `allowsEmpty`. Returns true if
     /// the append had entries.
     let private sendOne (step: StepContext) (progress: Progress) (allowsEmpty: bool) : bool =
@@ -42,20 +55,7 @@ module internal Replication =
             if entries.Length = 0 && not allowsEmpty then
                 false
             else
-                let last = previous + LogIndex entries.Length
-                let bytes = state.Log.BytesBetween(progress.Next, last)
-                step.Record(Event.AppendSent(progress.Node, last, bytes))
-
-                step.Send(
-                    progress.Node,
-                    MessageBody.Append(
-                        previous,
-                        state.Log.TermAt previous,
-                        entries,
-                        NodeState.publicCommit state
-                    )
-                )
-
+                sendAppend step progress entries
                 entries.Length > 0
 
     /// Sends as many appends as the in-flight limits allow.
@@ -247,6 +247,12 @@ module internal Replication =
             step.Record(Event.ProbeStarted(node, next, false))
             feed step node true
 
+    let private repeatsLargeProbe (log: LogWindow) (progress: Progress) =
+        progress.Mode = ProgressMode.Probe
+        && progress.IsPaused
+        && progress.Next > log.BaseIndex
+        && log.BytesBetween(progress.Next, log.LastIndex) > Limits.repeatedProbeBytesMax
+
     /// The follower responded to a heartbeat. If it lags or is being probed, it gets an append once per
     /// interval, even an empty one: the response reveals lost entries.
     let heartbeatAnswered (step: StepContext) (progress: Progress) (round: uint64) =
@@ -257,7 +263,10 @@ module internal Replication =
             progress.MayRetry
             && (progress.Match < step.State.Log.LastIndex || progress.Mode = ProgressMode.Probe)
         then
-            feed step progress.Node true
+            if repeatsLargeProbe step.State.Log progress then
+                sendAppend step progress (Array.Empty())
+            else
+                feed step progress.Node true
 
         if round > 0UL then
             Reads.advance step

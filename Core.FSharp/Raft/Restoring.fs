@@ -85,6 +85,7 @@ module internal Restoring =
             Reads = ReadQueue.empty
             Ballot = ValueNone
             Leadership = ValueNone
+            Waits = Waits.None
         }
 
         Evolve.next state (Event.RoleChanged(Role.Follower, 0UL<node>))

@@ -71,6 +71,7 @@ type StoryFact =
     | SteppedDown of Term: Term * Cause: Cause
     // Leadership transfers; `Target` 0: cancelled.
     | TransferChanged of Target: NodeId
+    | HandedOverStalled of Target: NodeId * Stall: Stall
     | ToldToCampaign of Target: NodeId
     // Members.
     | ChangeRequested of Change: ConfigurationChange
@@ -302,6 +303,8 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Event.SnapshotStarted node -> add (StoryFact.SnapshotStarted(node, state.Log.BaseIndex))
         | Event.ProbeStarted(node, next, _) -> probed node next
         | Event.QuorumChecked -> add (StoryFact.QuorumChecked(peersWhere false state))
+        | Event.TransferChanged target when input.IsTick && target <> 0UL<node> ->
+            add (StoryFact.HandedOverStalled(target, Stalls.current state))
         | Event.TransferChanged target -> add (StoryFact.TransferChanged target)
         | Event.LeaderHeard _
         | Event.VoteGranted _

@@ -17,6 +17,7 @@ internal sealed class NodeFigures : IAsyncDisposable
     private readonly ReplicatedStore _store;
     private readonly RaftLoop _loop;
     private readonly Leadership _leadership;
+    private readonly HealthMonitor _health;
     private readonly NodeMetrics _metrics;
     private readonly TimeProvider _clock;
     private readonly FigureRows _rows = new();
@@ -26,8 +27,9 @@ internal sealed class NodeFigures : IAsyncDisposable
     private long _syncs;
     private ProcessUse _use = new(-1, 0, 0, 0);
 
-    public NodeFigures(NodeContext node, ReplicatedStore store, RaftLoop loop, Leadership leadership, TimeProvider clock)
+    public NodeFigures(NodeContext node, ReplicatedStore store, RaftLoop loop, Leadership leadership, HealthMonitor health, TimeProvider clock)
     {
+        _health = health;
         (_node, _store, _loop, _leadership, _metrics, _clock) = (node, store, loop, leadership, node.Metrics, clock);
         (_writes, _reads) = (_metrics.Writes.Read(), _metrics.Reads.Read());
         _timer = clock.CreateTimer(static figures => ((NodeFigures)figures!).AddRow(), this, Interval, Interval);
@@ -52,6 +54,7 @@ internal sealed class NodeFigures : IAsyncDisposable
             Memory = use.Memory,
             DiskFree = use.DiskFree,
             DiskSize = use.DiskSize,
+            Stall = _health.DescribeStall(),
             Lags = raft.Followers.ToDictionary(
                 follower => PeerHeaders.Hex(follower.Node), follower => raft.Commit - Math.Min(raft.Commit, follower.Match)),
             Story = _leadership.History.Events,

@@ -6,6 +6,12 @@ internal static partial class Log
     [LoggerMessage(200, LogLevel.Information, "{Role} in term {Term}, leader {Leader}")]
     public static partial void LeadershipChanged(this ILogger logger, string role, ulong term, string leader);
 
+    [LoggerMessage(264, LogLevel.Warning, "{Stall}: check the disk; this member leaves leadership to healthy members")]
+    public static partial void Stalled(this ILogger logger, string stall);
+
+    [LoggerMessage(265, LogLevel.Information, "this member is making progress again")]
+    public static partial void StallEnded(this ILogger logger);
+
     [LoggerMessage(201, LogLevel.Information, "snapshot written at index {Index}, {Bytes} bytes")]
     public static partial void SnapshotTaken(this ILogger logger, ulong index, long bytes);
 

@@ -19,8 +19,10 @@ namespace Kv.Node.Engine;
 /// <summary>A running member. Creates, starts and stops the components of the engine and exposes them to the services.</summary>
 internal sealed class NodeEngine : IAsyncDisposable
 {
-    /// <summary>Interval of all periodic work except heartbeats.</summary>
+    /// <summary>Interval of periodic work that needs no disk, except heartbeats.</summary>
     private static readonly TimeSpan HousekeepingInterval = TimeSpan.FromMilliseconds(100);
+
+    private static readonly TimeSpan DiskWorkInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>If more log than this was recovered, its memory is freed before clients are served.</summary>
     private const long RecoveredBytesMax = 64 << 20;
@@ -42,6 +44,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly List<IDisposable> _workers = [];
     private readonly PeriodicTasks _ticks;
     private readonly PeriodicTasks _housekeeping;
+    private readonly PeriodicTasks _diskWork;
     private readonly long _recoveredBytes;
     private IDisposable? _recorderThread;
 
@@ -75,7 +78,8 @@ internal sealed class NodeEngine : IAsyncDisposable
             Context, storage.Values, _applier.Copies, _values, _snapshots, () => _applier.State, () => _ = TryPublishAsync(Context.Stopping));
         AppliedLog OpenLog() => new(storage.Disk, DataDirectory.Log(options), _log.Written);
         var logSender = new LogSender(Context, storage.Log.Options, OpenLog, _snapshots, network, peers, () => Raft!.State);
-        SnapshotExchange = new SnapshotExchange(Context, storage.Snapshots, network, _mailbox, _applier, logSender);
+        SnapshotExchange = new SnapshotExchange(
+            Context, storage.Snapshots, network, _mailbox, _applier, logSender, () => Raft!.State.Stall != Stall.None);
         Leadership = new Leadership(Context, new LeadershipHistory(NameOf, clock));
         Raft = new RaftLoop(
             Context, RaftMachine.Restore(NewRaftOptions(), storage.HardState, storage.State.Mark, storage.Entries),
@@ -138,7 +142,6 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping = new PeriodicTasks(clock, HousekeepingInterval, OnFault);
         _housekeeping.Every(HousekeepingInterval, Leases.Tick);
         _housekeeping.Every(HousekeepingInterval, () => upgrades.Check(Store));
-        _housekeeping.Every(HousekeepingInterval, Cleaner.Check);
         _housekeeping.Every(2 * HousekeepingInterval, ExpireProposals);
         _housekeeping.Every(5 * HousekeepingInterval, quotaAlarm.ClearIfRoom);
         _housekeeping.Every(5 * HousekeepingInterval, quotas.Check);
@@ -146,17 +149,21 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, mixed.Check);
         _housekeeping.Every(5 * HousekeepingInterval, EtcdComparison.Check);
         _housekeeping.Every(5 * HousekeepingInterval, () => _members.NotifyRemoved(Store.State));
-        _housekeeping.Every(5 * HousekeepingInterval, SnapshotExchange.Expire);
         _housekeeping.Every(5 * HousekeepingInterval, () => _snapshots.Consider(Store.State));
         _housekeeping.Every(5 * HousekeepingInterval, () => _values.Consider(() => Store.State));
         _housekeeping.Every(HousekeepingInterval, () => _applier.Heap.Follow(host.CheckHeap(), _applier.Signal));
-        _housekeeping.Every(storage.Values.Options.ReleaseInterval, Cleaner.Release);
         _housekeeping.Every(ValueScrubber.Interval, () => _scrubber.CheckNext(Store.State));
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
-        _housekeeping.Every(RevisionRecorder.Interval, RecordRevision);
+
+        // A hung disk blocks this timer's thread. Deadlines, leases and health checks must not wait for it.
+        _diskWork = new PeriodicTasks(clock, DiskWorkInterval, OnFault);
+        _diskWork.Every(DiskWorkInterval, Cleaner.Check);
+        _diskWork.Every(DiskWorkInterval, SnapshotExchange.Expire);
+        _diskWork.Every(storage.Values.Options.ReleaseInterval, Cleaner.Release);
+        _diskWork.Every(RevisionRecorder.Interval, RecordRevision);
         if (Backups is not null)
         {
-            _housekeeping.Every(BackupKeeper.CheckInterval, Backups.Check);
+            _diskWork.Every(BackupKeeper.CheckInterval, Backups.Check);
         }
 
         ScheduleChecks();
@@ -220,7 +227,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         var isBusy = SnapshotExchange.IsReceiving || _applier.IsBehind || _values.IsBehind || _log.Shortage is not null;
         var raft = Raft.State;
         var commit = raft.Status.Commit;
-        return new(commit, raft.TermAt(commit), isBusy, _storage.Snapshots.Received);
+        return new(commit, raft.TermAt(commit), isBusy || raft.Stall != Stall.None, _storage.Snapshots.Received);
     }
 
     /// <summary>Starts the threads and timers without waiting for them.</summary>
@@ -251,6 +258,7 @@ internal sealed class NodeEngine : IAsyncDisposable
 
         _ticks.Start();
         _housekeeping.Start();
+        _diskWork.Start();
         _applier.Signal.Set();
     }
 
@@ -314,6 +322,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         await _ticks.DisposeAsync();
         await _housekeeping.DisposeAsync();
         Store.FailAll();
+        await _diskWork.DisposeAsync();
         foreach (var worker in _workers)
         {
             worker.Dispose();
@@ -369,6 +378,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         return new RaftOptions(Context.MemberId, Context.Options.ElectionTicks, 1, Context.MemberId ^ (ulong)Context.Host.Clock.GetUtcNow().Ticks)
         {
             PreVote = Context.Options.PreVote,
+            StallTicks = Context.Options.ElectionTicks,
             LogNamesMembers = _storage.State.Etcd is not null,
             TailEntriesMax = Context.Options.SnapshotCatchUpEntries,
         };

@@ -31,8 +31,8 @@ internal sealed class ReplicatedStore(
     /// <summary>True if the node is stopping and accepts no proposals or reads.</summary>
     public bool IsStopped => _isStopped;
 
-    /// <summary>True if this member is the leader and the only voter, so no quorum check is needed.</summary>
-    public bool IsSole => !_isStopped && IsAll(State);
+    /// <summary>True if this member is the only voter and its state is current, so no quorum check is needed.</summary>
+    public bool IsSole => !_isStopped && loop.State.MayReadAlone(State.AppliedIndex);
 
     /// <summary>True if the process was suspended and may still be reading requests that arrived during that time.</summary>
     public bool IsResuming => node.Heartbeats.SuspendedFor > TimeSpan.Zero;
@@ -131,7 +131,7 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.Stopped;
         }
 
-        if (State is var present && IsAll(present))
+        if (State is var present && loop.State.MayReadAlone(present.AppliedIndex))
         {
             return new ValueTask<StoreState>(present);
         }
@@ -161,12 +161,6 @@ internal sealed class ReplicatedStore(
             return await work;
         }
     }
-
-    /// <summary>True if this member is the only voter and the state includes every acknowledged write. A removed member may have
-    /// applied committed entries sooner, so the state may lag behind the log only if there has never been another voter.</summary>
-    private bool IsAll(StoreState present) =>
-        loop.State is var raft && present.AppliedTerm == raft.SoleTerm && present.AppliedTerm != 0
-        && (present.AppliedIndex >= raft.Commit || (present.Configuration.Voters.Length == 1 && present.RemovedMembers is []));
 
     /// <summary>True if the caller may have disconnected while the process was suspended. Requests are read before
     /// disconnects are detected, so the proposal waits briefly for them.</summary>

@@ -10,7 +10,9 @@ namespace Kv.Node.Engine;
 
 /// <summary>Sends the applied state to followers that are too far behind for the log, and holds received states until
 /// Raft accepts or ignores them.</summary>
-internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log)
+/// <param name="isStalled">Returns true while the log or the applier makes no progress.</param>
+internal sealed class SnapshotExchange(
+    NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log, Func<bool> isStalled)
 {
     /// <summary>The values of a transfer that broke off are kept this long for the next attempt.</summary>
     private static readonly TimeSpan ResumeTime = TimeSpan.FromMinutes(10);
@@ -62,12 +64,22 @@ internal sealed class SnapshotExchange(NodeContext node, SnapshotStore store, IP
     /// <param name="message">The message that announces the snapshot.</param>
     /// <param name="frames">The frames of the state, read while they arrive.</param>
     /// <param name="token">Cancelled when the sender disconnects.</param>
-    /// <returns>False if the frames are damaged or do not match the message, or the disk is full.</returns>
+    /// <returns>False if the frames are damaged or do not match the message, or the disk is full or hangs.</returns>
     public async Task<bool> ReceiveAsync(Message message, Stream frames, CancellationToken token)
     {
         if (message.Body is not MessageBody.InstallSnapshot install)
         {
             return false;
+        }
+
+        // Each state would stay in the memory of a stalled member. Wait before refusing, because the leader retries immediately.
+        for (var arrived = node.Clock.GetTimestamp(); isStalled(); await node.PauseAsync(token))
+        {
+            if (node.Clock.GetElapsedTime(arrived) >= node.RequestTimeout)
+            {
+                node.Logger.SnapshotRefused(message.From.ToString("x"), "this member makes no progress");
+                return false;
+            }
         }
 
         var started = Stopwatch.GetTimestamp();

@@ -77,7 +77,8 @@ internal static class ClientApi
             .AddSingleton(static _ => new BackgroundThreads("large answers", LargeAnswersMax))
             .AddSingleton<JsonGateway>()
             .AddSingleton(new MonitoringHttp(
-                engine.Context, new HealthChecks(engine.Store, engine.Context, engine.Leadership, engine.Backups) { IsClientPortOpen = true }))
+                engine.Context,
+                new HealthChecks(engine.Store, engine.Context, engine.Leadership, engine.Health, engine.Backups) { IsClientPortOpen = true }))
             .AddSingleton<DebugVarsEndpoint>()
             .AddSingleton<VersionEndpoint>()
             .AddSingleton<RevisionEndpoint>()

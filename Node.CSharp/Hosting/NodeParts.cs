@@ -55,12 +55,12 @@ internal sealed class NodeParts : IAsyncDisposable
             loggers.CreateLogger<NodeEngine>());
         // The console's pages use the JSON API.
         _figures = options.Console != NodeOptions.ConsoleOff && options.EnableGrpcGateway
-            ? new NodeFigures(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, TimeProvider.System)
+            ? new NodeFigures(Engine.Context, Engine.Store, Engine.Raft, Engine.Leadership, Engine.Health, TimeProvider.System)
             : null;
         _peers = BuildPeers(options, peerOptions, metrics, loggers);
         _clients = BuildClients(options, tls, peerOptions, loggers);
         _clientHttp = options.ListenClientHttpUrls.Count > 0 ? BuildClientHttp(options, tls, loggers) : null;
-        _monitoringChecks = new HealthChecks(Engine.Store, Engine.Context, Engine.Leadership, Engine.Backups);
+        _monitoringChecks = new HealthChecks(Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Backups);
         _monitoring = options.ListenMetricsUrls.Count > 0 ? BuildMonitoring(options, tls, loggers) : null;
     }
 

@@ -28,6 +28,9 @@ internal sealed record MemberFigures : IPeerDocument
     /// <summary>Total size of that disk in bytes.</summary>
     public required long DiskSize { get; init; }
 
+    /// <summary>Describes the part of the member that makes no progress; null if there is none.</summary>
+    public string? Stall { get; init; }
+
     /// <summary>On the leader, the number of entries that each member lags behind, by member id.</summary>
     public required IReadOnlyDictionary<string, ulong> Lags { get; init; }
 

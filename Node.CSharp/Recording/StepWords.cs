@@ -97,6 +97,9 @@ internal sealed class StepWords(Func<ulong, string> nameOf)
     {
         StoryFact.TransferChanged { Target: 0 } => ("transfer", "cancels the leadership transfer"),
         StoryFact.TransferChanged changed => ("transfer", $"hands leadership over to {nameOf(changed.Target)}"),
+        StoryFact.HandedOverStalled stalled => (
+            "transfer",
+            $"hands leadership over to {nameOf(stalled.Target)} because its own {(stalled.Stall == Stall.Log ? "log" : "store")} makes no progress"),
         StoryFact.ToldToCampaign told => ("transfer", $"instructs {nameOf(told.Target)}, which has the whole log, to campaign immediately"),
         StoryFact.EntriesDropped dropped => (
             "log",

@@ -45,6 +45,7 @@ type Member(id: NodeId, disk: VirtualDisk, rng: SplitMix, around: Surroundings) 
         let o = RaftOptions(id, options.ElectionTicks, options.HeartbeatTicks, rng.Next())
         o.PreVote <- options.PreVote
         o.CheckQuorum <- options.CheckQuorum
+        o.StallTicks <- options.ElectionTicks
         o.AppendBytesMax <- options.AppendBytesMax
         o.InflightCountMax <- options.InflightCountMax
         o.InflightBytesMax <- options.InflightBytesMax

@@ -14,7 +14,7 @@ internal sealed class CheckEndpoints
     public CheckEndpoints(HealthChecks checks)
     {
         var serializable = new Check("serializable_read", _ => new(checks.SerializableRead()));
-        _live = [serializable];
+        _live = [serializable, new("progress", _ => new(checks.LongStall()), IsQuiet: true)];
         _ready =
         [
             new("data_corruption", _ => new(checks.DataCorruption())),
@@ -62,6 +62,7 @@ internal sealed class CheckEndpoints
             HealthMetrics.CountCheck(type, check.Name, error is null);
             isHealthy &= error is null || (string.IsNullOrEmpty(name) && informative.Contains(check));
             lines.Append(error is not null ? $"[-]{check.Name} failed: {error}\n"
+                : check.IsQuiet && string.IsNullOrEmpty(name) ? ""
                 : check.Note is null ? $"[+]{check.Name} ok\n"
                 : $"[+]{check.Name} ok: {check.Note()}\n");
         }
@@ -80,5 +81,6 @@ internal sealed class CheckEndpoints
 
     /// <param name="Run">Returns null if the check passes, otherwise the reason for the failure.</param>
     /// <param name="Note">Returns details to show if the check passes.</param>
-    private sealed record Check(string Name, Func<CancellationToken, ValueTask<string?>> Run, Func<string>? Note = null);
+    /// <param name="IsQuiet">Listed only if it fails, so that a healthy member responds like etcd.</param>
+    private sealed record Check(string Name, Func<CancellationToken, ValueTask<string?>> Run, Func<string>? Note = null, bool IsQuiet = false);
 }

@@ -9,7 +9,7 @@ namespace Kv.Node.Api.Http;
 
 /// <summary>The individual checks of the health endpoints. A check returns null if it passes, otherwise the reason for the
 /// failure.</summary>
-internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Leadership leadership, BackupKeeper? backup)
+internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Leadership leadership, HealthMonitor health, BackupKeeper? backup)
 {
     private static readonly byte[] Probe = "health"u8.ToArray();
 
@@ -58,6 +58,11 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
         return null;
     }
 
+    public string? Stall() => health.DescribeStall();
+
+    /// <summary>A failed liveness probe restarts the node, which does not help if the disk is only slow.</summary>
+    public string? LongStall() => health.DescribeStall(node.RequestTimeout);
+
     public string? NonLearner() => leadership.IsLearner ? "node is learner" : null;
 
     public string? SerializableRead()
@@ -68,6 +73,12 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
 
     public async Task<string?> LinearizableReadAsync(CancellationToken token)
     {
+        // The read would probably hang until the probe has given up.
+        if (Stall() is { } stall)
+        {
+            return stall;
+        }
+
         try
         {
             await store.ReadAsync(token);

@@ -28,7 +28,7 @@ internal sealed class HealthEndpoint(HealthChecks checks)
     {
         var isSerializable = query["serializable"] == "true";
         var reason = checks.Alarm(query["exclude"])
-            ?? (isSerializable ? null : checks.Leader());
+            ?? (isSerializable ? checks.LongStall() : checks.Stall() ?? checks.Leader());
         if (reason is not null)
         {
             return reason;

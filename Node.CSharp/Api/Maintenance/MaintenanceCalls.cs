@@ -14,7 +14,7 @@ namespace Kv.Node.Api.Maintenance;
 /// <summary>Handles the Maintenance service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class MaintenanceCalls(
     ReplicatedStore store, RaftLoop loop, Leadership leadership, LeadershipTransfer transfer, StoreQuota quota, KeySpaceHashes hashes,
-    EtcdComparison comparison, ValueCleaner cleaner, ResponseHeaders headers)
+    EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers)
 {
     public ValueTask<StatusResponse> StatusAsync(StatusRequest request, Caller caller, CallToken token)
     {
@@ -49,6 +49,11 @@ internal sealed class MaintenanceCalls(
         if (raft.Leader == 0)
         {
             response.Errors.Add(EtcdErrors.NoLeader.Message);
+        }
+
+        if (health.DescribeStall() is { } stall)
+        {
+            response.Errors.Add(stall);
         }
 
         return new(response);

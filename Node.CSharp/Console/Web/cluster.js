@@ -96,11 +96,11 @@ export function otherConsoles({ members, self }) {
 /** Summarizes the state: { text, grade }, where the grade is good, warn or bad. */
 export function health(view) {
   const count = view.members.length;
-  const connected = view.members.filter(member => member.isConnected).length;
+  const healthy = view.members.filter(member => member.isConnected && !member.figures?.stall).length;
   const kinds = view.alarms.map(alarm => alarm.kind);
   return !view.leader ? { text: 'No leader', grade: 'bad' }
     : kinds.includes('NOSPACE') ? { text: 'Out of space: writes are rejected', grade: 'bad' }
     : kinds.includes('CORRUPT') ? { text: 'The data of a member is corrupt', grade: 'bad' }
-    : connected < count ? { text: `${connected} of ${count} members are healthy`, grade: 'warn' }
+    : healthy < count ? { text: `${healthy} of ${count} members are healthy`, grade: 'warn' }
     : { text: count === 1 ? 'The member is healthy' : `All ${count} members are healthy`, grade: 'good' };
 }

@@ -115,6 +115,7 @@ type RecordingTests() =
                 PreVote = false,
                 LogNamesMembers = true,
                 CheckQuorum = false,
+                StallTicks = 100,
                 AppendBytesMax = 101,
                 InflightCountMax = 102,
                 InflightBytesMax = 103,
@@ -124,7 +125,7 @@ type RecordingTests() =
             )
 
         // Every new setting must be recorded and counted here.
-        Assert.Equal(13, typeof<RaftOptions>.GetProperties().Length)
+        Assert.Equal(14, typeof<RaftOptions>.GetProperties().Length)
 
         let state =
             RaftMachine.Restore(

@@ -141,7 +141,7 @@ function drawMembers(place, view, names) {
       cells: [
         names.get(id),
         !isConnected ? '–' : isLeader ? 'leader' : isLearner ? 'learner' : known?.role === 'candidate' ? 'candidate' : 'follower',
-        name === '' ? 'not started yet' : isConnected ? 'healthy' : 'not responding',
+        name === '' ? 'not started yet' : known?.stall ? 'stalled' : isConnected ? 'healthy' : 'not responding',
         figures?.version ?? 'unknown',
         isLeader ? '0' : isConnected && id in lags ? count.format(lags[id]) : '–',
         known ? showBytes(known.memory) : '–',
