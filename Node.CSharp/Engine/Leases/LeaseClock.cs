@@ -66,11 +66,22 @@ internal sealed class LeaseClock(long checkpointIntervalMs)
     /// <see cref="Retry"/> puts it back.</summary>
     public LeaseTimer? TakeExpired(long nowMs)
     {
+        var timer = FindExpired(nowMs);
+        if (timer is not null)
+        {
+            _ends.Remove(timer);
+        }
+
+        return timer;
+    }
+
+    /// <summary>Returns the next expired lease in the expiry queue; null if there is none.</summary>
+    public LeaseTimer? FindExpired(long nowMs)
+    {
         while (_ends.First is { } timer && timer.End.DueMs <= nowMs)
         {
             if (timer.DeadlineMs <= nowMs)
             {
-                _ends.Remove(timer);
                 return timer;
             }
 

@@ -22,6 +22,7 @@ internal sealed partial class LeaseKeeper
     /// manage lease times or cannot confirm that it is still the leader.</returns>
     public async Task<long[]?> RenewHereAsync(long[] ids, CancellationToken token)
     {
+        ExtendUnconfirmed(ids);
         if (!await IsConfirmedAsync(token))
         {
             return null;
@@ -65,10 +66,47 @@ internal sealed partial class LeaseKeeper
         }
 
         _metrics.LeasesRenewed.Inc(renewed);
-        return (stored is null || await TakeBackAsync(stored, term))
-            && (ending is null || (await Task.WhenAll(ending).WaitAsync(token)).All(hasEnded => hasEnded))
-            ? granted
-            : null;
+        if (stored is null && ending is null)
+        {
+            return granted;
+        }
+
+        var logged = WaitForLogAsync(stored, ending, term, token);
+        _slowRenewal = logged;
+        return await logged ? granted : null;
+    }
+
+    /// <summary>Keeps leases from expiring while their renewal waits for the quorum. This promises nothing to the caller.</summary>
+    private void ExtendUnconfirmed(long[] ids)
+    {
+        lock (_lock)
+        {
+            var now = NowMs();
+            foreach (var id in ids)
+            {
+                if (_clock.Find(id) is { Ending: null } timer)
+                {
+                    _clock.Renew(timer, now);
+                }
+            }
+        }
+    }
+
+    /// <summary>Waits for the log entries that a renewal depends on. Returns false if one of them failed.</summary>
+    private async Task<bool> WaitForLogAsync(
+        List<(LeaseTimer Timer, long Stored)>? stored, HashSet<Task<bool>>? ending, ulong term, CancellationToken token)
+    {
+        var (started, isDone) = (NowMs(), false);
+        try
+        {
+            isDone = (stored is null || await TakeBackAsync(stored, term))
+                && (ending is null || (await Task.WhenAll(ending).WaitAsync(token)).All(hasEnded => hasEnded));
+            return isDone;
+        }
+        finally
+        {
+            PostponeExpiry(isDone ? NowMs() - started : long.MaxValue);
+        }
     }
 
     /// <summary>Renews a lease if this requires neither another member nor a log entry.</summary>

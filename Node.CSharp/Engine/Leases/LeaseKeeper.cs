@@ -21,6 +21,7 @@ internal sealed partial class LeaseKeeper
     private readonly BackgroundTask _storing;
     private readonly NodeMetrics _metrics;
     private readonly TimeProvider _time;
+    private readonly HeartbeatWatch _heartbeats;
     private readonly TimeSpan _electionTimeout;
     private readonly Lock _lock = new();
     private readonly LeaseClock _clock = new((long)CheckpointInterval.TotalMilliseconds);
@@ -31,7 +32,7 @@ internal sealed partial class LeaseKeeper
     public LeaseKeeper(NodeContext node, ReplicatedStore store, PeerCalls calls)
     {
         (_store, _calls, _metrics, _time) = (store, calls, node.Metrics, node.Clock);
-        _electionTimeout = node.Options.ElectionTimeout;
+        (_heartbeats, _electionTimeout) = (node.Heartbeats, node.Options.ElectionTimeout);
         (_expiring, _storing) = (new BackgroundTask(node.OnFault), new BackgroundTask(node.OnFault));
         _renewals = new RenewalBatches(node.Host.Threads, RenewManyAsync, () => store.State.Etcd is not null);
         MinimumTtl = (long)Math.Ceiling(_electionTimeout.TotalSeconds * 1.5);
@@ -202,6 +203,7 @@ internal sealed partial class LeaseKeeper
             return true;
         }
 #endif
+        var started = NowMs();
         try
         {
             await _store.ReadAsync(token);
@@ -210,6 +212,10 @@ internal sealed partial class LeaseKeeper
         catch (EtcdException)
         {
             return false;
+        }
+        finally
+        {
+            PostponeExpiry(NowMs() - started);
         }
     }
 

@@ -49,6 +49,8 @@ internal sealed class EngineCluster : IAsyncDisposable
 
     public ManualClock Clock { get; } = new();
 
+    public EngineThreads Threads { get; } = new();
+
     /// <summary>The directory with the members' data directories, which have the members' names.</summary>
     public string Directory => _directory.FullName;
 
@@ -64,7 +66,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 
     public void Start(int i)
     {
-        var host = HostServices.OfProcess with { Clock = Clock };
+        var host = HostServices.OfProcess with { Clock = Clock, Threads = Threads };
         var storage = Task.Run(() => NodeStorage.OpenAsync(
             _options[i], new NoClusters(), new PhysicalDisk(), host, NullLogger.Instance, CancellationToken.None)).GetAwaiter().GetResult();
         Engines[i] = new NodeEngine(
@@ -124,6 +126,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        Threads.ResumeLogs();
         foreach (var engine in Engines)
         {
             if (engine is not null)
@@ -141,7 +144,13 @@ internal sealed class EngineCluster : IAsyncDisposable
     {
         var leader = Array.Find(
             Engines, engine => engine is not null && engine.Leadership.Leader == engine.Context.MemberId && !Cut.Contains(engine.Context.MemberId));
-        await Task.Delay(1);
+        using var patience = new CancellationTokenSource(Patience);
+        do
+        {
+            await Task.Delay(1, patience.Token);
+        }
+        while (!Threads.IsIdle);
+
         if (leader is not null)
         {
             // A leader that is about to become a follower may wait for the next tick.

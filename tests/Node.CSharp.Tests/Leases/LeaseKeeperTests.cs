@@ -17,16 +17,44 @@ public sealed class LeaseKeeperTests
         await engine.GrantAsync(1, 10);
         await engine.PutAsync("k", 1);
 
-        await cluster.PassAsync(TimeSpan.FromMilliseconds(9_900));
+        // In longer steps, the engine may miss heartbeats, and then postpones expiry.
+        for (var i = 0; i < 99; i++)
+        {
+            await cluster.PassAsync(TimeSpan.FromMilliseconds(100));
+        }
+
         await engine.PutAsync("other");
         Assert.NotNull(engine.Store.State.FindLease(1));
         Assert.Equal(0, await engine.LeftAsync(1));
 
-        cluster.Clock.Advance(TimeSpan.FromMilliseconds(200));
+        await cluster.PassAsync(TimeSpan.FromMilliseconds(100));
+        await cluster.PassAsync(TimeSpan.FromMilliseconds(100));
         await Eventually.Holds(() => engine.Store.State.FindLease(1) is null, "the lease ends");
         Assert.Equal(1, engine.Store.State.KeyCount);
         Assert.Equal(-1, await engine.LeftAsync(1));
         Assert.Equal(0, await engine.RenewAsync(1));
+    }
+
+    [Fact]
+    public async Task A_lease_whose_revocation_timed_out_is_not_renewed()
+    {
+        await using var cluster = new EngineCluster(1);
+        var engine = await cluster.LeaderAsync();
+        await engine.GrantAsync(1, 2);
+        cluster.Threads.HangLogs();
+        await cluster.PassUntilAsync(() => engine.Raft.State.Status.LastIndex > engine.Store.State.AppliedIndex);
+
+        var renewals = new List<Task<long[]?>>();
+        for (var i = 0; i < 100; i++)
+        {
+            renewals.Add(engine.Leases.RenewHereAsync([1], default));
+            await cluster.PassAsync(TimeSpan.FromMilliseconds(100));
+        }
+
+        Assert.StartsWith("writing the log to disk has made no progress", engine.Health.DescribeStall(), StringComparison.Ordinal);
+        cluster.Threads.ResumeLogs();
+        await cluster.PassUntilAsync(() => engine.Store.State.LeaseCount == 0 && engine.Health.DescribeStall() is null);
+        Assert.All(await Task.WhenAll(renewals), granted => Assert.True(granted is null or [0]));
     }
 
     [Fact]
@@ -43,7 +71,7 @@ public sealed class LeaseKeeperTests
         var (index, revision) = (engine.Store.State.AppliedIndex, engine.Store.State.Revision);
 
         cluster.Clock.Advance(TimeSpan.FromSeconds(11));
-        await Eventually.Holds(() => engine.Store.State.LeaseCount == 0, "the leases end");
+        await cluster.PassUntilAsync(() => engine.Store.State.LeaseCount == 0);
 
         Assert.Equal(0, engine.Store.State.KeyCount);
         Assert.Equal(revision + Count, engine.Store.State.Revision);
@@ -62,7 +90,7 @@ public sealed class LeaseKeeperTests
         var index = engine.Store.State.AppliedIndex;
 
         cluster.Clock.Advance(TimeSpan.FromSeconds(11));
-        await Eventually.Holds(() => engine.Store.State.LeaseCount == 0, "the leases end");
+        await cluster.PassUntilAsync(() => engine.Store.State.LeaseCount == 0);
         Assert.Equal(index + 2, engine.Store.State.AppliedIndex);
         Assert.Equal(0, engine.Store.State.KeyCount);
     }
@@ -258,7 +286,7 @@ public sealed class LeaseKeeperTests
         Assert.Equal([1L], engine.Leases.List());
         Assert.Equal(9, await LeftSoonAsync(cluster, engine));
         cluster.Clock.Advance(TimeSpan.FromSeconds(10));
-        await Eventually.Holds(() => engine.Store.State.LeaseCount == 0, "the leases end");
+        await cluster.PassUntilAsync(() => engine.Store.State.LeaseCount == 0);
         Assert.Empty(engine.Leases.List());
     }
 
