@@ -4,6 +4,7 @@ using Kv.Core;
 using Kv.Node.Platform;
 using Kv.Node.Recording;
 using Kv.Simulation.Checkers;
+using Kv.Simulation.Faults;
 using Kv.Simulation.Runs;
 using Xunit;
 using Xunit.Abstractions;
@@ -32,6 +33,14 @@ public sealed partial class SimulationTests(ITestOutputHelper output)
             && total.WatchEvents > 1_000,
             total.ToString());
     }
+
+    public static TheoryData<string> Hardships => [.. Enum.GetNames<Hardship>()[1..]];
+
+    [Theory]
+    [MemberData(nameof(Hardships))]
+    public void A_healthy_majority_stays_available_and_keeps_its_leases(string hardship) =>
+        MustPass(Enumerable.Range(0, int.MaxValue).Select(seed => SwarmOptions.Of((ulong)seed))
+            .Where(swarm => swarm.Hardship == Enum.Parse<Hardship>(hardship)).Take(4));
 
     [Fact]
     public void Seeds_that_once_failed_pass()

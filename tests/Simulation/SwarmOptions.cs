@@ -1,3 +1,4 @@
+using Kv.Simulation.Faults;
 using Kv.Simulation.Time;
 
 namespace Kv.Simulation;
@@ -9,8 +10,14 @@ internal sealed record SwarmOptions
 {
     public required ulong Seed { get; init; }
 
+    /// <summary>The only fault of a run in which a majority stays healthy, and must stay available.</summary>
+    public Hardship Hardship { get; init; }
+
     // The cluster.
     public int Members { get; init; } = 3;
+
+    /// <summary>Learners that an operator adds at the start.</summary>
+    public int Learners { get; init; }
 
     public int MembersMax { get; init; } = 7;
 
@@ -60,6 +67,12 @@ internal sealed record SwarmOptions
     // The network.
     public long NetworkDelayMax { get; init; } = 2 * VirtualTime.Millisecond;
 
+    /// <summary>Constant delay of each direction between members.</summary>
+    public long PeerDelay { get; init; }
+
+    /// <summary>Bandwidth of each direction between members; 0 for unlimited.</summary>
+    public long PeerBytesPerSecond { get; init; }
+
     public int LossPermille { get; init; }
 
     public int DuplicatePermille { get; init; }
@@ -84,6 +97,9 @@ internal sealed record SwarmOptions
     public int SlowSyncPermille { get; init; }
 
     public long SlowSyncMax { get; init; } = 3 * VirtualTime.Second;
+
+    /// <summary>Probability that the log writer or the applier hangs for up to <see cref="PauseMax"/>.</summary>
+    public int HangPermille { get; init; }
 
     public int FailedSyncPermille { get; init; }
 
@@ -160,7 +176,7 @@ internal sealed record SwarmOptions
         var members = chance.Pick([2, 3, 3, 3, 4, 5]);
         var (release, upgrade) = chance.Pick(
             [("3.5.4", "3.5.33"), ("3.5.16", "3.6.14"), ("3.5.33", "3.7.1"), ("3.6.14", "3.7.1"), ("3.7.1", "3.7.1")]);
-        return Of(seed) with
+        return OfFaults(seed) with
         {
             Members = members,
             EtcdMembers = (int)chance.Between(1, members - 1),
@@ -174,7 +190,7 @@ internal sealed record SwarmOptions
     public static SwarmOptions OfBackup(ulong seed)
     {
         var chance = new Chance(seed ^ 0x6261636b7570);
-        return Of(seed) with
+        return OfFaults(seed) with
         {
             HasBackup = true,
             UploadKillPermille = 250,
@@ -184,7 +200,40 @@ internal sealed record SwarmOptions
         };
     }
 
-    public static SwarmOptions Of(ulong seed)
+    /// <summary>The options of a seed for a cluster with one hardship, and timers that suit its network.</summary>
+    private static SwarmOptions OfHardship(ulong seed, Hardship hardship)
+    {
+        var chance = new Chance(seed ^ 0x68617264);
+        var usual = OfFaults(seed);
+        var roundTripMs = hardship == Hardship.SlowLinks ? chance.Pick([350, 750, 1_500]) : 0;
+        var heartbeat = Math.Max(100, roundTripMs);
+        var isAlone = hardship is Hardship.Learners or Hardship.HungSoleVoter;
+        return new SwarmOptions
+        {
+            Seed = seed,
+            Hardship = hardship,
+            Members = isAlone ? 1 : chance.Pick([3, 3, 5]),
+            Learners = isAlone ? chance.Pick([1, 2]) : 0,
+            PreVote = usual.PreVote,
+            HeartbeatMs = heartbeat,
+            ElectionMs = 10 * heartbeat,
+            RunsInline = usual.RunsInline,
+            ThreadDelayMax = chance.Pick([1, 5]) * VirtualTime.Millisecond,
+            PeerDelay = roundTripMs * VirtualTime.Millisecond / 2,
+            PeerBytesPerSecond = hardship == Hardship.ThinLinks ? 25_000 : 0,
+            LargeValueBytes = int.MaxValue,
+            Writers = isAlone ? 6 : chance.Pick([0, 1]),
+            Watchers = 0,
+            ThinkMax = heartbeat * VirtualTime.Millisecond * (isAlone ? 1 : 3),
+            SafetyTime = 400 * heartbeat * VirtualTime.Millisecond,
+        };
+    }
+
+    /// <summary>Every tenth seed has a hardship; all others have random faults.</summary>
+    public static SwarmOptions Of(ulong seed) =>
+        seed % 10 == 5 ? OfHardship(seed, new Chance(seed).Pick(Enum.GetValues<Hardship>()[1..])) : OfFaults(seed);
+
+    private static SwarmOptions OfFaults(ulong seed)
     {
         var chance = new Chance(seed ^ 0x6b765f6e6f6465);
         int Sometimes(int percent, int low, int high)
@@ -251,6 +300,7 @@ internal sealed record SwarmOptions
             CompactionPauseMs = chance.Pick([0, 1, 10, 500]),
             LostDiskPermille = Sometimes(25, 5, 50),
             LargeValueBytes = chance.Pick([1, 1, 20, 1_000]),
+            HangPermille = Sometimes(25, 1, 15),
         };
     }
 }

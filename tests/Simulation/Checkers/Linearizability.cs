@@ -154,6 +154,13 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
                 throw Broken("stale", operation, $"a response with revision {newest} arrived before the call");
             }
 
+            // Any member, even a learner, may have shown a revision that it has published.
+            if (operation.Request is RangeRequest { Serializable: false } && revision < ledger.Last
+                && ledger.TimeOf(revision + 1) < operation.Called)
+            {
+                throw Broken("stale", operation, $"revision {revision + 1} was published before the call");
+            }
+
             if (revision > ledger.Last || ledger.TimeOf(revision) > operation.Returned
                 || (isNew && ledger.TimeOf(revision) < operation.Called))
             {

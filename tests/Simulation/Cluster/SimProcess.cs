@@ -8,6 +8,8 @@ namespace Kv.Simulation.Cluster;
 /// its threads, the continuations of its tasks, and its timers. Events after its end are ignored.</summary>
 internal sealed class SimProcess : IThreads
 {
+    public const string LogThread = "wal", ApplierThread = "apply";
+
     private static readonly CancellationToken Once = new(canceled: true);
 
     private readonly EventQueue _events;
@@ -36,6 +38,12 @@ internal sealed class SimProcess : IThreads
 
     /// <summary>Ends the process. None of its code runs again.</summary>
     public void End() => HasEnded = true;
+
+    /// <summary>Maximum duration of a sync while the disk is slow; 0 otherwise. The minimum is half of it.</summary>
+    public long SlowSync { get; set; }
+
+    /// <summary>Blocks a thread for some time, as a hung disk does. All other threads keep running.</summary>
+    public void Hang(string thread, long time) => _works.Find(served => served.Name == thread && !served.IsHung)?.Hang(time);
 
     public void Pause() => IsPaused = true;
 
@@ -90,7 +98,7 @@ internal sealed class SimProcess : IThreads
 
     public IDisposable Serve(string name, IWork work, Action<Exception> onFault)
     {
-        var served = new SimThread(this, work, onFault, name == "wal");
+        var served = new SimThread(this, work, onFault, name);
         if (name == "recorder")
         {
             Recorder = work;
@@ -171,7 +179,7 @@ internal sealed class SimProcess : IThreads
     {
         foreach (var served in _works)
         {
-            if (!served.IsPlanned && !served.IsEnded && served.Work.Signal.IsPending)
+            if (!served.IsPlanned && !served.IsEnded && !served.IsHung && served.Work.Signal.IsPending)
             {
                 served.IsPlanned = true;
                 _events.After(DelayOf(served), () => Run(served.RunOnce));
@@ -182,24 +190,43 @@ internal sealed class SimProcess : IThreads
     private long DelayOf(SimThread served) =>
         served.Work == Recorder ? 0
         : !served.IsLog ? _chance.Between(0, _swarm.ThreadDelayMax)
+        : SlowSync > 0 ? _chance.Between(SlowSync / 2, SlowSync)
         : _chance.Permille(_swarm.SlowSyncPermille) ? _chance.Between(0, _swarm.SlowSyncMax)
         : _chance.Between(0, _swarm.SyncMax);
 
     /// <summary>Work that has its own thread in a real process.</summary>
-    private sealed class SimThread(SimProcess process, IWork work, Action<Exception> onFault, bool isLog) : IDisposable
+    private sealed class SimThread(SimProcess process, IWork work, Action<Exception> onFault, string name) : IDisposable
     {
         public IWork Work => work;
 
-        public bool IsLog => isLog;
+        public string Name => name;
+
+        public bool IsLog => name == LogThread;
+
+        public bool IsHung { get; private set; }
 
         public bool IsPlanned { get; set; }
 
         public bool IsEnded { get; private set; }
 
+        public void Hang(long time)
+        {
+            IsHung = true;
+            work.Signal.Close();
+            process._events.After(time, () => process.Run(() =>
+            {
+                IsHung = false;
+                if (process._swarm.RunsInline)
+                {
+                    work.Signal.Open(work.RunOnce, onFault);
+                }
+            }));
+        }
+
         public void RunOnce()
         {
             IsPlanned = false;
-            if (IsEnded || work.Signal.IsBroken || !work.Signal.IsPending)
+            if (IsEnded || IsHung || work.Signal.IsBroken || !work.Signal.IsPending)
             {
                 return;
             }

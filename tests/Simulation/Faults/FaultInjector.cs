@@ -5,7 +5,7 @@ using Kv.Simulation.Time;
 namespace Kv.Simulation.Faults;
 
 /// <summary>Injects faults ten times per second: processes are killed or paused, or lose power; links are cut or slow;
-/// disks are full, fail or misread data; clocks jump.</summary>
+/// disks are full, hang, fail or misread data; clocks jump.</summary>
 internal sealed class FaultInjector(World world)
 {
     private const long Period = VirtualTime.Second / 10;
@@ -221,6 +221,12 @@ internal sealed class FaultInjector(World world)
         if (_chance.Permille(_swarm.FailedSyncPermille))
         {
             member.Disk.FailsSync = true;
+        }
+
+        if (_chance.Permille(_swarm.HangPermille))
+        {
+            world.Log(member, "has a hung disk");
+            member.Process?.Hang(_chance.Pick([SimProcess.LogThread, SimProcess.ApplierThread]), _chance.Between(Period, _swarm.PauseMax));
         }
 
         if (_chance.Permille(_swarm.FullDiskPermille))

@@ -33,6 +33,11 @@ internal sealed class Operator(World world)
             Ask(_chance.Pick([.. world.Running]), MembershipRequest.Remove(engine.Context.MemberId));
         }
 
+        if (world.Members.Count < world.Swarm.Members + world.Swarm.Learners && world.Members.All(member => member.Services is not null))
+        {
+            Add(world.Members[0], isLearner: true);
+        }
+
         if (!_isOver && _chance.Permille(world.Swarm.MembershipPermille))
         {
             Change();
@@ -53,9 +58,7 @@ internal sealed class Operator(World world)
         switch (_chance.Below(4))
         {
             case 0 or 1 when members.Length + _added.Count < world.Swarm.MembersMax:
-                var added = world.AddMember([], isJoining: true);
-                _added.Add(added);
-                Ask(asked, MembershipRequest.Add([added.Url.OriginalString.TrimEnd('/')], isLearner: _chance.Permille(500)));
+                Add(asked, isLearner: _chance.Permille(500));
                 break;
             case 2 when IdOf(_chance.Pick(world.Members)) is { } learner:
                 Ask(asked, MembershipRequest.Promote(learner));
@@ -77,6 +80,13 @@ internal sealed class Operator(World world)
             default:
                 break;
         }
+    }
+
+    private void Add(SimMember asked, bool isLearner)
+    {
+        var added = world.AddMember([], isJoining: true);
+        _added.Add(added);
+        Ask(asked, MembershipRequest.Add([added.Url.OriginalString.TrimEnd('/')], isLearner));
     }
 
     /// <summary>While there are etcd members, only these are removed. One Kv member always stays to take

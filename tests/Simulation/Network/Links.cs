@@ -1,3 +1,5 @@
+using Kv.Core.Raft;
+using Kv.Node.Peers;
 using Kv.Simulation.Time;
 
 namespace Kv.Simulation.Network;
@@ -49,7 +51,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
     }
 
     /// <summary>The delay of a message; -1 if it is lost.</summary>
-    public long MessageDelay(int from, int to)
+    public long MessageDelay(int from, int to, Message message)
     {
         var link = Get(from, to);
         if (link.IsCut || (!IsHealed && chance.Permille(swarm.LossPermille)))
@@ -57,7 +59,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
             return -1;
         }
 
-        var delay = chance.Between(0, swarm.NetworkDelayMax);
+        var delay = swarm.PeerDelay + chance.Between(0, swarm.NetworkDelayMax);
         if (events.Now < link.SlowUntil)
         {
             delay += swarm.SlowLinkDelay;
@@ -68,9 +70,11 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
             return delay + chance.Between(0, swarm.ReorderMax);
         }
 
-        // Preserve the order, as on one connection.
-        link.Arrives = Math.Max(link.Arrives, events.Now + delay);
-        return link.Arrives - events.Now;
+        // Each of the two connections preserves the order.
+        ref var arrives = ref link.Arrives[message.IsBulk ? 0 : 1];
+        var transfer = swarm.PeerBytesPerSecond == 0 ? 0 : MessageSize.Estimate(message) * VirtualTime.Second / swarm.PeerBytesPerSecond;
+        arrives = Math.Max(arrives, events.Now + delay) + transfer;
+        return arrives - events.Now;
     }
 
     /// <summary>The delay of one direction over TCP, which loses nothing while the link is up; -1 if the link is
@@ -79,7 +83,8 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
     {
         var link = Get(from, to);
         return link.IsCut ? -1
-            : chance.Between(0, swarm.NetworkDelayMax) + (events.Now < link.SlowUntil ? swarm.SlowLinkDelay : 0);
+            : chance.Between(0, swarm.NetworkDelayMax) + (events.Now < link.SlowUntil ? swarm.SlowLinkDelay : 0)
+                + (from == Clients || to == Clients ? 0 : swarm.PeerDelay);
     }
 
     private Link Get(int from, int to)
@@ -98,7 +103,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
 
         public long SlowUntil { get; set; }
 
-        public long Arrives { get; set; }
+        public long[] Arrives { get; } = new long[2];
 
         public long MendedAt { get; set; }
     }

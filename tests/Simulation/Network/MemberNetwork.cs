@@ -95,7 +95,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         var copies = !world.Links.IsHealed && !message.Body.IsPropose && world.Chance.Permille(world.Swarm.DuplicatePermille) ? 2 : 1;
         for (var i = 0; i < copies; i++)
         {
-            var delay = world.Links.MessageDelay(self.Number, peer.Number);
+            var delay = world.Links.MessageDelay(self.Number, peer.Number, message);
             if (delay < 0 && world.Trace.IsKept)
             {
                 world.Trace.Log(self.Name, $"loses {Describe(message)} to {peer.Name}");
@@ -155,7 +155,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
                 return;
             }
 
-            if (world.Links.MessageDelay(self.Number, peer.Number) is >= 0 and var delay)
+            if (world.Links.MessageDelay(self.Number, peer.Number, message) is >= 0 and var delay)
             {
                 world.Events.After(delay, () => Deliver(peer, message));
             }

@@ -11,7 +11,7 @@ namespace Kv.Simulation.Network;
 /// <summary>The requests of a process to other members, as over HTTP.</summary>
 internal sealed class MemberQuestions(World world, SimMember self, SimProcess process) : IPeerQuestions, IClusterSearch
 {
-    private const long Patience = 5 * VirtualTime.Second;
+    private long Patience => Math.Max(5 * VirtualTime.Second, world.Swarm.ElectionMs * VirtualTime.Millisecond);
 
     public async Task<long[]?> RenewLeasesAsync(PeerAddress leader, long[] ids, CancellationToken token) =>
         (await AskAsync(leader, engine => engine.Leases.RenewHereAsync(ids, CancellationToken.None))).Value;
@@ -91,11 +91,11 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
         return found;
     }
 
-    private Task<Answer<T>> AskAsync<T>(PeerAddress address, Func<NodeEngine, Task<T>> question, long patience = Patience)
+    private Task<Answer<T>> AskAsync<T>(PeerAddress address, Func<NodeEngine, Task<T>> question, long? patience = null)
     {
         var done = new TaskCompletionSource<Answer<T>>();
         void End(Answer<T> answer) => process.Run(() => done.TrySetResult(answer));
-        world.Events.After(patience, () => End(new Answer<T>(AnswerKind.Silence)));
+        world.Events.After(patience ?? Patience, () => End(new Answer<T>(AnswerKind.Silence)));
         if (world.Find(address.Urls[0]) is { } peer)
         {
             world.Call(

@@ -28,7 +28,15 @@ internal static class Simulator
         faults.Begin();
         operators.Begin();
         clients.Begin();
-        RunFor(world, swarm.SafetyTime);
+        if (swarm.Hardship == Hardship.None)
+        {
+            RunFor(world, swarm.SafetyTime);
+        }
+        else
+        {
+            new HardshipRun(world, clients).Run();
+        }
+
         if (world.Observers.Broken is null)
         {
             faults.End();

@@ -37,6 +37,10 @@ internal abstract class Client(World world, History history, int number)
 
     protected abstract Task WorkAsync();
 
+    /// <summary>How long to wait for the next response. Clients allow for the distance between members.</summary>
+    protected virtual long NextPatience() =>
+        Chance.Pick([VirtualTime.Second / 4, VirtualTime.Second, Patience]) + (12 * world.Swarm.PeerDelay);
+
     protected async Task<Answer<PutResponse>> PutAsync(SimMember member, PutRequest request) =>
         await DoAsync(member, request, (services, token) => services.Kv.PutAsync(request, Caller.Nobody, token).AsTask());
 
@@ -57,7 +61,7 @@ internal abstract class Client(World world, History history, int number)
     private async Task<Answer<T>> DoAsync<T>(SimMember member, IMessage request, Func<NodeServices, CallToken, Task<T>> question)
         where T : class, IMessage
     {
-        var patience = Chance.Pick([VirtualTime.Second / 4, VirtualTime.Second, Patience]);
+        var patience = NextPatience();
         var sendsTimeout = Chance.Permille(700);
         var operation = history.Call(number, request, member, sendsTimeout ? patience : null);
         var gone = new CancellationTokenSource();

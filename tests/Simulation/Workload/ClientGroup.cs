@@ -35,9 +35,15 @@ internal sealed class ClientGroup
     {
         foreach (var member in _world.Serving.ToArray())
         {
-            Add(1, number => new LastWriter(_world, _history, number, member));
-            _clients[^1].Begin();
+            Start((history, number) => new LastWriter(_world, history, number, member));
         }
+    }
+
+    /// <summary>Adds a client and starts it.</summary>
+    public void Start(Func<History, int, Client> make)
+    {
+        Add(1, number => make(_history, number));
+        _clients[^1].Begin();
     }
 
     public void Check()
