@@ -32,7 +32,7 @@ internal static class Catalogue
         new("large-values", "300,000 keys of 8,000 bytes, idle", 0, MemoryAndStart, contender => new FilledStore(contender.Fresh(1, "--quota-backend-bytes", "8589934592"), 300_000, 8_000)) { Pace = Pace.Slow, RunsMax = 1 },
         new("ten-million", "ten million puts of new keys, 1,000 clients", 0, WhileFilling, contender => new TenMillionPuts(contender.Fresh(1, "--quota-backend-bytes", "17179869184"))) { Pace = Pace.Endless, RunsMax = 1 },
         new("failover", "leader of three killed", 3, [new("ms to the first write", "N0", Target.RatioAtMost(1))], contender => new Failover(contender.Shared(3))),
-        new("hung-disk", "disk of the leader of three hangs", 0, [new("longest renewal gap, ms", "N0", Target.RatioAtMost(1))], contender => new HungDisk(contender)) { Pace = Pace.Endless },
+        new("hung-disk", "disk of the leader of three hangs", 0, Gaps, contender => new HungDisk(contender)) { Pace = Pace.Endless },
         new("first-calls", "first calls of a new node ÷ later ones", 0, OfEachKind, contender => new FirstCalls(contender)),
         new("idle", "a new node without clients", 0, IdleServer, contender => new Idle(contender)) { Pace = Pace.Slow, RunsMax = 2 },
     ];
@@ -67,6 +67,12 @@ internal static class Catalogue
         new("puts/s, first million", "N0"),
         new("puts/s, last million", "N0"),
         new("last ÷ first", "F2", Target.AtLeast(0.9)),
+    ];
+
+    private static Measure[] Gaps =>
+    [
+        new("longest renewal gap, ms", "N0", Target.RatioAtMost(1)),
+        new("longest write gap, ms", "N0"),
     ];
 
     private static Measure[] OfEachKind =>

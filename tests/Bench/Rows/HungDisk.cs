@@ -7,7 +7,7 @@ using Kv.Node.Protos;
 namespace Bench.Rows;
 
 /// <summary>Blocks the syncs of the leader of three members, while a client writes and renews a lease through a follower. The
-/// result is the longest time without a successful renewal, in milliseconds.</summary>
+/// results are the longest times without a successful renewal and without a successful write, in milliseconds.</summary>
 internal sealed class HungDisk(Contender contender) : Experiment
 {
     private const int TryMilliseconds = 50;
@@ -22,11 +22,11 @@ internal sealed class HungDisk(Contender contender) : Experiment
         using var poller = new Poller();
         var first = cluster.Members[0];
         BlockingCall.Ask(poller, poller.Connect(first.Client), Paths.LeaseGrant, new LeaseGrantRequest { ID = Lease, TTL = 10 }, LeaseGrantResponse.Parser);
-        LongestGap(poller, first, WarmUp);
+        LongestGaps(poller, first, WarmUp);
 
         var leader = cluster.Members.Single(member => member.IsLeader());
         using var hang = leader.HangSyncs();
-        return new Outcome([LongestGap(poller, cluster.Members.First(member => member != leader), Hang)]);
+        return new Outcome(LongestGaps(poller, cluster.Members.First(member => member != leader), Hang));
     }
 
     public override void Dispose()
@@ -34,17 +34,16 @@ internal sealed class HungDisk(Contender contender) : Experiment
     }
 
     /// <summary>Each renewal has its own stream, so that one that hangs does not delay the next.</summary>
-    private static double LongestGap(Poller poller, Server member, TimeSpan duration)
+    private static double[] LongestGaps(Poller poller, Server member, TimeSpan duration)
     {
         var connection = poller.Connect(member.Client);
         var clock = Stopwatch.StartNew();
-        List<double> renewed = [0];
+        List<double> renewed = [0], written = [0];
         for (var sent = 0; clock.Elapsed < duration; poller.RunOnce(milliseconds: 1))
         {
             if (sent * TryMilliseconds <= clock.ElapsedMilliseconds)
             {
-                // Without writes, the leader would not use its disk.
-                var put = new Attempt(_ => { });
+                var put = new Attempt(_ => written.Add(clock.Elapsed.TotalMilliseconds));
                 connection.Open(put, Paths.Put);
                 connection.Send(put, new PutRequest { Key = Text.Key('h', 0), Value = Text.Value(sent++) }, isLast: true);
 
@@ -54,8 +53,9 @@ internal sealed class HungDisk(Contender contender) : Experiment
             }
         }
 
-        renewed.Add(clock.Elapsed.TotalMilliseconds);
-        return renewed.Zip(renewed.Skip(1), (earlier, later) => later - earlier).Max();
+        return [Longest(renewed), Longest(written)];
+
+        double Longest(List<double> times) => times.Zip(times.Skip(1).Append(clock.Elapsed.TotalMilliseconds), (earlier, later) => later - earlier).Max();
 
         void OnRenewal(ReadOnlySpan<byte> response)
         {
