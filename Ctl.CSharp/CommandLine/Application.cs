@@ -45,27 +45,10 @@ internal static class Application
     /// <exception cref="CtlException">A flag is unknown or has an invalid value.</exception>
     public static ParseResult Parse(Command root, IReadOnlyList<string> arguments)
     {
-        // The parser would take the next word as the value of "--cert=".
-        arguments = [.. arguments.TakeWhile(argument => argument != Separator)
-            .SelectMany(argument => argument is ['-', .., '='] ? [argument[..^1], ""] : new[] { argument })
-            .Concat(arguments.SkipWhile(argument => argument != Separator))];
-
-        arguments = Complete(root, arguments);
-
-        // A switch takes no value unless it is attached with =, but the parser would take a following "true".
-        var command = root.Parse(arguments, Syntax).CommandResult.Command;
-        var switches = HelpText.Path(command)
-            .SelectMany(parent => parent.Options)
-            .Where(option => option is Flag { IsSwitch: true })
-            .SelectMany(option => option.Aliases.Prepend(option.Name))
-            .ToHashSet();
-        var end = arguments.TakeWhile(argument => argument != Separator).Count();
-        var parsed = root.Parse(
-            [.. arguments.Select((argument, i) => i < end && switches.Contains(argument) ? $"{argument}=true" : argument)], Syntax);
-
+        var parsed = root.Parse(ArgumentOrder.Normalize(root, arguments), Syntax);
         if (FindMistake(parsed) is { } mistake)
         {
-            throw new CtlException(ExitCode.Error, $"{mistake}\nRun '{HelpText.PathOf(command)} --help' for usage.");
+            throw new CtlException(ExitCode.Error, $"{mistake}\nRun '{HelpText.PathOf(parsed.CommandResult.Command)} --help' for usage.");
         }
 
         return parsed;
@@ -77,22 +60,6 @@ internal static class Application
     {
         var parsed = Parse(root, arguments);
         return new Invocation(parsed, WordsOf(parsed), DashOf(parsed), global, global.Format(parsed), output ?? global.Open(parsed));
-    }
-
-    /// <summary>Replaces shortened commands: <c>mem list</c> is <c>member list</c>.</summary>
-    private static IReadOnlyList<string> Complete(Command root, IReadOnlyList<string> arguments)
-    {
-        while (true)
-        {
-            var parsed = root.Parse(arguments, Syntax);
-            if (parsed.CommandResult.Command is LeafCommand || parsed.UnmatchedTokens is not [{ Length: > 0 } word, ..]
-                || parsed.CommandResult.Command.Subcommands.Where(command => command.Name.StartsWith(word, StringComparison.Ordinal)).ToList() is not [var only])
-            {
-                return arguments;
-            }
-
-            arguments = [.. arguments.Select((argument, i) => i == arguments.TakeWhile(other => other != word).Count() ? only.Name : argument)];
-        }
     }
 
     private static async Task RunCommandAsync(string[] arguments)
@@ -126,7 +93,7 @@ internal static class Application
     private static string? FindMistake(ParseResult parsed)
     {
         var words = WordsOf(parsed);
-        var flag = words.Take(DashOf(parsed) ?? words.Length).FirstOrDefault(word => word is ['-', not (>= '0' and <= '9'), ..]);
+        var flag = parsed.UnmatchedTokens.Concat(words.Take(DashOf(parsed) ?? words.Length)).FirstOrDefault(ArgumentOrder.IsFlag);
         if (flag is not null)
         {
             return flag.StartsWith(Separator, StringComparison.Ordinal)
@@ -134,11 +101,15 @@ internal static class Application
                 : $"unknown shorthand flag: '{flag[1]}' in {flag}";
         }
 
-        if (parsed.CommandResult.Command is not LeafCommand and var group && words.Length > 0)
+        if (parsed.UnmatchedTokens is [var word, ..])
         {
+            // The parser skips an unknown word, and may find a command after it.
+            var depth = parsed.Tokens.TakeWhile(token => token.Type == TokenType.Command).Count();
+            var group = HelpText.Path(parsed.CommandResult.Command).Take(depth + 1).Last();
+
             // The outermost group has only the commands that the words may mean, except for the v2 API.
             var known = group.Parents.Any() || group.Subcommands.Any(one => one is V2Command) ? group.Subcommands.Select(one => one.Name) : CommandTree.Names;
-            return $"unknown command \"{words[0]}\" for \"{HelpText.PathOf(group)}\"{Meant(words[0], known)}";
+            return $"unknown command \"{word}\" for \"{HelpText.PathOf(group)}\"{Meant(word, known)}";
         }
 
         // A group without a command shows its help.

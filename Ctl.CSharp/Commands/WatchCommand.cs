@@ -81,10 +81,11 @@ internal sealed class WatchCommand : CtlCommand
                 case ["watch", ..] words:
                     var global = new GlobalFlags();
                     var inner = Application.Read(CommandTree.Create(global, ["watch"]), global, words, run.Output);
-                    var (request, program) = ((WatchCommand)inner.Parsed.CommandResult.Command).Request(inner);
+                    var typed = (WatchCommand)inner.Parsed.CommandResult.Command;
+                    var (request, program) = typed.Request(inner);
                     var watch = new WatchStream(connection, request);
                     watches.Add(watch);
-                    _ = PrintInBackgroundAsync(run, watch, program, run.Get(_oneLine) || inner.Get(_oneLine), end.Token);
+                    _ = PrintInBackgroundAsync(run, watch, program, run.Get(_oneLine) || inner.Get(typed._oneLine), end.Token);
                     break;
                 case ["progress"]:
                     await Task.WhenAll(watches.Select(watch => watch.RequestProgressAsync()));

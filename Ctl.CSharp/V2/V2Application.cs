@@ -61,7 +61,7 @@ internal static class V2Application
     /// <summary>Returns the first word that is neither a flag nor the value of one.</summary>
     private static string? FindCommand(string[] arguments)
     {
-        var withValue = new V2Flags().All.Concat(new GlobalFlags().All)
+        var withValue = new V2Flags().All.Concat(new GlobalFlags().All).Concat(V2Keys.Commands.SelectMany(command => command.Options))
             .Where(option => option is Flag { IsSwitch: false })
             .SelectMany(option => option.Aliases.Prepend(option.Name)).ToHashSet();
         for (var i = 0; i < arguments.Length; i++)

@@ -56,7 +56,8 @@ internal sealed class V2Flags
 
     private string[] Endpoints(ParseResult parsed)
     {
-        foreach (var flag in new[] { _endpoints, _endpoint, _peers })
+        // Each of these flags takes precedence over all three variables.
+        foreach (var flag in new[] { _endpoints, _endpoint, _peers }.OrderByDescending(flag => flag.IsGiven(parsed)))
         {
             if (flag.IsGiven(parsed) || Environment.GetEnvironmentVariable(GlobalFlags.Variable(flag)) is not null)
             {

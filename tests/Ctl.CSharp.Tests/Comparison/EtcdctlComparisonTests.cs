@@ -33,6 +33,10 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
     /// <summary>Commands whose output has no formats, and errors.</summary>
     private static readonly string[] Others =
     [
+        // Flags before their command
+        "--prefix=true --limit 1 get k", "--rev 3 --prefix=true get simple", "--prev-kv=true put simple again", "endpoint --cluster health",
+        "member --peer-urls http://127.0.0.1:1 --learner=true add l", "member list", "member remove {learner}",
+
         // Words that parsers of command lines give a meaning, and an empty key
         "put  x", "get  --prefix --limit=1", "put a:b c=d=", "get a:b", "put @a [b]", "get @a", "put flag --prev-kv true", "get --limit 1 -w=simple flag",
         "put nothing --ignore-value", "put a v --lease=77", "get k/a k/t", "get k --prefix --print-value-only", "get k --prefix --sort-by=VALUE --order=DESCEND",
