@@ -85,8 +85,8 @@ internal static class NodeProgram
         // The .NET tool and the PowerShell module have one program for all systems, which runs with dotnet.
         var library = Path.ChangeExtension(program, "dll");
         var start = File.Exists(program) ? new ProcessStartInfo(program, arguments)
-            : File.Exists(library) ? new ProcessStartInfo("dotnet", [library, .. arguments])
-            : new ProcessStartInfo("kvnode", arguments);
+            : File.Exists(library) ? new ProcessStartInfo(Find("dotnet"), [library, .. arguments])
+            : new ProcessStartInfo(Find("kvnode"), arguments);
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         using var process = Start(start);
@@ -98,6 +98,9 @@ internal static class NodeProgram
             : throw new CtlException(ExitCode.Error, (await error).Trim().Replace("kvnode: ", "", StringComparison.Ordinal));
     }
 
+    private static string Find(string name) => ProgramPath.Find(name) ?? throw new CtlException(
+        ExitCode.Error, $"this command needs {name}, which is neither in {AppContext.BaseDirectory} nor in the PATH");
+
     private static Process Start(ProcessStartInfo start)
     {
         try
@@ -106,8 +109,7 @@ internal static class NodeProgram
         }
         catch (Win32Exception problem)
         {
-            throw new CtlException(
-                ExitCode.Error, $"this command needs kvnode, which is neither in {AppContext.BaseDirectory} nor in the PATH", problem);
+            throw new CtlException(ExitCode.Error, $"cannot run {start.FileName}: {problem.Message}", problem);
         }
     }
 }

@@ -71,7 +71,7 @@ internal static class NodeProcess
         }
 
         // The record contains the pid of the cmd.exe that runs the node, so kill the whole process tree.
-        using var kill = Run("taskkill.exe", FormattableString.Invariant($"/PID {record.Pid} /T /F"), null);
+        using var kill = Run(ProgramPath.OfWindows("taskkill"), FormattableString.Invariant($"/PID {record.Pid} /T /F"), null);
         kill.WaitForExit();
     }
 
@@ -87,7 +87,7 @@ internal static class NodeProcess
     private static int StartOnWindows(IEnumerable<string> command, string logPath, string folder)
     {
         var words = string.Join(" ", command.Select(ArgumentText.ForProcess));
-        using var shell = Run("cmd.exe", $"/d /s /c \"{words} >>\"{logPath}\" 2>&1 <nul\"", folder);
+        using var shell = Run(ProgramPath.OfWindows("cmd"), $"/d /s /c \"{words} >>\"{logPath}\" 2>&1 <nul\"", folder);
         return shell.Id;
     }
 

@@ -25,14 +25,17 @@ internal static class NodeProgram
     public static string Find(string? given)
     {
         var program = FindFile(given);
-        return !IsAssembly(program) || OnPath(DotNet).Any(File.Exists) ? program : throw NotFound(
-            $"'{program}' needs .NET, and {DotNet} is not in the PATH.",
-            "Install the ASP.NET Core Runtime 10 from https://dotnet.microsoft.com/download/dotnet/10.0.");
+        if (IsAssembly(program))
+        {
+            _ = FindDotNet(program);
+        }
+
+        return program;
     }
 
     /// <summary>Returns the command and arguments that start a program.</summary>
     public static IEnumerable<string> CommandLine(string program, IEnumerable<string> arguments) =>
-        (IsAssembly(program) ? [DotNet, program] : new[] { program }).Concat(arguments);
+        (IsAssembly(program) ? [FindDotNet(program), program] : new[] { program }).Concat(arguments);
 
     private static bool IsAssembly(string program) => program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
@@ -49,24 +52,22 @@ internal static class NodeProgram
             : Candidates().FirstOrDefault(File.Exists) ?? throw NotFound("The kvnode program was not found.");
     }
 
-    private static IEnumerable<string> Candidates()
+    private static IEnumerable<string?> Candidates()
     {
         var module = Path.GetDirectoryName(typeof(NodeProgram).Assembly.Location);
         return string.IsNullOrEmpty(module)
-            ? OnPath("kvnode")
+            ? [ProgramPath.Find("kvnode")]
             :
             [
-                Path.GetFullPath(Path.Combine(module, "..", "kvnode", FileName("kvnode"))),
-                .. OnPath("kvnode"),
+                Path.GetFullPath(Path.Combine(module, "..", "kvnode", ProgramPath.FileName("kvnode"))),
+                ProgramPath.Find("kvnode"),
                 Path.Combine(module, "kvnode", "kvnode.dll"),
             ];
     }
 
-    private static IEnumerable<string> OnPath(string program) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator)
-        .Where(static folder => folder.Length > 0).Select(folder => Path.Combine(folder, FileName(program)));
-
-    private static string FileName(string program) => NodeProcess.IsWindows ? program + ".exe" : program;
+    private static string FindDotNet(string program) => ProgramPath.Find(DotNet) ?? throw NotFound(
+        $"'{program}' needs .NET, and {DotNet} is not in the PATH.",
+        "Install the ASP.NET Core Runtime 10 from https://dotnet.microsoft.com/download/dotnet/10.0.");
 
     private static string Existing(string path, string source) => File.Exists(path)
         ? Path.GetFullPath(path)

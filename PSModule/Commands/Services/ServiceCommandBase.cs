@@ -71,7 +71,8 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
         var words = options.Concat(ResolvedRoot is { } root ? [new("Root", root)] : []).SelectMany(static o =>
             new[] { "--" + (o.Key == "NoStart" ? "no-start" : o.Key.ToLowerInvariant()), o.Value }.OfType<string>());
         string[] arguments = [Path.Combine(folder, "install-service.sh"), .. words];
-        WriteVerbose(Wait(NodeTool.RunAsync("bash", arguments, KvErrorId.ServiceFailed, Stop)).Text.Trim());
+        var bash = ProgramPath.Find("bash") ?? throw Failure("The installer needs bash, which is not in the PATH.", ErrorCategory.ObjectNotFound, null);
+        WriteVerbose(Wait(NodeTool.RunAsync(bash, arguments, KvErrorId.ServiceFailed, Stop)).Text.Trim());
     }
 
     private void RunOnWindows(string script, IEnumerable<KeyValuePair<string, string?>> options)

@@ -1,0 +1,33 @@
+namespace Kv.Ctl.Commands;
+
+/// <summary>Finds programs. Given only a name, .NET would prefer a file in the current directory to the one in the PATH.</summary>
+internal static class ProgramPath
+{
+    private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
+    /// <summary>Returns the full path of a program; null for a name that is not in the PATH. Relative folders in the PATH do not
+    /// count, since they depend on the current directory.</summary>
+    public static string? Find(string name) => Path.GetFileName(name) != name
+        ? Path.GetFullPath(name)
+        : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+            .Select(folder => folder.Trim('"'))
+            .Where(Path.IsPathFullyQualified)
+            .SelectMany(folder => FileNames(name).Select(file => Path.Combine(folder, file)))
+            .FirstOrDefault(IsProgram);
+
+    private static string[] FileNames(string name) =>
+        !OperatingSystem.IsWindows() ? [name] : Path.HasExtension(name) ? [name, $"{name}.exe"] : [$"{name}.exe"];
+
+    private static bool IsProgram(string path)
+    {
+        try
+        {
+            return File.Exists(path) && (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & Executable) != 0);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            // A link whose target is missing or inaccessible.
+            return false;
+        }
+    }
+}
