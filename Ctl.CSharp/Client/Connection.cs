@@ -7,6 +7,11 @@ namespace Kv.Ctl.Client;
 /// <summary>A gRPC connection to one member of a cluster. If it breaks, the next call connects to another member.</summary>
 internal sealed class Connection : IDisposable
 {
+    /// <summary>Maximum logins for one call. A new token is refused as well if users or roles change right after the login.</summary>
+    public const int LoginsMax = 3;
+
+    private static readonly string[] LoginErrors = ["invalid auth token", "revision of auth store is old", "user name is empty"];
+
     /// <summary>etcd closes connections that send pings more often.</summary>
     private static readonly TimeSpan KeepAliveMin = TimeSpan.FromSeconds(10);
 
@@ -15,7 +20,9 @@ internal sealed class Connection : IDisposable
     private readonly ClientSettings _settings;
     private readonly Dialer _dialer;
     private readonly GrpcChannel _channel;
-    private readonly Metadata _headers = [];
+    private readonly Lock _gate = new();
+    private volatile Metadata _headers = [];
+    private Task _login = Task.CompletedTask;
 
     private Connection(ClientSettings settings)
     {
@@ -92,8 +99,11 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>Calls a method that only reads. It is repeated if the member becomes unavailable.</summary>
-    public async Task<TResponse> ReadAsync<TRequest, TResponse>(
-        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan? limit = null)
+    public Task<TResponse> ReadAsync<TRequest, TResponse>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan? limit = null) =>
+        WithLoginAsync(() => RepeatAsync(deadline => call(request, Options(deadline)), limit));
+
+    private async Task<TResponse> RepeatAsync<TResponse>(Func<DateTime, AsyncUnaryCall<TResponse>> call, TimeSpan? limit)
     {
         var deadline = Deadline(limit);
         var broken = 0;
@@ -101,7 +111,7 @@ internal sealed class Connection : IDisposable
         {
             try
             {
-                return await call(request, Options(deadline)).ConfigureAwait(false);
+                return await call(deadline).ConfigureAwait(false);
             }
             catch (RpcException problem)
             {
@@ -118,7 +128,7 @@ internal sealed class Connection : IDisposable
         }
     }
 
-    /// <summary>Calls a method that may change something. It is never repeated.</summary>
+    /// <summary>Calls a method that may change something. It is repeated only if the server refused the token.</summary>
     /// <param name="limit">The time limit, if it is not that of all commands.</param>
     /// <param name="failure">The message of a failure, with {0} for the reason.</param>
     public async Task<TResponse> WriteAsync<TRequest, TResponse>(
@@ -126,7 +136,7 @@ internal sealed class Connection : IDisposable
     {
         try
         {
-            return await call(request, Options(Deadline(limit))).ConfigureAwait(false);
+            return await WithLoginAsync(() => call(request, Options(Deadline(limit))).ResponseAsync).ConfigureAwait(false);
         }
         catch (RpcException problem)
         {
@@ -142,21 +152,63 @@ internal sealed class Connection : IDisposable
     public CallOptions Streaming(CancellationToken stop, bool needsLeader = false) =>
         new(needsLeader ? [.. _headers, new Metadata.Entry("hasleader", "true")] : _headers, cancellationToken: stop);
 
-    /// <summary>Logs in again, because the token has expired.</summary>
-    public async Task LogInAsync()
+    /// <summary>Writes to a stream that the server may already have refused.</summary>
+    public static async Task SendAsync<TRequest, TResponse>(AsyncDuplexStreamingCall<TRequest, TResponse> call, TRequest message)
     {
-        _headers.Clear();
+        try
+        {
+            await call.RequestStream.WriteAsync(message).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem is RpcException or InvalidOperationException or IOException)
+        {
+            // Reading from the stream reports the reason.
+        }
+    }
+
+    /// <summary>Makes a call. If the server refuses the token, the call had no effect: logs in again and repeats it.</summary>
+    public async Task<T> WithLoginAsync<T>(Func<Task<T>> call)
+    {
+        for (var logins = 0; ; logins++)
+        {
+            try
+            {
+                return await call().ConfigureAwait(false);
+            }
+            catch (Exception problem) when (problem is RpcException or CtlException && logins < LoginsMax && NeedsLogin(problem.Message))
+            {
+                await LogInAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Returns whether a new login can resolve an error: the token has expired, the member has restarted, users or roles
+    /// have changed, or authentication has been enabled. The status code varies between calls, so only the text counts.</summary>
+    public bool NeedsLogin(string error) => _settings is { User.Length: > 0, Token.Length: 0 }
+        && LoginErrors.Any(text => error.Contains(text, StringComparison.Ordinal));
+
+    /// <summary>Gets a new token. Concurrent callers share one login.</summary>
+    public Task LogInAsync()
+    {
+        lock (_gate)
+        {
+            return _login = _login.IsCompleted ? AuthenticateAsync() : _login;
+        }
+    }
+
+    private async Task AuthenticateAsync()
+    {
         var request = new AuthenticateRequest { Name = _settings.User, Password = _settings.Password };
         // A login waits for bcrypt and the cluster like any other call. Scripts for etcdctl extend it with --dial-timeout.
         var limit = _settings.DialTimeout > _settings.CommandTimeout ? _settings.DialTimeout : _settings.CommandTimeout;
         try
         {
-            var response = await ReadAsync(Auth.AuthenticateAsync, request, limit).ConfigureAwait(false);
-            _headers.Add("token", response.Token);
+            var response = await RepeatAsync(deadline => Auth.AuthenticateAsync(request, deadline: deadline), limit).ConfigureAwait(false);
+            _headers = [new Metadata.Entry("token", response.Token)];
         }
         catch (CtlException problem) when (problem.Message.Contains("authentication is not enabled", StringComparison.Ordinal))
         {
             // Users may be given before authentication is enabled, as with etcdctl.
+            _headers = [];
         }
     }
 

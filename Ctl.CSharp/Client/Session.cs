@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Grpc.Core;
 using Kv.Node.Protos;
 
@@ -12,35 +13,41 @@ internal sealed class Session : IAsyncDisposable
     private readonly CancellationTokenSource _closed = new();
     private readonly Task _renewals;
 
-    private Session(Connection connection, LeaseGrantResponse lease)
+    private Session(Connection connection, LeaseGrantResponse lease, long sent)
     {
         _connection = connection;
         _leases = connection.Lease;
         Id = lease.ID;
-        _renewals = RenewAsync(TimeSpan.FromSeconds(lease.TTL));
+        _renewals = RenewAsync(lease.TTL, sent);
     }
 
     public long Id { get; }
 
-    /// <summary>Canceled when the lease has expired.</summary>
+    /// <summary>Canceled as soon as the lease may have expired.</summary>
     public CancellationToken Lost => _lost.Token;
 
     /// <summary>Grants a lease, and starts to renew it.</summary>
     public static async Task<Session> OpenAsync(Connection connection, long seconds)
     {
-        var leases = connection.Lease;
-        return new Session(connection, await connection.WriteAsync(leases.LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }));
+        var sent = Stopwatch.GetTimestamp();
+        return new Session(connection, await connection.WriteAsync(connection.Lease.LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }), sent);
     }
 
     /// <returns>The response, whose time to live is 0 if the lease does not exist.</returns>
-    public static async Task<LeaseKeepAliveResponse> RenewOnceAsync(Connection connection, long lease, CancellationToken stop = default)
+    public static Task<LeaseKeepAliveResponse> RenewOnceAsync(Connection connection, long lease, CancellationToken stop = default) =>
+        connection.WithLoginAsync(() => SendRenewalAsync(connection, lease, stop)).WaitAsync(stop);
+
+    /// <summary>Converts a time to live for a timer, whose range is smaller.</summary>
+    public static TimeSpan Life(long seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, int.MaxValue / 1000));
+
+    private static async Task<LeaseKeepAliveResponse> SendRenewalAsync(Connection connection, long lease, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(connection.Settings.CommandTimeout);
         try
         {
             using var call = connection.Lease.LeaseKeepAlive(connection.Streaming(limit.Token));
-            await call.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease }, limit.Token);
+            await Connection.SendAsync(call, new LeaseKeepAliveRequest { ID = lease });
             return await call.ResponseStream.MoveNext(limit.Token)
                 ? call.ResponseStream.Current
                 : throw new RpcException(new Status(StatusCode.Unavailable, "the server ended the stream"));
@@ -76,23 +83,28 @@ internal sealed class Session : IAsyncDisposable
         _closed.Dispose();
     }
 
-    private async Task RenewAsync(TimeSpan life)
+    /// <param name="sent">When the request was sent that returned this time to live. Its response may have been slow.</param>
+    private async Task RenewAsync(long seconds, long sent)
     {
-        var end = DateTime.UtcNow + life;
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(_closed.Token, _lost.Token);
         try
         {
-            while (DateTime.UtcNow < end)
+            var hasFailed = false;
+            while (Life(seconds) - Stopwatch.GetElapsedTime(sent) is { Ticks: > 0 } left)
             {
-                await Task.Delay(life / 3, _closed.Token);
+                // The timer also fires while a renewal hangs.
+                _lost.CancelAfter(left);
+                await Task.Delay(hasFailed ? Retry.Pause : left / 3, end.Token);
                 try
                 {
-                    var sent = DateTime.UtcNow;
-                    var response = await RenewOnceAsync(_connection, Id, _closed.Token);
-                    end = response.TTL > 0 ? sent + TimeSpan.FromSeconds(response.TTL) : DateTime.MinValue;
+                    var now = Stopwatch.GetTimestamp();
+                    seconds = (await RenewOnceAsync(_connection, Id, end.Token)).TTL;
+                    (sent, hasFailed) = (now, false);
                 }
                 catch (CtlException)
                 {
                     // The lease exists until it expires, so another member may still renew it.
+                    hasFailed = true;
                 }
             }
 

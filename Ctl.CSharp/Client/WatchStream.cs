@@ -7,10 +7,9 @@ namespace Kv.Ctl.Client;
 /// <summary>A watch that outlives its connection: it resumes after the last event, on another member if necessary.</summary>
 internal sealed class WatchStream(Connection connection, WatchCreateRequest request)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-
     private readonly TaskCompletionSource _created = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? _call;
+    private int _logins;
 
     /// <summary>Returns the responses with events, progress, or the reason why the server canceled the watch.</summary>
     /// <exception cref="CtlException">The first connection failed.</exception>
@@ -20,7 +19,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
         while (true)
         {
             using var call = new Node.Protos.Watch.WatchClient(connection.Invoker).Watch(connection.Streaming(stop, needsLeader: true));
-            await SendAsync(call, new WatchRequest { CreateRequest = request });
+            await Connection.SendAsync(call, new WatchRequest { CreateRequest = request });
             _call = call;
             while (await NextAsync(call, wasCreated, stop) is { } response)
             {
@@ -43,6 +42,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
 
                 if (response.Created)
                 {
+                    _logins = 0;
                     _created.TrySetResult();
                 }
                 else
@@ -51,7 +51,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
                 }
             }
 
-            await Task.Delay(Pause, stop);
+            await Task.Delay(Retry.Pause, stop);
         }
     }
 
@@ -59,41 +59,46 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     public async Task RequestProgressAsync()
     {
         await _created.Task;
-        await SendAsync(_call!, new WatchRequest { ProgressRequest = new WatchProgressRequest() });
+        await Connection.SendAsync(_call!, new WatchRequest { ProgressRequest = new WatchProgressRequest() });
     }
 
-    private static async Task SendAsync(AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call, WatchRequest message)
-    {
-        try
-        {
-            await call.RequestStream.WriteAsync(message);
-        }
-        catch (Exception problem) when (problem is RpcException or InvalidOperationException or IOException)
-        {
-            // Reading from the stream reports the reason.
-        }
-    }
-
-    /// <summary>Returns the next response; null if the connection was lost.</summary>
+    /// <summary>Returns the next response; null if the watch needs a new stream.</summary>
     private async Task<WatchResponse?> NextAsync(
         AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call, bool wasCreated, CancellationToken stop)
     {
         try
         {
-            return await call.ResponseStream.MoveNext(stop) ? call.ResponseStream.Current : null;
+            // The server refuses a token either in a response or with the status of the stream.
+            var response = await call.ResponseStream.MoveNext(stop) ? call.ResponseStream.Current : null;
+            return response is { Canceled: true } && await TryLogInAsync(response.CancelReason, stop) ? null : response;
         }
-        catch (RpcException problem) when (wasCreated && problem.StatusCode is StatusCode.Unavailable or StatusCode.Internal)
+        catch (RpcException problem)
         {
-            return null;
+            stop.ThrowIfCancellationRequested();
+            return (wasCreated && Retry.IsTemporary(problem)) || await TryLogInAsync(problem.Status.Detail, stop)
+                ? null
+                : throw await connection.ExplainAsync(problem);
         }
-        catch (RpcException problem) when (problem.StatusCode == StatusCode.Unauthenticated && wasCreated)
+    }
+
+    /// <summary>Logs in if that can resolve the error, and returns whether to try again.</summary>
+    private async Task<bool> TryLogInAsync(string error, CancellationToken stop)
+    {
+        if (_logins == Connection.LoginsMax || !connection.NeedsLogin(error))
         {
-            await connection.LogInAsync();
-            return null;
+            return false;
         }
-        catch (RpcException problem) when (problem.StatusCode != StatusCode.Cancelled || !stop.IsCancellationRequested)
+
+        try
         {
-            throw await connection.ExplainAsync(problem);
+            await connection.LogInAsync().WaitAsync(stop);
+            _logins++;
         }
+        catch (CtlException problem) when (Retry.IsTemporary(problem))
+        {
+            // The next stream is refused as well, which leads to another login.
+        }
+
+        return true;
     }
 }

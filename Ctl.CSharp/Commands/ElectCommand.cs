@@ -25,15 +25,14 @@ internal sealed class ElectCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1 || !isListening, "proposal given but -l is set");
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        var elections = new Election.ElectionClient(connection.Invoker);
         var name = RawText.Encode(run.Words[0]);
         try
         {
             await (isListening
-                ? ObserveAsync(run, connection, elections, name, stop.Token)
-                : CampaignAsync(run, connection, elections, name, stop.Token));
+                ? ObserveAsync(run, connection, name, stop.Token)
+                : CampaignAsync(run, connection, name, stop.Token));
         }
-        catch (Exception problem) when (stop.Token.IsCancellationRequested && problem is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })
+        catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
         }
         catch (RpcException problem)
@@ -42,34 +41,49 @@ internal sealed class ElectCommand : CtlCommand
         }
     }
 
-    private static async Task ObserveAsync(
-        Invocation run, Connection connection, Election.ElectionClient elections, ByteString name, CancellationToken stop)
+    private static async Task ObserveAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
     {
-        using var leaders = elections.Observe(new LeaderRequest { Name = name }, connection.Streaming(stop));
-        while (await leaders.ResponseStream.MoveNext(stop))
+        // A stream is silent while nobody leads, and etcd ends it without a reason if it refuses the caller. So a read before each
+        // stream checks the connection and the permissions, and renews the login.
+        var (key, end) = KeyRange.Of($"{run.Words[0]}/", null, isPrefix: true, isFromKey: false);
+        var probe = new RangeRequest { Key = key, RangeEnd = end, CountOnly = true };
+        await connection.ReadAsync(connection.Kv.RangeAsync, probe).WaitAsync(stop);
+        KeyValue? printed = null;
+        while (true)
         {
-            var leader = leaders.ResponseStream.Current;
-            run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header, Kvs = { leader.Kv } }));
-        }
+            try
+            {
+                using var leaders = new Election.ElectionClient(connection.Invoker)
+                    .Observe(new LeaderRequest { Name = name }, connection.Streaming(stop, needsLeader: true));
+                await foreach (var leader in leaders.ResponseStream.ReadAllAsync(stop))
+                {
+                    if (!leader.Kv.Equals(printed))
+                    {
+                        printed = leader.Kv;
+                        run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header, Kvs = { leader.Kv } }));
+                    }
+                }
+            }
+            catch (RpcException problem) when (Retry.IsTemporary(problem) || connection.NeedsLogin(problem.Status.Detail))
+            {
+                // The next stream starts with the current leader.
+            }
 
-        throw new CtlException(ExitCode.Error, "elect: observer lost");
+            await Task.Delay(Retry.Pause, stop);
+            await Retry.UntilAsync(() => connection.ReadAsync(connection.Kv.RangeAsync, probe), stop);
+        }
     }
 
-    private static async Task CampaignAsync(
-        Invocation run, Connection connection, Election.ElectionClient elections, ByteString name, CancellationToken stop)
+    private static async Task CampaignAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
     {
         await using var session = await Session.OpenAsync(connection, LifeSeconds);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, session.Lost);
-        try
+        var claim = new Claim(connection, session, name);
+        if (await claim.AcquireAsync(RawText.Encode(run.Words[1]), stop) is { } won)
         {
-            var request = new CampaignRequest { Name = name, Lease = session.Id, Value = RawText.Encode(run.Words[1]) };
-            var won = await elections.CampaignAsync(request, connection.Streaming(end.Token));
-            run.Print(KeyReplies.Of(await connection.ReadAsync(connection.Kv.RangeAsync, new RangeRequest { Key = won.Leader.Key })));
-            await Task.Delay(Timeout.Infinite, end.Token);
+            run.Print(KeyReplies.Of(won));
+            await claim.WhenLostAsync(stop);
         }
-        catch (Exception) when (session.Lost.IsCancellationRequested)
-        {
-            throw new CtlException(ExitCode.Error, "elect: session expired");
-        }
+
+        throw new CtlException(ExitCode.Error, "elect: session expired");
     }
 }

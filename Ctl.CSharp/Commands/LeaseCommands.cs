@@ -118,9 +118,9 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "lease keep-alive command needs lease ID as argument");
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
+        var response = await Session.RenewOnceAsync(connection, id);
         while (true)
         {
-            var response = await Session.RenewOnceAsync(connection, id);
             if (response.TTL <= 0)
             {
                 if (run.Get(_once))
@@ -146,7 +146,23 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
                 return;
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(response.TTL) / 3);
+            response = await RenewLaterAsync(connection, id, Session.Life(response.TTL));
+        }
+    }
+
+    /// <summary>Renews a lease after a third of its life, and retries for the rest of it.</summary>
+    private static async Task<LeaseKeepAliveResponse> RenewLaterAsync(Connection connection, long id, TimeSpan life)
+    {
+        await Task.Delay(life / 3);
+        using var expired = new CancellationTokenSource(life * 2 / 3);
+        try
+        {
+            return await Retry.UntilAsync(() => Session.RenewOnceAsync(connection, id, expired.Token), expired.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // A new leader extends all leases, so a last attempt may succeed. Otherwise it reports the cause.
+            return await Session.RenewOnceAsync(connection, id);
         }
     }
 }

@@ -1,11 +1,7 @@
 using Google.Protobuf;
-using Grpc.Core;
 using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Protos;
-using Kv.Node.Protos.Locks;
-using LockService = Kv.Node.Protos.Locks.Lock;
 
 namespace Kv.Ctl.Commands;
 
@@ -19,6 +15,7 @@ internal sealed class LockCommand : CtlCommand
     public override string Details => """
         Without a program, the lock is held until Ctrl+C. With a program, it is held while the program
         runs, and the exit code is the program's. ETCD_LOCK_KEY and ETCD_LOCK_REV are in its environment.
+        If the lock is lost, the program gets SIGTERM (on Windows, it is killed), and the exit code is 1.
         """;
 
     public override IReadOnlyList<OutputFormat> Missing => [];
@@ -29,46 +26,60 @@ internal sealed class LockCommand : CtlCommand
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
         await using var session = await Session.OpenAsync(connection, run.Get(_life));
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token, session.Lost);
-        var locks = new LockService.LockClient(connection.Invoker);
+        var claim = new Claim(connection, session, RawText.Encode(run.Words[0]));
+        var isHeld = false;
         try
         {
-            var request = new LockRequest { Name = RawText.Encode(run.Words[0]), Lease = session.Id };
-            var held = await locks.LockAsync(request, connection.Streaming(end.Token));
+            var held = await claim.AcquireAsync(ByteString.Empty, stop.Token) ?? throw Expired();
+            isHeld = true;
             if (run.Words.Length > 1)
             {
-                using var warning = session.Lost.Register(() => Console.Error.WriteLine(
-                    $"Warning: the lock has expired, so another process may acquire it while {run.Words[1]} is running"));
-                var code = await Subprocess.RunAsync(run.Words[1..], new Dictionary<string, string>
-                {
-                    ["ETCD_LOCK_KEY"] = held.Key.ToStringUtf8(),
-                    ["ETCD_LOCK_REV"] = $"{held.Header.Revision}",
-                }, hasInput: true);
-                if (code != 0)
-                {
-                    throw new CtlException((ExitCode)code, $"exit status {code}");
-                }
-
+                await RunProgramAsync(run.Words[1..], claim, held.Header.Revision);
                 return;
             }
 
-            run.Print(KeyReplies.Of(await connection.ReadAsync(connection.Kv.RangeAsync, new RangeRequest { Key = held.Key })));
-            await Task.Delay(Timeout.Infinite, end.Token);
+            run.Print(KeyReplies.Of(held));
+            await claim.WhenLostAsync(stop.Token);
+            throw Expired();
         }
-        catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
+        catch (OperationCanceledException problem) when (stop.Token.IsCancellationRequested)
         {
+            if (!isHeld)
+            {
+                throw new CtlException(ExitCode.Error, "context canceled", problem);
+            }
         }
-        catch (RpcException problem) when (problem.StatusCode == StatusCode.Cancelled && stop.Token.IsCancellationRequested)
+    }
+
+    private static CtlException Expired() => new(ExitCode.Error, "session expired");
+
+    private static async Task RunProgramAsync(string[] program, Claim claim, long revision)
+    {
+        using var end = new CancellationTokenSource();
+        var running = Subprocess.RunAsync(program, new Dictionary<string, string>
         {
-            throw new CtlException(ExitCode.Error, "context canceled", problem);
+            ["ETCD_LOCK_KEY"] = claim.Key.ToStringUtf8(),
+            ["ETCD_LOCK_REV"] = $"{revision}",
+        }, hasInput: true, end.Token);
+        var lost = claim.WhenLostAsync(end.Token);
+        var isLost = await Task.WhenAny(running, lost) == lost;
+        await end.CancelAsync();
+        if (isLost)
+        {
+            await Console.Error.WriteLineAsync($"Warning: another process may acquire the lock; stopping {program[0]}");
+            await Task.WhenAll(running, lost);
         }
-        catch (Exception problem) when (problem is not CtlException && session.Lost.IsCancellationRequested)
+
+        var code = await running;
+        // The watch may not have reported a recent deletion yet.
+        if (isLost || !await claim.ExistsAsync())
         {
-            throw new CtlException(ExitCode.Error, "session expired");
+            throw new CtlException(ExitCode.Error, $"the lock was lost while {program[0]} was running");
         }
-        catch (RpcException problem)
+
+        if (code != 0)
         {
-            throw await connection.ExplainAsync(problem);
+            throw new CtlException((ExitCode)code, $"exit status {code}");
         }
     }
 }

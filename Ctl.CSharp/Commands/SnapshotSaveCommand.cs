@@ -27,7 +27,7 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
         string version;
         try
         {
-            version = await SaveAsync(connection, PrivateFiles.Replaceable(path));
+            version = await connection.WithLoginAsync(() => SaveAsync(connection, PrivateFiles.Replaceable(path)));
         }
         catch (RpcException problem)
         {

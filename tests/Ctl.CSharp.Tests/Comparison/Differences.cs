@@ -16,6 +16,9 @@ internal static class Differences
         new("a change gets no response in time", "prints `context deadline exceeded`", "adds that the change may have been made"),
         new("`del a b` without `--range`", "prints a hint; 3.6 also waits two seconds", "prints how many keys the range has; waits only on a terminal"),
         new("`put k a b`", "ignores `b`", "ignores `b` with a warning"),
+        new("`member --learner add`, and other switches before their command", "takes the next word as the value, and fails", "sets the switch"),
+        new("the key of a `lock` or `elect` is deleted", "keeps running", "fails"),
+        new("a lock is lost while its program runs", "lets the program continue", "stops the program, and fails"),
         new("`put k -5`", "unknown shorthand flag", "stores `-5`"),
         new("`lease foo`, and other unknown subcommands", "prints the help and returns 0", "fails"),
         new("`txn` with `lease(\"k\") = \"...\"`", "crashes until 3.6.15", "compares the lease"),
@@ -30,6 +33,7 @@ internal static class Differences
         new("`version`", "prints two lines", "adds a line with the version of kvctl"),
         new("v2: `user add` for an existing user", "changes the password", "fails"),
         new("v2: `exec-watch KEY -- PROGRAM`", "takes the last word as the key, unless `--recursive` comes right before `KEY`", "watches `KEY`"),
+        new("v2: a flag of a command before its name", "fails", "accepts the flag"),
         new("v2: `backup`", "copies a data directory of etcd", "names `snapshot save` instead"),
     ];
 }

@@ -1,0 +1,60 @@
+using System.Text;
+using Harness;
+using Kv.Ctl.Tests.Comparison;
+using Xunit;
+
+namespace Kv.Ctl.Tests;
+
+/// <summary>The holder of a lock or leadership learns that it has lost it.</summary>
+[Collection(OneByOne.Name)]
+public sealed class LockLossTests(Servers servers)
+{
+    private readonly Cli _ctl = new(servers.KvUrl);
+
+    [Theory]
+    [InlineData("lock", "--ttl=600")]
+    [InlineData("elect", "me")]
+    public async Task A_holder_fails_when_its_key_is_deleted(string command, string argument)
+    {
+        using var holder = _ctl.Open(command, "deleted", argument);
+        await _ctl.RunAsync("del", await holder.LineAsync());
+        await FailsAsync(holder, "session expired");
+    }
+
+    [Fact]
+    public async Task A_waiter_whose_key_is_deleted_never_runs_its_program()
+    {
+        await _ctl.RunAsync("put", "queue/z", "");
+        using var waiter = _ctl.Open("lock", "queue", "--ttl=600", "echo", "ran");
+        await Eventually.Holds(async () => await _ctl.RunAsync("get", "queue/", "--prefix", "--count-only") == "2\n", "it waits");
+        await _ctl.RunAsync("del", "queue/", "--prefix");
+        Assert.Empty(await FailsAsync(waiter, "session expired"));
+    }
+
+    [Fact]
+    public async Task The_program_gets_SIGTERM_when_the_lease_is_revoked()
+    {
+        using var holder = _ctl.Open(
+            "lock", "revoked", "--ttl=600", "--", "sh", "-c", "trap 'echo stopped; exit' TERM; echo $ETCD_LOCK_KEY; while kill -0 $PPID; do sleep 0.1; done");
+        await _ctl.RunAsync("lease", "revoke", (await holder.LineAsync()).Split('/')[1]);
+        Assert.EndsWith("stopped\n", await FailsAsync(holder, "the lock was lost while sh was running"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_holder_fails_while_its_renewal_hangs()
+    {
+        using var cluster = await TestCluster.StartAsync(1);
+        using var holder = new Cli(cluster.Endpoints).Open("lock", "hung", "--ttl=5", "--command-timeout=1h", "--keepalive-timeout=1h");
+        await holder.WhenPrintedAsync();
+        cluster.Nodes[0].Process!.Pause();
+        await FailsAsync(holder, "session expired");
+    }
+
+    private static async Task<string> FailsAsync(RunningCommand command, string expected)
+    {
+        var (code, output, error) = await command.FinishAsync();
+        Assert.EndsWith($"{expected}\n", error, StringComparison.Ordinal);
+        Assert.Equal(1, code);
+        return Encoding.UTF8.GetString(output);
+    }
+}
