@@ -28,6 +28,18 @@ Describe 'Sync-KvKey' {
         Get-Text '' | Should -Be $before
     }
 
+    It 'spares keys with a lease unless they are included' {
+        $lock = Lock-KvResource app/deploy
+        Set-KvKey app/db/host leased -LeaseId $lock.LeaseId
+        Sync-KvKey $config app/ -Delete -PassThru -WarningVariable warned 3> $null 6> $null | ForEach-Object { "$_" } |
+            Should -Be 'Removed app/gone', 'Added app/more'
+        $warned | Should -BeLike "*'app/db/host'*-IncludeLeased*"
+        $lock.IsHeld | Should -BeTrue
+        Sync-KvKey $config app/ -Delete -IncludeLeased -PassThru 6> $null | ForEach-Object { "$_" } |
+            Should -Be 'Changed app/db/host', "Removed $($lock.LockKey)"
+        $lock | Unlock-KvResource 3> $null
+    }
+
     It 'applies them in one transaction, and nothing the second time' {
         Sync-KvKey $config app/ 6>&1 | Should -BeLike '*1 added, 1 changed, 0 removed.'
         Get-Text app | Should -Be 'app/db/host=new', 'app/gone=1', 'app/more=2', 'app/same=1', 'apple=1'

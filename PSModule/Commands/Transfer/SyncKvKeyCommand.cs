@@ -30,6 +30,10 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [Parameter]
     public SwitchParameter Delete { get; set; }
 
+    /// <summary>Also changes and removes keys with a lease, such as locks. A changed key loses its lease.</summary>
+    [Parameter]
+    public SwitchParameter IncludeLeased { get; set; }
+
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
@@ -81,11 +85,30 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             .. RowPairs.Of(Stored(wanted), wanted)
                 .Where(pair => pair.After is null ? Delete : pair.Before is null || !pair.Before.Value.SequenceEqual(pair.After.Value)),
         ];
+        var skipped = IncludeLeased ? 0 : SpareLeased(differences);
         new KeyReview(
             this,
             request => Send((client, call) => client.TxnAsync(request, call)),
             (before, after) => new KvFileDifference(before, after, after is null ? null : _sources[KvText.Decode(after.Key)]))
-            .Apply(differences, Used.ToString(), target, wanted.Length, PassThru);
+            .Apply(differences, Used.ToString(), target, wanted.Length - skipped, PassThru);
+    }
+
+    /// <summary>Drops the differences of keys with a lease, which belong to running programs. Returns how many of these keys are in
+    /// the files.</summary>
+    private int SpareLeased(List<(KeyValue? Before, KeyValue? After)> differences)
+    {
+        var leased = differences.FindAll(IsLeased);
+        foreach (var (before, after) in leased)
+        {
+            // Locks next to the settings are normal, but a value that is not deployed needs attention.
+            Action<string> write = after is null ? WriteVerbose : WriteWarning;
+            write($"Skipped the key '{Printable.Line(KvText.Decode(before!.Key))}' because it has a lease. To include it, add -IncludeLeased.");
+        }
+
+        differences.RemoveAll(IsLeased);
+        return leased.Count(static d => d.After is not null);
+
+        static bool IsLeased((KeyValue? Before, KeyValue? After) difference) => difference.Before is { Lease: not 0 };
     }
 
     /// <summary>Reads all files, and returns their keys in the store's order. If several files contain a key, the last one
