@@ -28,7 +28,13 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 
     public KvEndpoints Endpoints { get; } = new(options.Endpoints);
 
-    public void Dispose() => Http.Dispose();
+    public bool IsClosed { get; private set; }
+
+    public void Dispose()
+    {
+        IsClosed = true;
+        Http.Dispose();
+    }
 
     public Task<RangeResponse> RangeAsync(RangeRequest request, KvCall call) =>
         SendAsync<RangeResponse>("/v3/kv/range", request, true, call);

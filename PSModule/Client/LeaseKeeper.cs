@@ -49,6 +49,20 @@ internal sealed class LeaseKeeper : IDisposable
         return new(client, await client.LeaseGrantAsync(life, 0, call).ConfigureAwait(false), sinceGrant);
     }
 
+    /// <summary>Returns whether the lease is still valid, including a revocation since the last renewal.</summary>
+    public async Task<bool> IsKeptAsync(KvCall call)
+    {
+        try
+        {
+            await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception failure) when (failure is KvException or ObjectDisposedException)
+        {
+            return failure is not KvNotFoundException && !IsLost;
+        }
+    }
+
     /// <summary>Stops the renewals; the lease then expires.</summary>
     public void Dispose() => _stop.Cancel();
 

@@ -1,18 +1,14 @@
 using System;
 using System.Globalization;
-using System.Threading;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 
-/// <summary>The leadership of this session in an election. No other candidate is elected while its lease exists.</summary>
+/// <summary>The leadership of this session in an election. No other candidate is elected while its key exists.</summary>
 public sealed class KvCandidacy
 {
-    private readonly LeaseKeeper _keeper;
-    private bool _hasResigned;
-
-    internal KvCandidacy(string name, string value, LeaderKey leader, LeaseKeeper keeper)
+    internal KvCandidacy(KvClient client, string name, string value, LeaderKey leader, LeaseKeeper keeper)
     {
         Name = name;
         Value = value;
@@ -20,7 +16,7 @@ public sealed class KvCandidacy
         LeaderKey = KvText.Decode(leader.Key);
         LeaseId = keeper.Lease.Id;
         ElectedAt = DateTime.Now;
-        _keeper = keeper;
+        Claim = new Claim(client, leader.Key, leader.Revision, keeper);
     }
 
     /// <summary>The name of the election.</summary>
@@ -42,17 +38,13 @@ public sealed class KvCandidacy
     /// <summary>The time of the election.</summary>
     public DateTime ElectedAt { get; }
 
-    /// <summary>False after resigning, or if the lease is known to be lost.</summary>
-    public bool IsLeader => !_hasResigned && !_keeper.IsLost;
+    /// <summary>False after resigning or losing the leadership. Reads the leader's key from the cluster each time.</summary>
+    public bool IsLeader => Claim.IsHeld;
 
     internal LeaderKey Message { get; }
 
-    /// <summary>The name and the state of the leadership.</summary>
-    public override string ToString() => $"{Name} ({(IsLeader ? "leading" : "not leading")})";
+    internal Claim Claim { get; }
 
-    internal void Resign(Action<string> note, CancellationToken stop)
-    {
-        _hasResigned = true;
-        _keeper.End(note, stop);
-    }
+    /// <summary>The name and the last known state of the leadership.</summary>
+    public override string ToString() => $"{Name} ({(Claim.HasEnded ? "not leading" : "leading")})";
 }

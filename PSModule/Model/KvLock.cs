@@ -1,18 +1,14 @@
 using System;
 using System.Globalization;
-using System.Threading;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 
-/// <summary>A lock. No other client can acquire it while its lease exists.</summary>
+/// <summary>A lock. No other client can acquire it while its key exists.</summary>
 public sealed class KvLock
 {
-    private readonly LeaseKeeper? _keeper;
-    private bool _isReleased;
-
-    internal KvLock(string name, LockKey key, long leaseId, LeaseKeeper? keeper)
+    internal KvLock(KvClient client, string name, LockKey key, long leaseId, LeaseKeeper? keeper)
     {
         Name = name;
         RawKey = key.Key;
@@ -20,7 +16,7 @@ public sealed class KvLock
         LeaseId = leaseId;
         Revision = key.Header?.Revision ?? 0;
         AcquiredAt = DateTime.Now;
-        _keeper = keeper;
+        Claim = new Claim(client, RawKey, Revision, keeper);
     }
 
     /// <summary>The name of the lock.</summary>
@@ -42,19 +38,13 @@ public sealed class KvLock
     /// <summary>The time when the lock was acquired.</summary>
     public DateTime AcquiredAt { get; }
 
-    /// <summary>False after the lock was released, or if its lease is known to be lost. An existing lease from -LeaseId is not
-    /// monitored.</summary>
-    public bool IsHeld => !_isReleased && _keeper is not { IsLost: true };
+    /// <summary>False after the lock was released or lost. Reads the lock's key from the cluster each time.</summary>
+    public bool IsHeld => Claim.IsHeld;
 
     internal byte[] RawKey { get; }
 
-    /// <summary>The name and whether the lock is held.</summary>
-    public override string ToString() => $"{Name} ({(IsHeld ? "held" : "not held")})";
+    internal Claim Claim { get; }
 
-    /// <summary>Revokes the lease if it belongs to the lock, which also deletes the lock's key.</summary>
-    internal void Release(Action<string> note, CancellationToken stop)
-    {
-        _isReleased = true;
-        _keeper?.End(note, stop);
-    }
+    /// <summary>The name and the last known state of the lock.</summary>
+    public override string ToString() => $"{Name} ({(Claim.HasEnded ? "not held" : "held")})";
 }

@@ -34,7 +34,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
             var (answer, keeper) = Acquire(
                 (client, lease, call) => client.CampaignAsync(Name, KvText.Encode(Value), lease, call),
                 $"The election '{Name}' was not won in time.");
-            WriteObject(new KvCandidacy(Name, Value, answer.Leader, keeper));
+            WriteObject(new KvCandidacy(Used.Client, Name, Value, answer.Leader, keeper));
         });
     }
 }

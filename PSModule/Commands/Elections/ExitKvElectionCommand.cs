@@ -19,8 +19,13 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
     {
         if (ShouldProcess($"election '{candidacy.Name}'", "Resign"))
         {
+            var isLost = Send((_, call) => candidacy.Claim.IsLostAsync(call));
             Send((client, call) => client.ResignAsync(candidacy.Message, call));
-            candidacy.Resign(WriteVerbose, Stop);
+            candidacy.Claim.Release(WriteVerbose, Stop);
+            if (isLost)
+            {
+                WriteWarning($"The leadership of '{candidacy.Name}' was lost before this session resigned.");
+            }
         }
     });
 }

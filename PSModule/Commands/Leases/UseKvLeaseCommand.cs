@@ -41,7 +41,7 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         try
         {
             ScriptScope.Run(this, ScriptBlock!, lease);
-            wasKept = !keeper.IsLost;
+            wasKept = !keeper.IsLost && Send((_, call) => keeper.IsKeptAsync(call));
         }
         finally
         {

@@ -21,11 +21,11 @@ public abstract class LockCommandBase : QueueCommandBase
     {
         if (givenLease > 0)
         {
-            return new KvLock(Name, Acquire(givenLease, LockAsync, Late), givenLease, null);
+            return new KvLock(Used.Client, Name, Acquire(givenLease, LockAsync, Late), givenLease, null);
         }
 
         var (key, keeper) = Acquire(LockAsync, Late);
-        return new KvLock(Name, key, keeper.Lease.Id, keeper);
+        return new KvLock(Used.Client, Name, key, keeper.Lease.Id, keeper);
     }
 
     private Task<LockKey> LockAsync(KvClient client, long lease, KvCall call) => client.LockAsync(Name, lease, call);

@@ -28,9 +28,15 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         {
             if (ShouldProcess($"lock '{held.Name}'", "Release"))
             {
+                var isLost = Send((_, call) => held.Claim.IsLostAsync(call));
+
                 // Remove the key first, so that the next waiting client does not have to wait for the lease.
                 Send((client, call) => client.UnlockAsync(held.RawKey, call));
-                held.Release(WriteVerbose, Stop);
+                held.Claim.Release(WriteVerbose, Stop);
+                if (isLost)
+                {
+                    WriteWarning($"The lock '{held.Name}' was lost before it was released.");
+                }
             }
         });
         ForEach(LockKey, key =>

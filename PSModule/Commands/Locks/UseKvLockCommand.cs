@@ -32,11 +32,11 @@ public sealed class UseKvLockCommand : LockCommandBase
         try
         {
             ScriptScope.Run(this, ScriptBlock!, held);
-            wasHeld = held.IsHeld;
+            wasHeld = Send((_, call) => held.Claim.IsHeldAsync(call));
         }
         finally
         {
-            held.Release(WriteVerbose, Stop);
+            held.Claim.Release(WriteVerbose, Stop);
         }
 
         if (!wasHeld)

@@ -1,0 +1,61 @@
+// The key by which a session holds a lock or leads an election. Any client can delete it, so each check reads it. A watch would
+// report a loss later, and would occupy one of the connections that renewals need.
+
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Client;
+
+/// <param name="client">The connection that acquired the key.</param>
+/// <param name="key">The key.</param>
+/// <param name="revision">A revision at which the key existed. If it was created again later, it is at the end of the queue.</param>
+/// <param name="keeper">Renews the key's lease; null if the user does.</param>
+internal sealed class Claim(KvClient client, byte[] key, long revision, LeaseKeeper? keeper)
+{
+    private volatile bool _isReleased;
+    private volatile bool _isLost;
+
+    /// <summary>Checks the claim for a property, which cannot be asynchronous.</summary>
+    public bool IsHeld => Task.Run(() => IsHeldAsync(new KvCall(client.Options.OperationTimeout, CancellationToken.None))).GetAwaiter().GetResult();
+
+    /// <summary>True if the claim was released, is known to be lost, or can no longer be checked. Sends no request.</summary>
+    public bool HasEnded => _isReleased || _isLost || client.IsClosed || keeper is { IsLost: true };
+
+    public async Task<bool> IsHeldAsync(KvCall call)
+    {
+        if (HasEnded)
+        {
+            return false;
+        }
+
+        try
+        {
+            var found = await client.RangeAsync(new RangeRequest { Key = key, KeysOnly = true }, call).ConfigureAwait(false);
+            if (!found.Kvs.Any(row => row.CreateRevision <= revision))
+            {
+                _isLost = true;
+            }
+
+            return !HasEnded;
+        }
+        catch (Exception failure) when (failure is KvException or ObjectDisposedException)
+        {
+            // A claim outlasts an outage for as long as its last renewal is valid.
+            return failure is KvConnectionException or KvTimeoutException && keeper is not null && !HasEnded;
+        }
+    }
+
+    /// <summary>Returns whether the claim has ended without being released.</summary>
+    public async Task<bool> IsLostAsync(KvCall call) => !_isReleased && !await IsHeldAsync(call).ConfigureAwait(false);
+
+    /// <summary>Revokes the lease if it belongs to the claim, which also deletes the key.</summary>
+    public void Release(Action<string> note, CancellationToken stop)
+    {
+        _isReleased = true;
+        keeper?.End(note, stop);
+    }
+}
