@@ -16,7 +16,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     internal const string ByRange = "Range";
     internal const string ByRow = "InputObject";
 
-    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive.</summary>
+    /// <summary>The keys, with wildcards unless they are piped or -Prefix is given. Case-sensitive.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
@@ -69,6 +69,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
         ByLiteral => LiteralKey!.Select(KeyRange.Single),
         ByPrefix => Key!.Select(KeyRange.Prefix),
         ByKey when IsBlankLine => [],
+        ByKey when IsPiped(nameof(Key)) => Key!.Select(KeyRange.Single),
         ByRange => [KeyRange.Interval(From, To)],
         ByRow => InputObject!.Select(static row => KeyRange.Single(row.RawKey)),
         _ => (Key ?? ["*"]).Select(KeyRange.Pattern),

@@ -201,6 +201,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 public abstract class KvConnectedCommandBase : KvCommandBase
 {
     private KvConnection? _used;
+    private HashSet<string> _typed = [];
 
     /// <summary>The connection to use. By default, that of the runspace.</summary>
     [Parameter]
@@ -217,7 +218,16 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
 
     /// <inheritdoc/>
-    protected override void BeginProcessing() => Use();
+    protected override void BeginProcessing()
+    {
+        _typed = [.. MyInvocation.BoundParameters.Keys];
+        Use();
+    }
+
+    /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may contain any character, so
+    /// they are never patterns.</summary>
+    private protected bool IsPiped(string parameter) =>
+        !_typed.Contains(parameter) && MyInvocation.BoundParameters.TryGetValue(parameter, out var value) && value is not null;
 
     /// <summary>Selects the specified or the default connection for all requests.</summary>
     private protected void Use()

@@ -14,11 +14,12 @@ internal static class NamePatterns
     /// <param name="nameOf">Gets the name of an item.</param>
     /// <param name="name">A name or pattern.</param>
     /// <param name="missing">Called if a name without wildcards has no match.</param>
-    public static List<T> Find<T>(IEnumerable<T> known, Func<T, string> nameOf, string name, Action missing)
+    /// <param name="isLiteral">Whether wildcards are ordinary characters.</param>
+    public static List<T> Find<T>(IEnumerable<T> known, Func<T, string> nameOf, string name, Action missing, bool isLiteral = false)
     {
         var pattern = new WildcardPattern(name, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);
-        var found = known.Where(item => pattern.IsMatch(nameOf(item))).ToList();
-        if (found.Count == 0 && !WildcardPattern.ContainsWildcardCharacters(name))
+        var found = known.Where(item => isLiteral ? name.Equals(nameOf(item), StringComparison.OrdinalIgnoreCase) : pattern.IsMatch(nameOf(item))).ToList();
+        if (found.Count == 0 && (isLiteral || !WildcardPattern.ContainsWildcardCharacters(name)))
         {
             missing();
         }

@@ -10,7 +10,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvRole))]
 public sealed class GetKvRoleCommand : KvConnectedCommandBase
 {
-    /// <summary>The names of the roles, with wildcards. By default, all roles.</summary>
+    /// <summary>The names of the roles, with wildcards unless they are piped. By default, all roles.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -18,7 +18,8 @@ public sealed class GetKvRoleCommand : KvConnectedCommandBase
     public string[] Name { get; set; } = ["*"];
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, pattern => ForEach(NamePatterns.Expand(pattern, All), Read));
+    protected override void ProcessRecord() =>
+        ForEach(Name, name => ForEach(IsPiped(nameof(Name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>
         Send(static (client, call) => client.AuthReadAsync("role/list", EmptyRequest.Instance, call)).Roles;

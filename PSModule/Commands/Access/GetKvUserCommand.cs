@@ -10,7 +10,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvUser))]
 public sealed class GetKvUserCommand : KvConnectedCommandBase
 {
-    /// <summary>The names of the users, with wildcards. By default, all users.</summary>
+    /// <summary>The names of the users, with wildcards unless they are piped. By default, all users.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -18,7 +18,8 @@ public sealed class GetKvUserCommand : KvConnectedCommandBase
     public string[] Name { get; set; } = ["*"];
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Name, pattern => ForEach(NamePatterns.Expand(pattern, All), Read));
+    protected override void ProcessRecord() =>
+        ForEach(Name, name => ForEach(IsPiped(nameof(Name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>
         Send(static (client, call) => client.AuthReadAsync("user/list", EmptyRequest.Instance, call)).Users;

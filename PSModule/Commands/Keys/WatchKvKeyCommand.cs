@@ -25,7 +25,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     private readonly List<KeyRange> _ranges = [];
     private int _emitted;
 
-    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive.</summary>
+    /// <summary>The keys, with wildcards unless they are piped or -Prefix is given. Case-sensitive.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
@@ -94,12 +94,13 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
             ByLiteral => LiteralKey!.Select(KeyRange.Single),
             ByPrefix => Key!.Select(KeyRange.Prefix),
             ByRange => [KeyRange.Interval(From, To)],
+            _ when IsPiped(nameof(Key)) => Key!.Select(KeyRange.Single),
             _ => Key!.Select(KeyRange.Pattern),
         });
         if (ParameterSetName == ByKey)
         {
             // A watch of such a key would never emit anything and give no hint.
-            Key!.Where(static key => KeyRange.Pattern(key).IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
+            Key!.Where(key => IsPiped(nameof(Key)) || KeyRange.Pattern(key).IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
         }
     }
 

@@ -16,9 +16,10 @@ internal static class MemberMatches
     /// <param name="known">The members of the cluster.</param>
     /// <param name="ids">Ids, or null if names are given.</param>
     /// <param name="names">Names, with wildcards.</param>
+    /// <param name="isLiteral">Whether wildcards are ordinary characters.</param>
     /// <param name="report">Called for each id, or name without wildcards, that matches no member.</param>
     public static IEnumerable<KvMember> Find(
-        IReadOnlyCollection<KvMember> known, ulong[]? ids, string[] names, Action<KvException, object> report)
+        IReadOnlyCollection<KvMember> known, ulong[]? ids, string[] names, bool isLiteral, Action<KvException, object> report)
     {
         return ids is not null
             ? ids.SelectMany(id =>
@@ -31,7 +32,7 @@ internal static class MemberMatches
 
                 return found;
             })
-            : names.SelectMany(name => NamePatterns.Find(known, static m => m.Name, name, () => Missing(name)));
+            : names.SelectMany(name => NamePatterns.Find(known, static m => m.Name, name, () => Missing(name), isLiteral));
 
         void Missing(string text) =>
             report(new KvNotFoundException(KvErrorId.MemberNotFound, $"The cluster has no member '{text}'."), text);

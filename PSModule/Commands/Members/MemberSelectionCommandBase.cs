@@ -11,7 +11,7 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
 {
     private KvMember[]? _known;
 
-    /// <summary>The names of the members, with wildcards.</summary>
+    /// <summary>The names of the members, with wildcards unless they are piped.</summary>
     [Parameter(ParameterSetName = "Name", Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -53,6 +53,6 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
             End(failure, Used);
         }
 
-        return MemberMatches.Find(_known, Id, Name ?? [], Report);
+        return MemberMatches.Find(_known, Id, Name ?? [], IsPiped(nameof(Name)), Report);
     }
 }
