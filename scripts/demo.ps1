@@ -11,6 +11,9 @@ if (-not (Get-Command New-KvCluster -ErrorAction SilentlyContinue)) {
 }
 
 if (-not $Path) { $Path = [System.IO.Path]::Combine([System.IO.Path]::GetTempPath(), "kv-demo-$([guid]::NewGuid().ToString('N').Substring(0, 8))") }
+# .NET resolves relative paths against another directory than PowerShell does.
+$Path = $ExecutionContext.SessionState.Path.GetUnresolvedProviderPathFromPSPath($Path)
+if (Get-ChildItem -LiteralPath $Path -Force -ErrorAction Ignore) { throw "$Path is not empty, and the demo would delete it. Specify a new folder." }
 $number = 0
 function Step([string] $Title) {
     $script:number++

@@ -35,7 +35,7 @@ if ($env:OS -ne 'Windows_NT') {
         if ($NoStart) { '--no-start' }
         if ($Uninstall) { '--uninstall' }
     )
-    if ($PSCmdlet.ShouldProcess('kvnode.service', 'Install')) {
+    if ($PSCmdlet.ShouldProcess('kvnode.service', $(if ($Uninstall) { 'Uninstall' } else { 'Install' }))) {
         & (Join-Path $PSScriptRoot 'install-service.sh') @arguments
         if ($LASTEXITCODE -ne 0) { throw "install-service.sh failed with exit code $LASTEXITCODE" }
     }

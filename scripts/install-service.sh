@@ -32,8 +32,8 @@ unit=/etc/systemd/system/kvnode.service
 settings=/etc/kvnode/kvnode.yaml state=/var/lib/kvnode
 
 if [ $uninstall = yes ]; then
-  if live; then systemctl disable --now kvnode.service; fi
-  rm -rf "${root:?}$library" "$root$program" "$root$client" "$root$unit"
+  if live && [ -e $unit ]; then systemctl disable --now kvnode.service; fi
+  rm -rf "$root${library:?}" "$root$program" "$root$client" "$root$unit"
   if [ "$(readlink "$root$etcdctl")" = kvctl ]; then rm "$root$etcdctl"; fi
   if live; then systemctl daemon-reload; fi
   echo "kvnode is uninstalled; $settings and $state are kept"
@@ -64,6 +64,8 @@ if [ -n "$dotnet" ]; then
     chmod 0755 "$root$library.new/$name"
   done
 fi
+# The service has its own user, and the files may have been built with a strict umask.
+chmod -R a+rX "$root$library.new"
 rm -rf "$root$library.old"
 [ ! -e "$root$library" ] || mv "$root$library" "$root$library.old"
 mv "$root$library.new" "$root$library"
@@ -74,7 +76,7 @@ ln -sfn ../lib/kvnode/kvctl "$root$client"
 [ -e "$root$etcdctl" ] || { live && command -v etcdctl >/dev/null; } || ln -sfn kvctl "$root$etcdctl"
 
 if [ -n "$config" ]; then
-  install -m 0640 "$config" "$root$settings"
+  [ "$config" -ef "$root$settings" ] || install -m 0640 "$config" "$root$settings"
 elif [ ! -e "$root$settings" ]; then
   cat >"$root$settings" <<'YAML'
 # A single node that accepts only connections from this machine. Every flag in kvnode --help is a valid key here.

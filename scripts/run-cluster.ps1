@@ -6,7 +6,10 @@ $ErrorActionPreference = 'Stop'
 $root = Split-Path -Parent $PSScriptRoot
 $name = if ($env:OS -eq 'Windows_NT') { 'kvnode.exe' } else { 'kvnode' }
 $node = Join-Path $root "artifacts/kvnode/$name"
-if (-not (Test-Path $node)) { & "$root/scripts/build.ps1" }
+if (-not (Test-Path $node)) {
+    & "$root/scripts/build.ps1"
+    if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
+}
 New-Item -ItemType Directory -Force $Path | Out-Null
 
 function Test-Port([int] $Port) {
@@ -36,7 +39,8 @@ $processes = foreach ($n in @(@(1, $first), @(2, '22'), @(3, '32'))) {
         '--listen-client-urls', $client, '--advertise-client-urls', $client
         '--listen-peer-urls', $peer, '--initial-advertise-peer-urls', $peer
         '--initial-cluster', $cluster, '--initial-cluster-token', $token)
-    $process = Start-Process -FilePath $node -ArgumentList $arguments -PassThru -NoNewWindow
+    # Start-Process joins the arguments without quoting them.
+    $process = Start-Process -FilePath $node -ArgumentList ($arguments | ForEach-Object { "`"$_`"" }) -PassThru -NoNewWindow
     Write-Host "node$($n[0]): pid $($process.Id), clients $client, data $(Join-Path $Path "node$($n[0])")"
     $process
 }

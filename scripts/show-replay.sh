@@ -9,7 +9,8 @@ dir=${1:-$root/artifacts/replay}
 port=${REPLAY_PORT:-24790}
 kvnode=$root/artifacts/kvnode/kvnode
 [ -x "$kvnode" ] || "$root/scripts/build.sh" >&2
-rm -rf "$dir"
+[ $# -gt 0 ] || rm -rf "$dir"
+[ -z "$(ls -A "$dir" 2>/dev/null)" ] || { echo "show-replay.sh: $dir is not empty; specify a new directory" >&2; exit 1; }
 mkdir -p "$dir"
 
 declare -A pid=()

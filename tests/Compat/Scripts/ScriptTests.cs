@@ -1,0 +1,116 @@
+using Harness;
+using Xunit;
+
+namespace Compat.Scripts;
+
+/// <summary>Runs scripts and documented commands as users type them, with the default ports and directories. Each line must
+/// succeed. sandbox.sh defines <c>healthy</c> and <c>documented</c>.</summary>
+public sealed class ScriptTests
+{
+    [Theory]
+    [InlineData("scripts/run-node.sh")]
+    [InlineData("dotnet pwsh scripts/run-node.ps1")]
+    public Task The_quick_start_works(string start) => RunAsync($"""
+        {start} &
+        healthy 2379
+        eval "$(documented README.md 'kvctl put')" | grep hello
+        dotnet pwsh -Command "$(documented README.md Import-Module)" | grep hello
+        curl -fsSL http://127.0.0.1:2379/console http://127.0.0.1:2379/v2/keys >/dev/null
+        test -d default.kv/member
+        """);
+
+    [Fact]
+    public Task Flags_reach_the_node_unchanged() => RunAsync("""
+        ln -sf /bin/echo artifacts/kvnode/kvnode
+        for flags in --one '--a a=http://a:1,b=http://b:1 --b=http://a:1,http://b:1 --c 8GB --d 010 --e=10.0.0.1'; do
+          scripts/run-node.sh $flags | diff - <(echo $flags)
+          dotnet pwsh -Command "./scripts/run-node.ps1 $flags" | diff - <(echo $flags)
+        done
+        """);
+
+    [Theory]
+    [InlineData("scripts/run-cluster.sh", "cluster.kv")]
+    [InlineData("dotnet pwsh scripts/run-cluster.ps1", "cluster.kv")]
+    [InlineData("dotnet pwsh scripts/run-cluster.ps1 'my cluster'", "my cluster")]
+    public Task A_cluster_of_three_starts(string start, string directory) => RunAsync($"""
+        {start} &
+        for port in 2379 22379 32379; do healthy $port; done
+        test -d '{directory}/node3/member'
+        """);
+
+    [Theory]
+    [InlineData("scripts/install-service.sh", "--config", "--uninstall")]
+    [InlineData("dotnet pwsh scripts/install-service.ps1", "-Config", "-Uninstall")]
+    public Task The_service_is_installed_updated_and_uninstalled(string script, string config, string uninstall) => RunAsync($"""
+        umask 077
+        {script}
+        kvctl put greeting hello
+        {script} {config} /etc/kvnode/kvnode.yaml
+        kvctl get greeting | grep hello
+        {script} {uninstall}
+        for gone in /run/kvnode.pid /usr/local/lib/kvnode /etc/systemd/system/kvnode.service; do test ! -e $gone; done
+        test ! -L /usr/local/bin/kvctl
+        ls /etc/kvnode/kvnode.yaml /var/lib/kvnode/data/member
+        {script} {uninstall}
+        """);
+
+    [Fact]
+    public Task The_replay_demo_runs_and_deletes_no_other_files() => RunAsync("""
+        scripts/show-replay.sh | grep 'all with the same result'
+        scripts/show-replay.sh docs && exit 1
+        test -e docs/replay.md
+        """);
+
+    [Fact]
+    public Task The_shell_commands_of_the_manual_work() => RunAsync("""
+        ip address add 10.0.0.1/32 dev lo
+        PATH=$PWD/artifacts/kvnode:$PATH
+        kvnode --data-dir /var/lib/kvnode/data \
+          --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://10.0.0.1:2379 &
+        healthy 2379
+        eval "$(documented docs/api.md /v3/kv/put)" | grep aGVsbG8=
+        eval "$(documented docs/discovery.md /new)" | grep _etcd/registry
+        eval "$(documented docs/discovery.md new-cluster-config.sh)"
+        grep _etcd/registry config/core-03.user-data
+        eval "$(documented docs/etcd-snapshots.md 'snapshot status')"
+        cp backup.db store.db
+        eval "$(documented docs/etcd-snapshots.md 'restore store.db')"
+        ln -s /bin/true deploy.sh
+        eval "$(documented docs/kvctl.md 'kvctl lock')"
+        kvctl() { printf 'secret\nsecret\n' | command kvctl "$@"; }
+        eval "$(documented docs/security.md 'auth enable')"
+        kill $!
+        wait $!
+        eval "$(documented docs/replay.md 'replay /var')"
+        """);
+
+    [Fact]
+    public Task The_PowerShell_commands_of_the_manual_work() => RunAsync("""
+        printf 'Key,Value\napp/color,blue\n' >settings.csv
+        {
+          echo '$ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1'
+          documented docs/powershell.md 'New-KvCluster -Count'
+          echo 'Get-KvNode | Start-KvNode | Wait-KvCluster; Connect-KvCluster'
+          for text in Import-Csv -IfModRevision Invoke-KvTransaction Use-KvLock Export-KvKey -IfAbsent Save-KvSnapshot; do
+            documented docs/powershell.md $text
+          done
+        } >page.ps1
+        dotnet pwsh page.ps1
+        grep blue app.yaml
+        """);
+
+    /// <summary>A function replaces the compiler, whose output PackageTests checks.</summary>
+    [Fact]
+    public Task The_module_is_packaged_and_installed() => RunAsync("""
+        dotnet pwsh -Command '
+          function dotnet { if (-not (Test-Path $args[-1])) { Copy-Item artifacts/Kv $args[-1] -Recurse } }
+          '"$(documented docs/powershell.md package-module.ps1)"
+        ls ~/.local/share/powershell/Modules/Kv/*/Kv.psd1
+        """);
+
+    private static async Task RunAsync(string commands)
+    {
+        var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/Compat/Scripts/sandbox.sh"), commands);
+        Assert.True(result.ExitCode == 0, result.Error + result.Output);
+    }
+}
