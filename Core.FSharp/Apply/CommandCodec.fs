@@ -420,6 +420,20 @@ type CommandCodec private () =
         | CommandTag.Etcd -> EtcdRequest.publishedMember (bytes.Slice IdTagBytes)
         | _ -> 0UL<node>
 
+    /// For bytes that cannot be decoded: true if every release skips them, and false if they may be a command
+    /// of a later release. Clients of etcd members can put invalid requests into the log, so those must not
+    /// stop a member.
+    static member IsSkipped(bytes: ReadOnlyMemory<byte>) : bool =
+        match tagOf bytes with
+        | CommandTag.Etcd
+        | CommandTag.EtcdPassword
+        | CommandTag.EtcdConfChange -> true
+        | _ ->
+            let mutable reader = FieldReader bytes
+            (reader.Fixed64(): uint64) |> ignore
+            CommandFields.read &reader |> ignore
+            reader.IsRefused
+
     /// Returns false if the bytes are not a well-formed command. Keys and values are slices of `bytes`.
     static member TryDecode
         (

@@ -1,5 +1,5 @@
 // The binary format of requests inside commands. Every request starts with a byte of flags. Unused bits must
-// be 0, so that all members whose release does not know a flag refuse the request alike.
+// be 0, so that a member whose release does not know a flag stops instead of ignoring it.
 namespace Kv.Core.Apply
 
 open System
@@ -180,7 +180,7 @@ module internal RequestCodec =
 
     and private readNested (reader: byref<FieldReader>) (depth: int) : TxnRequest =
         if depth > DepthMax then
-            reader.Fail()
+            reader.Refuse()
 
         let guards = readCompares &reader
         let success = readOperations &reader depth

@@ -8,6 +8,17 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.Auth
 
+/// A committed entry that this release cannot decode. Members that can would apply it, so the host must stop.
+[<Sealed>]
+type UnknownCommandException(index: LogIndex) =
+    inherit
+        Exception(
+            "log entry "
+            + string (uint64 index)
+            + " contains a command that this release does not support: upgrade kvnode to the"
+            + " newest release in the cluster, and keep the data directory"
+        )
+
 [<Sealed>]
 type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool) =
     let editor = StoreEditor(start, mayDefer)
@@ -32,8 +43,10 @@ type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool)
                     editor.Apply(command, caller)
 
             report requestId error reply
-        else
+        elif CommandCodec.IsSkipped data then
             report requestId StoreError.Malformed null
+        else
+            raise (UnknownCommandException index)
 
     /// Updates the configuration even if the command in the entry fails, because Raft has already acted on
     /// the entry.
@@ -41,7 +54,7 @@ type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool)
         let mutable change: ConfigurationChange = null
 
         if not (ConfigurationCodec.TryDecode(data, &change)) then
-            report 0UL StoreError.Malformed null
+            raise (UnknownCommandException index)
         else
             match Membership.next configuration change with
             | ValueSome next -> configuration <- next
@@ -91,7 +104,7 @@ type StoreMachine private () =
                     CompareEval.prepare (KeyspaceView space) ahead guard
 
     /// Applies entries, which must follow `AppliedIndex` without a gap. Adds one outcome to `outcomes` for
-    /// each Normal entry with data and for each Configuration entry.
+    /// each Normal entry with data and for each Configuration entry. Raises `UnknownCommandException`.
     static member Apply(state: StoreState, entries: Entry[], outcomes: List<Outcome>) : StoreState =
         if entries.Length = 0 then
             state

@@ -124,6 +124,7 @@ type FieldReader =
     val private stop: int
     val mutable private position: int
     val mutable private failed: bool
+    val mutable private refused: bool
 
     new(memory: ReadOnlyMemory<byte>) =
         let slice = KeySlice.Of memory
@@ -134,9 +135,12 @@ type FieldReader =
             stop = slice.Offset + slice.Length
             position = slice.Offset
             failed = false
+            refused = false
         }
 
     member this.IsFailed = this.failed
+    /// True if the first failure was a call of `Refuse`.
+    member this.IsRefused = this.refused
     /// Position of the next field.
     member this.Position = this.position - this.start
     member this.Left = this.stop - this.position
@@ -147,6 +151,11 @@ type FieldReader =
     member this.Fail() : unit =
         this.failed <- true
         this.position <- this.stop
+
+    /// Fails because of a value that no release accepts, as opposed to one that a later release may define.
+    member this.Refuse() : unit =
+        this.refused <- this.refused || not this.failed
+        this.Fail()
 
     member this.Byte() : byte =
         if this.Left < 1 then

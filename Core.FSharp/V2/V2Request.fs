@@ -100,7 +100,7 @@ module internal V2RequestCodec =
         let previousValue = reader.Bytes()
 
         if not (V2Path.IsCanonical path.Span) then
-            reader.Fail()
+            reader.Refuse()
 
         V2Request(
             operation,

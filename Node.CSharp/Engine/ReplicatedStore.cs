@@ -247,6 +247,13 @@ internal sealed class ReplicatedStore(
             return task;
         }
 
+        // An entry that cannot be decoded would stop every member. A put has no field that could cause this.
+        if (!command.IsPut && !CommandCodec.TryDecode(payload, out _, out _, out _))
+        {
+            proposals.Fail(id, new EtcdException(Grpc.Core.StatusCode.InvalidArgument, "etcdserver: the request contains an unsupported value"));
+            return task;
+        }
+
         mailbox.Propose(new LoopProposal(payload, leaderTerm), runInline);
         return task;
     }

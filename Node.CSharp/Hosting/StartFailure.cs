@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Peers.Discovery;
@@ -23,7 +24,8 @@ internal static class StartFailure
     public static string? Explain(Exception error) =>
         error switch
         {
-            OptionsException or DiscoveryException or CorruptMemberException or StorageException or DataDirectoryException => OneLine(error.Message),
+            OptionsException or DiscoveryException or CorruptMemberException or StorageException or DataDirectoryException
+                or UnknownCommandException => OneLine(error.Message),
             IOException { InnerException: AddressInUseException inner } => OneLine(inner.InnerException?.Message is null
                 ? error.Message
                 : $"{error.Message.TrimEnd('.')} (is another node running?)"),

@@ -265,18 +265,55 @@ let ``transactions nested without end are refused`` () =
     Assert.Equal(ValueNone, decode bytes)
 
 [<Fact>]
-let ``a malformed entry is skipped with an outcome and changes nothing`` () =
+let ``an unknown tag, flag, operation or field is not skipped`` () =
+    let commands = [
+        [| 200uy |]
+        [| 1uy; 8uy; 0uy; 1uy; 97uy; 0uy |]
+        [| 3uy; 0uy; 1uy; 9uy; 0uy; 0uy; 0uy; 0uy |]
+        [| 50uy; 200uy |]
+        [| 4uy; 1uy; 1uy; 7uy |]
+        [| 40uy; 7uy |]
+    ]
+
+    for command in commands do
+        let data = Array.append (Array.zeroCreate 8) command
+
+        Assert.Throws<UnknownCommandException>(fun () ->
+            TestStore().ApplyEntry(Kv.Core.Raft.EntryKind.Normal, data) |> ignore)
+        |> ignore
+
+[<Fact>]
+let ``a request that no release accepts is skipped and changes nothing`` () =
     let store = TestStore()
-    store.Put("a", "1") |> ignore
     let before = store.State
 
-    for data in [ [| 1uy |]; Array.append (BitConverter.GetBytes 55UL) [| 200uy |] ] do
+    let rec nested depth =
+        TxnRequest(
+            [||],
+            (if depth = 0 then
+                 [||]
+             else
+                 [| Operation.Txn(nested (depth - 1)) |]),
+            [||]
+        )
+
+    let grant =
+        AuthChange.RoleGrant("r", Permission(enum<PermissionKind> 9, [| 97uy |], [||]))
+
+    let write = V2Request(V2Operation.Set, ReadOnlyMemory<byte> "a//b"B, 0L)
+
+    let entries = [
+        CommandCodec.Encode(55UL, Command.Txn(nested 70))
+        CommandCodec.Encode(55UL, Command.V2Write write)
+        EtcdEntry.Encode(null, 55UL, Command.Auth grant, Caller.Nobody)
+        EtcdEntry.Encode(null, 55UL, Command.Txn(nested 300), Caller.Nobody)
+    ]
+
+    for data in entries do
         let outcome =
             store.ApplyEntry(Kv.Core.Raft.EntryKind.Normal, data) |> List.exactlyOne
 
-        Assert.Equal(StoreError.Malformed, outcome.Error)
-        Assert.Null outcome.Reply
-        Assert.Equal((if data.Length > 8 then 55UL else 0UL), outcome.RequestId)
+        Assert.Equal(55UL, outcome.RequestId)
 
-    Assert.Equal(before.AppliedIndex + 2UL<index>, store.State.AppliedIndex)
+    Assert.Equal(before.AppliedIndex + 4UL<index>, store.State.AppliedIndex)
     Assert.Equal(before.StateHash(), store.State.StateHash())

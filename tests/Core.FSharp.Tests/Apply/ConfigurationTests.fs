@@ -70,14 +70,10 @@ let ``the configuration follows the log even if the command with it fails`` () =
     Assert.Equal<NodeId[]>([| 7UL<node>; 9UL<node> |], store.State.Configuration.Voters)
 
 [<Fact>]
-let ``a malformed change is skipped with an outcome`` () =
-    let store = TestStore()
-
-    let outcome =
-        store.ApplyEntry(EntryKind.Configuration, [| 200uy; 1uy |]) |> List.exactlyOne
-
-    Assert.Equal(StoreError.Malformed, outcome.Error)
-    Assert.Equal<NodeId[]>([| 7UL<node> |], store.State.Configuration.Voters)
+let ``a change in an unknown format is not skipped`` () =
+    Assert.Throws<UnknownCommandException>(fun () ->
+        TestStore().ApplyEntry(EntryKind.Configuration, [| 200uy; 1uy |]) |> ignore)
+    |> ignore
 
 [<Fact>]
 let ``members start as voters or learners`` () =

@@ -5,7 +5,7 @@ using Kv.Core.Raft;
 
 namespace Fuzz.Parsers;
 
-/// <summary>Commands in log entries. Every member must have the same result for any content, and continue to work.</summary>
+/// <summary>Commands in log entries. Every member must have the same result for any content, unless the command is unknown.</summary>
 internal sealed class CommandTarget() : Target("command")
 {
     public override int QuickInputs => 400;
@@ -25,6 +25,11 @@ internal sealed class CommandTarget() : Target("command")
     public override Answer Run(byte[] input)
     {
         var isCommand = CommandCodec.TryDecode(input, out var requestId, out var command, out var caller);
+        if (!isCommand && !CommandCodec.IsSkipped(input))
+        {
+            return Answer.Refused("unknown");
+        }
+
         var shape = Apply(Samples.Full, input) + Apply(Samples.Open, input);
         if (!isCommand)
         {

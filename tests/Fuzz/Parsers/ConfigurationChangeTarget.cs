@@ -20,13 +20,16 @@ internal sealed class ConfigurationChangeTarget() : Target("configuration-change
     public override Answer Run(byte[] input)
     {
         var state = Samples.Open;
-        var after = StoreMachine.Apply(state, [Samples.EntryAfter(state, EntryKind.Configuration, input)], []);
-        SnapshotTarget.RequireSound(after);
-        if (!ConfigurationCodec.TryDecode(input, out var change))
+        try
         {
-            return Answer.Refused("malformed");
+            SnapshotTarget.RequireSound(StoreMachine.Apply(state, [Samples.EntryAfter(state, EntryKind.Configuration, input)], []));
+        }
+        catch (UnknownCommandException)
+        {
+            return Answer.Refused("unknown");
         }
 
+        OracleException.Require(ConfigurationCodec.TryDecode(input, out var change), "a malformed change was skipped");
         OracleException.Require(input.AsSpan().SequenceEqual(ConfigurationCodec.Encode(change)), "a change has two different encodings");
         return Answer.Accepted($"{change.Operation} {change.Context.Length > 0}");
     }
