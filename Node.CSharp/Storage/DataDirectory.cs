@@ -5,6 +5,9 @@ namespace Kv.Node.Storage;
 
 internal static class DataDirectory
 {
+    /// <summary>Some file systems create this directory at the root of every volume.</summary>
+    public const string LostAndFound = "lost+found";
+
     private const string Member = "member";
 
     /// <summary>etcd's name for the directory of self-signed certificates.</summary>
@@ -25,6 +28,8 @@ internal static class DataDirectory
     /// <summary>The id of the cluster's backup.</summary>
     public static string Backup(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup");
 
+    public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
+
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
     public static string Log(NodeOptions options) =>
@@ -41,7 +46,7 @@ internal static class DataDirectory
 
     /// <summary>Whether a node, or the file system of a mounted volume, created this entry of a data or log directory.</summary>
     public static bool IsPart(string name) =>
-        name is Member or Fixtures or "lost+found" or ".lock"
+        name is Member or Fixtures or LostAndFound or ".lock"
         || name.StartsWith(SalvagedDirectory.KeptName, StringComparison.Ordinal)
         || name.EndsWith(".unfinished", StringComparison.Ordinal)
         || name.EndsWith(WalFormat.Suffix, StringComparison.Ordinal)

@@ -42,9 +42,17 @@ internal static class RestoredDirectory
             return true;
         }
 
-        foreach (var directory in new[] { options.DataDir, options.WalDir }.Where(Directory.Exists))
+        // The directories may be mount points, so they stay. The mark goes last, in case this is interrupted as well.
+        foreach (var entry in ContentOf(options.WalDir).Concat(ContentOf(options.DataDir)).OrderBy(entry => entry.Name == MarkName))
         {
-            Directory.Delete(directory, recursive: true);
+            if (entry is not DirectoryInfo directory)
+            {
+                entry.Delete();
+            }
+            else if (Directory.Exists(directory.FullName))
+            {
+                directory.Delete(recursive: true);
+            }
         }
 
         return false;
@@ -80,6 +88,9 @@ internal static class RestoredDirectory
         disk.SyncDirectory(options.DataDir);
     }
 
-    private static bool IsInUse(string directory) =>
-        File.Exists(directory) || (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any());
+    private static bool IsInUse(string directory) => File.Exists(directory) || ContentOf(directory).Any();
+
+    private static IEnumerable<FileSystemInfo> ContentOf(string directory) => Directory.Exists(directory)
+        ? new DirectoryInfo(directory).EnumerateFileSystemInfos().Where(entry => entry.Name != DataDirectory.LostAndFound)
+        : [];
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Kv.Core.Apply;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Backups;
@@ -73,9 +74,11 @@ internal sealed class BackupSource
     }
 
     /// <summary>Writes the selected state in etcd's file format.</summary>
-    public async Task WriteFileAsync()
+    /// <param name="adjust">Changes the state before it is written.</param>
+    public async Task WriteFileAsync(Func<StoreState, StoreState> adjust)
     {
         var restored = await ReadAsync(File);
+        restored = restored with { State = adjust(restored.State) };
         await using (var file = PrivateFiles.Replace(File))
         {
             foreach (var piece in SnapshotTrailer.Append(EtcdFileWriter.Of(restored.State, CancellationToken.None).Pieces()))

@@ -143,7 +143,7 @@ internal sealed class RestoreCommand
         RequireValidBump();
         if (_backup.File.Length > 0)
         {
-            await _backup.WriteFileAsync();
+            await _backup.WriteFileAsync(state => _bump == 0 ? state : Bumped(state, state.ClusterId, state.Members));
             return;
         }
 
@@ -159,7 +159,7 @@ internal sealed class RestoreCommand
         // Members restored to different points in time must not form a cluster.
         var clusterId = ClusterIdentity.ClusterIdOf([asked.ClusterId, restored.State.ClusterId, restored.State.AppliedIndex]);
         var cluster = asked with { ClusterId = clusterId };
-        var state = restored.State.InNewCluster(clusterId, [.. cluster.Members], _bump);
+        var state = Bumped(restored.State, clusterId, cluster.Members);
         Write(new PhysicalDisk(), options, cluster, state, $"{_backup.From} as of {BackupNames.Text(restored.Second)}");
     }
 
@@ -214,8 +214,11 @@ internal sealed class RestoreCommand
     private EtcdFileImport Read(IDisk disk, string path, TemporaryValues values)
     {
         var import = EtcdFileImport.Read(disk, path, values);
-        return _bump == 0 || import.Bump(_bump)
-            ? import
-            : throw new OptionsException($"invalid value \"{_bump}\" for --bump-revision: the revision would be too large");
+        return _bump == 0 || import.Bump(_bump) ? import : throw BumpTooLarge();
     }
+
+    private StoreState Bumped(StoreState state, ulong clusterId, IReadOnlyList<Member> members) =>
+        _bump <= StateImport.RevisionMax - state.Revision ? state.InNewCluster(clusterId, [.. members], _bump) : throw BumpTooLarge();
+
+    private OptionsException BumpTooLarge() => new($"invalid value \"{_bump}\" for --bump-revision: the revision would be too large");
 }

@@ -19,9 +19,9 @@ public sealed partial class BackupDocsTests : IDisposable
     {
         var page = await File.ReadAllTextAsync(Path.Combine(DocsPage.Repository, "docs/backups.md"));
         var commands = Shell().Matches(page).SelectMany(block => block.Groups[1].Value.Split('\n')).Where(line => line.Length > 0).Select(Adapt).ToArray();
-        var container = string.Join(' ', Argument().Matches(page[page.IndexOf("initContainers", StringComparison.Ordinal)..]).Select(line => line.Groups[1].Value));
+        var container = string.Join(' ', Argument().Matches(page[page.IndexOf("kind: Job", StringComparison.Ordinal)..]).Select(line => line.Groups[1].Value));
         Assert.StartsWith("snapshot restore --from=s3://bucket/kv ", container, StringComparison.Ordinal);
-        var restore = $"kvnode {Adapt(container).Replace("$(POD)", "kv-0", StringComparison.Ordinal)}";
+        var restore = $"kvnode {Adapt(container).Replace("MEMBER", "kv-0", StringComparison.Ordinal)}";
         var encryption = Array.FindIndex(commands, line => line.StartsWith("openssl", StringComparison.Ordinal));
         var script = Path.Combine(_directory, "page.sh");
         await File.WriteAllTextAsync(script, $$"""
@@ -40,7 +40,9 @@ public sealed partial class BackupDocsTests : IDisposable
               time=$(date -u +%FT%TZ)
             }
             {{string.Join('\n', commands[..encryption])}}
-            {{restore}}
+            etcdutl snapshot restore kv.db --data-dir from-file.etcd
+            kvnode snapshot restore kv.db --data-dir from-file.kv | grep 'revision 100000000[0-9],'
+            {{restore}} | grep 'revision 100000000[0-9],'
             {{restore}} | grep 'already has data'
             {{string.Join('\n', commands[encryption..])}}
             """);
