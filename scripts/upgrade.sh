@@ -3,7 +3,7 @@
 # usage: upgrade.sh [COMMIT...]     (default: all releases)
 set -euo pipefail
 cd "$(dirname "$0")/.."
-[ $# -gt 0 ] || set -- 20de083 1f6cdf0
+[ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a
 scripts/fetch-etcd.sh artifacts/etcd34 bookworm
 for commit in "$@"; do
   release=$PWD/artifacts/releases/$commit

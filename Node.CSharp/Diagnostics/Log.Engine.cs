@@ -185,6 +185,15 @@ internal static partial class Log
     [LoggerMessage(210, LogLevel.Error, "{Damage}; starting from the previous snapshot. Nothing is lost, because the log still covers it")]
     public static partial void SnapshotDamaged(this ILogger logger, string damage);
 
+    [LoggerMessage(275, LogLevel.Error, "rejecting member {Member}: it has a different history, because the data of {Replaced} was lost or restored. Each side may hold writes that the other lacks: compare them before you delete any data")]
+    public static partial void OtherHistory(this ILogger logger, string member, string replaced);
+
+    [LoggerMessage(276, LogLevel.Warning, "cannot save the ids of the members' data directories, retrying: {Problem}")]
+    public static partial void RosterNotSaved(this ILogger logger, string problem);
+
+    [LoggerMessage(277, LogLevel.Information, "starting without the initial corruption check: {Reason}")]
+    public static partial void InitialCheckSkipped(this ILogger logger, string reason);
+
     [LoggerMessage(224, LogLevel.Warning, "cannot record the times of revisions for now: {Problem}")]
     public static partial void RevisionTimesNotWritten(this ILogger logger, string problem);
 

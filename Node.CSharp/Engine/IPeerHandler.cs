@@ -11,6 +11,11 @@ internal interface IPeerHandler
     /// the peer.</returns>
     bool ConfirmStarted();
 
+    Roster Roster { get; }
+
+    /// <inheritdoc cref="RosterKeeper.Compare"/>
+    RosterVerdict Compare(ulong peerId, Roster theirs);
+
     StoreState State { get; }
 
     /// <summary>The rules for applying entries to a snapshot received from an etcd member, which does not contain

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Kv.Core.Apply;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Protocol;
 
@@ -36,6 +37,10 @@ internal interface IPeerQuestions
     /// <summary>Requests how far a follower's log is committed.</summary>
     /// <returns>Null if the member did not respond or runs an older release.</returns>
     Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token);
+
+    /// <summary>Sends this member's roster and returns that of the other member, even if they conflict.</summary>
+    /// <returns>Null if the member did not respond or runs an older release.</returns>
+    Task<Roster?> ExchangeRostersAsync(PeerAddress member, Roster own, CancellationToken token);
 
     /// <summary>Requests the value of a row, which is the same on all members.</summary>
     /// <param name="subRevision">Position of the row within its transaction.</param>

@@ -111,7 +111,8 @@ internal sealed class NodeEngine : IAsyncDisposable
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
         storage.Forget();
         _revisions = new RevisionRecorder(storage.RevisionTimes, clock, logger);
-        PeerHandler = new PeerHandler(Context, Store, _mailbox, _members, upgrades, _log, guard);
+        Roster = new RosterKeeper(Context, new RosterFile(storage.Disk, options), storage.Roster, Store, Raft, _log, network, peers);
+        PeerHandler = new PeerHandler(Context, Store, _mailbox, _members, upgrades, _log, guard, Roster);
 
         if (storage.Backup is { } destination)
         {
@@ -153,6 +154,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _housekeeping.Every(5 * HousekeepingInterval, () => _values.Consider(() => Store.State));
         _housekeeping.Every(HousekeepingInterval, () => _applier.Heap.Follow(host.CheckHeap(), _applier.Signal));
         _housekeeping.Every(ValueScrubber.Interval, () => _scrubber.CheckNext(Store.State));
+        _housekeeping.Every(RosterKeeper.RetryInterval, Roster.Check);
         _housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
 
         // A hung disk blocks this timer's thread. Deadlines, leases and health checks must not wait for it.
@@ -215,6 +217,8 @@ internal sealed class NodeEngine : IAsyncDisposable
 
     /// <summary>Records when each revision was the latest on this member.</summary>
     public RevisionTimes RevisionTimes => _revisions.Times;
+
+    public RosterKeeper Roster { get; }
 
     public IPeerHandler PeerHandler { get; }
 
@@ -291,6 +295,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             while (_applier.IsBehind && !Store.IsStopped);
         }
 
+        Roster.Enroll();
         if (_recoveredBytes > RecoveredBytesMax && HeapGuard.IsQuickToCollect(Store.State.MemoryBytes))
         {
             await _values.FinishAsync();
@@ -336,6 +341,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         await _values.FinishAsync();
         await Cleaner.FinishAsync();
         await _scrubber.FinishAsync();
+        await Roster.FinishAsync();
         _storage.Dispose();
         _stopping.Dispose();
     }

@@ -36,6 +36,8 @@ internal sealed partial class NodeStorage
             ? StoreState.CreateJoining(cluster.ClusterId, members)
             : StoreState.Create(cluster.ClusterId, members);
         BootstrapMarker.Create(options, disk);
+        // If only the log and the snapshots were deleted, the directory must not keep its old id.
+        new RosterFile(disk, options).Delete();
         var snapshots = new SnapshotStore(disk, snapshotDirectory, cluster.ClusterId, values);
         snapshots.Save(state);
         var log = WriteAheadLog.Create(disk, logDirectory, identity, wal, host, directoryLock);

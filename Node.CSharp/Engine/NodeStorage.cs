@@ -39,6 +39,8 @@ internal sealed partial class NodeStorage : IDisposable
     /// <summary>The log entries after <see cref="State"/>.</summary>
     public required Entry[] Entries { get; set; }
 
+    public Roster Roster { get; init; } = Roster.Empty;
+
     public required RevisionTimesFile RevisionTimes { get; init; }
 
     /// <summary>Where the cluster is backed up; null for no backup.</summary>
@@ -136,6 +138,7 @@ internal sealed partial class NodeStorage : IDisposable
             }
 
             RefuseOtherCluster(options, recovered, loaded.State);
+            var roster = new RosterFile(disk, options).Read();
             logger.Recovered(
                 recovered.Identity.MemberId.ToString("x"), recovered.Identity.ClusterId.ToString("x"),
                 loaded.State.AppliedIndex, (int)(recovered.LastIndex - loaded.State.AppliedIndex));
@@ -164,6 +167,7 @@ internal sealed partial class NodeStorage : IDisposable
                 ValuesMovedUpTo = loaded.AreValuesInFiles ? state.Revision : 0,
                 HardState = hardState,
                 Entries = entries,
+                Roster = roster,
                 RevisionTimes = OpenTimes(options, disk, logger),
                 Recording = OpenRecording(options, disk),
             };

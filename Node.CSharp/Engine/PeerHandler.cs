@@ -6,7 +6,7 @@ namespace Kv.Node.Engine;
 /// <summary>Passes the messages of other members to the components of the engine.</summary>
 internal sealed class PeerHandler(
     NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdUpgrades upgrades,
-    LogWriter log, PromotionGuard guard) : IPeerHandler
+    LogWriter log, PromotionGuard guard, RosterKeeper roster) : IPeerHandler
 {
     public StoreState State => store.State;
 
@@ -30,8 +30,18 @@ internal sealed class PeerHandler(
         return false;
     }
 
+    public Roster Roster => roster.Current;
+
+    public RosterVerdict Compare(ulong peerId, Roster theirs) => roster.Compare(peerId, theirs);
+
     public void Received(Message message)
     {
+        // The stream may have been opened before the rosters differed.
+        if (roster.IsStranger(message.From))
+        {
+            return;
+        }
+
         guard.Received(message);
         mailbox.PostMessage(message);
     }

@@ -38,6 +38,7 @@ internal sealed class NodeParts : IAsyncDisposable
             MemberId = storage.Identity.MemberId,
             ClusterId = storage.Identity.ClusterId,
             OwnUrls = options.InitialAdvertisePeerUrls,
+            Roster = () => Engine!.Roster.Current,
             LocalAddress = options.PeerLocalAddress,
             Tls = tls.Peers,
             ClientTls = tls.Clients,

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Options;
@@ -143,6 +144,10 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
 
     public Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token) =>
         AskAsync(member, PeerPaths.Position, [], PeerJson.Default.LogPosition, token, HttpMethod.Get);
+
+    /// <summary>The request needs no body, because every request has the roster in a header.</summary>
+    public async Task<Roster?> ExchangeRostersAsync(PeerAddress member, Roster own, CancellationToken token) =>
+        await AskAsync(member, PeerPaths.Roster, [], PeerJson.Default.String, token, HttpMethod.Get) is { } text ? Roster.Parse(text) : null;
 
     public Task<byte[]?> ValueAsync(PeerAddress member, long revision, long subRevision, CancellationToken token)
     {

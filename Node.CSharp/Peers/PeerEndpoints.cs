@@ -29,6 +29,7 @@ internal static class PeerEndpoints
         endpoints.MapPost(PeerPaths.LeaderTransfer, questions.MoveLeaderAsync);
         endpoints.MapPost(PeerPaths.MembershipClaim, questions.ClaimChangeAsync);
         endpoints.MapGet(PeerPaths.Position, questions.PositionAsync);
+        endpoints.MapGet(PeerPaths.Roster, gate.ExchangeRostersAsync);
         endpoints.MapGet(PeerPaths.Value, questions.ValueAsync);
         endpoints.MapGet(PeerPaths.Backup, questions.BackupAsync);
         endpoints.MapGet(PeerPaths.HashKv, http => etcd.IsOpenQuestion(http) ? etcd.HashAsync(http) : questions.HashAsync(http));

@@ -1,3 +1,4 @@
+using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
@@ -6,10 +7,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 namespace Kv.Node.Peers;
 
 /// <summary>Checks the identity of requests between members. The cluster and receiver ids must match, and the sender
-/// must not have been removed. While this member has no data, it also rejects senders that know it as started. Raft
-/// messages are accepted from unknown members, because membership changes reach members at different times, and a new
-/// member must be able to communicate with those that do not know it yet. All other requests require a current
-/// member. Only TLS authenticates the sender (--peer-client-cert-auth).</summary>
+/// must share this member's history and must not have been removed. While this member has no data, it also rejects
+/// senders that know it as started. Raft messages are accepted from unknown members, because membership changes reach
+/// members at different times, and a new member must be able to communicate with those that do not know it yet. All
+/// other requests require a current member. Only TLS authenticates the sender (--peer-client-cert-auth).</summary>
 internal sealed class PeerGate(PeerServerContext context, ILogger logger)
 {
     /// <summary>Serves an upload: checks the sender and passes on its id.</summary>
@@ -27,31 +28,27 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
     /// only.</param>
     public async Task<ulong> AdmitAsync(HttpContext http, bool isOfEtcd = false)
     {
-        var options = context.Options;
         var sender = PeerHeaders.ReadId(http.Request.Headers, PeerHeaders.From);
-        var cluster = PeerHeaders.ReadId(http.Request.Headers, PeerHeaders.ClusterId);
-        var target = PeerHeaders.ReadId(http.Request.Headers, PeerHeaders.To);
-        var (status, reason) =
-            sender == 0 ? (StatusCodes.Status400BadRequest, $"no valid {PeerHeaders.From} header")
-            : cluster != options.ClusterId ? (StatusCodes.Status412PreconditionFailed,
-                Mismatch("cluster", options.ClusterId, cluster))
-            : target != options.MemberId && !(isOfEtcd && target == 0) ? (StatusCodes.Status412PreconditionFailed,
-                Mismatch("member", options.MemberId, target))
-            : sender == options.MemberId ? (StatusCodes.Status412PreconditionFailed,
-                $"member ID mismatch: this member has the sender's id {PeerHeaders.Hex(sender)}")
-            : context.IsRemoved(sender) ? (StatusCodes.Status410Gone,
-                $"member {PeerHeaders.Hex(sender)} has been removed from the cluster")
-            : http.Request.Headers.ContainsKey(PeerHeaders.ToStarted) && !context.Handler.ConfirmStarted()
-                ? (StatusCodes.Status412PreconditionFailed,
-                    $"member {PeerHeaders.Hex(options.MemberId)} has lost its data")
-            : (0, "");
-        if (status == 0)
+        if ((CheckIds(http.Request.Headers, sender, isOfEtcd) ?? CheckHistory(http.Request.Headers, sender)) is not var (status, reason))
         {
             return sender;
         }
 
         await RefuseAsync(http, status, reason);
         return 0;
+    }
+
+    /// <summary>GET /members/roster. Also responds to rejected peers, so that they reach their own verdict.</summary>
+    public Task ExchangeRostersAsync(HttpContext http)
+    {
+        var sender = PeerHeaders.ReadId(http.Request.Headers, PeerHeaders.From);
+        if (CheckIds(http.Request.Headers, sender, isOfEtcd: false) is var (status, reason))
+        {
+            return RefuseAsync(http, status, reason);
+        }
+
+        CompareRosters(http.Request.Headers, sender);
+        return http.Response.WriteAsJsonAsync(context.Handler.Roster.Text, PeerJson.Default.String, cancellationToken: http.RequestAborted);
     }
 
     /// <summary>Like <see cref="AdmitAsync"/>, but accepts only current members.</summary>
@@ -87,6 +84,43 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
 
         BodyLimit.Set(http, null);
     }
+
+    private (int Status, string Reason)? CheckIds(IHeaderDictionary headers, ulong sender, bool isOfEtcd)
+    {
+        var options = context.Options;
+        var cluster = PeerHeaders.ReadId(headers, PeerHeaders.ClusterId);
+        var target = PeerHeaders.ReadId(headers, PeerHeaders.To);
+        return sender == 0 ? (StatusCodes.Status400BadRequest, $"no valid {PeerHeaders.From} header")
+            : cluster != options.ClusterId ? (StatusCodes.Status412PreconditionFailed,
+                Mismatch("cluster", options.ClusterId, cluster))
+            : target != options.MemberId && !(isOfEtcd && target == 0) ? (StatusCodes.Status412PreconditionFailed,
+                Mismatch("member", options.MemberId, target))
+            : sender == options.MemberId ? (StatusCodes.Status412PreconditionFailed,
+                $"member ID mismatch: this member has the sender's id {PeerHeaders.Hex(sender)}")
+            : null;
+    }
+
+    private (int Status, string Reason)? CheckHistory(IHeaderDictionary headers, ulong sender) => CompareRosters(headers, sender) switch
+    {
+        null => (StatusCodes.Status400BadRequest, $"invalid {PeerHeaders.Roster} header"),
+        // A removal in this history does not apply to a member of another one.
+        RosterVerdict.OtherHistory => (StatusCodes.Status412PreconditionFailed,
+            $"members {PeerHeaders.Hex(sender)} and {PeerHeaders.Hex(context.Options.MemberId)} have different histories"),
+        _ when context.IsRemoved(sender) => (StatusCodes.Status410Gone, $"member {PeerHeaders.Hex(sender)} has been removed from the cluster"),
+        RosterVerdict.PeerDataLost => DataLost(sender),
+        RosterVerdict.OwnDataLost => DataLost(context.Options.MemberId),
+        _ when headers.ContainsKey(PeerHeaders.ToStarted) && !context.Handler.ConfirmStarted() => DataLost(context.Options.MemberId),
+        _ => null,
+    };
+
+    /// <returns>Null if the header is malformed.</returns>
+    private RosterVerdict? CompareRosters(IHeaderDictionary headers, ulong sender) =>
+        !headers.TryGetValue(PeerHeaders.Roster, out var text) ? RosterVerdict.Compatible
+        : Roster.Parse(text.ToString()) is { } theirs ? context.Handler.Compare(sender, theirs)
+        : null;
+
+    private static (int Status, string Reason) DataLost(ulong member) =>
+        (StatusCodes.Status412PreconditionFailed, $"member {PeerHeaders.Hex(member)} has lost its data");
 
     private static string Mismatch(string what, ulong own, ulong given) =>
         $"{what} ID mismatch: this is {what} {PeerHeaders.Hex(own)}, the request is for {PeerHeaders.Hex(given)}";

@@ -21,6 +21,9 @@ internal static class PeerHeaders
     /// <summary>Present if the sender knows the receiver as started. Not used by etcd.</summary>
     public const string ToStarted = "X-Raft-To-Started";
 
+    /// <summary>The sender's roster. Not sent by etcd and older releases.</summary>
+    public const string Roster = "X-Raft-Roster";
+
     /// <summary>Present if a Kv member requests one of etcd's streams.</summary>
     public const string Own = "X-Raft-Own";
 
@@ -40,6 +43,11 @@ internal static class PeerHeaders
         request.Headers.TryAddWithoutValidation(From, Hex(options.MemberId));
         request.Headers.TryAddWithoutValidation(To, Hex(target));
         request.Headers.TryAddWithoutValidation(Version, ProductVersion.Etcd);
+        if (options.Roster is { } roster)
+        {
+            request.Headers.TryAddWithoutValidation(Roster, roster().Text);
+        }
+
         if (options.OwnUrls.Count > 0)
         {
             request.Headers.TryAddWithoutValidation(PeerUrls, string.Join(',', options.OwnUrls.Select(url => url.OriginalString)));

@@ -1,4 +1,5 @@
 using System.Net;
+using Kv.Core.Apply;
 using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
 
@@ -13,6 +14,9 @@ internal sealed record PeerOptions
 
     /// <summary>This member's peer URLs, sent to members that do not know them yet.</summary>
     public IReadOnlyList<Uri> OwnUrls { get; init; } = [];
+
+    /// <summary>Returns this member's roster; null while it has no data directory.</summary>
+    public Func<Roster>? Roster { get; init; }
 
     /// <summary>The local address for connections to other members; null to let the system choose.</summary>
     public IPAddress? LocalAddress { get; init; }

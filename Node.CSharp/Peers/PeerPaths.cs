@@ -46,6 +46,9 @@ internal static class PeerPaths
     /// <summary>GET: size and quota of the store. Not supported by releases before 0.3.</summary>
     public const string Room = "/members/room";
 
+    /// <summary>GET: the ids of the members' data directories. Not supported by older releases.</summary>
+    public const string Roster = "/members/roster";
+
     /// <summary>GET: how far the log is committed. Not supported by older releases.</summary>
     public const string Position = "/members/position";
 

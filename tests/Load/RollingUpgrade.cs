@@ -29,6 +29,7 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         await test.RestartAsync(third, old, leader: first, "the old member gets a snapshot from a new one");
         await test.RestartAsync(third, program: null, leader: second, "the last member is upgraded");
         await test.DowngradeAsync(old);
+        await test.WipeMajorityAsync();
         return 0;
     }
 
@@ -74,6 +75,22 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         using var server = await SingleServer.StartAsync(old, directory);
         await CheckValuesAsync(server.Client);
         Console.WriteLine("ok: the old release restores a snapshot of the new one");
+    }
+
+    private async Task WipeMajorityAsync()
+    {
+        var (survivor, wiped) = (cluster.Nodes[0], cluster.Nodes[1..]);
+        await Rosters.WhenSavedAsync(cluster.Nodes);
+        Array.ForEach(cluster.Nodes, node => node.Kill());
+        Array.ForEach(wiped, node => node.Wipe());
+        await Task.WhenAll(wiped.Select(node => node.Start().WhenReadyAsync()));
+        await Rosters.WhenSavedAsync(wiped);
+        await survivor.Start().WhenExitedAsync();
+        Require(survivor.Process!.Log.Contains("different history", StringComparison.Ordinal), "the survivor reports another history");
+        await survivor.Start("--force-new-cluster").WhenReadyAsync();
+        using var client = new Client(survivor.ClientUrl);
+        await CheckValuesAsync(client);
+        Console.WriteLine("ok: an upgraded member rejects a cluster of two wiped members, and keeps its data");
     }
 
     private async Task CheckAsync(Node node, Node leader)

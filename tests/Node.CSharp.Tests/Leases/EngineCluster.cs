@@ -220,6 +220,8 @@ internal sealed class Questions(EngineCluster cluster) : IPeerQuestions
     public Task<StoreRoom?> RoomAsync(PeerAddress member, CancellationToken token) =>
         AskAsync(member, engine => Task.FromResult<StoreRoom?>(engine.Quota.RoomOf(engine.Store.State)), token);
 
+    public Task<Roster?> ExchangeRostersAsync(PeerAddress member, Roster own, CancellationToken token) => Task.FromResult<Roster?>(null);
+
     public Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token) =>
         AskAsync(member, engine => Task.FromResult<LogPosition?>(engine.ReadPosition()), token);
 

@@ -35,6 +35,10 @@ internal sealed class RecordingHandler : IPeerHandler
 
     public EtcdRules? RulesForEtcdState => State.Etcd;
 
+    public Roster Roster => Roster.Empty;
+
+    public RosterVerdict Compare(ulong peerId, Roster theirs) => RosterVerdict.Compatible;
+
     public bool ConfirmStarted() => !IsBlank;
 
     public void Received(Message message) => _messages.Writer.TryWrite(message);

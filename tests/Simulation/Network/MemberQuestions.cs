@@ -1,3 +1,4 @@
+using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Options;
@@ -44,6 +45,20 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
     {
         world.Observers.Statistics.Count("positions requested");
         return (await AskAsync(member, engine => Task.FromResult(engine.ReadPosition()))).Value;
+    }
+
+    public async Task<Roster?> ExchangeRostersAsync(PeerAddress member, Roster own, CancellationToken token)
+    {
+        var sender = self.Engine!.Context.MemberId;
+        return (await AskAsync(member, engine =>
+        {
+            if (engine.Roster.Compare(sender, own) == RosterVerdict.OtherHistory)
+            {
+                world.Observers.Break(new Violation("history", $"{self.Name} is rejected as a member of another history"));
+            }
+
+            return Task.FromResult(engine.Roster.Current);
+        })).Value;
     }
 
     /// <summary>Answers at once, because the caller blocks until then.</summary>
