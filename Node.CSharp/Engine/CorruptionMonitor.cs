@@ -7,9 +7,10 @@ namespace Kv.Node.Engine;
 
 /// <summary>Compares the data of all members at startup, periodically and after compactions. All members apply the
 /// same log, so a difference means a memory or disk error, or a bug. A damaged member gets the CORRUPT alarm and
-/// stops serving data; the others continue.</summary>
+/// stops serving data; the others continue. While the cluster has etcd members, <see cref="EtcdComparison"/> replaces the
+/// checks at startup and after compactions.</summary>
 internal sealed class CorruptionMonitor(
-    NodeContext node, ReplicatedStore store, Leadership leadership, PeerCalls calls, KeySpaceHashes keySpace)
+    NodeContext node, ReplicatedStore store, Leadership leadership, IPeerNetwork network, PeerCalls calls, KeySpaceHashes keySpace)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(30);
 
@@ -25,6 +26,9 @@ internal sealed class CorruptionMonitor(
 
     /// <summary>Number of consecutive comparisons without a response before a warning is logged.</summary>
     private const int UnansweredMax = 3;
+
+    /// <summary>Largest store that is checked at startup by default. A hash costs every member up to 3 µs per row.</summary>
+    private const long InitialRowsMax = 1_000_000;
 
     private long _checkedCompaction;
     private int _unanswered;
@@ -42,12 +46,12 @@ internal sealed class CorruptionMonitor(
     public void CheckCompaction()
     {
         var revision = store.State.CompactRevision;
-        if (revision > Volatile.Read(ref _checkedCompaction))
+        if (revision > Volatile.Read(ref _checkedCompaction) && store.State is { Etcd: null, Members.Count: > 1 })
         {
             Begin(async token =>
             {
                 _tries = _tries.Revision == revision ? (revision, _tries.Count + 1) : (revision, 1);
-                if (await CompareAsync(revision, token) || _tries.Count >= CompactionTriesMax)
+                if (_tries.Count > CompactionTriesMax || await CompareAsync(revision, token))
                 {
                     Volatile.Write(ref _checkedCompaction, revision);
                 }
@@ -56,23 +60,52 @@ internal sealed class CorruptionMonitor(
     }
 
     /// <summary>Checks this member's data against the other members before it starts serving.</summary>
-    /// <exception cref="CorruptMemberException">The majority has different data.</exception>
+    /// <exception cref="CorruptMemberException">The members that responded have no majority for this member's data.</exception>
     public async Task RequireSoundAsync(CancellationToken token)
     {
-        if (!node.Options.InitialCorruptCheck || store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt))
+        var state = store.State;
+        if (node.Options.InitialCorruptCheck is false || state.Etcd is not null || state.Members.Count == 1
+            || state.HasAlarm(node.MemberId, AlarmKind.Corrupt))
         {
             return;
         }
 
-        var revision = store.State.Revision;
-        var hashes = await HashesAsync(revision, token);
-        if (HashVote.Damaged(hashes, hashes.Count).Contains(node.MemberId))
+        if (node.Options.InitialCorruptCheck is null && state.RowCount > InitialRowsMax)
+        {
+            node.Logger.InitialCheckSkipped("a store of this size is checked only with --feature-gates=InitialCorruptCheck=true");
+            return;
+        }
+
+        // An unreachable member must not delay the start, and one that is known to be damaged must not prevent it.
+        var others = Array.FindAll(Others(), member => network.ConnectedFor(member.Id) is not null && !state.HasAlarm(member.Id, AlarmKind.Corrupt));
+        List<(ulong Member, uint Hash)> hashes;
+        try
+        {
+            hashes = await HashesAsync(others, state.Revision, token);
+        }
+        catch (EtcdException compacted)
+        {
+            node.Logger.InitialCheckSkipped(compacted.Message);
+            return;
+        }
+
+        if (hashes.Count == 1)
+        {
+            node.Logger.InitialCheckSkipped("no other member returned a hash of the same revisions");
+        }
+
+        var damaged = HashVote.Damaged(hashes, hashes.Count);
+        if (damaged.Contains(node.MemberId))
         {
             throw new CorruptMemberException(
-                $"found data inconsistency with peers: at revision {revision} this member {node.MemberId:x} has a different hash than "
-                + "the other members; remove it from the cluster, delete its data directory, and add it again");
+                $"found data inconsistency with peers: at revision {state.Revision} this member {node.MemberId:x} has a different hash than "
+                + "the other members; " + (damaged.Count < hashes.Count
+                    ? "remove it from the cluster, delete its data directory, and add it again"
+                    : "no majority shows which data is correct: start all members, or use --feature-gates=InitialCorruptCheck=false to inspect this one"));
         }
     }
+
+    private Member[] Others() => [.. store.State.Members.Where(member => member.Id != node.MemberId)];
 
     private void Begin(Func<CancellationToken, Task> check)
     {
@@ -100,12 +133,12 @@ internal sealed class CorruptionMonitor(
     {
         var begun = node.Clock.GetTimestamp();
         var members = store.State.Members.Count;
-        var hashes = await HashesAsync(revision, token);
+        var hashes = await HashesAsync(Others(), revision, token);
         while (HashVote.NeedsOthers(hashes, members) && node.Clock.GetElapsedTime(begun) < VotePatience)
         {
             await Task.Delay(VotePause, node.Clock, token);
             // Request all hashes again, because a compaction during the pause changes every hash.
-            hashes = await HashesAsync(revision, token);
+            hashes = await HashesAsync(Others(), revision, token);
         }
 
         foreach (var damaged in HashVote.Damaged(hashes, members))
@@ -128,16 +161,19 @@ internal sealed class CorruptionMonitor(
 
     /// <summary>Returns the hashes of all members that can hash the same history, starting with this member. Uses the
     /// requested revision, or a lower one that all members have.</summary>
-    private async Task<List<(ulong Member, uint Hash)>> HashesAsync(long revision, CancellationToken token)
+    private async Task<List<(ulong Member, uint Hash)>> HashesAsync(Member[] others, long revision, CancellationToken token)
     {
-        var answers = await AskAsync(revision, token);
+        // All members compute their hashes at the same time.
+        var asking = AskAsync(others, revision, token);
+        var own = await keySpace.AtAsync(revision, token);
+        var answers = await asking;
         while (answers.Select(answer => answer.Hash?.Revision).Where(other => other > store.State.CompactRevision).Min() is { } lower && lower < revision)
         {
             revision = lower;
-            answers = await AskAsync(revision, token);
+            answers = await AskAsync(others, revision, token);
+            own = await keySpace.AtAsync(revision, token);
         }
 
-        var own = await keySpace.AtAsync(revision, token);
         return
         [
             (node.MemberId, own.Hash),
@@ -147,8 +183,8 @@ internal sealed class CorruptionMonitor(
         ];
     }
 
-    private Task<(ulong Id, KeySpaceHash? Hash)[]> AskAsync(long revision, CancellationToken token) =>
-        Task.WhenAll(store.State.Members.Where(member => member.Id != node.MemberId).Select(
+    private Task<(ulong Id, KeySpaceHash? Hash)[]> AskAsync(Member[] others, long revision, CancellationToken token) =>
+        Task.WhenAll(others.Select(
             async member => (member.Id, Hash: await calls.AskAsync(
                 member, (peers, address, limit) => peers.HashKvAsync(address, revision, limit), token))));
 }

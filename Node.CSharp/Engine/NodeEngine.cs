@@ -102,7 +102,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             Context, Store, Leadership, Raft, _mailbox, _proposals, network, calls, Transfer, quotas, UnansweredChanges);
         var compactionHashes = new CompactionHashes(host.Threads, OnFault);
         Hashes = new KeySpaceHashes(Store, compactionHashes);
-        Corruption = new CorruptionMonitor(Context, Store, Leadership, calls, Hashes);
+        Corruption = new CorruptionMonitor(Context, Store, Leadership, network, calls, Hashes);
         EtcdComparison = new EtcdComparison(Context, Store, Leadership, network, calls, Hashes, Membership) { IsUnproven = IsUnproven };
         var upgrades = new EtcdUpgrades(Context, network, Leadership);
         var mixed = new MixedLeadership(Context, Store, Leadership, Raft, network, Transfer, quotas);

@@ -13,8 +13,8 @@ internal static class FeatureGates
     private static readonly (string Name, string Stage, bool IsOn, string Reason)[] Gates =
     [
         ("StopGRPCServiceOnDefrag", "ALPHA", false, "defragmenting does not block the member, so the service need not stop"),
-        (InitialCorruptCheck, "ALPHA", false, ""),
-        (CompactHashCheck, "ALPHA", false, ""),
+        (InitialCorruptCheck, "ALPHA", true, ""),
+        (CompactHashCheck, "ALPHA", true, ""),
         ("TxnModeWriteWithSharedBuffer", "BETA", true, "reads never wait for writes"),
         ("LeaseCheckpoint", "ALPHA", true, "the remaining time of leases is always replicated"),
         ("LeaseCheckpointPersist", "ALPHA", true, "the remaining time of leases is always stored"),
@@ -27,7 +27,7 @@ internal static class FeatureGates
     public static IEnumerable<(string Name, string Stage, bool IsOn)> Of(NodeOptions options) =>
         Gates.Select(gate => (gate.Name, gate.Stage, gate.Name switch
         {
-            InitialCorruptCheck => options.InitialCorruptCheck,
+            InitialCorruptCheck => options.InitialCorruptCheck ?? gate.IsOn,
             CompactHashCheck => options.CompactHashCheck,
             SetMemberLocalAddr => options.SetMemberLocalAddress,
             _ => gate.IsOn,

@@ -57,7 +57,7 @@ internal static partial class FlagTable
         Boolean("experimental-compact-hash-check-enabled", Storage, "Alias of the feature gate CompactHashCheck, as in etcd before 3.6.",
             (o, v) => o with { CompactHashCheck = v }, o => o.CompactHashCheck),
         Boolean("experimental-initial-corrupt-check", Storage, "Alias of the feature gate InitialCorruptCheck, as in etcd before 3.6.",
-            (o, v) => o with { InitialCorruptCheck = v }, o => o.InitialCorruptCheck),
+            (o, v) => o with { InitialCorruptCheck = v }, o => o.InitialCorruptCheck ?? true),
         Duration("warning-unary-request-duration", Logging, "Log unary calls that take longer than this; 0: never.",
             (o, v) => o with { WarningRequestDuration = v }, o => o.WarningRequestDuration),
         Duration("experimental-warning-unary-request-duration", Logging, "Alias of the flag without experimental-, as in etcd before 3.6.",

@@ -206,14 +206,14 @@ internal sealed record NodeOptions
     /// <summary>Whether to skip syncing writes to disk.</summary>
     public bool UnsafeNoFsync { get; init; }
 
-    /// <summary>Whether to compare data with the other members before serving clients.</summary>
-    public bool InitialCorruptCheck { get; init; }
+    /// <summary>Whether to compare data with the other members before serving clients; null to do so unless the store is large.</summary>
+    public bool? InitialCorruptCheck { get; init; }
 
     /// <summary>Interval for comparing the members' data; 0 for never.</summary>
     public TimeSpan CorruptCheckTime { get; init; }
 
     /// <summary>Whether to compare the members' data after compactions.</summary>
-    public bool CompactHashCheck { get; init; }
+    public bool CompactHashCheck { get; init; } = true;
 
     /// <summary>Interval for checking whether the members can be compared at a new compaction.</summary>
     public TimeSpan CompactHashCheckTime { get; init; } = TimeSpan.FromMinutes(1);

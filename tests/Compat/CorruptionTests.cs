@@ -12,8 +12,8 @@ public sealed class CorruptionTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
-    [InlineData("--corrupt-check-time=500ms")]
-    [InlineData("--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=500ms")]
+    [InlineData("--feature-gates=InitialCorruptCheck=false", "--corrupt-check-time=500ms")]
+    [InlineData("--feature-gates=InitialCorruptCheck=false", "--compact-hash-check-time=500ms")]
     public async Task Only_the_damaged_member_stops_serving(params string[] flags)
     {
         using var cluster = TestCluster.Plan(3, flags);
@@ -78,9 +78,9 @@ public sealed class CorruptionTests : IDisposable
     }
 
     [Fact]
-    public async Task A_damaged_member_does_not_even_start_if_it_is_to_compare_before()
+    public async Task A_damaged_member_does_not_start()
     {
-        using var cluster = TestCluster.Plan(3, "--feature-gates=InitialCorruptCheck=true");
+        using var cluster = TestCluster.Plan(3);
         await RestoreAsync(cluster, damaged: 2);
         var sound = cluster.Nodes.Take(2).Select(node => node.Start()).ToArray();
         foreach (var process in sound)
