@@ -1,5 +1,5 @@
-// Upgrades a cluster of an older release member by member, and goes back through a snapshot. Each member misses so many writes while
-// it is down that it needs a snapshot, so snapshots with large values travel between the releases in both directions.
+// Upgrades a cluster of an older release member by member, and goes back through a snapshot. Members miss so many writes while
+// they are down that they need a snapshot, so snapshots with large values travel between the releases in both directions.
 using System.Globalization;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -25,8 +25,11 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         Array.ForEach(cluster.Nodes, node => node.Program = old);
         await cluster.StartAllAsync();
         await test.RestartAsync(first, program: null, leader: second, "the first member is upgraded and gets a snapshot from an old one");
+        RequireSnapshot(first);
+        await test.RestartAsync(third, old, leader: first, "an old member gets a snapshot from a new one");
+        RequireSnapshot(third);
+        // The store is now so large that members may catch up from the log instead.
         await test.RestartAsync(second, program: null, leader: first, "the second member is upgraded");
-        await test.RestartAsync(third, old, leader: first, "the old member gets a snapshot from a new one");
         await test.RestartAsync(third, program: null, leader: second, "the last member is upgraded");
         await test.DowngradeAsync(old);
         await test.WipeMajorityAsync();
@@ -50,6 +53,9 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         }
     }
 
+    private static void RequireSnapshot(Node node) =>
+        Require(node.Process!.Log.Contains("snapshot received", StringComparison.Ordinal), $"{node.Name} received a snapshot");
+
     private async Task RestartAsync(Node node, string? program, Node leader, string title)
     {
         await EtcdCtl.RunAsync(cluster.Endpoints, "move-leader", await Membership.IdOfAsync(cluster.Endpoints, leader));
@@ -62,7 +68,6 @@ internal sealed class RollingUpgrade(TestCluster cluster)
 
         node.Program = program;
         await node.Start().WhenReadyAsync();
-        Require(node.Process!.Log.Contains("snapshot received", StringComparison.Ordinal), $"{node.Name} received a snapshot");
         await CheckAsync(node, leader);
         Console.WriteLine($"ok: {title}");
     }
