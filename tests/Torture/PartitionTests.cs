@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Torture;
 
+[Collection(nameof(TestHosts))]
 public sealed class PartitionTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-partition-").FullName;
