@@ -63,10 +63,11 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
                 }
 
                 await CheckAsync(file);
-                file.Flush(flushToDisk: true);
+                DiskSync.File(file);
             }
 
             File.Move(part, path, overwrite: true);
+            DiskSync.Name(path);
             return version;
         }
         catch

@@ -97,6 +97,8 @@ internal sealed class RotatingFile : WriteOnlyStream
             source.CopyTo(target);
         }
 
+        DiskSync.File(file + Compressed);
+        DiskSync.Name(file + Compressed);
         File.Delete(file);
     }
 

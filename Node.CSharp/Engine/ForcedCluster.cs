@@ -69,6 +69,6 @@ internal static class ForcedCluster
     {
         log.Append(new PersistBatch(
             0, FSharpValueOption<HardState>.NewValueSome(hardState), entries, null, true, []));
-        log.Flush(true);
+        log.Flush(sync: true);
     }
 }

@@ -57,6 +57,8 @@ internal static class CertificateFactory
     {
         WriteSecret(keyPath, System.Text.Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem() + "\n"));
         File.WriteAllText(certificatePath, certificate.ExportCertificatePem() + "\n");
+        DiskSync.File(certificatePath);
+        DiskSync.Name(certificatePath);
     }
 
     /// <summary>Creates or replaces a file that only its owner can read.</summary>
@@ -65,5 +67,7 @@ internal static class CertificateFactory
     {
         using var file = PrivateFiles.Replace(path);
         file.Write(content);
+        DiskSync.File(file);
+        DiskSync.Name(file.Name);
     }
 }

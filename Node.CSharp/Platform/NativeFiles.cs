@@ -1,6 +1,5 @@
-// Functions of the C library that .NET does not provide: syncing data without unneeded metadata, reserving blocks,
-// syncing directories, reliable file locks, access checks for directories, and details of a file such as its type,
-// links, owner and changes.
+// Functions of the C library that .NET does not provide: reserving blocks, reliable file locks, access checks for
+// directories, and details of a file such as its type, links, owner and changes.
 using System.ComponentModel;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
@@ -18,20 +17,6 @@ internal static partial class NativeFiles
     private const int ModeAt = 28;
     private const int TypeBits = 0xF000;
     private const int Regular = 0x8000;
-
-    /// <summary>fdatasync(2).</summary>
-    /// <exception cref="IOException">The sync failed.</exception>
-    public static void SyncData(SafeFileHandle file)
-    {
-        while (FDataSync(file) != 0)
-        {
-            var error = Marshal.GetLastPInvokeError();
-            if (error != Interrupted)
-            {
-                throw Failure(error);
-            }
-        }
-    }
 
     /// <summary>preadv2(2) with RWF_NOWAIT. Returns false if a part of the data is not in memory or the system does not support the flag.</summary>
     public static unsafe bool TryReadCached(SafeFileHandle file, Span<byte> buffer, long offset)
@@ -104,28 +89,6 @@ internal static partial class NativeFiles
         }
         while (error == Interrupted);
         return error != NoSpace && IsDone(error);
-    }
-
-    /// <summary>fsync(2) for a directory.</summary>
-    /// <exception cref="IOException">The directory cannot be opened or synced.</exception>
-    public static void SyncDirectory(string path)
-    {
-        const int readOnly = 0;
-        var descriptor = OpenPath(path, readOnly);
-        if (descriptor < 0)
-        {
-            throw Failure(Marshal.GetLastPInvokeError());
-        }
-
-        using var directory = new SafeFileHandle(descriptor, ownsHandle: true);
-        while (FSync(directory) != 0)
-        {
-            var error = Marshal.GetLastPInvokeError();
-            if (error != Interrupted)
-            {
-                throw Failure(error);
-            }
-        }
     }
 
     /// <summary>flock(2). Locks a file for this process until it is closed.</summary>
@@ -240,12 +203,6 @@ internal static partial class NativeFiles
         _ => throw Failure(error),
     };
 
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int FDataSync(SafeFileHandle file);
-
-    [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    private static partial int FSync(SafeFileHandle file);
-
     [LibraryImport("libc", EntryPoint = "preadv2")]
     private static unsafe partial nint PReadV2(SafeFileHandle file, Vector* vectors, int count, long offset, int flags);
 
@@ -272,9 +229,6 @@ internal static partial class NativeFiles
 
     [LibraryImport("libc", EntryPoint = "ioctl")]
     private static partial int IOControl(SafeFileHandle file, nuint request, ref long argument);
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int OpenPath(string path, int flags);
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int StatX(SafeFileHandle file, string path, int flags, uint mask, ref byte answer);

@@ -50,10 +50,9 @@ internal sealed class PhysicalDisk(bool syncs = true) : IDisk
 
     public void SyncDirectory(string directory) => Guarded("sync directory", directory, () =>
     {
-        // Windows makes a name durable together with its file and cannot sync directories.
-        if (syncs && !OperatingSystem.IsWindows())
+        if (syncs)
         {
-            NativeFiles.SyncDirectory(directory);
+            DiskSync.Directory(directory);
         }
 
         return true;
@@ -118,10 +117,7 @@ internal sealed class PhysicalDisk(bool syncs = true) : IDisk
 
         CreateWithParents(parent);
         PrivateFiles.CreateDirectory(path);
-        if (!OperatingSystem.IsWindows())
-        {
-            NativeFiles.SyncDirectory(parent);
-        }
+        DiskSync.Directory(parent);
     }
 
     /// <summary>A lock held by another process causes a sharing violation on Windows and EAGAIN elsewhere (11 on

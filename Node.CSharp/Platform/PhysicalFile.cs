@@ -111,14 +111,7 @@ internal sealed class PhysicalFile(string path, SafeFileHandle handle, bool sync
 
         try
         {
-            if (OperatingSystem.IsLinux())
-            {
-                NativeFiles.SyncData(handle);
-            }
-            else
-            {
-                RandomAccess.FlushToDisk(handle);
-            }
+            DiskSync.File(handle);
         }
         catch (Exception cause) when (PhysicalDisk.IsFailure(cause))
         {

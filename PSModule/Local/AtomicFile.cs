@@ -6,6 +6,7 @@ using System.IO;
 using System.Management.Automation;
 using System.Runtime.InteropServices;
 using System.Text;
+using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Microsoft.Win32.SafeHandles;
 
@@ -43,11 +44,6 @@ internal static class AtomicFile
             {
                 CreatePrivate(part);
                 var result = write(part);
-                using (var file = new FileStream(part, FileMode.Open, FileAccess.Write))
-                {
-                    file.Flush(flushToDisk: true);
-                }
-
                 Place(part, path);
                 return result;
             }
@@ -80,6 +76,7 @@ internal static class AtomicFile
 
     private static void Place(string part, string path)
     {
+        DiskSync.File(part);
         if (File.Exists(path))
         {
             File.Replace(part, path, null);
@@ -88,6 +85,8 @@ internal static class AtomicFile
         {
             File.Move(part, path);
         }
+
+        DiskSync.Name(path);
     }
 
     /// <summary>Creates a file that only its owner can open from the start: it may contain values and password hashes.</summary>

@@ -86,7 +86,8 @@ internal sealed class BackupSource
                 await file.WriteAsync(piece);
             }
 
-            file.Flush(flushToDisk: true);
+            DiskSync.File(file);
+            DiskSync.Name(file.Name);
         }
 
         System.Console.Out.WriteLine(string.Create(

@@ -114,24 +114,30 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         var path = PathOf(name);
         var folder = Path.GetDirectoryName(path)!;
         var part = Path.Combine(folder, PartPrefix + Guid.NewGuid().ToString("N"));
+        var isRenamed = false;
         try
         {
             RequireOwner(name);
+            var root = NearestExisting(directory);
             PrivateFiles.CreateDirectory(folder);
             await using (var file = PrivateFiles.Open(part, FileMode.CreateNew, FileAccess.Write, FileShare.None))
             {
                 await file.WriteAsync(content, token);
-                file.Flush(flushToDisk: true);
+                DiskSync.File(file);
             }
 
             RequireOwner(name);
-            if (!replaces && File.Exists(path))
+            var exists = File.Exists(path);
+            if (!replaces && exists)
             {
                 File.Delete(part);
                 return false;
             }
 
             File.Move(part, path, overwrite: replaces);
+            isRenamed = true;
+            // Other members may already rely on the owner. The next file syncs its directory again.
+            SyncNames(path, root, deletesOnFailure: !exists && name != BackupNames.Owner);
             return true;
         }
         catch (Exception failure) when (IsFailure(failure) || failure is OperationCanceledException)
@@ -142,7 +148,28 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 throw;
             }
 
-            return !replaces && File.Exists(path) ? false : throw Failure("write", name, failure);
+            return !replaces && !isRenamed && File.Exists(path) ? false : throw Failure("write", name, failure);
+        }
+    }
+
+    private static string NearestExisting(string path) =>
+        !Directory.Exists(path) && Path.GetDirectoryName(path) is { } parent ? NearestExisting(parent) : path;
+
+    /// <summary>Syncs the name of a file, and those of its folders below a root.</summary>
+    /// <param name="deletesOnFailure">Otherwise the next upload would find the file and treat it as durable.</param>
+    private static void SyncNames(string path, string root, bool deletesOnFailure)
+    {
+        try
+        {
+            for (var entry = path; entry.Length > root.Length; entry = Path.GetDirectoryName(entry)!)
+            {
+                DiskSync.Name(entry);
+            }
+        }
+        catch (IOException) when (deletesOnFailure)
+        {
+            TryDelete(path);
+            throw;
         }
     }
 

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
+using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
@@ -255,6 +256,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             if (aside is not null && !Directory.Exists(directory))
             {
                 Directory.Move(aside, directory);
+                DiskSync.Name(directory);
             }
         }
     }

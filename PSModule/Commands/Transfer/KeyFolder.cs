@@ -7,6 +7,7 @@ using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Text;
+using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 
@@ -45,6 +46,7 @@ internal static class KeyFolder
                 WriteFile(FileOf(part, row.Key, separator), row.Key, row.Value);
                 return count + 1;
             });
+            Sync(part);
             Place(new DirectoryInfo(part), folder);
             return count;
         }
@@ -141,20 +143,38 @@ internal static class KeyFolder
         File.WriteAllBytes(path, file);
     }
 
+    /// <summary>Makes everything in a folder durable. Syncing one name also syncs the others next to it.</summary>
+    private static void Sync(string folder)
+    {
+        Array.ForEach(Directory.GetFiles(folder), DiskSync.File);
+        Array.ForEach(Directory.GetDirectories(folder), Sync);
+        if (Directory.EnumerateFileSystemEntries(folder).FirstOrDefault() is { } entry)
+        {
+            DiskSync.Name(entry);
+        }
+    }
+
     /// <summary>Moves a folder to its destination, or merges its files into an existing folder.</summary>
     private static void Place(DirectoryInfo part, string folder)
     {
         if (!Directory.Exists(folder))
         {
             part.MoveTo(folder);
+            DiskSync.Name(folder);
             return;
         }
 
+        string? place = null;
         foreach (var file in part.EnumerateFiles())
         {
-            var place = Path.Combine(folder, file.Name);
+            place = Path.Combine(folder, file.Name);
             File.Delete(place);
             file.MoveTo(place);
+        }
+
+        if (place is not null)
+        {
+            DiskSync.Name(place);
         }
 
         foreach (var inner in part.EnumerateDirectories())
