@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Kv.Core.Apply;
+using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Peers;
@@ -15,6 +16,7 @@ internal sealed class ClusterFigures(
     private const int AskEvery = 1_000;
 
     private readonly ConcurrentDictionary<ulong, Known> _others = new();
+    private readonly FaultBarrier _barrier = node.NewBarrier("console");
 
     /// <summary>Returns the cluster as this member currently sees it.</summary>
     /// <param name="since">Include only rows after this second.</param>
@@ -84,6 +86,10 @@ internal sealed class ClusterFigures(
                 // useful.
                 known.Figures = null;
             }
+        }
+        catch (Exception fault)
+        {
+            _barrier.Report(fault);
         }
         finally
         {

@@ -32,7 +32,8 @@ internal sealed class NodeFigures : IAsyncDisposable
         _health = health;
         (_node, _store, _loop, _leadership, _metrics, _clock) = (node, store, loop, leadership, node.Metrics, clock);
         (_writes, _reads) = (_metrics.Writes.Read(), _metrics.Reads.Read());
-        _timer = clock.CreateTimer(static figures => ((NodeFigures)figures!).AddRow(), this, Interval, Interval);
+        var barrier = node.NewBarrier("console");
+        _timer = clock.CreateTimer(_ => barrier.Run(AddRow), null, Interval, Interval);
     }
 
     /// <summary>Returns the current statistics, with the rows after a second.</summary>

@@ -200,6 +200,9 @@ internal static partial class Log
     [LoggerMessage(225, LogLevel.Warning, "{Damage}")]
     public static partial void RevisionTimesDamaged(this ILogger logger, string damage);
 
+    [LoggerMessage(285, LogLevel.Error, "{Component} failed; the node keeps running and tries again: {Reason}")]
+    public static partial void AuxiliaryFailed(this ILogger logger, string component, string reason, Exception fault);
+
     [LoggerMessage(226, LogLevel.Warning, "the recorder cannot write, so `kvnode replay` will not cover this period; the node keeps running: {Problem}")]
     public static partial void RecorderNotWritten(this ILogger logger, string problem);
 

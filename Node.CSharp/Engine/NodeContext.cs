@@ -32,6 +32,8 @@ internal sealed record NodeContext(
     /// timeout.</summary>
     public BoundedToken BoundedBy(CallToken token) => new(Clock, RequestTimeout, token, Stopping);
 
+    public FaultBarrier NewBarrier(string component) => new(component, Metrics, Clock, Logger);
+
     /// <summary>Starts work in the background. The node stops if it fails.</summary>
     public Task RunInBackground(Action work) => RunInBackground(() =>
     {

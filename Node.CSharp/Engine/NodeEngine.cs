@@ -55,8 +55,10 @@ internal sealed class NodeEngine : IAsyncDisposable
         var (identity, clock) = (storage.Identity, host.Clock);
         Context = new NodeContext(identity.MemberId, identity.ClusterId, options, host, metrics, logger, OnFault, _stopping.Token)
         {
-            AppendTimes = storage.Backup is null ? null : new AppendTimes(clock),
-            Recorder = storage.Recording is { } files ? new Recorder(files, RecordingIdentityOf(identity, options, clock), clock, logger) : null,
+            AppendTimes = storage.Backup is null ? null : new AppendTimes(clock, new FaultBarrier("backup", metrics, clock, logger)),
+            Recorder = storage.Recording is { } files
+                ? new Recorder(files, RecordingIdentityOf(identity, options, clock), clock, logger, new FaultBarrier("recorder", metrics, clock, logger))
+                : null,
         };
 
         _proposals = new ProposalTable(host, Context.RequestTimeout);
@@ -245,7 +247,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         {
             _recorderThread = Context.Host.Threads.Serve("recorder", Context.Recorder.Writer, Context.Logger.RecorderFailed);
             // Unwritten records are lost if the process is killed.
-            _housekeeping.Every(HousekeepingInterval, Context.Recorder.Writer.Wake);
+            _housekeeping.Every(HousekeepingInterval, Context.Recorder.WakeWriter);
         }
 
         foreach (var (name, work) in new (string, IWork)[] { ("raft", Raft), ("wal", _log), ("apply", _applier) })

@@ -156,9 +156,13 @@ internal sealed class ReplicatedStore(
 
     private static async ValueTask<T> TracedAsync<T>(Activity part, ValueTask<T> work)
     {
-        using (part)
+        try
         {
             return await work;
+        }
+        finally
+        {
+            Tracing.End(part);
         }
     }
 

@@ -78,8 +78,8 @@ internal static class NodeHost
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completions);
-        using var tracing = Tracing.Start(options);
         var metrics = NodeMetrics.OfProcess();
+        using var tracing = Tracing.Start(options, metrics, logger);
         EtcdDirectory.Refuse(new PhysicalDisk(), options);
         foreach (var line in DirectoryPermissions.Restrict(options))
         {

@@ -1,12 +1,13 @@
 using System.Collections.Concurrent;
 using Kv.Core;
 using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
 
 namespace Kv.Node.Recording;
 
 /// <summary>Records every input of the Raft loop and its result, as a few bytes in a ring buffer that another thread writes to
 /// the disk. Recording a step neither blocks nor allocates. If the writer is too slow, steps are dropped and counted, and the
-/// recording resumes with the next checkpoint that fits.</summary>
+/// recording resumes with the next checkpoint that fits. No method throws: a failure also leaves a gap.</summary>
 internal sealed class Recorder : IDisposable
 {
     private const int RingBytes = 1 << 20;
@@ -36,7 +37,9 @@ internal sealed class Recorder : IDisposable
     private readonly ConcurrentQueue<Note> _notes = new();
     private readonly FieldWriter _record = new(4_096);
     private readonly RecordingFiles _files;
+    private readonly FaultBarrier _barrier;
     private readonly long _start;
+    private long? _failedAt;
     private Note? _members;
     private ulong _step;
     private ulong _lost;
@@ -48,11 +51,11 @@ internal sealed class Recorder : IDisposable
     private long _wallStart;
     private long _wallStartAt;
 
-    public Recorder(RecordingFiles files, RecordingIdentity identity, TimeProvider clock, ILogger logger)
+    public Recorder(RecordingFiles files, RecordingIdentity identity, TimeProvider clock, ILogger logger, FaultBarrier barrier)
     {
-        (_files, _clock) = (files, clock);
+        (_files, _clock, _barrier) = (files, clock, barrier);
         _start = clock.GetTimestamp();
-        Writer = new RecordingWriter(_ring, _states, files, identity, clock, logger);
+        Writer = new RecordingWriter(_ring, _states, files, identity, clock, logger, barrier);
     }
 
     /// <summary>Writes the records on another thread.</summary>
@@ -62,38 +65,55 @@ internal sealed class Recorder : IDisposable
     /// <param name="state">The state before the first step of the iteration.</param>
     public void BeginIteration(RaftState state)
     {
-        if (!_isOpen || _segmentBytes >= _files.SegmentBytes || Writer.TakeCheckpointRequest())
+        try
         {
-            PutCheckpoint(state);
-        }
-        else if (_last - _clockCheckedAt >= ClockCheckMicroseconds)
-        {
-            CheckWallClock();
-        }
+            if (!_isOpen || _segmentBytes >= _files.SegmentBytes || Writer.TakeCheckpointRequest())
+            {
+                PutCheckpoint(state);
+            }
+            else if (_last - _clockCheckedAt >= ClockCheckMicroseconds)
+            {
+                CheckWallClock();
+            }
 
-        PutNotes();
+            PutNotes();
+        }
+        catch (Exception fault)
+        {
+            // The next note may be the cause.
+            _notes.TryDequeue(out _);
+            Suspend(fault);
+        }
     }
 
     /// <param name="state">The state after the step.</param>
     /// <param name="output">The output, before it is processed.</param>
     public void Stepped(Input input, RaftState state, StepOutput output)
     {
-        _step++;
-        if (_isOpen)
+        try
         {
-            Start(RecordKind.Step);
-            _record.Fixed32(Fingerprint.Of(state, output));
-            RecordingCodec.WriteInput(input, _record);
-            Put();
+            _step++;
+            if (_isOpen)
+            {
+                Start(RecordKind.Step);
+                _record.Fixed32(Fingerprint.Of(state, output));
+                RecordingCodec.WriteInput(input, _record);
+                Put();
+            }
+            else
+            {
+                _lost++;
+            }
         }
-        else
+        catch (Exception fault)
         {
             _lost++;
+            Suspend(fault);
         }
     }
 
     /// <summary>Records a step that failed.</summary>
-    public void Failed(Input input, Exception fault)
+    public void Failed(Input input, Exception fault) => _barrier.Run(() =>
     {
         _step++;
         if (_isOpen)
@@ -104,23 +124,32 @@ internal sealed class Recorder : IDisposable
             Put();
             Writer.Signal.Set();
         }
-    }
+    });
 
     /// <summary>Records an event of the host. Thread-safe.</summary>
     public void Note(NoteKind kind, string text = "", params ulong[] numbers) =>
-        _notes.Enqueue(new Note(WallClock(), kind, numbers, text));
+        _barrier.Run(() => _notes.Enqueue(new Note(WallClock(), kind, numbers, text)));
+
+    /// <inheritdoc cref="RecordingWriter.Wake"/>
+    public void WakeWriter() => _barrier.Run(Writer.Wake);
 
     /// <summary>Records the last events after the loop has ended.</summary>
-    public void Finish()
+    public void Finish() => _barrier.Run(() =>
     {
         PutNotes();
         Writer.Signal.Set();
-    }
+    });
 
-    public void Dispose()
+    public void Dispose() => _barrier.Run(() =>
     {
         Writer.Dispose();
         _files.Dispose();
+    });
+
+    private void Suspend(Exception fault)
+    {
+        (_isOpen, _failedAt) = (false, _clock.GetTimestamp());
+        _barrier.Report(fault);
     }
 
     /// <summary>Starts a record that contains a time.</summary>
@@ -180,6 +209,12 @@ internal sealed class Recorder : IDisposable
     /// <summary>Records a checkpoint, unless the state is too large or there is too little space for further records.</summary>
     private void PutCheckpoint(RaftState state)
     {
+        // A failure at every step would otherwise replace the whole recording with checkpoints.
+        if (_failedAt is { } failedAt && _clock.GetElapsedTime(failedAt) < RecordingWriter.RetryPause)
+        {
+            return;
+        }
+
         var status = state.Status;
         if (status.LastIndex + 1 - status.FirstIndex > CheckpointEntriesMax || _ring.Waiting > _ring.Capacity / 2)
         {

@@ -8,12 +8,12 @@ using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Recording;
 
-/// <summary>Writes the records of the ring buffer to the disk, on a thread of its own. If the disk fails, a part of the
+/// <summary>Writes the records of the ring buffer to the disk, on a thread of its own. After a failure, a part of the
 /// recording is missing, but the node keeps running.</summary>
 internal sealed class RecordingWriter : IWork, IDisposable
 {
-    /// <summary>Delay after a failed write.</summary>
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
+    /// <summary>Delay after a failure.</summary>
+    public static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
     private readonly RecordRing _ring;
     private readonly ConcurrentQueue<RaftState> _states;
@@ -21,6 +21,7 @@ internal sealed class RecordingWriter : IWork, IDisposable
     private readonly RecordingIdentity _identity;
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
+    private readonly FaultBarrier _barrier;
     private readonly byte[] _taken;
     private readonly FieldWriter _record = new(4_096);
     private readonly FieldWriter _block = new(4_096);
@@ -31,9 +32,9 @@ internal sealed class RecordingWriter : IWork, IDisposable
 
     public RecordingWriter(
         RecordRing ring, ConcurrentQueue<RaftState> states, RecordingFiles files, RecordingIdentity identity,
-        TimeProvider clock, ILogger logger)
+        TimeProvider clock, ILogger logger, FaultBarrier barrier)
     {
-        (_ring, _states, _files, _identity, _clock, _logger) = (ring, states, files, identity, clock, logger);
+        (_ring, _states, _files, _identity, _clock, _logger, _barrier) = (ring, states, files, identity, clock, logger, barrier);
         // The header of a block is placed before its records, overwriting records that have already been written.
         _taken = new byte[RecordingFormat.BlockHeaderBytes + ring.Capacity];
     }
@@ -107,25 +108,46 @@ internal sealed class RecordingWriter : IWork, IDisposable
             return;
         }
 
-        if (!_isOpen)
+        if (!_isOpen && !_hasFailed)
         {
-            // There is no checkpoint yet, because the state is too large or the disk has failed.
-            if (_hasFailed)
-            {
-                return;
-            }
-
+            // There is no checkpoint yet, because the state is too large.
             Begin([]);
         }
 
-        var block = _taken.AsSpan(start - RecordingFormat.BlockHeaderBytes, end - start + RecordingFormat.BlockHeaderBytes);
-        Seal(block);
-        TryAppend(block);
+        if (_isOpen)
+        {
+            TryAppend(_taken.AsSpan(start - RecordingFormat.BlockHeaderBytes, end - start + RecordingFormat.BlockHeaderBytes));
+        }
     }
 
     /// <summary>Starts a segment.</summary>
     /// <param name="checkpoint">The record of the checkpoint without the state; empty if there is none.</param>
     private void Begin(ReadOnlySpan<byte> checkpoint)
+    {
+        // Take the state first, so that later checkpoints still get their own after a failure.
+        var state = checkpoint.Length > 0 && _states.TryDequeue(out var next) ? next : null;
+        try
+        {
+            EncodeStart(checkpoint, state);
+            _files.Begin();
+            _isOpen = true;
+        }
+        catch (Exception failure)
+        {
+            Fail(failure);
+            return;
+        }
+
+        if (_hasFailed)
+        {
+            _hasFailed = false;
+            _logger.RecorderGoesOn(_files.Directory);
+        }
+
+        TryAppend(_block.Memory.Span);
+    }
+
+    private void EncodeStart(ReadOnlySpan<byte> checkpoint, RaftState? state)
     {
         _block.Clear();
         _block.Raw(stackalloc byte[RecordingFormat.BlockHeaderBytes]);
@@ -139,32 +161,11 @@ internal sealed class RecordingWriter : IWork, IDisposable
         _block.Bytes(_record.Written);
         if (checkpoint.Length > 0)
         {
-            _states.TryDequeue(out var state);
             _record.Clear();
             _record.Raw(checkpoint);
             RecordingCodec.WriteState(state!, _record);
             _block.Bytes(_record.Written);
         }
-
-        try
-        {
-            _files.Begin();
-            _isOpen = true;
-            if (_hasFailed)
-            {
-                _hasFailed = false;
-                _logger.RecorderGoesOn(_files.Directory);
-            }
-        }
-        catch (DiskFailureException failure)
-        {
-            Fail(failure);
-            return;
-        }
-
-        var block = _block.Memory.Span;
-        Seal(block);
-        TryAppend(block);
     }
 
     private static void Seal(Span<byte> block)
@@ -175,22 +176,32 @@ internal sealed class RecordingWriter : IWork, IDisposable
         BinaryPrimitives.WriteUInt32LittleEndian(block[4..], crc);
     }
 
-    private void TryAppend(ReadOnlySpan<byte> block)
+    private void TryAppend(Span<byte> block)
     {
         try
         {
+            Seal(block);
             _files.Append(block);
         }
-        catch (DiskFailureException failure)
+        catch (Exception failure)
         {
             Fail(failure);
         }
     }
 
     /// <summary>Closes the segment. The recording resumes later in a new one.</summary>
-    private void Fail(DiskFailureException failure)
+    private void Fail(Exception failure)
     {
-        _files.Close();
+        if (failure is DiskFailureException)
+        {
+            _barrier.Count();
+        }
+        else
+        {
+            _barrier.Report(failure);
+        }
+
+        _barrier.Run(_files.Close);
         (_isOpen, _failedAt) = (false, _clock.GetTimestamp());
         if (!_hasFailed)
         {

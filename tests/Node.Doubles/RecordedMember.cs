@@ -1,5 +1,6 @@
 // One member's Raft state machine and recorder, both driven by a test.
 using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
 using Kv.Node.Recording;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -9,6 +10,8 @@ namespace Kv.Node.Doubles;
 internal sealed class RecordedMember : IDisposable
 {
     public const string Directory = "/data/member/recorder";
+
+    private static readonly NodeMetrics Metrics = new();
 
     private readonly StepOutput _output = new();
     private readonly Effects _effects = new();
@@ -24,8 +27,9 @@ internal sealed class RecordedMember : IDisposable
         State = RaftMachine.Restore(
             new RaftOptions(1, 10, 1, 5), default, new SnapshotMark(0, 0, Configuration.OfVoters(voters ?? [1])), []);
         var identity = new RecordingIdentity(1, 77, (ulong)Random.Shared.NextInt64(), 100, RecordingIdentity.ThisRelease);
+        logger ??= NullLogger.Instance;
         Recorder = new Recorder(
-            new RecordingFiles(Disk, Directory, bytesMax), identity, Clock, logger ?? NullLogger.Instance);
+            new RecordingFiles(Disk, Directory, bytesMax), identity, Clock, logger, new FaultBarrier("recorder", Metrics, Clock, logger));
     }
 
     public FaultDisk Disk { get; }

@@ -1,4 +1,5 @@
 using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
 using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Engine.Backups;
@@ -7,7 +8,7 @@ namespace Kv.Node.Engine.Backups;
 /// <remarks>The leader notes the time after a write has arrived and before it is acknowledged. So a state with all
 /// entries before a second contains every write that was acknowledged by then, and none that started later. Followers
 /// receive entries later, and use the leader's times if they can get them.</remarks>
-internal sealed class AppendTimes(TimeProvider clock)
+internal sealed class AppendTimes(TimeProvider clock, FaultBarrier barrier)
 {
     /// <summary>More than a day with writes in every second.</summary>
     private const int MarksMax = 100_000;
@@ -17,6 +18,18 @@ internal sealed class AppendTimes(TimeProvider clock)
 
     /// <summary>Notes the time of new entries. Called by the Raft loop.</summary>
     public void Note(Entry[] entries, bool isLeader)
+    {
+        try
+        {
+            Add(entries, isLeader);
+        }
+        catch (Exception fault)
+        {
+            barrier.Report(fault);
+        }
+    }
+
+    private void Add(Entry[] entries, bool isLeader)
     {
         if (entries.Length == 0)
         {

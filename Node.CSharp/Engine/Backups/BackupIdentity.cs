@@ -30,19 +30,29 @@ internal sealed class BackupIdentity
     public BackupIdentity(ulong clusterId, IDisk disk, string path, AppliedLog log)
     {
         (_cluster, _disk, _path, _log) = (clusterId.ToString("x", CultureInfo.InvariantCulture), disk, path, log);
-        if (disk.Exists(path))
-        {
-            using var file = disk.OpenRead(path);
-            Span<byte> text = stackalloc byte[BytesMax];
-            Backup = Encoding.ASCII.GetString(text[..file.Read(text, 0)]);
-        }
     }
+
+    /// <summary>False until <see cref="Load"/> has succeeded.</summary>
+    public bool IsLoaded { get; private set; }
 
     /// <summary>The name of the cluster's backup; empty if unknown.</summary>
     public string Backup { get; private set; } = "";
 
     /// <summary>This cluster as the owner of its backup; null if it is not known to have one.</summary>
     public BackupOwner? Owner => Backup.Length > 0 ? new BackupOwner(_cluster, Backup) : null;
+
+    /// <summary>Reads the name from the disk, unless that has already succeeded.</summary>
+    public void Load()
+    {
+        if (!IsLoaded && _disk.Exists(_path))
+        {
+            using var file = _disk.OpenRead(_path);
+            Span<byte> text = stackalloc byte[BytesMax];
+            Backup = Encoding.ASCII.GetString(text[..file.Read(text, 0)]);
+        }
+
+        IsLoaded = true;
+    }
 
     /// <summary>Returns this cluster as the owner of a new backup; null if its log has no suitable entry yet.</summary>
     public BackupOwner? NewOwner(StoreState state)

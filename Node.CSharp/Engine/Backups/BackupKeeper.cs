@@ -54,6 +54,7 @@ internal sealed class BackupKeeper
     private readonly AppliedLog _log;
     private readonly BackupIdentity _identity;
     private readonly BackupWriter _writer;
+    private readonly FaultBarrier _barrier;
     private readonly BackgroundTask _round;
     private readonly BackgroundTask _snapshot;
     private long _startedAt;
@@ -72,11 +73,15 @@ internal sealed class BackupKeeper
         NodeContext node, ReplicatedStore store, Leadership leadership, PeerCalls calls, IPeerNetwork network, IBackupStore destination,
         AppliedLog log, BackupIdentity identity)
     {
+        // Nothing that gets this context can stop the node.
+        node = node with { OnFault = Fail };
+        _barrier = node.NewBarrier("backup");
+        _barrier.Run(identity.Load);
         (_node, _store, _leadership, _calls, _network, _destination) = (node, store, leadership, calls, network, destination);
         (_times, _log, _identity) = (node.AppendTimes!, log, identity);
         _writer = new BackupWriter(node, store, destination, log, identity, HashOfAsync);
-        _round = new BackgroundTask(node.OnFault);
-        _snapshot = new BackgroundTask(node.OnFault);
+        _round = new BackgroundTask(Fail);
+        _snapshot = new BackgroundTask(Fail);
         _report = new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", []);
     }
 
@@ -103,13 +108,27 @@ internal sealed class BackupKeeper
     public ulong LimitRelease(ulong index)
     {
         var uploaded = _confirmed;
-        return uploaded >= index || _log.BytesFrom(uploaded + 1) > _node.Options.Backup.BacklogBytes ? index : uploaded;
+        try
+        {
+            return uploaded >= index || _log.BytesFrom(uploaded + 1) > _node.Options.Backup.BacklogBytes ? index : uploaded;
+        }
+        catch (Exception fault)
+        {
+            _barrier.Report(fault);
+            return uploaded;
+        }
     }
 
     /// <summary>Reports the progress to another member.</summary>
     /// <param name="after">The index after which it needs the times of entries.</param>
-    public BackupReport ReportTo(ulong after)
+    /// <returns>Null if the name of the backup is unreadable. An empty name would mean that the cluster has no backup.</returns>
+    public BackupReport? ReportTo(ulong after)
     {
+        if (!_identity.IsLoaded)
+        {
+            return null;
+        }
+
         var marks = _times.After(after).Where(mark => mark.LeaderTerm != 0);
         return Report with
         {
@@ -121,13 +140,13 @@ internal sealed class BackupKeeper
     }
 
     /// <summary>Starts the next upload if it is due. Called every second.</summary>
-    public void Check()
+    public void Check() => _barrier.Run(() =>
     {
         if (_startedAt == 0 || _node.Clock.GetElapsedTime(_startedAt) >= (_isUploading ? UploadInterval : AskInterval))
         {
             _round.Start(() => _node.Host.Threads.Run(RunAsync));
         }
-    }
+    });
 
     /// <summary>Uploads the last entries before the node stops, because no other member may be left to do it.</summary>
     public async Task FinishAsync()
@@ -156,6 +175,7 @@ internal sealed class BackupKeeper
         _startedAt = _node.Clock.GetTimestamp();
         try
         {
+            _identity.Load();
             var (mustUpload, other) = await FindUploaderAsync();
             if (other is not null)
             {
@@ -174,7 +194,7 @@ internal sealed class BackupKeeper
                 _writer.Detach();
             }
         }
-        catch (Exception problem) when (IsExpected(problem))
+        catch (Exception problem)
         {
             Fail(problem);
         }
@@ -265,7 +285,7 @@ internal sealed class BackupKeeper
             await _writer.UploadSnapshotAsync(state, _node.Stopping);
             _snapshotFailedAt = 0;
         }
-        catch (Exception problem) when (IsExpected(problem))
+        catch (Exception problem)
         {
             _snapshotFailedAt = _node.Clock.GetTimestamp();
             Fail(problem);
@@ -331,6 +351,7 @@ internal sealed class BackupKeeper
         }
     }
 
+    /// <summary>Other exceptions are bugs, which are logged with their stack trace.</summary>
     private static bool IsExpected(Exception problem) =>
         problem is BackupStoreException or DamagedBackupException or InvalidDataException or DiskFailureException or DamagedValueException
             or EtcdException or OperationCanceledException;
@@ -340,6 +361,15 @@ internal sealed class BackupKeeper
         if (_node.Stopping.IsCancellationRequested)
         {
             return;
+        }
+
+        if (IsExpected(problem))
+        {
+            _barrier.Count();
+        }
+        else
+        {
+            _barrier.Report(problem);
         }
 
         _writer.Detach();

@@ -16,11 +16,11 @@ internal sealed class S3Store : IBackupStore
     /// <summary>Limit of the API.</summary>
     private const int DeletionsMax = 1_000;
 
-    private readonly AmazonS3Client _client;
+    private readonly Lazy<AmazonS3Client> _client;
     private readonly string _bucket;
     private readonly string _prefix;
 
-    private S3Store(AmazonS3Client client, string address, string bucket, string prefix)
+    private S3Store(Lazy<AmazonS3Client> client, string address, string bucket, string prefix)
     {
         (_client, Address, _bucket) = (client, address, bucket);
         _prefix = prefix.Length == 0 ? "" : prefix + "/";
@@ -50,6 +50,123 @@ internal sealed class S3Store : IBackupStore
             throw new FormatException("expected an endpoint such as https://minio:9000");
         }
 
+        // The SDK reads files and may query the network for its settings. In this mode, the next use retries after a failure.
+        var shown = new BackupOptions { To = address }.ShownTo;
+        var client = new Lazy<AmazonS3Client>(() => NewClient(endpoint, region, shown), LazyThreadSafetyMode.PublicationOnly);
+
+        // The host of a Uri is in lower case, as bucket names must be.
+        return new S3Store(client, shown, url.Host, Uri.UnescapeDataString(url.AbsolutePath).Trim('/'));
+    }
+
+    public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
+        TryAsync("write", name, () => _client.Value.PutObjectAsync(Request(name, content), token));
+
+    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        await PutAsync(name, content, token);
+        var isEqual = await TryAsync("read", name, async () =>
+        {
+            using var response = await _client.Value.GetObjectAsync(_bucket, _prefix + name, token);
+            return await BackupFiles.MatchesAsync(response.ResponseStream, content, token);
+        });
+        if (!isEqual)
+        {
+            throw BackupStoreException.Changed(Address, name);
+        }
+    }
+
+    public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        try
+        {
+            var request = Request(name, content);
+            request.IfNoneMatch = "*";
+            await TryAsync("write", name, () => _client.Value.PutObjectAsync(request, token));
+            return true;
+        }
+        catch (BackupStoreException refused) when (refused.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict })
+        {
+            return false;
+        }
+        catch (BackupStoreException refused) when (refused.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotImplemented })
+        {
+            await PutAsync(name, content, token);
+            return true;
+        }
+    }
+
+    public Task<byte[]?> GetAsync(string name, CancellationToken token) => TryAsync("read", name, async () =>
+    {
+        try
+        {
+            using var response = await _client.Value.GetObjectAsync(_bucket, _prefix + name, token);
+            using var content = new MemoryStream((int)Math.Max(0, response.ContentLength));
+            await response.ResponseStream.CopyToAsync(content, token);
+            return content.ToArray();
+        }
+        catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
+        {
+            return null;
+        }
+    });
+
+    public Task<bool> ExistsAsync(string name, CancellationToken token) => TryAsync("read", name, async () =>
+    {
+        try
+        {
+            await _client.Value.GetObjectMetadataAsync(_bucket, _prefix + name, token);
+            return true;
+        }
+        catch (AmazonS3Exception missing) when (missing.StatusCode == HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    });
+
+    public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) => TryAsync<IReadOnlyList<string>>("list", folder, async () =>
+    {
+        var names = new List<string>();
+        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = _prefix + folder, Delimiter = "/" };
+        ListObjectsV2Response page;
+        do
+        {
+            page = await _client.Value.ListObjectsV2Async(request, token);
+            // The SDK reads any well-formed page, such as a proxy's, as an empty list.
+            if (page is { Name: null, IsTruncated: null }
+                || (page.IsTruncated == true && (string.IsNullOrEmpty(page.NextContinuationToken) || page.NextContinuationToken == request.ContinuationToken)))
+            {
+                throw new InvalidDataException("the response is not a valid list of objects");
+            }
+
+            names.AddRange((page.CommonPrefixes ?? []).Concat((page.S3Objects ?? []).Select(found => found.Key)));
+            request.ContinuationToken = page.NextContinuationToken;
+        }
+        while (page.IsTruncated == true);
+
+        return [.. names.Select(name => name[(_prefix.Length + folder.Length)..]).Where(name => name.Length > 0).Order(StringComparer.Ordinal)];
+    });
+
+    public async Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token)
+    {
+        foreach (var part in names.Chunk(DeletionsMax))
+        {
+            await TryAsync("delete", part[0], () => _client.Value.DeleteObjectsAsync(
+                new DeleteObjectsRequest { BucketName = _bucket, Objects = [.. part.Select(name => new KeyVersion { Key = _prefix + name })] }, token));
+        }
+    }
+
+    public void Dispose()
+    {
+        if (_client.IsValueCreated)
+        {
+            _client.Value.Dispose();
+        }
+    }
+
+    private static bool HasVariable(string name) => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name));
+
+    private static AmazonS3Client NewClient(string endpoint, string region, string address)
+    {
         var config = new AmazonS3Config
         {
             // A failed upload is repeated anyway, so report the problem soon.
@@ -70,107 +187,6 @@ internal sealed class S3Store : IBackupStore
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         }
 
-        // The host of a Uri is in lower case, as bucket names must be.
-        var shown = new BackupOptions { To = address }.ShownTo;
-        return new S3Store(NewClient(config, shown), shown, url.Host, Uri.UnescapeDataString(url.AbsolutePath).Trim('/'));
-    }
-
-    public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
-        TryAsync("write", name, () => _client.PutObjectAsync(Request(name, content), token));
-
-    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
-    {
-        await PutAsync(name, content, token);
-        var isEqual = await TryAsync("read", name, async () =>
-        {
-            using var response = await _client.GetObjectAsync(_bucket, _prefix + name, token);
-            return await BackupFiles.MatchesAsync(response.ResponseStream, content, token);
-        });
-        if (!isEqual)
-        {
-            throw BackupStoreException.Changed(Address, name);
-        }
-    }
-
-    public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
-    {
-        try
-        {
-            var request = Request(name, content);
-            request.IfNoneMatch = "*";
-            await TryAsync("write", name, () => _client.PutObjectAsync(request, token));
-            return true;
-        }
-        catch (BackupStoreException refused) when (refused.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict })
-        {
-            return false;
-        }
-        catch (BackupStoreException refused) when (refused.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotImplemented })
-        {
-            await PutAsync(name, content, token);
-            return true;
-        }
-    }
-
-    public Task<byte[]?> GetAsync(string name, CancellationToken token) => TryAsync("read", name, async () =>
-    {
-        try
-        {
-            using var response = await _client.GetObjectAsync(_bucket, _prefix + name, token);
-            using var content = new MemoryStream((int)Math.Max(0, response.ContentLength));
-            await response.ResponseStream.CopyToAsync(content, token);
-            return content.ToArray();
-        }
-        catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
-        {
-            return null;
-        }
-    });
-
-    public Task<bool> ExistsAsync(string name, CancellationToken token) => TryAsync("read", name, async () =>
-    {
-        try
-        {
-            await _client.GetObjectMetadataAsync(_bucket, _prefix + name, token);
-            return true;
-        }
-        catch (AmazonS3Exception missing) when (missing.StatusCode == HttpStatusCode.NotFound)
-        {
-            return false;
-        }
-    });
-
-    public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) => TryAsync<IReadOnlyList<string>>("list", folder, async () =>
-    {
-        var names = new List<string>();
-        var request = new ListObjectsV2Request { BucketName = _bucket, Prefix = _prefix + folder, Delimiter = "/" };
-        ListObjectsV2Response page;
-        do
-        {
-            page = await _client.ListObjectsV2Async(request, token);
-            names.AddRange((page.CommonPrefixes ?? []).Concat((page.S3Objects ?? []).Select(found => found.Key)));
-            request.ContinuationToken = page.NextContinuationToken;
-        }
-        while (page.IsTruncated == true);
-
-        return [.. names.Select(name => name[(_prefix.Length + folder.Length)..]).Where(name => name.Length > 0).Order(StringComparer.Ordinal)];
-    });
-
-    public async Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token)
-    {
-        foreach (var part in names.Chunk(DeletionsMax))
-        {
-            await TryAsync("delete", part[0], () => _client.DeleteObjectsAsync(
-                new DeleteObjectsRequest { BucketName = _bucket, Objects = [.. part.Select(name => new KeyVersion { Key = _prefix + name })] }, token));
-        }
-    }
-
-    public void Dispose() => _client.Dispose();
-
-    private static bool HasVariable(string name) => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name));
-
-    private static AmazonS3Client NewClient(AmazonS3Config config, string address)
-    {
         try
         {
             return new AmazonS3Client(config);
@@ -197,8 +213,9 @@ internal sealed class S3Store : IBackupStore
         {
             return await work();
         }
-        catch (Exception failure) when (failure is AmazonClientException or AmazonServiceException or HttpRequestException or IOException or TimeoutException)
+        catch (Exception failure) when (failure is not OperationCanceledException)
         {
+            // The SDK's credential providers and parsers throw exceptions of many unrelated types.
             var reason = failure is AmazonServiceException { ErrorCode.Length: > 0 } refused ? $"{refused.ErrorCode}: {refused.Message}"
                 : failure.Message.StartsWith("Failed to resolve AWS credentials", StringComparison.Ordinal)
                 ? $"no credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or create ~/.aws/credentials ({failure.Message.Trim()})"

@@ -5,6 +5,7 @@ using Kv.Node.Hosting;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Values;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
@@ -51,7 +52,7 @@ internal sealed class RunningNode : IAsyncDisposable
     /// <param name="configure">Changes the options.</param>
     /// <param name="beforeClients">Called with the address for metrics before the client port opens.</param>
     public static async Task<RunningNode> StartAsync(
-        bool hasQuorum = true, Func<NodeOptions, NodeOptions>? configure = null, Func<string, Task>? beforeClients = null)
+        bool hasQuorum = true, Func<NodeOptions, NodeOptions>? configure = null, Func<string, Task>? beforeClients = null, IBackupStore? backup = null)
     {
         var directory = Directory.CreateTempSubdirectory("kv-api-");
         var names = hasQuorum ? new[] { "n1" } : ["n1", "n2", "n3"];
@@ -70,6 +71,7 @@ internal sealed class RunningNode : IAsyncDisposable
         var storage = await NodeStorage.OpenAsync(
             options, new NoClusters(), new PhysicalDisk(), HostServices.OfProcess, NullLogger.Instance, CancellationToken.None,
             values: ValuesOnDisk);
+        storage.Backup = backup;
         var parts = new NodeParts(options, NodeTls.None, storage, new NodeMetrics(), NullLoggerFactory.Instance);
         using var patience = new CancellationTokenSource(Patience);
         await parts.StartPeersAsync(patience.Token);

@@ -118,6 +118,43 @@ public sealed class RecorderTests
         Assert.Equal((ulong)member.Steps, replay.OfType<ReplayedStep>().Last().Number);
     }
 
+    [Theory]
+    [InlineData("step")]
+    [InlineData("note")]
+    [InlineData("write")]
+    public void Recording_resumes_after_an_unexpected_exception(string place)
+    {
+        var log = new CountingLog();
+        using var member = new RecordedMember(logger: log);
+        member.Work(10);
+        member.Write();
+        switch (place)
+        {
+            case "step":
+                member.Recorder.Stepped(Input.CampaignRequested, null!, null!);
+                break;
+            case "note":
+                member.Recorder.Note(NoteKind.Fenced, "", null!);
+                break;
+            default:
+                member.Disk.OperationsUntilCrash = 0;
+                break;
+        }
+
+        member.Work(10);
+        member.Write();
+        member.Disk.OperationsUntilCrash = -1;
+        member.Clock.Pass(RecordingWriter.RetryPause);
+        member.Write();
+        member.Work(10);
+        member.Write();
+
+        Assert.Single(log.Events, name => name == "AuxiliaryFailed");
+        var replay = member.Replay();
+        Assert.DoesNotContain(replay, item => item is ReplayedDamage or ReplayedDivergence);
+        Assert.Equal(member.State.Status.Commit, replay.OfType<ReplayedStep>().Last().After.Status.Commit);
+    }
+
     [Fact]
     public void The_wall_clock_is_followed_where_it_is_set()
     {

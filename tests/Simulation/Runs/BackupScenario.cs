@@ -44,7 +44,7 @@ internal sealed class BackupScenario
 
     public IReadOnlyList<SimMember> Members => _world.Members;
 
-    public SimMember Uploader => _world.Running.First(member => KeeperOf(member).ReportTo(0).IsUploading);
+    public SimMember Uploader => _world.Running.First(member => KeeperOf(member).ReportTo(0) is { IsUploading: true });
 
     public static BackupKeeper KeeperOf(SimMember member) => member.Engine!.Backups!;
 
