@@ -12,6 +12,9 @@ internal static partial class Log
     [LoggerMessage(602, LogLevel.Warning, "rejected TLS connection from {Remote}: {Reason}")]
     private static partial void LogTlsRefused(this ILogger logger, string remote, string reason);
 
+    [LoggerMessage(603, LogLevel.Warning, "insecure TLS settings: {Problem}")]
+    public static partial void TlsInsecure(this ILogger logger, string problem);
+
     /// <summary>Logs a refused TLS handshake. The rate is limited, because anyone can cause these messages.</summary>
     public static void TlsRefused(this ILogger logger, string remote, string reason)
     {

@@ -87,6 +87,11 @@ internal static class NodeHost
         }
 
         var tls = NodeTls.Open(options, logger);
+        if (SharedAuthority.AdmitsClients(options, tls))
+        {
+            logger.TlsInsecure(SharedAuthority.Warning);
+        }
+
         var storage = await OpenStorageAsync(options, tls, logger, stop.Token);
         storage.Backup = OpenBackup(options.Backup);
         await using var node = new NodeParts(options, tls, storage, metrics, loggers);

@@ -1,5 +1,5 @@
-// The certificates of a local cluster with TLS: a certificate authority, and one certificate for all nodes, since they are on the
-// same machine.
+// The certificates of a local cluster with TLS. Each port has its own certificate authority, so that a client's certificate cannot
+// act as a member. All nodes share their certificates, since they are on the same machine.
 
 using System.Collections.Generic;
 using System.IO;
@@ -19,17 +19,34 @@ internal sealed class LocalCertificates(string clusterFolder)
 
     public string NodeKeyFile => Path.ChangeExtension(NodeFile, CertificateTool.KeyEnding);
 
+    public string PeerAuthorityFile => HasPeerAuthority ? SeparateAuthorityFile : AuthorityFile;
+
+    public string PeerFile => HasPeerAuthority ? SeparatePeerFile : NodeFile;
+
+    public string PeerKeyFile => Path.ChangeExtension(PeerFile, CertificateTool.KeyEnding);
+
+    /// <summary>False for a cluster that an earlier release created with one authority.</summary>
+    public bool HasPeerAuthority => File.Exists(SeparateAuthorityFile);
+
+    private string SeparateAuthorityFile => Path.Combine(Folder, "peer-ca.crt");
+
+    private string SeparatePeerFile => Path.Combine(Folder, "peer.crt");
+
     /// <exception cref="Errors.KvNodeException">The program failed to create them.</exception>
-    public async Task MakeAsync(string program, string clusterName, CancellationToken stop)
+    public Task MakeAsync(string program, string clusterName, CancellationToken stop)
     {
         Directory.CreateDirectory(Folder);
-        await CertificateTool.MakeAsync(
-            program, AuthorityFile, ["--authority", "--common-name", clusterName + " authority"], stop).ConfigureAwait(false);
-        await CertificateTool.MakeAsync(
-            program,
-            NodeFile,
-            ["--signed-by", AuthorityFile, "--common-name", clusterName, "--host", "127.0.0.1,::1,localhost"],
-            stop).ConfigureAwait(false);
+        return Task.WhenAll(MakePairAsync(AuthorityFile, "authority", NodeFile), MakePairAsync(SeparateAuthorityFile, "peer CA", SeparatePeerFile));
+
+        async Task MakePairAsync(string authority, string title, string certificate)
+        {
+            await CertificateTool.MakeAsync(program, authority, ["--authority", "--common-name", $"{clusterName} {title}"], stop).ConfigureAwait(false);
+            await CertificateTool.MakeAsync(
+                program,
+                certificate,
+                ["--signed-by", authority, "--common-name", clusterName, "--host", "127.0.0.1,::1,localhost"],
+                stop).ConfigureAwait(false);
+        }
     }
 }
 

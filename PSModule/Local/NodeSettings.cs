@@ -77,9 +77,9 @@ internal sealed class NodeSettings
         [
             new("cert-file", Certificates.NodeFile),
             new("key-file", Certificates.NodeKeyFile),
-            new("peer-cert-file", Certificates.NodeFile),
-            new("peer-key-file", Certificates.NodeKeyFile),
-            new("peer-trusted-ca-file", Certificates.AuthorityFile),
+            new("peer-cert-file", Certificates.PeerFile),
+            new("peer-key-file", Certificates.PeerKeyFile),
+            new("peer-trusted-ca-file", Certificates.PeerAuthorityFile),
             new("peer-client-cert-auth", True),
         ];
 }

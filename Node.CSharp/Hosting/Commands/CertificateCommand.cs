@@ -17,9 +17,10 @@ internal sealed class CertificateCommand
     private const string Summary = """
         Creates a TLS certificate and its private key in PEM. The certificate is written to FILE, and the
         key to a file with the same name and the extension .key. With --authority, the certificate can
-        sign others. With --signed-by, it is signed by an existing authority, and valid for nodes, their
-        peers and clients. Without either, it is self-signed. The --common-name of a client certificate is
-        its user name.
+        sign others. With --signed-by, it is signed by an existing authority, and valid for servers and
+        clients. Without either, it is self-signed. The --common-name of a client certificate is its user
+        name. Create a separate authority for the peer port: every certificate that it signs can act as a
+        member.
         """;
 
     private const int AuthorityDays = 3650;

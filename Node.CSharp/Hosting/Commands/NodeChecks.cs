@@ -33,6 +33,11 @@ internal static class NodeChecks
         yield return new CheckResult(CheckGrade.Ok, "configuration", $"member \"{options.Name}\" with data in {options.DataDir}");
         var tls = OpenTls(options, out var certificates);
         yield return certificates;
+        if (tls is not null && SharedAuthority.AdmitsClients(options, tls))
+        {
+            yield return new CheckResult(CheckGrade.Warning, "certificates", SharedAuthority.Warning);
+        }
+
         if (LogProblem(options) is { } log)
         {
             yield return log;

@@ -28,6 +28,16 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
             session.RememberStarted(cluster.Access);
         }
 
+        foreach (var folder in started.Select(static n => n.Node.ClusterPath).Distinct())
+        {
+            if (LocalCluster.Open(folder).Certificates is { HasPeerAuthority: false } certificates)
+            {
+                command.WriteWarning(
+                    $"Every certificate signed by {certificates.AuthorityFile} can act as a member. Before you issue client certificates, stop "
+                    + "all nodes and create peer-ca.crt and peer.crt (for 127.0.0.1) next to it with New-KvCertificate.");
+            }
+        }
+
         return started;
     }
 
