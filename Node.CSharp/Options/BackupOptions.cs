@@ -1,15 +1,13 @@
-using System.Text.RegularExpressions;
-
 namespace Kv.Node.Options;
 
 /// <summary>Settings of continuous backups.</summary>
-internal sealed partial record BackupOptions
+internal sealed record BackupOptions
 {
     /// <summary>A directory or <c>s3://bucket/prefix</c>; empty for no backup.</summary>
     public string To { get; init; } = "";
 
     /// <summary>The destination for logs. Credentials are not allowed in it, but someone may try.</summary>
-    public string ShownTo => Credentials().Replace(To, "://***@");
+    public string ShownTo => UrlCredentials.Hide(To);
 
     /// <summary>The file with the encryption keys; empty for no encryption.</summary>
     public string KeyFile { get; init; } = "";
@@ -28,7 +26,4 @@ internal sealed partial record BackupOptions
 
     /// <summary>Maximum size of the local log that is kept while the destination is unreachable.</summary>
     public long BacklogBytes { get; init; } = 4L << 30;
-
-    [GeneratedRegex("://[^/]*@")]
-    private static partial Regex Credentials();
 }

@@ -60,7 +60,7 @@ internal static class EffectiveConfiguration
                 json.WriteNumber(row.Name, number);
                 break;
             default:
-                json.WriteString(row.Name, FlagValue.Show(value));
+                json.WriteString(row.Name, UrlCredentials.Hide(FlagValue.Show(value)));
                 break;
         }
     }

@@ -20,7 +20,7 @@ internal sealed record Setting(OptionFlag Flag, string Text, string Source)
         }
         catch (FormatException problem)
         {
-            var shown = Flag.IsSecret ? "" : $" \"{Text}\"";
+            var shown = Flag.IsSecret ? "" : $" \"{UrlCredentials.Hide(Text)}\"";
             var remedy = IsQuoted ? " (remove the quotes, which are part of the value)" : "";
             throw new OptionsException($"invalid value{shown} for {Source}: {problem.Message}{remedy}");
         }

@@ -15,6 +15,32 @@ public sealed class SecretsTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    public async Task Open_endpoints_hide_passwords_and_with_authentication_all_settings()
+    {
+        // The destination is a file, so the backup has a problem that names it.
+        var destination = Path.Combine(_directory, "private-destination");
+        await File.WriteAllTextAsync(destination, "");
+        using var cluster = await TestCluster.StartAsync(
+            1, "--backup-to", destination, "--initial-cluster-token=private-token", "--pre-vote", "--discovery-password", Password,
+            $"--discovery-proxy=http://anna:{Password}@127.0.0.1:1");
+        var node = cluster.Nodes[0];
+        using var http = new HttpClient { BaseAddress = new Uri(node.ClientUrl) };
+        await node.Process!.WhenLoggedAsync("backup failed");
+        Assert.Contains("private-token", await ReadAsync(), StringComparison.Ordinal);
+        Assert.DoesNotContain(Password, await ReadAsync() + node.Process.Log, StringComparison.Ordinal);
+
+        await EtcdCtl.RunAsync(node.ClientUrl, "user", "add", $"root:{Password}");
+        await EtcdCtl.RunAsync(node.ClientUrl, "user", "grant-role", "root", "root");
+        await EtcdCtl.RunAsync(node.ClientUrl, "auth", "enable");
+
+        var shown = await ReadAsync();
+        Assert.Contains("--initial-cluster-token=***", shown, StringComparison.Ordinal);
+        Assert.DoesNotMatch($"private-|{Password}", shown);
+
+        async Task<string> ReadAsync() => await http.GetStringAsync("/debug/vars") + await http.GetStringAsync("/kv/backup");
+    }
+
+    [Fact]
     public async Task No_log_metric_variable_or_error_has_one()
     {
         const string SigningKey = "a-signing-key-of-some-length-0123456789";

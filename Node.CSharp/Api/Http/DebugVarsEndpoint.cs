@@ -9,8 +9,8 @@ using Kv.Node.Options;
 namespace Kv.Node.Api.Http;
 
 /// <summary>Serves <c>/debug/vars</c>: the command line, memory statistics and Raft status, in the format of Go's expvar as in
-/// etcd. Values of secret flags are masked.</summary>
-internal sealed class DebugVarsEndpoint(NodeContext node, RaftLoop raft)
+/// etcd. It needs no login, so with authentication it masks the values of all flags, and otherwise only passwords.</summary>
+internal sealed class DebugVarsEndpoint(NodeContext node, RaftLoop raft, ReplicatedStore store)
 {
     private const string Mask = "***";
 
@@ -20,17 +20,17 @@ internal sealed class DebugVarsEndpoint(NodeContext node, RaftLoop raft)
     {
         if (!await TextResponses.RefuseUnlessGetAsync(context))
         {
-            await TextResponses.JsonAsync(context.Response, Describe(Environment.GetCommandLineArgs(), node.MemberId, raft.State.Status));
+            await TextResponses.JsonAsync(context.Response, Describe(Environment.GetCommandLineArgs(), store.State.Auth.IsEnabled, node.MemberId, raft.State.Status));
         }
     }
 
-    internal static string Describe(string[] arguments, ulong member, RaftStatus raft)
+    private static string Describe(string[] arguments, bool masksAll, ulong member, RaftStatus raft)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, Indented))
         {
             json.WriteStartObject();
-            WriteCommandLine(json, arguments);
+            WriteCommandLine(json, arguments, masksAll);
             WriteMemory(json);
             WriteRaft(json, member, raft);
             json.WriteEndObject();
@@ -39,23 +39,24 @@ internal sealed class DebugVarsEndpoint(NodeContext node, RaftLoop raft)
         return Encoding.UTF8.GetString(buffer.WrittenSpan) + "\n";
     }
 
-    private static void WriteCommandLine(Utf8JsonWriter json, string[] arguments)
+    private static void WriteCommandLine(Utf8JsonWriter json, string[] arguments, bool masksAll)
     {
         json.WriteStartArray("cmdline");
-        var isSecret = false;
-        foreach (var argument in arguments)
+        json.WriteStringValue(arguments[0]);
+        for (var i = 1; i < arguments.Length; i++)
         {
-            var name = argument.TrimStart('-').Split('=')[0];
-            var flag = argument.StartsWith('-') ? FlagTable.Find(name) : null;
-            var hasValue = argument.Contains('=', StringComparison.Ordinal);
-            json.WriteStringValue(
-                isSecret ? Mask
-                : flag is { IsSecret: true } && hasValue ? string.Concat(argument.AsSpan(0, argument.IndexOf('=') + 1), Mask)
-                : argument);
-            isSecret = flag is { IsSecret: true } && !hasValue;
+            var parts = arguments[i].Split('=', 2);
+            var flag = FlagTable.Find(parts[0].TrimStart('-'));
+            json.WriteStringValue(flag is null ? Mask : parts is [var name, var value] ? $"{name}={Show(flag, value)}" : parts[0]);
+            if (flag is { IsBoolean: false } && parts.Length == 1 && ++i < arguments.Length)
+            {
+                json.WriteStringValue(Show(flag, arguments[i]));
+            }
         }
 
         json.WriteEndArray();
+
+        string Show(OptionFlag flag, string value) => masksAll || flag.IsSecret ? Mask : UrlCredentials.Hide(value);
     }
 
     /// <summary>Writes .NET's equivalents of Go's memory statistics, under Go's names.</summary>

@@ -25,7 +25,7 @@ internal sealed class V2Registry : IRegistry
         };
     }
 
-    public string Name => _url;
+    public string Name => UrlCredentials.Hide(_url);
 
     public async Task<string?> ReadSizeAsync(CancellationToken token)
     {
