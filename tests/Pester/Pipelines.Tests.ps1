@@ -29,17 +29,44 @@ Describe 'A pipeline' {
         Invoke-Pipeline './kv.ps1 -Apply' | Out-String | Should -BeLike '*nothing to do*'
     }
 
+    It 'previews as a user who cannot write' {
+        $password = ConvertTo-SecureString secret -AsPlainText -Force
+        function Read-Host { $password }
+        & ([scriptblock]::Create([regex]::Match($page, '(?s)<!-- users -->\s*```powershell\n(.*?)```').Groups[1].Value))
+        New-KvUser root $password
+        Grant-KvRole root root
+        Set-KvKey app/db/host manual
+        $endpoints = (Get-KvConnection -Default).Endpoint
+        Enable-KvAuthentication -Confirm:$false
+        $root = Connect-KvCluster $endpoints -Credential ([pscredential]::new('root', $password)) -NoDefault
+        try {
+            $output = Invoke-Pipeline ('$env:ETCDCTL_USER = ''preview''; $env:ETCDCTL_PASSWORD = ''secret''; (./kv.ps1).Key; ' +
+                'try { $null = ./kv.ps1 -Apply } catch { $_.FullyQualifiedErrorId }; $env:ETCDCTL_USER = ''deploy''; $null = ./kv.ps1 -Apply')
+            $output | Should -Contain 'app/db/host'
+            $output | Out-String | Should -BeLike '*KvPermissionDenied*'
+            (Get-KvKey app/db/host -Connection $root).Value | Should -Be 'new'
+        }
+        finally { Disable-KvAuthentication -Connection $root -Confirm:$false }
+    }
+
     It 'fails when a file is damaged' {
         $null = New-Item -ItemType SymbolicLink $TestDrive/config/link -Target $TestDrive/kv.ps1
         Invoke-Pipeline './kv.ps1' 2>&1 | Out-String | Should -BeLike '*link*'
         $LASTEXITCODE | Should -Be 1
     }
 
-    It 'runs the script from the file for <_>' -ForEach 'GitHub Actions', 'Azure Pipelines', 'GitLab' {
+    It 'gives the write password only to the step that applies, in <_>' -ForEach 'GitHub Actions', 'Azure Pipelines', 'GitLab' {
         Set-Content $TestDrive/pipeline.yml ([regex]::Match($page, "(?s)## $_\n.*?``````yaml\n(.*?)``````").Groups[1].Value)
         $null = Import-KvKey $TestDrive/pipeline.yml -Prefix pipeline/ -WarningAction SilentlyContinue
         $scripts = (Get-KvKey pipeline/ -Prefix).Value -match 'kv\.ps1' -replace '^pwsh '
         $scripts | Sort-Object | Should -Be './kv.ps1', './kv.ps1 -Apply'
+        foreach ($step in Get-KvKey pipeline/ -Prefix | Where-Object Value -Match 'kv\.ps1') {
+            $user = $step.Value -like '*-Apply' ? 'deploy' : 'preview'
+            $settings = Get-KvKey ($step.Key -replace '[^/]+$') -Prefix
+            ($settings | Where-Object Key -Like '*/ETCDCTL_USER').Value | Should -Be $user
+            ($settings | Where-Object Key -Like '*/ETCDCTL_PASSWORD').Value | Should -BeLike "*KV_${user}_PASSWORD*"
+        }
+        (Get-KvKey pipeline/ -Prefix).Value -match 'KV_DEPLOY_PASSWORD' | Should -HaveCount 1
         Remove-KvKey pipeline/ -Prefix -Force
     }
 }
