@@ -114,6 +114,7 @@
         'kvctl.psm1'
         'service/install-service.ps1'
         'service/install-service.sh'
+        'service/kvnode.service'
         'en-US/Kv.dll-Help.xml'
         'en-US/about_Kv.help.txt'
         'en-US/about_Kv_Cluster.help.txt'

@@ -51,6 +51,10 @@ if [ ! -x "$from/kvnode" ]; then
   dotnet=$(command -v dotnet) || fail "$from/kvnode.dll needs .NET, and dotnet is not in the PATH"
 fi
 [ -z "$config" ] || [ -r "$config" ] || fail "cannot read $config"
+# Packages have the unit next to this script.
+template=$here/kvnode.service
+[ ! -e "$here/../deploy/kvnode.service" ] || template=$here/../deploy/kvnode.service
+[ -r "$template" ] || fail "cannot read $template"
 
 if live && ! getent passwd kvnode >/dev/null; then
   useradd --system --home-dir "$state" --no-create-home --shell /usr/sbin/nologin kvnode
@@ -91,37 +95,7 @@ YAML
   chmod 0640 "$root$settings"
 fi
 
-cat >"$root$unit" <<'UNIT'
-[Unit]
-Description=kvnode, a replicated key-value store
-Wants=network-online.target
-After=network-online.target
-
-[Service]
-Type=notify
-User=kvnode
-Group=kvnode
-ExecStart=/usr/local/bin/kvnode --config-file /etc/kvnode/kvnode.yaml
-StateDirectory=kvnode
-StateDirectoryMode=0700
-# A node is ready when it has found the other members, which may start much later.
-TimeoutStartSec=infinity
-# Time to transfer leadership and complete pending requests.
-TimeoutStopSec=30s
-WatchdogSec=30s
-# A member that was removed from its cluster exits with code 0 and stays stopped.
-Restart=on-failure
-RestartSec=5s
-LimitNOFILE=65536
-NoNewPrivileges=yes
-ProtectSystem=strict
-ProtectHome=yes
-PrivateTmp=yes
-PrivateDevices=yes
-
-[Install]
-WantedBy=multi-user.target
-UNIT
+install -m 0644 "$template" "$root$unit"
 
 if live; then
   chown root:kvnode "$settings"

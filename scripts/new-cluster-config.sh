@@ -45,24 +45,11 @@ etcd:
   listen-peer-urls: http://\$private_ipv4:2380
 USERDATA
 done
-cat >"$directory/kvnode.service" <<'UNIT'
-[Unit]
-Description=kvnode
-Wants=network-online.target
-After=network-online.target
-
-[Service]
-Type=notify
-EnvironmentFile=-/etc/environment
-ExecStart=/usr/local/bin/kvnode --cloud-config /var/lib/kvnode/user-data
-TimeoutStartSec=0
-Restart=on-failure
-RestartSec=10s
-LimitNOFILE=40000
-StateDirectory=kvnode
-
-[Install]
-WantedBy=multi-user.target
-UNIT
+# No installer creates the service's user on these machines, so systemd does.
+awk '/^ExecStart=/ {
+  print "DynamicUser=yes"
+  print "EnvironmentFile=-/etc/environment"
+  $0 = $1 " --cloud-config /var/lib/kvnode/user-data"
+} 1' "$(dirname "$0")/../deploy/kvnode.service" >"$directory/kvnode.service"
 echo "$directory/kvnode.service"
 printf "$directory/%s.user-data\n" "$@"

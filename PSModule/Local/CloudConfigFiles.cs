@@ -3,6 +3,7 @@
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Kv.PowerShell.Local;
 
@@ -10,26 +11,13 @@ internal static class CloudConfigFiles
 {
     private const string UnitName = "kvnode.service";
 
-    private const string Unit =
+    /// <summary>Replaces the command of the usual unit. No installer creates the service's user on these machines, so systemd
+    /// does.</summary>
+    private const string Start =
         """
-        [Unit]
-        Description=kvnode
-        Wants=network-online.target
-        After=network-online.target
-
-        [Service]
-        Type=notify
+        DynamicUser=yes
         EnvironmentFile=-/etc/environment
         ExecStart=/usr/local/bin/kvnode --cloud-config /var/lib/kvnode/user-data
-        TimeoutStartSec=0
-        Restart=on-failure
-        RestartSec=10s
-        LimitNOFILE=40000
-        StateDirectory=kvnode
-
-        [Install]
-        WantedBy=multi-user.target
-
         """;
 
     private static readonly UTF8Encoding Utf8 = new(false);
@@ -38,13 +26,19 @@ internal static class CloudConfigFiles
     public static List<string> Write(string folder, IReadOnlyList<string> names, string discovery)
     {
         Directory.CreateDirectory(folder);
-        List<string> written = [WriteFile(folder, UnitName, Unit)];
+        List<string> written = [WriteFile(folder, UnitName, Unit())];
         foreach (var name in names)
         {
             written.Add(WriteFile(folder, name + ".user-data", UserData(name, discovery)));
         }
 
         return written;
+    }
+
+    private static string Unit()
+    {
+        var module = Path.GetDirectoryName(typeof(CloudConfigFiles).Assembly.Location);
+        return Regex.Replace(File.ReadAllText(Path.Combine(module, "service", UnitName)), "^ExecStart=.*", Start, RegexOptions.Multiline);
     }
 
     private static string UserData(string name, string discovery) =>

@@ -47,6 +47,16 @@ public sealed class DocsTests
     }
 
     [Fact]
+    public void Alerts_are_documented_and_use_existing_metrics()
+    {
+        var rules = File.ReadAllText(Path.Combine(Repository, "deploy/alerts.yaml"));
+        var page = File.ReadAllText(Path.Combine(Repository, "docs/monitoring.md"));
+        var names = Regex.Matches(rules, @"\b(Kv|etcd_|kv_|process_)\w+?(?=(_bucket)?\b)");
+        Assert.NotEmpty(names);
+        Assert.All(names, name => Assert.Contains($"| `{name.Value}` |", page, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void The_licences_of_all_libraries_that_are_shipped_are_there()
     {
         using var node = JsonDocument.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "kvnode.deps.json")));

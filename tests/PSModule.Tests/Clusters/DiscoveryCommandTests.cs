@@ -76,6 +76,8 @@ public sealed class DiscoveryCommandTests(NodeFixture nodes) : IDisposable
 
         Assert.Equal(["core-01.user-data", "core-02.user-data", "core-03.user-data", "kvnode.service"], written.Select(static f => f.Name).Order());
         Assert.All(written, file => Assert.Equal(File.ReadAllText(Path.Combine(theirs, file.Name)), File.ReadAllText(file.FullName)));
+        Assert.Superset(
+            new HashSet<string> { "User=kvnode", "DynamicUser=yes", "WatchdogSec=30s" }, File.ReadLines(Path.Combine(ours, "kvnode.service")).ToHashSet());
         Assert.Contains($"discovery: {token.Url}\n", File.ReadAllText(Path.Combine(ours, "core-01.user-data")));
     }
 

@@ -1,0 +1,56 @@
+# Prometheus alert rules for a scrape job named etcd. See docs/monitoring.md.
+groups:
+  - name: kv
+    rules:
+      - alert: KvNoLeader
+        expr: etcd_server_has_leader == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has no leader"}
+      - alert: KvMemberDown
+        expr: up{job="etcd"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} is down"}
+      - alert: KvFrequentElections
+        expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has seen frequent leader changes"}
+      - alert: KvSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has a slow disk"}
+      - alert: KvStoreAlmostFull
+        expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.8
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has used 80% of its quota"}
+      - alert: KvMemoryAlmostFull
+        expr: kv_store_memory_bytes / (kv_store_memory_limit_bytes > 0) > 0.8
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has used 80% of its memory for keys"}
+      - alert: KvAlarm
+        expr: etcd_debugging_server_alarms > 0
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} reports an alarm"}
+      - alert: KvDiffersFromEtcd
+        expr: increase(kv_etcd_comparisons_total{Result!="equal"}[10m]) > 0
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} cannot confirm that it has the same data as etcd"}
+      - alert: KvDamagedValues
+        expr: increase(kv_values_damaged_total[1h]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has read damaged values"}
+      - alert: KvBackupLate
+        expr: kv_backup_age_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} reports a late backup"}
+      - alert: KvAuxiliaryFailures
+        expr: increase(kv_auxiliary_failures_total[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has a component that keeps failing"}
+      - alert: KvFileLimit
+        expr: process_open_fds{job="etcd"} / process_max_fds > 0.8
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} is close to its limit of open files"}
