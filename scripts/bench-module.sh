@@ -2,7 +2,7 @@
 # Measures the PowerShell module: import, a single request, piped keys, streamed output, and files. Takes half a minute.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-[ -x artifacts/kvnode/kvnode ] && [ -f artifacts/Kv/Kv.psd1 ] || scripts/build.sh
+scripts/build.sh
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 dotnet build tests/PSModule.Bench -c Release -v quiet --nologo -clp:NoSummary

@@ -4,11 +4,11 @@
 #   scripts/demo-takeover.sh [--etcd PATH] [--minutes M] …     --help shows all options
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
-[ -x "$root/artifacts/kvnode/kvnode" ] || "$root/scripts/build.sh" >&2
 "$root/scripts/fetch-etcd.sh"
 if [ "${1:-}" = --no-build ]; then
   shift
 else
+  [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
   dotnet build "$root/tests/Torture" -c Release -v quiet --nologo >/dev/null
 fi
 exec dotnet "$root/tests/Torture/bin/Release/net10.0/Torture.dll" takeover "$@"

@@ -23,11 +23,11 @@ done <<'END'
 /usr/sbin/mkfs.xfs xfsprogs
 /usr/sbin/mkfs.btrfs btrfs-progs
 END
-[ -x "${KVNODE:-$root/artifacts/kvnode/kvnode}" ] || "$root/scripts/build.sh" >&2
 case " $* " in *' --etcd '*) "$root/scripts/fetch-etcd.sh" >&2 ;; esac
 if [ "${1:-}" = --no-build ]; then
   shift
 else
+  [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
   dotnet build "$root/tests/Torture" -c Release -v quiet --nologo >/dev/null
 fi
 exec unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private sh -c '
