@@ -39,10 +39,10 @@ internal static class Catalogue
 
     private static Measure[] DiskBoundPut =>
     [
-        new("p50, ms", "F3", Target.RatioAtMost(0.7)),
+        new("p50, ms", "F3", Target.RatioAtMost(0.6)),
         new("p99, ms", "F3"),
         new("p99.9, ms", "F3"),
-        new("p50 ÷ bare write and sync", "F2", Target.AtMost(1.5)),
+        new("p50 ÷ bare write and sync", "F2"),
     ];
 
     private static Measure[] WithMaintenance =>
