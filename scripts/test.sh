@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the tests from a clean clone. Requires only the .NET SDK on Debian or Ubuntu. The last lines are the failures, and
-# "N passed, N failed" for all suites together; logs and reports are in TestResults.
+# Runs the tests from a clean clone. Needs Debian or Ubuntu, the .NET SDK, and micromamba or conda. The last lines are
+# the failures, and "N passed, N failed" for all suites together; logs and reports are in TestResults.
 #   scripts/test.sh            all tests; installs missing packages, so it needs root or sudo
 #   scripts/test.sh --quick    a minute or two, without root or network, for use during development
 set -uo pipefail

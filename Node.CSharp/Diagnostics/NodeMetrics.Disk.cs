@@ -15,7 +15,7 @@ internal sealed partial class NodeMetrics
 
     /// <summary>Time to apply and publish each batch, which corresponds to a backend commit in etcd.</summary>
     public IHistogram BackendCommitDuration { get; } = DiskDuration(
-        factory, "etcd_disk_backend_commit_duration_seconds", "Time to apply a batch to the store and publish it, which involves no disk.");
+        factory, "etcd_disk_backend_commit_duration_seconds", "Time to apply a batch to the store and publish it, which writes nothing to disk.");
 
     public IHistogram SnapshotSaveDuration { get; } = DiskDuration(
         factory, "etcd_debugging_snap_save_total_duration_seconds", "Time to save a snapshot.");

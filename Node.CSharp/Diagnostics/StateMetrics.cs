@@ -153,7 +153,7 @@ internal sealed class StateMetrics
     {
         Gauge(factory, "etcd_mvcc_db_total_size_in_bytes", "Size of keys, values and history, in bytes. The quota applies to this size.", r => r.StoreBytes);
         // The store has no free pages, so all of it is in use.
-        Gauge(factory, "etcd_mvcc_db_total_size_in_use_in_bytes", "The same as etcd_mvcc_db_total_size_in_bytes, because the store has no free space.", r => r.StoreBytes);
+        Gauge(factory, "etcd_mvcc_db_total_size_in_use_in_bytes", "The same as etcd_mvcc_db_total_size_in_bytes. kv_value_files_bytes includes unused space.", r => r.StoreBytes);
         Gauge(factory, "etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of keys and values written since the state was loaded.", r => r.PutBytes);
         Gauge(factory, "etcd_debugging_mvcc_keys_total", "Keys in the store.", r => r.Keys);
         Gauge(factory, "etcd_debugging_mvcc_current_revision", "Current revision.", r => r.Revision);

@@ -14,7 +14,7 @@ internal static partial class FlagTable
 
     private static IEnumerable<OptionFlag> LimitRows() =>
     [
-        Number("max-concurrent-streams", Member, "Maximum concurrent calls and streams per client connection.", 1, uint.MaxValue,
+        Number("max-concurrent-streams", Member, "Maximum concurrent calls and streams per client connection; capped at 1,048,576.", 1, uint.MaxValue,
             (o, v) => o with { MaxConcurrentStreams = v }, o => o.MaxConcurrentStreams),
         Duration("grpc-keepalive-interval", Member, "Idle time after which the server pings a client; 0: never.",
             (o, v) => o with { GrpcKeepAliveInterval = v > TimeSpan.Zero ? AtLeast(PingMin, v) : v }, o => o.GrpcKeepAliveInterval),

@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
-using Grpc.Core;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Protocol;
@@ -95,7 +94,7 @@ internal static class TxnMessages
         if (compare.Result is < Protos.Compare.Types.CompareResult.Equal or > Protos.Compare.Types.CompareResult.NotEqual
             || compare.Target is < Protos.Compare.Types.CompareTarget.Version or > Protos.Compare.Types.CompareTarget.Lease)
         {
-            throw new EtcdException(StatusCode.InvalidArgument, "etcdserver: invalid compare");
+            throw EtcdErrors.InvalidCompare;
         }
 
         // A union field that does not match the target counts as zero, as in etcd.
