@@ -25,7 +25,7 @@ for rid in "${rids[@]}"; do
   rm -rf "artifacts/$name"
   dotnet publish $project "${quiet[@]}" -r "$rid" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
   scripts/publish-kvctl.sh "artifacts/$name" "$rid" --self-contained
-  cp README.md deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
+  cp README.md CHANGELOG.md deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
   tar -C artifacts -czf "$packages/$name.tar.gz" --owner=0 --group=0 --sort=name "$name"
   rm -rf "artifacts/$name"
   echo "created $packages/$name.tar.gz"

@@ -36,6 +36,8 @@ internal sealed class StateMetrics
             "etcd_cluster_version", "The cluster version, as a label.", "cluster_version");
         factory.CreateGauge("etcd_server_version", "The server version, as a label.", "server_version")
             .WithLabels(ProductVersion.Etcd).Set(1);
+        factory.CreateGauge("kv_server_version", "The version of kvnode, as a label.", "version")
+            .WithLabels(ProductVersion.Product).Set(1);
         factory.CreateGauge("etcd_server_go_version", "The version of the .NET runtime, as a label.", "server_go_version")
             .WithLabels(RuntimeInformation.FrameworkDescription).Set(1);
         _knownPeers = factory.CreateGauge("etcd_network_known_peers", "Members of the cluster, including this one.", "Local", "Remote");

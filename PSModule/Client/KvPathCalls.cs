@@ -49,12 +49,22 @@ internal static class KvPathCalls
         return failures.Count < errors.Count ? (null, string.Join("; ", errors)) : throw failures[0];
     }
 
+    /// <summary>Returns the version of a kvnode; null for any other server.</summary>
+    public static async Task<string?> KvVersionAsync(this KvClient client, KvEndpoint endpoint, KvCall call)
+    {
+        using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
+        var (_, text) = await client.Http.GetAsync(endpoint, "/version", limit.Token, call.Stop).ConfigureAwait(false);
+        return (string?)ObjectIn(text)?["kvnode"];
+    }
+
     /// <summary>Returns the error in a response; null if the response is not Kv's.</summary>
-    private static string? ErrorIn(string text)
+    private static string? ErrorIn(string text) => ObjectIn(text) is { } body ? (string?)body["error"] ?? text : null;
+
+    private static JObject? ObjectIn(string text)
     {
         try
         {
-            return (string?)JObject.Parse(text)["error"] ?? text;
+            return JObject.Parse(text);
         }
         catch (JsonException)
         {

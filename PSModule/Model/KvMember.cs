@@ -40,8 +40,11 @@ public sealed class KvMember : IEquatable<KvMember>
     /// <summary>The availability of the member.</summary>
     public KvMemberStatus Status { get; internal set; }
 
-    /// <summary>The server version; null if the member did not respond.</summary>
+    /// <summary>The version of etcd that the member runs or is compatible with; null if the member did not respond.</summary>
     public string? ServerVersion { get; internal set; }
+
+    /// <summary>The version of kvnode, from Get-KvMember; null if the member runs etcd or did not respond.</summary>
+    public string? KvVersion { get; internal set; }
 
     /// <summary>The size of the store in bytes; 0 if the member did not respond.</summary>
     public long DbSize { get; internal set; }

@@ -29,7 +29,7 @@ public sealed class DocsTests
     public void Links_lead_to_files_and_headings()
     {
         var pages = Directory.GetFiles(Path.Combine(Repository, "docs"))
-            .Concat([Path.Combine(Repository, "README.md"), Path.Combine(Repository, "ARCHITECTURE.md"), Path.Combine(Repository, "CONTRIBUTING.md")])
+            .Concat(Directory.GetFiles(Repository, "*.md"))
             .ToDictionary(path => path, path => Regex.Replace(File.ReadAllText(path), "^```.*?^```", "", RegexOptions.Multiline | RegexOptions.Singleline));
         foreach (var (page, text) in pages)
         {

@@ -13,6 +13,10 @@ Describe 'Members' {
         { Get-KvMember nobody } | Should -Throw -ErrorId 'KvMemberNotFound*'
     }
 
+    It 'report the version of kvnode' {
+        (Get-KvMember).KvVersion | Should -Be (, "$((Get-Module Kv).Version)" * 3)
+    }
+
     It 'are found by ids in every notation' {
         foreach ($member in Get-KvMember) {
             foreach ($id in "0x$($member.HexId)", $member.Id, "'$($member.HexId)'", '$member') {

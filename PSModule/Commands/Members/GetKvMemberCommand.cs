@@ -36,7 +36,7 @@ public sealed class GetKvMemberCommand : KvConnectedCommandBase
         {
             _known = NoStatus
                 ? [.. Send(static (client, call) => client.MemberListAsync(call)).Members.Select(static m => new KvMember(m))]
-                : Send(MemberSurvey.AskAsync);
+                : Send(MemberSurvey.AskWithVersionsAsync);
         }
         catch (KvException failure)
         {

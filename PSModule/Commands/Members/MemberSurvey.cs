@@ -31,6 +31,24 @@ internal static class MemberSurvey
         return Array.ConvertAll(known, static k => k.Member);
     }
 
+    /// <summary>Also gets the version of each kvnode, for which etcd's status has no field.</summary>
+    public static async Task<KvMember[]> AskWithVersionsAsync(KvClient client, KvCall call)
+    {
+        var members = await AskAsync(client, call).ConfigureAwait(false);
+        await Task.WhenAll(members.Where(static m => m.ServerVersion is not null).Select(async member =>
+        {
+            try
+            {
+                member.KvVersion = await AtAsync(member, endpoint => client.KvVersionAsync(endpoint, call)).ConfigureAwait(false);
+            }
+            catch (KvException failure)
+            {
+                call.Verbose($"The Kv version of {member} is unknown: {failure.Message}");
+            }
+        })).ConfigureAwait(false);
+        return members;
+    }
+
     /// <summary>Sends a request to one member, trying its client URLs until one responds.</summary>
     /// <exception cref="KvConnectionException">The member has no client URLs, or none responded.</exception>
     public static async Task<T> AtAsync<T>(KvMember member, Func<KvEndpoint, Task<T>> ask)

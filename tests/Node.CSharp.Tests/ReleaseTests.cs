@@ -1,0 +1,26 @@
+using System.Text.RegularExpressions;
+using Kv.Node.Protocol;
+using Xunit;
+using static Harness.DocsPage;
+
+namespace Kv.Node.Tests;
+
+/// <summary>Checks that the version in Directory.Build.props identifies a release.</summary>
+public sealed class ReleaseTests
+{
+    [Theory]
+    [InlineData("CHANGELOG.md")]
+    [InlineData("PSModule/Kv.Extension/Kv.Extension.psd1")]
+    public void The_first_version_in_a_file_is_the_current_one(string file) =>
+        Assert.Equal(ProductVersion.Product, Regex.Match(File.ReadAllText(Path.Combine(Repository, file)), @"\d+\.\d+\.\d+").Value);
+
+    [Fact]
+    public void The_newest_format_has_its_own_version()
+    {
+        var page = File.ReadAllText(Path.Combine(Repository, "docs/compatibility.md"));
+        var versions = Regex.Matches(page, @"^\| \d+ \| ([\d.]+)", RegexOptions.Multiline).Select(row => Version.Parse(row.Groups[1].Value)).ToArray();
+
+        Assert.Equal(Directory.GetFiles(Path.Combine(Repository, "tests/testdata/releases"), "format-*").Length, versions.Length);
+        Assert.True(versions[^2] < versions[^1] && versions[^1] <= Version.Parse(ProductVersion.Product), "a new format needs a new version");
+    }
+}
