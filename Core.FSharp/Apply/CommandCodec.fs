@@ -412,6 +412,14 @@ type CommandCodec private () =
         | CommandTag.Etcd -> EtcdRequest.isPut (bytes.Slice IdTagBytes)
         | _ -> false
 
+    /// False if the bytes contain a command that cannot grant or end a lease.
+    static member MayChangeLeases(bytes: ReadOnlyMemory<byte>) : bool =
+        match tagOf bytes with
+        | CommandTag.Put
+        | CommandTag.DeleteRange
+        | CommandTag.Txn -> false
+        | _ -> true
+
     /// The member whose name and client URLs these bytes publish; 0 if they publish none.
     static member PublishedMember(bytes: ReadOnlyMemory<byte>) : NodeId =
         match tagOf bytes with

@@ -36,6 +36,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
     private readonly List<ReadOnlyMemory<byte>> _leaderOnly = [];
     private readonly List<ReadOnlyMemory<byte>> _held = [];
     private RaftState _state;
+    private ulong _lastLeaseChange;
     private bool _isLeaderOnly;
     private bool _hasHeardLeader;
 
@@ -53,6 +54,9 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     /// <summary>The state after the last step. Can be read from any thread.</summary>
     public RaftState State => Volatile.Read(ref _state);
+
+    /// <summary>The last entry that this member appended as the leader and that may grant or end a lease.</summary>
+    public ulong LastLeaseChange => Volatile.Read(ref _lastLeaseChange);
 
     public WorkSignal Signal => _mailbox.Signal;
 
@@ -111,6 +115,12 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     public void Persist(PersistBatch batch)
     {
+        if (_leadership.IsHere
+            && Array.FindLast(batch.Entries, static entry => CommandCodec.MayChangeLeases(entry.Data)) is { Index: > 0 } change)
+        {
+            Volatile.Write(ref _lastLeaseChange, change.Index);
+        }
+
         _node.AppendTimes?.Note(batch.Entries, _leadership.IsHere);
         _log.Enqueue(batch);
     }

@@ -32,15 +32,17 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     public long Slow => Volatile.Read(ref _slow);
 
     /// <summary>Joins the next round.</summary>
-    public Task<StoreState> JoinAsync()
-    {
-        var round = _collecting;
-        if (round.MarkWanted(_clock.GetTimestamp()))
-        {
-            mailbox.WakeForReads();
-        }
+    public Task<StoreState> JoinAsync() => Join().Task;
 
-        return round.Task;
+    /// <summary>Joins the next round for a reader that needs only a part of the state.</summary>
+    /// <param name="isCurrent">Called once the quorum has responded. Returns true if no unapplied entry affects that part.</param>
+    public async Task ConfirmAsync(Func<bool> isCurrent)
+    {
+        var round = Join();
+        if (!await round.Confirmed.Task || !isCurrent())
+        {
+            await round.Task;
+        }
     }
 
     /// <summary>Starts a round if readers are waiting and none is in progress.</summary>
@@ -74,6 +76,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
         // Read the state only now: the applier may have reached the index just before and does not check again.
         Advance(applier.State);
+        round.Confirmed.TrySetResult(true);
     }
 
     /// <summary>Called when the round was refused. The next tick retries it.</summary>
@@ -155,6 +158,17 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         }
     }
 
+    private Round Join()
+    {
+        var round = _collecting;
+        if (round.MarkWanted(_clock.GetTimestamp()))
+        {
+            mailbox.WakeForReads();
+        }
+
+        return round;
+    }
+
     private void FailOverdueWaiters()
     {
         lock (_lock)
@@ -185,6 +199,9 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
         public Task<StoreState> Task => _done.Task;
 
+        /// <summary>Completes with true when the quorum has responded, or with false if the round has failed.</summary>
+        public TaskCompletionSource<bool> Confirmed { get; } = Promise.New<bool>();
+
         public bool IsWanted => Volatile.Read(ref _wanted) != 0;
 
         public long WantedAt { get; private set; }
@@ -205,6 +222,10 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
         public void Complete(StoreState state) => _done.TrySetResult(state);
 
-        public void Fail(EtcdException error) => _done.TrySetException(error);
+        public void Fail(EtcdException error)
+        {
+            _done.TrySetException(error);
+            Confirmed.TrySetResult(false);
+        }
     }
 }

@@ -141,6 +141,13 @@ internal sealed class ReplicatedStore(
         return part is null ? state : TracedAsync(part, state);
     }
 
+    /// <summary>Like <see cref="ReadAsync"/>, but only the set of leases is then current. It does not wait until writes of keys
+    /// are applied. Only for a leader that has applied an entry of its term.</summary>
+    public Task ConfirmLeasesAsync() =>
+        _isStopped ? throw EtcdErrors.Stopped
+        : IsSole ? Task.CompletedTask
+        : reads.ConfirmAsync(() => State.AppliedIndex >= loop.LastLeaseChange);
+
     /// <summary>Completes when no compacted rows are left in this member's memory.</summary>
     public Task WhenSweptAsync(CancellationToken token) => applier.WhenSweptAsync().WaitAsync(token);
 

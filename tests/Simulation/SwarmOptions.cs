@@ -224,6 +224,7 @@ internal sealed record SwarmOptions
             LargeValueBytes = int.MaxValue,
             Writers = isAlone ? 6 : chance.Pick([0, 1]),
             Watchers = 0,
+            LeaseHolders = chance.Pick([0, 2]),
             ThinkMax = heartbeat * VirtualTime.Millisecond * (isAlone ? 1 : 3),
             SafetyTime = 400 * heartbeat * VirtualTime.Millisecond,
         };

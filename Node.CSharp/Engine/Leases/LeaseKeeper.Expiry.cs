@@ -49,14 +49,14 @@ internal sealed partial class LeaseKeeper
         }
     }
 
-    /// <summary>A leader that cannot renew leases must not expire them. So an expiry first passes the same check as a renewal,
+    /// <summary>A leader that cannot renew leases must not expire them. So an expiry first passes every check of a renewal,
     /// and then waits for the renewals that were held up.</summary>
     /// <returns>False if this member cannot renew leases.</returns>
     private async Task<bool> LetRenewalsPassAsync()
     {
         PostponeExpiry((long)_heartbeats.SuspendedFor.TotalMilliseconds);
         await _slowRenewal.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        if (!await IsConfirmedAsync(CancellationToken.None))
+        if (!await IsConfirmedAsync(needsKeys: true, CancellationToken.None))
         {
             return false;
         }

@@ -23,7 +23,7 @@ internal sealed partial class LeaseKeeper
     public async Task<long[]?> RenewHereAsync(long[] ids, CancellationToken token)
     {
         ExtendUnconfirmed(ids);
-        if (!await IsConfirmedAsync(token))
+        if (!await IsConfirmedAsync(needsKeys: false, token))
         {
             return null;
         }

@@ -56,7 +56,7 @@ internal sealed partial class LeaseKeeper
     /// it is still the leader.</summary>
     public async Task<LeaseTime?> TimeToLiveHereAsync(long id, CancellationToken token)
     {
-        if (!await IsConfirmedAsync(token))
+        if (!await IsConfirmedAsync(needsKeys: true, token))
         {
             return null;
         }
@@ -190,7 +190,8 @@ internal sealed partial class LeaseKeeper
 
     /// <summary>Confirms with a quorum that this member was the leader when the call started. It may have been replaced since,
     /// so check <see cref="_isTiming"/> afterwards. The state then includes all writes acknowledged before the call.</summary>
-    private async ValueTask<bool> IsConfirmedAsync(CancellationToken token)
+    /// <param name="needsKeys">False if it is enough that the state has the current leases.</param>
+    private async ValueTask<bool> IsConfirmedAsync(bool needsKeys, CancellationToken token)
     {
         if (!Volatile.Read(ref _isTiming))
         {
@@ -206,7 +207,7 @@ internal sealed partial class LeaseKeeper
         var started = NowMs();
         try
         {
-            await _store.ReadAsync(token);
+            await (needsKeys ? _store.ReadAsync(token).AsTask() : _store.ConfirmLeasesAsync());
             return true;
         }
         catch (EtcdException)

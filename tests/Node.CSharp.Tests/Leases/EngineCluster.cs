@@ -40,6 +40,7 @@ internal sealed class EngineCluster : IAsyncDisposable
                 InitialCluster = members,
             })),
         ];
+        Threads = Array.ConvertAll(members, _ => new EngineThreads());
         Engines = new NodeEngine?[count];
         for (var i = 0; i < count; i++)
         {
@@ -49,7 +50,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 
     public ManualClock Clock { get; } = new();
 
-    public EngineThreads Threads { get; } = new();
+    public EngineThreads[] Threads { get; }
 
     /// <summary>The directory with the members' data directories, which have the members' names.</summary>
     public string Directory => _directory.FullName;
@@ -66,7 +67,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 
     public void Start(int i)
     {
-        var host = HostServices.OfProcess with { Clock = Clock, Threads = Threads };
+        var host = HostServices.OfProcess with { Clock = Clock, Threads = Threads[i] };
         var storage = Task.Run(() => NodeStorage.OpenAsync(
             _options[i], new NoClusters(), new PhysicalDisk(), host, NullLogger.Instance, CancellationToken.None)).GetAwaiter().GetResult();
         Engines[i] = new NodeEngine(
@@ -126,7 +127,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Threads.ResumeLogs();
+        Array.ForEach(Threads, threads => threads.ResumeLog());
         foreach (var engine in Engines)
         {
             if (engine is not null)
@@ -149,7 +150,7 @@ internal sealed class EngineCluster : IAsyncDisposable
         {
             await Task.Delay(1, patience.Token);
         }
-        while (!Threads.IsIdle);
+        while (!Threads.All(threads => threads.IsIdle));
 
         if (leader is not null)
         {

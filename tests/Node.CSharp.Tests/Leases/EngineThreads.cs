@@ -3,7 +3,7 @@ using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Tests.Leases;
 
-/// <summary>Real threads for engines whose clock a test controls. The test can wait for them, and make the logs hang.</summary>
+/// <summary>Real threads for an engine whose clock a test controls. The test can wait for them, and make the log hang.</summary>
 internal sealed class EngineThreads : IThreads
 {
     private readonly ProcessThreads _real = ProcessThreads.Instance;
@@ -13,9 +13,9 @@ internal sealed class EngineThreads : IThreads
     /// <summary>True if all workers that can run have finished their work.</summary>
     public bool IsIdle => _served.Keys.All(served => served.Signal.IsIdle || (served.IsLog && _hang is not null));
 
-    public void HangLogs() => _hang = new TaskCompletionSource();
+    public void HangLog() => _hang = new TaskCompletionSource();
 
-    public void ResumeLogs() => Interlocked.Exchange(ref _hang, null)?.SetResult();
+    public void ResumeLog() => Interlocked.Exchange(ref _hang, null)?.SetResult();
 
     public IDisposable Serve(string name, IWork work, Action<Exception> onFault)
     {

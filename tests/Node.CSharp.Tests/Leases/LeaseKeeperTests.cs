@@ -41,7 +41,7 @@ public sealed class LeaseKeeperTests
         await using var cluster = new EngineCluster(1);
         var engine = await cluster.LeaderAsync();
         await engine.GrantAsync(1, 2);
-        cluster.Threads.HangLogs();
+        cluster.Threads[0].HangLog();
         await cluster.PassUntilAsync(() => engine.Raft.State.Status.LastIndex > engine.Store.State.AppliedIndex);
 
         var renewals = new List<Task<long[]?>>();
@@ -52,9 +52,43 @@ public sealed class LeaseKeeperTests
         }
 
         Assert.StartsWith("writing the log to disk has made no progress", engine.Health.DescribeStall(), StringComparison.Ordinal);
-        cluster.Threads.ResumeLogs();
+        cluster.Threads[0].ResumeLog();
         await cluster.PassUntilAsync(() => engine.Store.State.LeaseCount == 0 && engine.Health.DescribeStall() is null);
         Assert.All(await Task.WhenAll(renewals), granted => Assert.True(granted is null or [0]));
+    }
+
+    [Fact]
+    public async Task A_leader_whose_log_hangs_renews_leases_unless_they_may_have_ended()
+    {
+        await using var cluster = new EngineCluster(3);
+        var (leader, follower) = await WithLeaseAsync(cluster, ttl: 10);
+        cluster.Threads[cluster.IndexOf(leader)].HangLog();
+
+        await follower.PutAsync("k");
+        Assert.Equal(10, await leader.RenewAsync(1).WaitAsync(Eventually.Patience));
+
+        await follower.Store.ProposeOwnAsync(Command.NewLeaseRevoke(1), default);
+        var renewal = leader.RenewAsync(1);
+        await follower.Store.ReadAsync(default);
+        cluster.Threads[cluster.IndexOf(leader)].ResumeLog();
+        Assert.Equal(0, await renewal);
+    }
+
+    [Fact]
+    public async Task A_leader_that_cannot_renew_a_lease_does_not_expire_it()
+    {
+        await using var cluster = new EngineCluster(3);
+        var (leader, follower) = await WithLeaseAsync(cluster, ttl: 2);
+        await cluster.PassAsync(TimeSpan.FromMilliseconds(1_900));
+        cluster.Threads[cluster.IndexOf(leader)].HangLog();
+        await follower.GrantAsync(2, 10);
+
+        // The second renewal waits at the follower until the first has completed.
+        Task<long>[] renewals = [follower.Leases.RenewAsync(2, default), follower.Leases.RenewAsync(1, default)];
+        await cluster.PassAsync(TimeSpan.FromMilliseconds(200));
+        cluster.Threads[cluster.IndexOf(leader)].ResumeLog();
+
+        Assert.Equal((10, 2), (await renewals[0], await renewals[1]));
     }
 
     [Fact]
@@ -288,6 +322,15 @@ public sealed class LeaseKeeperTests
         cluster.Clock.Advance(TimeSpan.FromSeconds(10));
         await cluster.PassUntilAsync(() => engine.Store.State.LeaseCount == 0);
         Assert.Empty(engine.Leases.List());
+    }
+
+    /// <summary>Grants lease 1 once all members have caught up.</summary>
+    private static async Task<(NodeEngine Leader, NodeEngine Follower)> WithLeaseAsync(EngineCluster cluster, long ttl)
+    {
+        var leader = await cluster.LeaderAsync();
+        await cluster.PassUntilAsync(() => cluster.Engines.All(engine => engine!.Store.State.AppliedTerm == leader.Leadership.Term));
+        await leader.GrantAsync(1, ttl);
+        return (leader, cluster.Engines.First(engine => engine != leader)!);
     }
 
     private static async Task<long> LeftSoonAsync(EngineCluster cluster, NodeEngine engine)
