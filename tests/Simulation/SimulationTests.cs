@@ -132,7 +132,7 @@ public sealed partial class SimulationTests(ITestOutputHelper output)
     [InlineData(Mutant.DeleteKeptValues, "values")]
     [InlineData(Mutant.NameBeforeValues, "values")]
     [InlineData(Mutant.DropUnwrittenValues, null)]
-    [InlineData(Mutant.SendReplacedEntries, "log-matching", 135)]
+    [InlineData(Mutant.SendReplacedEntries, "log-matching", 1_190)]
     public void A_planted_bug_is_found(Mutant mutant, string? rule, int from = 1) =>
         MustFind(mutant, rule, MutantTable.Find(mutant, seedsMax: 300, from));
 

@@ -2,6 +2,7 @@
 // misreads data.
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
 using Kv.Simulation.Cluster;
 
@@ -13,7 +14,8 @@ internal static class RestartSafety
     /// <exception cref="Violation">It should have started.</exception>
     public static void OnFailed(SimMember member, Exception error)
     {
-        var isExcused = member.Disk.Misreads > 0 || error is DiskFailureException or SnapshotNotWrittenException or OptionsException;
+        var isExcused = member.Disk.Misreads > 0 || error is DiskFailureException or SnapshotNotWrittenException or OptionsException
+            || (error is LogFullException && member.Disk.IsFull);
         member.Disk.Misreads = 0;
         if (!isExcused)
         {
