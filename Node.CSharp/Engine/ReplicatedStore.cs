@@ -261,7 +261,7 @@ internal sealed class ReplicatedStore(
         // An entry that cannot be decoded would stop every member. A put has no field that could cause this.
         if (!command.IsPut && !CommandCodec.TryDecode(payload, out _, out _, out _))
         {
-            proposals.Fail(id, EtcdErrors.UnsupportedValue);
+            proposals.Fail(id, new EtcdException(Grpc.Core.StatusCode.InvalidArgument, "etcdserver: the request contains an unsupported value"));
             return task;
         }
 

@@ -148,10 +148,6 @@ internal static class EtcdErrors
 
     public static EtcdException Corrupt => new(StatusCode.DataLoss, "etcdserver: corrupt cluster");
 
-    public static EtcdException InvalidCompare => new(StatusCode.InvalidArgument, "etcdserver: invalid compare");
-
-    public static EtcdException UnsupportedValue => new(StatusCode.InvalidArgument, "etcdserver: the request contains an unsupported value");
-
     public static EtcdException RequestCanceled => new(StatusCode.Cancelled, "etcdserver: request canceled");
 
     public static EtcdException DeadlineExceeded =>

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Grpc.Core;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Protocol;
@@ -94,7 +95,7 @@ internal static class TxnMessages
         if (compare.Result is < Protos.Compare.Types.CompareResult.Equal or > Protos.Compare.Types.CompareResult.NotEqual
             || compare.Target is < Protos.Compare.Types.CompareTarget.Version or > Protos.Compare.Types.CompareTarget.Lease)
         {
-            throw EtcdErrors.InvalidCompare;
+            throw new EtcdException(StatusCode.InvalidArgument, "etcdserver: invalid compare");
         }
 
         // A union field that does not match the target counts as zero, as in etcd.
