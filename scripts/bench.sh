@@ -1,9 +1,45 @@
 #!/usr/bin/env bash
-# Compares kvnode with the etcd from Debian 13 on this machine and disk: results, ratios and targets.
-# usage: bench.sh --help
+# Builds the current sources and measures them (tests/Benchmarks). KVNODE selects another kvnode.
+#   scripts/bench.sh [OPTION...]        kvnode and the etcd from Debian 13: results, ratios and targets
+#   scripts/bench.sh load [NAME ...]    one difficult load, for a minute or more; without a name, lists them
+#   scripts/bench.sh module             the PowerShell module: import, requests, piped keys, files
+#   scripts/bench.sh core [OPTION...]   the core alone, with the options of BenchmarkDotNet
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
-[ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
-"$root/scripts/fetch-etcd.sh"
-dotnet build "$root/tests/Bench" -c Release -v quiet --nologo -clp:NoSummary >&2
-exec dotnet "$root/tests/Bench/bin/Release/net10.0/Bench.dll" "$root" "$@"
+
+build() { # project; sets program
+  dotnet build "$root/tests/Benchmarks/$1" -c Release -v quiet --nologo -clp:NoSummary >&2
+  program=$root/tests/Benchmarks/$1/bin/Release/net10.0/$1.dll
+}
+
+case "${1:-}" in
+  core)
+    build Core.Benchmarks
+    cd "$root"
+    exec dotnet "$program" "${@:2}"
+    ;;
+  module)
+    "$root/scripts/build.sh" >&2
+    build PSModule.Bench
+    folder=$(mktemp -d)
+    trap 'rm -rf "$folder"' EXIT
+    dotnet "$program" "$root/artifacts/Kv/Kv.psd1" "${KVNODE:-$root/artifacts/kvnode/kvnode}" "$folder/bench"
+    ;;
+  load)
+    [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
+    "$root/scripts/fetch-etcd.sh" "$root/artifacts/etcd34" bookworm >&2
+    build Load
+    exec dotnet "$program" "${@:2}"
+    ;;
+  --help)
+    sed -n '2,6s/^# //p' "$0"
+    build Bench
+    exec dotnet "$program" "$root" --help
+    ;;
+  *)
+    [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
+    "$root/scripts/fetch-etcd.sh"
+    build Bench
+    exec dotnet "$program" "$root" "$@"
+    ;;
+esac

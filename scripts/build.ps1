@@ -9,7 +9,7 @@ if ($env:OS -eq 'Windows_NT') {
     dotnet publish "$root/Ctl.CSharp/Ctl.CSharp.csproj" -c Release -o "$root/artifacts/kvnode" -v quiet --nologo
     Copy-Item "$root/artifacts/kvnode/kvctl.exe" "$root/artifacts/kvnode/etcdctl.exe"
 }
-else { & "$PSScriptRoot/publish-kvctl.sh" "$root/artifacts/kvnode" }
+else { & "$PSScriptRoot/dev/publish-kvctl.sh" "$root/artifacts/kvnode" }
 if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 dotnet publish "$root/PSModule/PSModule.csproj" -c Release -o "$root/artifacts/Kv" -v quiet --nologo
 if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }

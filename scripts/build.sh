@@ -4,6 +4,6 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 echo "building kvnode, kvctl and the PowerShell module; the first build takes a minute or two"
 dotnet publish Node.CSharp/Node.CSharp.csproj -c Release -o artifacts/kvnode -v quiet --nologo
-scripts/publish-kvctl.sh artifacts/kvnode
+scripts/dev/publish-kvctl.sh artifacts/kvnode
 dotnet publish PSModule/PSModule.csproj -c Release -o artifacts/Kv -v quiet --nologo
 echo "built artifacts/kvnode/kvnode, artifacts/kvnode/kvctl and artifacts/Kv/Kv.psd1"

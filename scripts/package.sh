@@ -24,7 +24,7 @@ for rid in "${rids[@]}"; do
   name=kvnode-$version-$rid
   rm -rf "artifacts/$name"
   dotnet publish $project "${quiet[@]}" -r "$rid" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
-  scripts/publish-kvctl.sh "artifacts/$name" "$rid" --self-contained
+  scripts/dev/publish-kvctl.sh "artifacts/$name" "$rid" --self-contained
   cp README.md CHANGELOG.md deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
   tar -C artifacts -czf "$packages/$name.tar.gz" --owner=0 --group=0 --sort=name "$name"
   rm -rf "artifacts/$name"
@@ -33,7 +33,7 @@ done
 
 # Build the image before the packages for all systems, whose builds would discard the native code of kvctl.
 if [ $image = yes ]; then
-  scripts/publish-kvctl.sh artifacts/kvctl linux-x64
+  scripts/dev/publish-kvctl.sh artifacts/kvctl linux-x64
   dotnet publish $project "${quiet[@]}" -t:PublishContainer -r linux-x64 -p:UseCurrentRuntimeIdentifier=false \
     -p:ClientDirectory="$PWD/artifacts/kvctl" \
     ${KV_BASE_IMAGE:+-p:ContainerBaseImage="$KV_BASE_IMAGE"} \

@@ -139,7 +139,7 @@ sources() {
   for client in NpmEtcd3 NodeEtcd; do
     step "npm packages of $client" npm ci --prefix tests/Compat/$client --ignore-scripts --no-audit --no-fund --loglevel error
   done
-  step "format F#" dotnet fantomas --check Core.FSharp tests/Core.FSharp.Tests tests/Core.Simulation tests/Core.Benchmarks
+  step "format F#" dotnet fantomas --check Core.FSharp tests/Core.FSharp.Tests tests/Core.Simulation tests/Benchmarks/Core.Benchmarks
   step "format C#" dotnet format whitespace . --folder --exclude artifacts '**/obj/**' --verify-no-changes
 }
 
@@ -167,7 +167,7 @@ clusters() {
 module() {
   until [ -e "$logs/published" ]; do sleep 1; done
   for name in PSModule.Tests Browser Ctl.CSharp.Tests Differential; do with_nodes project $name; done
-  with_nodes suite "specs of the module" dotnet pwsh -NoProfile -File scripts/test-module.ps1 -ResultPath REPORT
+  with_nodes suite "specs of the module" dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -ResultPath REPORT
   others
 }
 

@@ -11,7 +11,7 @@ namespace Compat;
 public sealed class HostileCollection;
 
 /// <summary>Runs all attacks on both ports for a few seconds, together with idle connections. The node must keep serving other
-/// clients and running, with bounded memory. scripts/load.sh hostile runs for minutes and measures the effects.</summary>
+/// clients and running, with bounded memory. scripts/bench.sh load hostile runs for minutes and measures the effects.</summary>
 [Collection(nameof(HostileTests))]
 public sealed class HostileTests
 {

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace Compat;
 
 /// <summary>Membership changes under load and with kill -9: no acknowledged write is lost, writes continue, and all members have
-/// the same member list. scripts/load.sh growth measures how long clients wait during changes.</summary>
+/// the same member list. scripts/bench.sh load growth measures how long clients wait during changes.</summary>
 public sealed class MemberChangeTests(ITestOutputHelper output)
 {
     [Fact]

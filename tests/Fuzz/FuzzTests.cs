@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Fuzz;
 
-/// <summary>Runs every input that once failed, and each parser for a short time. scripts/fuzz.sh runs longer.</summary>
+/// <summary>Runs every input that once failed, and each parser for a short time. scripts/dev/fuzz.sh runs longer.</summary>
 public sealed class FuzzTests
 {
     private const int Seed = 1;

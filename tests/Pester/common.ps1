@@ -1,4 +1,4 @@
-# Helpers for the tests, which dot-source this file. scripts/test-module.ps1 runs all tests in one session with a cluster of three
+# Helpers for the tests, which dot-source this file. scripts/dev/test-module.ps1 runs all tests in one session with a cluster of three
 # nodes.
 
 $ErrorActionPreference = 'Stop'

@@ -3,7 +3,7 @@
 # code, which starts in a tenth of the time. Otherwise it consists of .NET assemblies.
 # usage: publish-kvctl.sh DIR [RID] [dotnet publish options...]
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 dir=${1:?usage: publish-kvctl.sh DIR [RID] [dotnet publish options...]}
 here=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
 [ "$(uname -s)" = Linux ] || here=osx-$(uname -m | sed 's/x86_64/x64/')

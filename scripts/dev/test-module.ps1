@@ -1,12 +1,12 @@
 #!/usr/bin/env pwsh
 # Runs the module's Pester tests (tests/Pester) on a shared cluster.
-#   dotnet tool restore; dotnet pwsh scripts/test-module.ps1 [FILE...] [-ResultPath FILE]
+#   dotnet tool restore; dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-ResultPath FILE]
 # ResultPath is a report file in NUnit 2.5 format. The exit code is 1 if a test failed.
 [CmdletBinding(PositionalBinding = $false)]
-param([Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../tests/Pester", [string] $ResultPath)
+param([Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/Pester", [string] $ResultPath)
 $ErrorActionPreference = 'Stop'
-$root = Split-Path -Parent $PSScriptRoot
-if (-not (Test-Path "$root/artifacts/Kv/Kv.psd1")) { & "$PSScriptRoot/build.ps1" }
+$root = Convert-Path "$PSScriptRoot/../.."
+if (-not (Test-Path "$root/artifacts/Kv/Kv.psd1")) { & "$root/scripts/build.ps1" }
 Import-Module "$root/artifacts/Kv/Kv.psd1"
 dotnet restore "$root/tests/PSModule.Tests" -v quiet
 Import-Module "$(dotnet msbuild "$root/tests/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"

@@ -37,17 +37,17 @@ switch (args)
     default:
         Console.Error.WriteLine(
             """
-            usage: load.sh watcher [SECONDS] [PUTS PER SECOND]  a watcher that stops reading and catches up
-                   load.sh leases [COUNT]                      many leases that expire within ten seconds
-                   load.sh idle-watchers [COUNT]               memory of idle watchers
-                   load.sh hostile [SECONDS] [PAUSE]           all attacks on both ports, with a pause in ms between attempts
-                   load.sh each-attack [SECONDS] [PAUSE] [NAME]  each attack separately, or only those with NAME in their name
-                   load.sh logins [COUNT]                      simultaneous logins while another client puts keys
-                   load.sh growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
-                   load.sh consoles [COUNT]                    resource usage of open web consoles, without and with load
-                   load.sh large [GB] [MEMORY]                 more data than memory: writes, reads, a restart, a new member
-                   load.sh keys [MILLIONS] [MEMORY] [VERSIONS]  many small keys: writes, pauses, a restart
-                   load.sh upgrade PROGRAM                     a rolling upgrade from an older kvnode (see upgrade.sh)
+            usage: bench.sh load watcher [SECONDS] [PUTS PER SECOND]  a watcher that stops reading and catches up
+                   bench.sh load leases [COUNT]                      many leases that expire within ten seconds
+                   bench.sh load idle-watchers [COUNT]               memory of idle watchers
+                   bench.sh load hostile [SECONDS] [PAUSE]           all attacks on both ports, with a pause in ms between attempts
+                   bench.sh load each-attack [SECONDS] [PAUSE] [NAME]  each attack separately, or only those with NAME in their name
+                   bench.sh load logins [COUNT]                      simultaneous logins while another client puts keys
+                   bench.sh load growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
+                   bench.sh load consoles [COUNT]                    resource usage of open web consoles, without and with load
+                   bench.sh load large [GB] [MEMORY]                 more data than memory: writes, reads, a restart, a new member
+                   bench.sh load keys [MILLIONS] [MEMORY] [VERSIONS]  many small keys: writes, pauses, a restart
+                   bench.sh load upgrade PROGRAM                     a rolling upgrade from an older kvnode (see upgrade.sh)
             """);
         return 2;
 }

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds older releases from the repository's history, and tests a rolling upgrade from each and the way back (tests/Load).
+# Builds older releases from the repository's history, and tests a rolling upgrade from each and the way back.
 # usage: upgrade.sh [COMMIT...]     (default: all releases)
 set -euo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/../.."
 [ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a
 scripts/fetch-etcd.sh artifacts/etcd34 bookworm
 for commit in "$@"; do
@@ -16,5 +16,5 @@ for commit in "$@"; do
     rm -rf "$sources"
   fi
   echo "upgrading from $commit"
-  scripts/load.sh upgrade "$release/kvnode"
+  scripts/bench.sh load upgrade "$release/kvnode"
 done

@@ -4,7 +4,7 @@
 # usage: fuzz.sh [--minutes N (CPU time for each target; may be a fraction)] [--target NAME]... [--seed S] [--jobs N] [--cases DIR] [--list]
 #        fuzz.sh --try TARGET FILE
 set -euo pipefail
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 dotnet build "$root/tests/Fuzz" -c Release -v quiet --nologo >&2
 case "${1:-}" in
   --list | --try) exec "$root/tests/Fuzz/bin/Release/net10.0/Fuzz" "$@" ;;
