@@ -6,6 +6,7 @@
 #   scripts/simulate.sh --etcd [--seeds N] [--from S]            clusters of etcd members that kvnode replaces
 #   scripts/simulate.sh --backup [--seeds N] [--from S]          clusters whose members are killed while they upload a backup
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
+#   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Core.Simulation)
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -14,5 +15,20 @@ if [ "${1:-}" = --core ]; then
   project=tests/Core.Simulation
   shift
 fi
-dotnet build "$project" -c Release -v quiet --nologo >/dev/null
-exec dotnet "$project/bin/Release/net10.0/$(basename "$project").dll" simulate "$@"
+root=.
+arguments=(simulate)
+while [ $# -gt 0 ]; do
+  if [ "$1" = --mutant ] && [ -f "tests/Mutants/Bugs/${2:-}.patch" ]; then
+    export KV_MUTANT=$2
+    root=artifacts/mutants
+    shift
+  else
+    if [ "$1" = --mutants ]; then root=artifacts/mutants; fi
+    arguments+=("$1")
+  fi
+  shift
+done
+build=(dotnet build "$project" -c Release -v quiet --nologo)
+[ $root = . ] || build=(tests/Mutants/build.sh)
+log=$("${build[@]}") || { echo "$log" >&2; exit 1; }
+exec dotnet "$root/$project/bin/Release/net10.0/$(basename "$project").dll" "${arguments[@]}"

@@ -13,9 +13,6 @@ module internal Configuring =
         let present = NodeState.configuration state
 
         let isPending = state.Membership.LastEntry > state.Applied
-#if SIMULATION
-        let isPending = isPending && not (Mutants.Has Mutant.TwoChanges)
-#endif
 
         if isPending then
             ValueSome Refusal.ChangePending

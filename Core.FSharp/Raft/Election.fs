@@ -123,17 +123,10 @@ module internal Election =
     let isUpToDate (log: LogWindow) (lastIndex: LogIndex) (lastTerm: Term) =
         lastTerm > log.LastTerm
         || (lastTerm = log.LastTerm && lastIndex >= log.LastIndex)
-#if SIMULATION
-        || Mutants.Has Mutant.VoteForShorterLog
-#endif
 
     /// True if this member may still vote for that candidate in the current term.
     let private isFree (state: NodeState) (candidate: NodeId) =
-        state.Vote = candidate
-        || (state.Vote = 0UL<node> && state.Leader = 0UL<node>)
-#if SIMULATION
-        || Mutants.Has Mutant.VoteTwice
-#endif
+        state.Vote = candidate || (state.Vote = 0UL<node> && state.Leader = 0UL<node>)
 
     /// Handles a commit index learned during an election. If it puts a configuration into force, the ballot
     /// may now have a different result, or this member may no longer be a candidate.
@@ -157,10 +150,6 @@ module internal Election =
 
         if isUpToDate && isFree state message.From then
             step.Record(Event.VoteGranted message.From)
-#if SIMULATION
-            if Mutants.Has Mutant.VoteBeforeDurable then
-                step.Send(message.From, MessageBody.VoteResponse true)
-#endif
             step.Defer(message.From, MessageBody.VoteResponse true)
         else
             step.Send(message.From, MessageBody.VoteResponse false)

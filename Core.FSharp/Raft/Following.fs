@@ -64,13 +64,6 @@ module internal Following =
             step.Append(if known = 0 then entries else Array.skip known entries)
 
         let last = previous + LogIndex entries.Length
-#if SIMULATION
-        if Mutants.Has Mutant.CommitWhole && commit > step.State.Commit then
-            Configuring.commit step step.State.Log.LastIndex
-
-        if Mutants.Has Mutant.AcceptBeforeDurable then
-            step.Send(leader, MessageBody.AppendAccepted last)
-#endif
         Configuring.commit step (max (min commit last) (provenCommit step.State))
         step.Defer(leader, MessageBody.AppendAccepted last)
 
@@ -96,10 +89,6 @@ module internal Following =
             step.Send(leader, MessageBody.AppendRejected(0UL<index>, 0UL<index>, 0UL<term>))
         elif previous < state.Commit then
             step.Defer(leader, MessageBody.AppendAccepted state.Commit)
-#if SIMULATION
-        elif Mutants.Has Mutant.AcceptAnywhere && previous <= state.Log.LastIndex then
-            accept step leader previous entries commit
-#endif
         elif state.Log.Holds(previous, previousTerm) then
             accept step leader previous entries commit
         else

@@ -141,13 +141,6 @@ module internal NodeState =
     /// The commit index that may be disclosed to the store and to other members.
     let publicCommit (state: NodeState) : LogIndex =
         let notDurable = state.Durability.CommitNotDurable
-#if SIMULATION
-        let notDurable =
-            if Mutants.Has Mutant.ConfigurationBeforeDurable then
-                0UL<index>
-            else
-                notDurable
-#endif
 
         if notDurable = 0UL<index> then
             state.Commit

@@ -108,9 +108,6 @@ module internal Proposing =
     let passedOn (step: StepContext) (message: Message) (kind: EntryKind) payloads =
         let origin = ProposalOrigin.Peer
         let isForThis = message.Term = step.State.Term || message.Term = 0UL<term>
-#if SIMULATION
-        let isForThis = isForThis || Mutants.Has Mutant.TakeLateProposals
-#endif
 
         if not isForThis then
             ()

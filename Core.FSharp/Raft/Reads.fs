@@ -63,9 +63,6 @@ module internal Reads =
 
         if not (ReadQueue.isIdle reads) then
             let isConfirmed = confirmedRound step.State >= reads.Token
-#if SIMULATION
-            let isConfirmed = isConfirmed || Mutants.Has Mutant.ReadWithoutQuorum
-#endif
 
             if isConfirmed then
                 step.Record(Event.ReadRoundFinished reads.Token)
@@ -74,14 +71,7 @@ module internal Reads =
                     releaseAt step reads.Index read
 
                 advance step
-        elif
-            not reads.Waiting.IsEmpty
-            && (NodeState.hasCommittedInTerm step.State
-#if SIMULATION
-                || Mutants.Has Mutant.ReadBeforeFirstCommit
-#endif
-            )
-        then
+        elif not reads.Waiting.IsEmpty && NodeState.hasCommittedInTerm step.State then
             step.Record(Event.ReadRoundStarted(reads.Token + 1UL, step.State.Commit))
             heartbeat step
             advance step

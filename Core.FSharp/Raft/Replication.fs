@@ -96,11 +96,6 @@ module internal Replication =
     let private quorumIndex (state: NodeState) =
         Quorum.reached (NodeState.configuration state).Voters (fun node ->
             if node = state.Options.Id then
-#if SIMULATION
-                if Mutants.Has Mutant.CountUndurable then
-                    state.Log.LastIndex
-                else
-#endif
                 state.Durability.Durable
             else
                 match NodeState.progress node state with
@@ -138,10 +133,6 @@ module internal Replication =
         let index = min (quorumIndex state) state.Log.LastIndex
 
         let isCountable = index > state.Commit && state.Log[index].Term = state.Term
-#if SIMULATION
-        let isCountable =
-            isCountable || (index > state.Commit && Mutants.Has Mutant.CommitOldTerm)
-#endif
 
         if isCountable then
             step.Record(Event.CommitAdvanced index)

@@ -46,14 +46,6 @@ module internal Restoring =
             Commit = commit
         }
 
-#if SIMULATION
-        let saved =
-            if Mutants.Has Mutant.ForgetVote then
-                { saved with Vote = 0UL<node> }
-            else
-                saved
-#endif
-
         let state = {
             Options = options
             Term = saved.Term

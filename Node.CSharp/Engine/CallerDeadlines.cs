@@ -36,9 +36,6 @@ internal sealed class CallerDeadlines(ProposalTable proposals, IPeerNetwork netw
         }
 
         var clock = network.ClockOf(message.To);
-#if SIMULATION
-        clock ??= Core.Mutants.Has(Core.Mutant.PassUndated) ? 0 : null;
-#endif
         if (clock is not { } theirs)
         {
             return false;

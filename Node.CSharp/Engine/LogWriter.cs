@@ -120,9 +120,6 @@ internal sealed class LogWriter : IWork
 
     private void Release()
     {
-#if SIMULATION
-        _release += _release > 0 && Core.Mutants.Has(Core.Mutant.ReleaseTooMuch) ? 50UL : 0;
-#endif
         if (_release > 0)
         {
             _log.Release(_release);

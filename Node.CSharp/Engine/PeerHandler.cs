@@ -18,9 +18,6 @@ internal sealed class PeerHandler(
     public bool ConfirmStarted()
     {
         var mayListen = log.Begun.IsCompleted;
-#if SIMULATION
-        mayListen |= Core.Mutants.Has(Core.Mutant.LetBackIn);
-#endif
         if (mayListen)
         {
             return true;

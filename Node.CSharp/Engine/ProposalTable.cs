@@ -37,9 +37,6 @@ internal sealed class ProposalTable
         Span<byte> start = stackalloc byte[sizeof(ulong)];
         host.Random.NextBytes(start);
         _counter = BinaryPrimitives.ReadUInt64LittleEndian(start);
-#if SIMULATION
-        _counter = Core.Mutants.Has(Core.Mutant.SameRequestIds) ? 0 : _counter;
-#endif
     }
 
     /// <summary>Number of waiting proposals.</summary>
@@ -70,9 +67,6 @@ internal sealed class ProposalTable
             id = Interlocked.Increment(ref _counter);
         }
 
-#if SIMULATION
-        caller = Core.Mutants.Has(Core.Mutant.ProposeGivenUp) ? default : caller;
-#endif
         var pending = PendingProposal.Rent();
         pending.Caller = caller.Within(_timeout, _clock);
         _pending[id] = pending;

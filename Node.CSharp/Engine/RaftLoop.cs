@@ -337,9 +337,6 @@ internal sealed class RaftLoop : IWork, IEffectSink
         }
 
         var again = _held.ToArray();
-#if SIMULATION
-        if (!Core.Mutants.Has(Core.Mutant.ProposeTwice))
-#endif
         _held.Clear();
         Step(Input.NewProposed(again));
     }

@@ -125,9 +125,6 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
             for (var i = _waitingToApply.Count - 1; i >= 0; i--)
             {
                 var isApplied = _waitingToApply[i].Index <= state.AppliedIndex;
-#if SIMULATION
-                isApplied |= Core.Mutants.Has(Core.Mutant.ReadBeforeApplied);
-#endif
                 if (isApplied)
                 {
                     (done ??= []).Add(_waitingToApply[i].Round);

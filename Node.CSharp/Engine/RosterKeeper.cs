@@ -52,12 +52,6 @@ internal sealed class RosterKeeper(
     /// <summary>Compares a peer's roster with this member's. Stops the node if it can never serve again.</summary>
     public RosterVerdict Compare(ulong peerId, Roster theirs)
     {
-#if SIMULATION
-        if (Core.Mutants.Has(Core.Mutant.LetBackIn))
-        {
-            return RosterVerdict.Compatible;
-        }
-#endif
         lock (_lock)
         {
             var verdict = _current.Judge(node.MemberId, peerId, theirs);

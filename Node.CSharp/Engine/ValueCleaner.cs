@@ -149,16 +149,6 @@ internal sealed class ValueCleaner(
 
         // If the disk became full during this round, the next one finds out what it needs.
         _next = (copies.IsPausing ? 0 : nextFreeBytes) is { } free ? (free, defragments) : null;
-#if SIMULATION
-        if (Core.Mutants.Has(Core.Mutant.DeleteUsedValues))
-        {
-            latest().RowsAfter(null).Select(row => row.Place?.File).OfType<ValueFile>().Distinct().ToList().ForEach(values.OnUnused);
-        }
-        else if (Core.Mutants.Has(Core.Mutant.DeleteKeptValues))
-        {
-            left.ToList().ForEach(file => values.OnUnused((ValueFile)file));
-        }
-#endif
         return writer.ValueBytes;
     }
 

@@ -39,9 +39,6 @@ internal sealed class ValueCopies(NodeContext node)
             {
                 ReadAhead.Of(slice);
                 Row[] moved = [.. slice.Select(row => writer.TryAdd(ValueOf(row)) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
-#if SIMULATION
-                if (!Core.Mutants.Has(Core.Mutant.DropUnwrittenValues))
-#endif
                 writer.Flush();
                 Enqueue(moved);
             }

@@ -4,7 +4,6 @@ module Kv.Core.Simulation.Program
 
 open System
 open System.Diagnostics
-open Kv.Core
 open Kv.Core.Simulation.Checkers
 
 let private usage =
@@ -12,7 +11,7 @@ let private usage =
     + "  --seeds N   number of seeds to run (default 1000)\n"
     + "  --from S    first seed (default: from the clock)\n"
     + "  --lines L   trace lines to show for a failure (default 80)\n"
-    + "  --mutant M  enable a deliberate core bug or host fault by name\n"
+    + "  --mutant M  enable a deliberate host fault by name\n"
     + "  --verbose   print a line per seed"
 
 [<NoComparison; NoEquality>]
@@ -35,12 +34,7 @@ let rec private parse (arguments: Arguments) (words: string list) : Arguments vo
     | "--mutant" :: word :: rest ->
         match Enum.TryParse<HostMutant>(word, true) with
         | true, mutant -> parse { arguments with HostMutant = mutant } rest
-        | _ ->
-            match Enum.TryParse<Mutant>(word, true) with
-            | true, mutant ->
-                Mutants.Active <- mutant
-                parse arguments rest
-            | _ -> ValueNone
+        | _ -> ValueNone
     | "--lines" :: word :: rest ->
         match Int32.TryParse word with
         | true, count -> parse { arguments with Lines = count } rest

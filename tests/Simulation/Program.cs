@@ -1,5 +1,4 @@
-// `simulate --seeds N --from S`: runs seeds for longer than the test suite does, and prints the table of planted bugs.
-using Kv.Core;
+// `simulate --seeds N --from S`: runs seeds for longer than the test suite does.
 using Kv.Simulation.Runs;
 
 namespace Kv.Simulation;
@@ -7,8 +6,7 @@ namespace Kv.Simulation;
 internal static class Program
 {
     private const string Usage = """
-        usage: simulate [--seeds N] [--from S] [--threads T] [--mutant NAME] [--lines L] [--record DIR] [--etcd | --backup]
-               simulate --mutants [--seeds N]
+        usage: simulate [--seeds N] [--from S] [--threads T] [--lines L] [--record DIR] [--etcd | --backup]
           --seeds N       number of seeds to run (default 1000)
           --from S        first seed (default: from the clock)
           --threads T     number of seeds to run in parallel (default: one per processor)
@@ -16,8 +14,6 @@ internal static class Program
           --record DIR    record the first seed that fails, or the first seed if none fails, for kvnode replay
           --etcd          simulate clusters whose etcd members are replaced by Kv members
           --backup        simulate clusters with a backup, whose members are killed while they upload
-          --mutant NAME   enable a planted bug by name
-          --mutants       search for each planted bug, and print the number of seeds needed (at most N)
         """;
 
     public static int Main(string[] words)
@@ -28,7 +24,6 @@ internal static class Program
             return 2;
         }
 
-        Mutants.Active = arguments.Mutant;
-        return arguments.IsMutantTable ? MutantTable.Print(arguments) : Seeds.Print(arguments);
+        return Seeds.Print(arguments);
     }
 }

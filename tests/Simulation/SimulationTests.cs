@@ -1,6 +1,4 @@
-// The simulator's tests: some seeds (scripts/simulate.sh tries others), seeds that failed before, the same seed twice, and planted bugs that
-// must be found.
-using Kv.Core;
+// The simulator's tests: some seeds (scripts/simulate.sh tries others), seeds that failed before, and the same seed twice.
 using Kv.Node.Platform;
 using Kv.Node.Recording;
 using Kv.Simulation.Checkers;
@@ -11,8 +9,7 @@ using Xunit.Abstractions;
 
 namespace Kv.Simulation;
 
-/// <remarks>All tests are in one class, because a planted bug affects the whole process.</remarks>
-public sealed partial class SimulationTests(ITestOutputHelper output)
+public sealed class SimulationTests(ITestOutputHelper output)
 {
     private const ulong FirstSeed = 7_000_000;
 
@@ -100,72 +97,6 @@ public sealed partial class SimulationTests(ITestOutputHelper output)
         {
             Directory.Delete(directory, recursive: true);
         }
-    }
-
-    /// <summary>Bugs that need few seeds; <c>scripts/simulate.sh --mutants</c> searches for all.</summary>
-    /// <param name="mutant">The bug.</param>
-    /// <param name="rule">The rule that it must violate.</param>
-    /// <param name="from">The first seed to try, to save time if earlier ones are known not to find the bug.</param>
-    [Theory]
-    [InlineData(Mutant.VoteTwice, "vote-once")]
-    [InlineData(Mutant.VoteForShorterLog, null)]
-    [InlineData(Mutant.VoteBeforeDurable, null)]
-    [InlineData(Mutant.ForgetVote, "vote-once", 180)]
-    [InlineData(Mutant.AcceptBeforeDurable, null)]
-    [InlineData(Mutant.ReadBeforeApplied, "stale")]
-    [InlineData(Mutant.SkipSync, null)]
-    [InlineData(Mutant.ReportBeforeSync, null)]
-    [InlineData(Mutant.LoseSnapshotMark, "start")]
-    [InlineData(Mutant.NameBeforeSync, "start")]
-    [InlineData(Mutant.SkipDirectorySync, null)]
-    [InlineData(Mutant.SameRequestIds, null)]
-    [InlineData(Mutant.ProposeTwice, "once")]
-    [InlineData(Mutant.ProposeGivenUp, "given-up")]
-    [InlineData(Mutant.PassUndated, "given-up")]
-    [InlineData(Mutant.WatchSkipsOne, "watch-reliable")]
-    [InlineData(Mutant.ProgressTooNew, null)]
-    [InlineData(Mutant.WatchPastCompaction, null)]
-    [InlineData(Mutant.LeaseForgotten, "lease-early")]
-    [InlineData(Mutant.LetBackIn, "comeback")]
-    [InlineData(Mutant.MisplaceValue, null)]
-    [InlineData(Mutant.DeleteUsedValues, "values")]
-    [InlineData(Mutant.DeleteKeptValues, "values")]
-    [InlineData(Mutant.NameBeforeValues, "values")]
-    [InlineData(Mutant.DropUnwrittenValues, null)]
-    [InlineData(Mutant.SendReplacedEntries, "log-matching", 1_190)]
-    public void A_planted_bug_is_found(Mutant mutant, string? rule, int from = 1) =>
-        MustFind(mutant, rule, MutantTable.Find(mutant, seedsMax: 300, from));
-
-    /// <summary>Bugs in the translation for etcd members. The seed must pass without the bug, to exclude other
-    /// causes.</summary>
-    [Theory]
-    [InlineData(Mutant.GrantRefusedVote)]
-    [InlineData(Mutant.LoseEntryTerm)]
-    [InlineData(Mutant.ShortenContext)]
-    [InlineData(Mutant.SendUnreadable, 160)]
-    public void A_planted_bug_in_the_translation_for_etcd_is_found(Mutant mutant, int from = 1)
-    {
-        var found = MutantTable.Find(mutant, seedsMax: 300, from);
-        MustFind(mutant, rule: null, found);
-        Assert.Null(Simulator.Run(SwarmOptions.OfEtcd((ulong)found!.Value.Seed)).Broken);
-    }
-
-    /// <summary>Bugs that whole nodes hide because of additional checks, or reveal only rarely.</summary>
-    [Theory]
-    [InlineData(Mutant.CommitOldTerm, "commit-own-term")]
-    [InlineData(Mutant.AcceptAnywhere, null)]
-    [InlineData(Mutant.ReadBeforeFirstCommit, "read-linearizability")]
-    [InlineData(Mutant.TwoChanges, null)]
-    [InlineData(Mutant.ConfigurationBeforeDurable, "configuration-durability")]
-    [InlineData(Mutant.TakeLateProposals, "proposal-honesty")]
-    public void A_planted_bug_is_found_among_cores(Mutant mutant, string? rule) =>
-        MustFind(mutant, rule, MutantTable.FindInCore(mutant, seedsMax: 1_000));
-
-    private void MustFind(Mutant mutant, string? rule, (int Seed, string Rule)? found)
-    {
-        Assert.True(found is not null, $"{mutant} was not found");
-        output.WriteLine($"{mutant}: seed {found.Value.Seed}, {found.Value.Rule}");
-        Assert.StartsWith(rule ?? "", found.Value.Rule, StringComparison.Ordinal);
     }
 
     private Statistics MustPass(IEnumerable<SwarmOptions> seeds)

@@ -118,9 +118,6 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 
     public void OnDropped(Watcher watcher, long next)
     {
-#if SIMULATION
-        next += Core.Mutants.Has(Core.Mutant.WatchSkipsOne) ? 1 : 0;
-#endif
         lock (_gate)
         {
             watcher.Next = next;
@@ -320,9 +317,6 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         foreach (var watcher in _lagging)
         {
             watcher.Next = Math.Max(watcher.Next, next);
-#if SIMULATION
-            watcher.Next -= Core.Mutants.Has(Core.Mutant.WatchRepeatsStart) ? 1 : 0;
-#endif
         }
 
         return next;
@@ -353,12 +347,6 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         for (var i = _lagging.Count - 1; i >= 0; i--)
         {
             var watcher = _lagging[i];
-#if SIMULATION
-            if (Core.Mutants.Has(Core.Mutant.WatchPastCompaction) && watcher.Next < state.CompactRevision)
-            {
-                watcher.Next = state.CompactRevision;
-            }
-#endif
             if (watcher.Next < state.CompactRevision)
             {
                 Remove(watcher);

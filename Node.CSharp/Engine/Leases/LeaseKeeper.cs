@@ -178,9 +178,6 @@ internal sealed partial class LeaseKeeper
             {
                 var isStored = lease.RemainingTtl > 0;
                 var left = (isStored ? lease.RemainingTtl : lease.Ttl) * 1000;
-#if SIMULATION
-                left = Core.Mutants.Has(Core.Mutant.LeaseForgotten) ? 0 : left;
-#endif
                 _clock.Start(lease.Id, lease.Ttl, left + (long)_electionTimeout.TotalMilliseconds, isStored, now);
             }
 
@@ -198,12 +195,6 @@ internal sealed partial class LeaseKeeper
             return false;
         }
 
-#if SIMULATION
-        if (Core.Mutants.Has(Core.Mutant.RenewUnconfirmed))
-        {
-            return true;
-        }
-#endif
         var started = NowMs();
         try
         {

@@ -87,12 +87,6 @@ internal static class EtcdMessages
     public static Message? FromEtcd(Wire.Message wire)
     {
         var body = BodyOf(wire);
-#if SIMULATION
-        if (wire.Type == MessageType.VoteResp && Core.Mutants.Has(Core.Mutant.GrantRefusedVote))
-        {
-            body = MessageBody.NewVoteResponse(granted: true);
-        }
-#endif
         return body is null ? null : new Message(wire.From, wire.To, wire.Term, body);
     }
 
@@ -122,9 +116,6 @@ internal static class EtcdMessages
         foreach (var entry in wire.Entries)
         {
             var isChange = entry.Type == EntryType.EntryConfChange;
-#if SIMULATION
-            entry.Term = Core.Mutants.Has(Core.Mutant.LoseEntryTerm) ? wire.Term : entry.Term;
-#endif
             // Whether a membership change is refused depends on the preceding log, which RefusedChanges checks later.
             entries.Add(EtcdEntry.Import(
                 entry.Index, entry.Term, isChange, entry.Data.Memory, isRefused: false, EtcdPasswords.Hash));
@@ -167,9 +158,6 @@ internal static class EtcdMessages
 
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(bytes, context);
-#if SIMULATION
-        bytes = Core.Mutants.Has(Core.Mutant.ShortenContext) ? bytes.TrimEnd((byte)0) : bytes;
-#endif
         return ByteString.CopyFrom(bytes);
     }
 

@@ -41,19 +41,18 @@ internal sealed class DeferredWork
     /// accept deferred work.</summary>
     public static void Run(Action<object?> work, object? state)
     {
-#if SIMULATION
-        // In a simulation, the only thread's context already queues everything.
-        work(state);
-#else
         if (_ofThread is { _isOpen: true } thread)
         {
             thread._next.Enqueue((work, state));
         }
-        else
+        else if (Promise.UsesPool)
         {
             ThreadPool.UnsafeQueueUserWorkItem(work, state, preferLocal: false);
         }
-#endif
+        else
+        {
+            work(state);
+        }
     }
 
     /// <summary>Like <see cref="Run"/>, but runs the item after all others, because it may wait for the disk. Only

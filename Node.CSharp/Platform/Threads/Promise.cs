@@ -4,18 +4,12 @@ namespace Kv.Node.Platform.Threads;
 /// hold locks.</summary>
 internal static class Promise
 {
-#if SIMULATION
-    // The simulator's only thread has a context that queues all continuations. They must not run on the thread pool.
-    private const TaskCreationOptions Options = TaskCreationOptions.None;
+    /// <summary>Whether continuations and deferred work may run on the thread pool. A host turns this off in its runtime
+    /// configuration if its synchronization context queues all continuations, as the simulator's does. The setting applies to
+    /// the whole process, so that the JIT compiler can treat it as a constant.</summary>
+    public static readonly bool UsesPool = !AppContext.TryGetSwitch("Kv.Node.UseThreadPool", out var isOn) || isOn;
 
-    /// <summary>Whether continuations without a context run on the thread pool.</summary>
-    public const bool UsesPool = false;
-#else
-    private const TaskCreationOptions Options = TaskCreationOptions.RunContinuationsAsynchronously;
-
-    /// <summary>Whether continuations without a context run on the thread pool.</summary>
-    public const bool UsesPool = true;
-#endif
+    private static TaskCreationOptions Options => UsesPool ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None;
 
     public static TaskCompletionSource New() => new(Options);
 

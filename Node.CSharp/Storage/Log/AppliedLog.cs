@@ -217,9 +217,6 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
 
         private bool IsReplaced(ulong index, List<(long Number, ulong Index)> replacements)
         {
-#if SIMULATION
-            replacements = Core.Mutants.Has(Core.Mutant.SendReplacedEntries) ? [] : replacements;
-#endif
             foreach (var replacement in replacements)
             {
                 if (replacement.Number > Number && replacement.Index <= index)

@@ -156,9 +156,6 @@ internal sealed partial class WriteAheadLog
     /// a second sync would succeed without writing them.</summary>
     private static void RewriteUnconfirmed(IDiskFile file, LogReader reader)
     {
-#if SIMULATION
-        if (!Core.Mutants.Has(Core.Mutant.TrustPageCache))
-#endif
         file.Write(reader.Unconfirmed, reader.UnconfirmedFrom);
     }
 

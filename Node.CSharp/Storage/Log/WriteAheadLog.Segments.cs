@@ -97,9 +97,6 @@ internal sealed partial class WriteAheadLog
             throw new LogFullException(failure);
         }
 
-#if SIMULATION
-        if (!Core.Mutants.Has(Core.Mutant.SkipDirectorySync))
-#endif
         _disk.SyncDirectory(_directory);
         _file = _disk.Open(path);
         _segments.Add(new WalSegment(path, sequence));

@@ -24,9 +24,6 @@ internal sealed partial class WriteAheadLog
         try
         {
             var isStated = batch.HardState.IsSome;
-#if SIMULATION
-            isStated &= !Core.Mutants.Has(Core.Mutant.LoseHardState) || batch.Entries.Length > 0;
-#endif
             if (isStated)
             {
                 _hardState = batch.HardState.Value;
@@ -35,9 +32,6 @@ internal sealed partial class WriteAheadLog
 
             if (batch.Snapshot is { } mark)
             {
-#if SIMULATION
-                if (!Core.Mutants.Has(Core.Mutant.LoseSnapshotMark))
-#endif
                 PutMark(RecordType.SnapshotInstalled, mark);
                 _mark = mark;
                 _lastIndex = mark.Index;
@@ -100,15 +94,6 @@ internal sealed partial class WriteAheadLog
             }
 
             var synced = sync && _unsynced;
-#if SIMULATION
-            if (Core.Mutants.Has(Core.Mutant.ReportBeforeSync))
-            {
-                done?.Invoke();
-                done = null;
-            }
-
-            synced &= !Core.Mutants.Has(Core.Mutant.SkipSync);
-#endif
             if (synced)
             {
                 _file!.Sync();

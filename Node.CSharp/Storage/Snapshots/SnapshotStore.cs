@@ -164,9 +164,6 @@ internal sealed partial class SnapshotStore
                     written.Write(frame.Span);
                 }
 
-#if SIMULATION
-                if (!Core.Mutants.Has(Core.Mutant.NameBeforeSync))
-#endif
                 written.Sync();
             }
 
@@ -193,12 +190,6 @@ internal sealed partial class SnapshotStore
 
     private void SyncValues(Dictionary<IValueFile, long>? files)
     {
-#if SIMULATION
-        if (Core.Mutants.Has(Core.Mutant.NameBeforeValues))
-        {
-            return;
-        }
-#endif
         if (files is { Count: > 0 })
         {
             _values!.Sync(files.Keys);

@@ -30,17 +30,14 @@ internal sealed class ValueFile : IValueFile
         (_directory, Number, _file, _length) = (directory, number, file, length);
     }
 
-#if !SIMULATION
-    // In simulations the files remain until the member restarts, because garbage collections are not reproducible.
     ~ValueFile()
     {
         // A missing file has no length, and a new one may have its number.
-        if (Length > 0)
+        if (_directory.Options.DeletesCollectedFiles && Length > 0)
         {
             _directory.OnUnused(this);
         }
     }
-#endif
 
     public long Number { get; }
 

@@ -42,4 +42,7 @@ internal sealed record ValueOptions
 
     /// <summary>Time between the snapshots that are taken only to release files.</summary>
     public TimeSpan ReleaseInterval { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>False to keep unused files until the next start, for runs that must not depend on the garbage collector.</summary>
+    public bool DeletesCollectedFiles { get; init; } = true;
 }

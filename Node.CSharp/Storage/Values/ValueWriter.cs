@@ -14,9 +14,6 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     private int _buffered;
     private ValueFile? _file;
     private ValueFile? _found;
-#if SIMULATION
-    private DiskValue? _previous;
-#endif
 
     /// <summary>False to only find values that are in files already, which needs no disk space.</summary>
     public bool AddsValues { get; init; } = true;
@@ -69,12 +66,6 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
         value.CopyTo(_buffer.AsSpan(_buffered));
         _buffered += value.Length;
         ValueBytes += value.Length;
-#if SIMULATION
-        if (Mutants.Has(Mutant.MisplaceValue))
-        {
-            (place, _previous) = (_previous ?? place, place);
-        }
-#endif
         return place;
     }
 

@@ -116,6 +116,7 @@ internal sealed class SimMember
         FileBytes = 1_000,
         WasteBytes = 1_000,
         CleanBytes = 100,
+        DeletesCollectedFiles = false,
     };
 
     // Use addresses, because names would need a lookup.

@@ -73,8 +73,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
 
     /// <summary>etcd members send every entry, whether the peer can read it or not.</summary>
     public bool CanRead(ulong peerId, Entry[] entries) =>
-        self.IsOfEtcd || IsOfEtcd(peerId) is false || EtcdCompatibility.CanRead(EtcdReleaseOf(peerId), entries)
-        || Mutants.Has(Mutant.SendUnreadable);
+        self.IsOfEtcd || IsOfEtcd(peerId) is false || EtcdCompatibility.CanRead(EtcdReleaseOf(peerId), entries);
 
     public ulong? ClockOf(ulong peerId) =>
         !_peers.TryGetValue(peerId, out var peer) || ConnectedFor(peer) is not { } connected ? null

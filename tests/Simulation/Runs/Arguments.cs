@@ -1,5 +1,4 @@
 using System.Globalization;
-using Kv.Core;
 
 namespace Kv.Simulation.Runs;
 
@@ -19,10 +18,6 @@ internal sealed record Arguments
     /// <summary>Simulate clusters with a backup.</summary>
     public bool HasBackup { get; init; }
 
-    public Mutant Mutant { get; init; }
-
-    public bool IsMutantTable { get; init; }
-
     /// <summary>The directory for a recording; null for none.</summary>
     public string? Recording { get; init; }
 
@@ -36,7 +31,6 @@ internal sealed record Arguments
             Arguments? next = words[i] switch
             {
                 "simulate" => arguments,
-                "--mutants" => arguments with { IsMutantTable = true },
                 "--etcd" => arguments with { HasEtcd = true },
                 "--backup" => arguments with { HasBackup = true },
                 "--seeds" when int.TryParse(value, CultureInfo.InvariantCulture, out var seeds) => arguments with { Seeds = seeds },
@@ -44,7 +38,6 @@ internal sealed record Arguments
                 "--threads" when int.TryParse(value, CultureInfo.InvariantCulture, out var threads) => arguments with { Threads = threads },
                 "--record" when value.Length > 0 => arguments with { Recording = value },
                 "--lines" when int.TryParse(value, CultureInfo.InvariantCulture, out var lines) => arguments with { Lines = lines },
-                "--mutant" when Enum.TryParse<Mutant>(value, ignoreCase: true, out var mutant) => arguments with { Mutant = mutant },
                 _ => null,
             };
             if (next is null)
@@ -52,7 +45,7 @@ internal sealed record Arguments
                 return null;
             }
 
-            i += words[i] is "simulate" or "--mutants" or "--etcd" or "--backup" ? 0 : 1;
+            i += words[i] is "simulate" or "--etcd" or "--backup" ? 0 : 1;
             arguments = next;
         }
 

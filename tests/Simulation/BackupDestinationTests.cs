@@ -7,8 +7,10 @@ using static Kv.Simulation.Runs.BackupScenario;
 
 namespace Kv.Simulation;
 
-public sealed partial class SimulationTests
+public sealed class BackupDestinationTests
 {
+    private const ulong FirstSeed = 7_000_000;
+
     [Theory]
     [InlineData(1, false)]
     [InlineData(1, true)]

@@ -3,42 +3,50 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Kv.Core;
+using Kv.PlantedBugs;
 
 namespace Kv.Simulation.Runs;
 
 internal static class MutantTable
 {
+    /// <summary>Adds <c>--mutants</c> to the simulator's command line.</summary>
+    public static int Main(string[] words) =>
+        words.Contains("--mutants") && Arguments.Parse([.. words.Where(word => word != "--mutants")]) is { } arguments
+            ? Print(arguments)
+            : Program.Main(words);
+
+    public static SwarmOptions OptionsOf(Bug bug, ulong seed) =>
+        bug.Simulator == SimulatorKind.Etcd ? SwarmOptions.OfEtcd(seed) : SwarmOptions.Of(seed);
+
     /// <summary>Searches for a bug with whole nodes, including etcd members if the bug affects only these. Returns the first seed
     /// that finds it and the violated rule; null if there is none.</summary>
-    /// <param name="mutant">The bug.</param>
     /// <param name="seedsMax">The number of seeds to try.</param>
     /// <param name="from">The first seed to try.</param>
-    public static (int Seed, string Rule)? Find(Mutant mutant, int seedsMax, int from = 1) =>
-        Find(mutant, seedsMax, from, seed =>
-            Simulator.Run(mutant is >= Mutant.GrantRefusedVote and <= Mutant.SendUnreadable ? SwarmOptions.OfEtcd(seed) : SwarmOptions.Of(seed)).Broken?.Message);
+    public static (int Seed, string Rule)? Find(Bug bug, int seedsMax, int from = 1) =>
+        Find(bug, seedsMax, from, seed => Simulator.Run(OptionsOf(bug, seed)).Broken?.Message);
 
     /// <summary>Searches for a bug with Raft cores alone.</summary>
-    /// <inheritdoc cref="Find(Mutant, int, int)"/>
-    public static (int Seed, string Rule)? FindInCore(Mutant mutant, int seedsMax, int from = 1) =>
-        Find(mutant, seedsMax, from, seed => Core.Simulation.Simulator.run(seed).Failure is { IsSome: true } failure
+    /// <inheritdoc cref="Find(Bug, int, int)"/>
+    private static (int Seed, string Rule)? FindInCore(Bug bug, int seedsMax, int from = 1) =>
+        Find(bug, seedsMax, from, seed => Core.Simulation.Simulator.run(seed).Failure is { IsSome: true } failure
             ? $"{failure.Value.Rule}: {failure.Value.Message}"
             : null);
 
     /// <summary>Searches for all bugs, one after another, or for the one named. Returns the exit code.</summary>
-    public static int Print(Arguments arguments)
+    private static int Print(Arguments arguments)
     {
         var missed = 0;
-        Console.WriteLine($"{"bug",-24}{"nodes",8}{"cores",8}{"seconds",9}  found as");
-        var all = Enum.GetValues<Mutant>().Where(mutant => mutant != Mutant.None);
-        foreach (var mutant in arguments.Mutant == Mutant.None ? all : [arguments.Mutant])
+        Console.WriteLine($"{"bug",-28}{"nodes",8}{"cores",8}{"seconds",9}  found as");
+        foreach (var bug in Mutants.Active is { } name ? [Bug.Named(name)] : Bug.All)
         {
             var watch = Stopwatch.StartNew();
-            var found = Find(mutant, arguments.Seeds);
-            var inCore = mutant <= Mutant.TakeLateProposals ? FindInCore(mutant, arguments.Seeds) : null;
+            var found = Find(bug, arguments.Seeds);
+            var isOfCore = bug.Hunks.All(hunk => hunk.File.StartsWith("Core.FSharp/Raft/", StringComparison.Ordinal));
+            var inCore = isOfCore ? FindInCore(bug, arguments.Seeds) : null;
             missed += found is null && inCore is null ? 1 : 0;
             var rule = (found ?? inCore)?.Rule.Split('\n')[0] ?? $"not found in {arguments.Seeds} seeds";
             Console.WriteLine(
-                $"{mutant,-24}{found?.Seed.ToString() ?? "-",8}{inCore?.Seed.ToString() ?? "-",8}{watch.Elapsed.TotalSeconds,9:F1}  "
+                $"{bug.Name,-28}{found?.Seed.ToString() ?? "-",8}{inCore?.Seed.ToString() ?? "-",8}{watch.Elapsed.TotalSeconds,9:F1}  "
                 + rule[..Math.Min(rule.Length, 100)]);
         }
 
@@ -46,10 +54,10 @@ internal static class MutantTable
     }
 
     /// <summary>Runs several seeds at a time. The lowest one that finds the bug counts.</summary>
-    private static (int Seed, string Rule)? Find(Mutant mutant, int seedsMax, int from, Func<ulong, string?> run)
+    private static (int Seed, string Rule)? Find(Bug bug, int seedsMax, int from, Func<ulong, string?> run)
     {
         var found = new ConcurrentDictionary<int, string>();
-        Mutants.Active = mutant;
+        Mutants.Active = bug.Name;
         try
         {
             var seeds = Partitioner.Create(Enumerable.Range(from, seedsMax), EnumerablePartitionerOptions.NoBuffering);
@@ -64,7 +72,7 @@ internal static class MutantTable
         }
         finally
         {
-            Mutants.Active = Mutant.None;
+            Mutants.Active = null;
         }
 
         return found.IsEmpty ? null : (found.Keys.Min(), found[found.Keys.Min()]);
