@@ -16,7 +16,9 @@ internal static class Seeds
     {
         var total = new Statistics();
         var failed = new ConcurrentBag<RunResult>();
-        Parallel.ForEach(seeds, new ParallelOptions { MaxDegreeOfParallelism = threads }, seed =>
+        // Seeds differ so much in length that chunks would leave threads idle.
+        var oneByOne = Partitioner.Create(seeds, EnumerablePartitionerOptions.NoBuffering);
+        Parallel.ForEach(oneByOne, new ParallelOptions { MaxDegreeOfParallelism = threads }, seed =>
         {
             var result = Simulator.Run(seed);
             lock (total)
