@@ -26,10 +26,6 @@ internal static class NodeHost
     /// nodes.</summary>
     private const string WarmUpVariable = "KVNODE_WARM_UP";
 
-    /// <summary>The environment variable that makes a node treat a few megabytes like a large store if it is 1. Tests then reach
-    /// the code for value files and long logs within seconds.</summary>
-    private const string SmallFilesVariable = "KVNODE_SMALL_FILES";
-
     /// <summary>Minimum number of threads in the pool. The pool adds threads only after half a second without progress, and a few
     /// large or malicious requests can block two of them.</summary>
     private const int PoolThreadsMin = 8;
@@ -158,9 +154,8 @@ internal static class NodeHost
             WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
         });
         var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync);
-        var isSmall = Environment.GetEnvironmentVariable(SmallFilesVariable) == "1";
         return await NodeStorage.OpenAsync(
-            options, search, disk, HostServices.OfProcess, logger, token, isSmall ? WalOptions.Small : null, isSmall ? ValueOptions.Small : null);
+            options, search, disk, HostServices.OfProcess, logger, token, WalOptions.Of(options.Tuning), ValueOptions.Of(options.Tuning));
     }
 
     /// <summary>Serves until the token is cancelled.</summary>

@@ -46,6 +46,7 @@ internal static partial class FlagTable
         .. AuditRows(),
         .. LimitRows(),
         .. TracingRows(),
+        .. TuningRows(),
         Control(ConfigFile, "PATH", "YAML file with all settings. All other flags and variables are ignored."),
         Control(CloudConfig, "PATH", "#cloud-config user-data file with all settings in its etcd map."),
         Control(Version, "", "Print the version and exit."),

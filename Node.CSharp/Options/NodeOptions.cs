@@ -138,6 +138,8 @@ internal sealed record NodeOptions
 
     public AuditOptions Audit { get; init; } = new();
 
+    public StorageTuning Tuning { get; init; } = StorageTuning.Default;
+
     public BackupOptions Backup { get; init; } = new();
 
     /// <summary><c>simple</c>, or <c>jwt</c> with its settings (<see cref="JwtOptions"/>).</summary>

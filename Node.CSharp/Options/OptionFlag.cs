@@ -52,6 +52,7 @@ internal enum FlagGroup
     Storage,
     Security,
     Logging,
+    Advanced,
     Other,
 }
 

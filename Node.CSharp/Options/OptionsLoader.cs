@@ -34,7 +34,8 @@ internal static class OptionsLoader
         // An empty value, which a template may leave, means the default. For booleans it is an error, as in etcd.
         var settings = Merge(commandLine.Settings, variables, environment, warnings)
             .FindAll(setting => setting.Text.Length > 0 || setting.Flag.IsBoolean || setting.Flag.NeedsValue);
-        var options = new NodeOptions { DataDir = "" };
+        var tuning = environment.GetValueOrDefault("KVNODE_SMALL_FILES") == "1" ? StorageTuning.Small : StorageTuning.Default;
+        var options = new NodeOptions { DataDir = "", Tuning = tuning };
         foreach (var setting in settings)
         {
             options = setting.ApplyTo(options);

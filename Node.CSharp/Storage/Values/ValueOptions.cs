@@ -1,38 +1,28 @@
 using Kv.Core.Mvcc;
+using Kv.Node.Options;
 
 namespace Kv.Node.Storage.Values;
 
 /// <summary>Determines which values are moved from memory to disk. Tests use small sizes.</summary>
 internal sealed record ValueOptions
 {
-    /// <summary>Sizes for tests with real processes.</summary>
-    public static ValueOptions Small => new()
-    {
-        FreshBytes = 64 << 10,
-        StepBytes = 16 << 10,
-        ReplayBytes = 256 << 10,
-        FileBytes = 512 << 10,
-        WasteBytes = 1 << 20,
-        ReleaseInterval = TimeSpan.FromSeconds(2),
-    };
-
     /// <summary>Smaller values stay in memory.</summary>
     public int LargeBytes { get; init; } = DiskValue.LargeBytes;
 
     /// <summary>The newest values of this total size stay in memory. The end of the log contains the same
     /// arrays, so this costs nothing.</summary>
-    public long FreshBytes { get; init; } = 64L << 20;
+    public long FreshBytes { get; init; } = StorageTuning.Default.ValueMemoryBytes;
 
     /// <summary>Values are moved each time entries of this total size have been applied.</summary>
-    public long StepBytes { get; init; } = 8L << 20;
+    public long StepBytes { get; init; } = StorageTuning.Default.ValueBatchBytes;
 
     /// <summary>A start loads at most this much of the committed log at once.</summary>
-    public long ReplayBytes { get; init; } = 256L << 20;
+    public long ReplayBytes { get; init; } = StorageTuning.Default.ReplayBytes;
 
-    public long FileBytes { get; init; } = 256L << 20;
+    public long FileBytes { get; init; } = StorageTuning.Default.ValueFileBytes;
 
     /// <summary>Unused space that is not worth reclaiming.</summary>
-    public long WasteBytes { get; init; } = 1L << 30;
+    public long WasteBytes { get; init; } = StorageTuning.Default.ValueWasteBytes;
 
     /// <summary>Cleaning copies and syncs this much at a time. A sync of the log may have to wait for one such slice.</summary>
     public long CleanBytes { get; init; } = 64 << 10;
@@ -41,8 +31,18 @@ internal sealed record ValueOptions
     public long BacklogBytes { get; init; } = Math.Max(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
 
     /// <summary>Time between the snapshots that are taken only to release files.</summary>
-    public TimeSpan ReleaseInterval { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan ReleaseInterval { get; init; } = StorageTuning.Default.ValueReleaseInterval;
 
     /// <summary>False to keep unused files until the next start, for runs that must not depend on the garbage collector.</summary>
     public bool DeletesCollectedFiles { get; init; } = true;
+
+    public static ValueOptions Of(StorageTuning tuning) => new()
+    {
+        ReplayBytes = tuning.ReplayBytes,
+        FileBytes = tuning.ValueFileBytes,
+        FreshBytes = tuning.ValueMemoryBytes,
+        StepBytes = tuning.ValueBatchBytes,
+        WasteBytes = tuning.ValueWasteBytes,
+        ReleaseInterval = tuning.ValueReleaseInterval,
+    };
 }

@@ -1,0 +1,39 @@
+namespace Kv.Node.Options;
+
+/// <summary>Advanced settings of the log and the value files. FlagTable.Tuning.cs describes them.</summary>
+internal sealed record StorageTuning
+{
+    public static StorageTuning Default { get; } = new();
+
+    /// <summary>The defaults with <c>KVNODE_SMALL_FILES=1</c>, which treat a few megabytes like a large store.</summary>
+    public static StorageTuning Small => new()
+    {
+        SegmentBytes = 2 << 20,
+        ReplayBytes = 256 << 10,
+        CatchUpStoreBytes = 256 << 10,
+        CatchUpWindowBytes = 256 << 10,
+        ValueFileBytes = 512 << 10,
+        ValueMemoryBytes = 64 << 10,
+        ValueBatchBytes = 16 << 10,
+        ValueWasteBytes = 1 << 20,
+        ValueReleaseInterval = TimeSpan.FromSeconds(2),
+    };
+
+    public long SegmentBytes { get; init; } = 64 << 20;
+
+    public long ReplayBytes { get; init; } = 256 << 20;
+
+    public long CatchUpStoreBytes { get; init; } = 256 << 20;
+
+    public long CatchUpWindowBytes { get; init; } = 16 << 20;
+
+    public long ValueFileBytes { get; init; } = 256 << 20;
+
+    public long ValueMemoryBytes { get; init; } = 64 << 20;
+
+    public long ValueBatchBytes { get; init; } = 8 << 20;
+
+    public long ValueWasteBytes { get; init; } = 1 << 30;
+
+    public TimeSpan ValueReleaseInterval { get; init; } = TimeSpan.FromSeconds(30);
+}
