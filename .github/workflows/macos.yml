@@ -1,0 +1,33 @@
+name: macOS
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet build Mixed.sln -c Release
+      # Most other suites depend on Linux.
+      - run: dotnet test tests/Core.FSharp.Tests -c Release --no-build
+      - run: dotnet test tests/Checking.Tests -c Release --no-build
+      - run: scripts/build.sh
+      - name: Quick start
+        run: |
+          scripts/run-node.sh &
+          trap 'kill $!' EXIT
+          curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:2379/health
+          artifacts/kvnode/kvctl put greeting hello
+          artifacts/kvnode/kvctl get greeting | grep hello
+          pwsh -Command 'Import-Module ./artifacts/Kv/Kv.psd1; Connect-KvCluster | Out-Null; (Get-KvKey greeting).Value' | grep hello
