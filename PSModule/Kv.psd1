@@ -2,7 +2,7 @@
 # demand and tools can parse the file.
 @{
     RootModule             = 'Kv.dll'
-    ModuleVersion          = '0.3.0'
+    ModuleVersion          = '{Version}'
     GUID                   = '5d0e6a7c-3b52-4c0e-9a55-1f6f0a2c7b41'
     Author                 = 'Kv'
     CompanyName            = 'Kv'

@@ -2,7 +2,7 @@
 # them in a nested module with this name; they are not visible elsewhere.
 @{
     RootModule        = 'Kv.Extension.psm1'
-    ModuleVersion     = '0.3.0'
+    ModuleVersion     = '{Version}'
     GUID              = '0c3f5f0e-6a0b-4c58-9f0e-2f4c8f1d7a36'
     Author            = 'Kv'
     Description       = 'Stores SecretManagement secrets in a Kv or etcd cluster.'

@@ -19,6 +19,13 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
     });
 
     [Fact]
+    public Task It_shows_the_version_of_each_member() => Chromium.VisitAsync(cluster.Console(), async page =>
+    {
+        var version = typeof(OverviewTests).Assembly.GetName().Version!.ToString(3);
+        await Assertions.Expect(page.Locator("tbody").GetByText(version, new() { Exact = true })).ToHaveCountAsync(3);
+    });
+
+    [Fact]
     public Task Figures_come_in_while_one_looks() => Chromium.VisitAsync(cluster.Console(), async page =>
     {
         var keys = page.Locator(".tiles .figure").First;

@@ -106,7 +106,7 @@ public sealed class StartTests
         Assert.Contains("--initial-cluster", help.Log, StringComparison.Ordinal);
         using var version = ServerProcess.Start(Tools.KvNode, ["--version"]);
         Assert.Equal(0, await version.WhenExitedAsync());
-        Assert.Contains("0.3.0", version.Log, StringComparison.Ordinal);
+        Assert.Contains($"kvnode Version: {typeof(StartTests).Assembly.GetName().Version!.ToString(3)}", version.Log, StringComparison.Ordinal);
     }
 
     private static ServerProcess StartOn(Node node, string directory, string name)

@@ -8,11 +8,9 @@ namespace Kv.Node.Tests;
 /// <summary>Checks that the version in Directory.Build.props identifies a release.</summary>
 public sealed class ReleaseTests
 {
-    [Theory]
-    [InlineData("CHANGELOG.md")]
-    [InlineData("PSModule/Kv.Extension/Kv.Extension.psd1")]
-    public void The_first_version_in_a_file_is_the_current_one(string file) =>
-        Assert.Equal(ProductVersion.Product, Regex.Match(File.ReadAllText(Path.Combine(Repository, file)), @"\d+\.\d+\.\d+").Value);
+    [Fact]
+    public void The_changelog_starts_with_the_current_version() =>
+        Assert.Equal(ProductVersion.Product, Regex.Match(File.ReadAllText(Path.Combine(Repository, "CHANGELOG.md")), @"\d+\.\d+\.\d+").Value);
 
     [Fact]
     public void The_newest_format_has_its_own_version()

@@ -65,7 +65,8 @@ public sealed class NodeMetricsTests
         AssertHas(first, "etcd_server_has_leader 1", "etcd_server_is_leader 0", "etcd_server_leader_changes_seen_total 2",
             "etcd_server_proposals_committed_total 100", "etcd_debugging_mvcc_keys_total 7",
             "etcd_debugging_mvcc_current_revision 9", "etcd_server_id{server_id=\"8e9e05c52164694d\"} 1",
-            "etcd_cluster_version{cluster_version=\"3.5\"} 1", $"etcd_server_version{{server_version=\"{ProductVersion.Etcd}\"}} 1");
+            "etcd_cluster_version{cluster_version=\"3.5\"} 1", $"etcd_server_version{{server_version=\"{ProductVersion.Etcd}\"}} 1",
+            $"kv_server_version{{version=\"{ProductVersion.Product}\"}} 1");
         AssertHas(second, "etcd_server_has_leader 0", "etcd_server_is_leader 1", "etcd_server_leader_changes_seen_total 3",
             "etcd_cluster_version{cluster_version=\"3.6\"} 1");
         Assert.DoesNotContain("cluster_version=\"3.5\"", second, StringComparison.Ordinal);

@@ -26,6 +26,10 @@ public sealed class ManifestTests
         Manifest["ModuleVersion"]);
 
     [Fact]
+    public void The_extension_has_the_version_of_the_module() => Assert.Matches(
+        $"ModuleVersion += '{Manifest["ModuleVersion"]}'", File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Kv.Extension/Kv.Extension.psd1")));
+
+    [Fact]
     public void The_files_listed_are_all_there_is()
     {
         var files = List("FileList");
