@@ -19,6 +19,10 @@ project=Node.CSharp/Node.CSharp.csproj
 version=$(dotnet msbuild $project -getProperty:Version)
 mkdir -p $packages
 quiet=(-c Release -v quiet --nologo)
+case $(tar --version) in
+  *GNU*) tar_options=(--owner=0 --group=0 --sort=name) ;;
+  *) tar_options=(--uid 0 --gid 0 --no-xattrs --no-mac-metadata) ;;
+esac
 
 for rid in "${rids[@]}"; do
   name=kvnode-$version-$rid
@@ -26,12 +30,11 @@ for rid in "${rids[@]}"; do
   dotnet publish $project "${quiet[@]}" -r "$rid" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
   scripts/dev/publish-kvctl.sh "artifacts/$name" "$rid" --self-contained
   cp README.md CHANGELOG.md deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
-  tar -C artifacts -czf "$packages/$name.tar.gz" --owner=0 --group=0 --sort=name "$name"
+  tar -C artifacts -czf "$packages/$name.tar.gz" "${tar_options[@]}" "$name"
   rm -rf "artifacts/$name"
   echo "created $packages/$name.tar.gz"
 done
 
-# Build the image before the packages for all systems, whose builds would discard the native code of kvctl.
 if [ $image = yes ]; then
   scripts/dev/publish-kvctl.sh artifacts/kvctl linux-x64
   dotnet publish $project "${quiet[@]}" -t:PublishContainer -r linux-x64 -p:UseCurrentRuntimeIdentifier=false \
@@ -42,7 +45,7 @@ if [ $image = yes ]; then
 fi
 
 pack_tool() { # package id, project, dotnet pack options...
-  dotnet pack "${@:2}" "${quiet[@]}" -p:AsTool=true -p:RunAnalyzers=false -o $packages
+  dotnet pack "${@:2}" "${quiet[@]}" -p:AsTool=true -o $packages
   echo "created $packages/$1.$version.nupkg"
 }
 pack_tool kvnode $project
