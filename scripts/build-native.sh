@@ -7,6 +7,6 @@ compiler=$(command -v clang || command -v gcc) || { echo "build-native.sh: insta
 dir=artifacts/kvnode-native
 echo "building the native kvnode and kvctl; this takes several minutes"
 dotnet publish Node.CSharp/Node.CSharp.csproj -c Release -o $dir -v quiet --nologo -p:AsNative=true -p:CppCompilerAndLinker="$compiler"
-scripts/dev/publish-kvctl.sh $dir
+scripts/dev/publish-kvctl.sh $dir "" --self-contained
 rm -f $dir/*.{dbg,json,xml}
 echo "built $dir/kvnode and $dir/kvctl"

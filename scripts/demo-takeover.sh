@@ -9,6 +9,6 @@ if [ "${1:-}" = --no-build ]; then
   shift
 else
   [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
-  dotnet build "$root/tests/Torture" -c Release -v quiet --nologo >/dev/null
+  dotnet build "$root/tests/Torture" -c Release -v quiet --nologo -clp:NoSummary >&2
 fi
 exec dotnet "$root/tests/Torture/bin/Release/net10.0/Torture.dll" takeover "$@"

@@ -5,9 +5,9 @@
 param([string] $Path, [switch] $Keep)
 $ErrorActionPreference = 'Stop'
 if (-not (Get-Command New-KvCluster -ErrorAction SilentlyContinue)) {
-    $module = "$PSScriptRoot/../artifacts/Kv/Kv.psd1"
-    if (-not [System.IO.File]::Exists($module)) { & "$PSScriptRoot/build.ps1" }
-    Import-Module $module
+    & "$PSScriptRoot/build.ps1"
+    if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
+    Import-Module "$PSScriptRoot/../artifacts/Kv/Kv.psd1"
 }
 
 if (-not $Path) { $Path = [System.IO.Path]::Combine([System.IO.Path]::GetTempPath(), "kv-demo-$([guid]::NewGuid().ToString('N').Substring(0, 8))") }

@@ -6,10 +6,8 @@ $ErrorActionPreference = 'Stop'
 $root = Split-Path -Parent $PSScriptRoot
 $name = if ($env:OS -eq 'Windows_NT') { 'kvnode.exe' } else { 'kvnode' }
 $node = Join-Path $root "artifacts/kvnode/$name"
-if (-not (Test-Path $node)) {
-    & "$root/scripts/build.ps1"
-    if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
-}
+& "$root/scripts/build.ps1"
+if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 New-Item -ItemType Directory -Force $Path | Out-Null
 
 function Test-Port([int] $Port) {

@@ -6,7 +6,8 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 dir=${1:-cluster.kv}
 if [[ $# -gt 1 || $dir = -* ]]; then sed -n '2,4s/^# //p' "$0" >&2; exit 2; fi
-[ -x "$root/artifacts/kvnode/kvnode" ] || "$root/scripts/build.sh" >&2
+"$root/scripts/build.sh" >&2
+. "$root/scripts/dev/dotnet-root.sh"
 mkdir -p "$dir"
 is_used() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 # Save the first port, since members keep their addresses.
@@ -31,12 +32,13 @@ stop() {
 }
 trap stop EXIT
 trap 'exit 0' INT TERM
+prefix() { while IFS= read -r line; do printf '%s | %s\n' "$1" "$line"; done; }
 start() { # number, port prefix
   "$root/artifacts/kvnode/kvnode" --name "node$1" --data-dir "$dir/node$1" \
     --listen-client-urls "http://127.0.0.1:${2}379" --advertise-client-urls "http://127.0.0.1:${2}379" \
     --listen-peer-urls "http://127.0.0.1:${2}380" --initial-advertise-peer-urls "http://127.0.0.1:${2}380" \
     --initial-cluster "$cluster" --initial-cluster-token "$(basename "$dir")" \
-    2> >(sed -u "s/^/node$1 | /" >&2) &
+    2> >(prefix "node$1" >&2) &
   pids+=("$!")
   echo "node$1: pid $!, clients http://127.0.0.1:${2}379, data $dir/node$1"
 }

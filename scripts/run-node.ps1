@@ -5,10 +5,8 @@ $ErrorActionPreference = 'Stop'
 $root = Split-Path -Parent $PSScriptRoot
 $name = if ($env:OS -eq 'Windows_NT') { 'kvnode.exe' } else { 'kvnode' }
 $node = Join-Path $root "artifacts/kvnode/$name"
-if (-not (Test-Path $node)) {
-    & "$root/scripts/build.ps1"
-    if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
-}
+& "$root/scripts/build.ps1"
+if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 # PowerShell passes a list such as a=URL,b=URL as an array. Without the type, a single flag would be splatted letter by letter.
 [string[]] $flags = if ($args.Count -gt 0) { $args | ForEach-Object { $_ -join ',' } } else { '--enable-v2' }
 & $node @flags

@@ -8,12 +8,13 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 dir=${1:-$root/artifacts/replay}
 port=${REPLAY_PORT:-24790}
 kvnode=$root/artifacts/kvnode/kvnode
-[ -x "$kvnode" ] || "$root/scripts/build.sh" >&2
+"$root/scripts/build.sh" >&2
+. "$root/scripts/dev/dotnet-root.sh"
 [ $# -gt 0 ] || rm -rf "$dir"
 [ -z "$(ls -A "$dir" 2>/dev/null)" ] || { echo "show-replay.sh: $dir is not empty; specify a new directory" >&2; exit 1; }
 mkdir -p "$dir"
 
-declare -A pid=()
+pid=()
 trap 'kill "${pid[@]}" 2>/dev/null || true; wait 2>/dev/null || true' EXIT
 url() { echo "http://127.0.0.1:$((port + 2 * $1))"; }
 peer() { echo "http://127.0.0.1:$((port + 2 * $1 + 1))"; }
@@ -46,7 +47,7 @@ leader() { # the number of the leader, according to node $1
 fill 1 30
 dead=$(leader 1)
 survivor=$((dead % 3 + 1))
-echo "killing the leader node$dead at $(date -u +%FT%T.%3NZ)" >&2
+echo "killing the leader node$dead at $(date -u +%FT%TZ)" >&2
 kill -KILL "${pid[$dead]}"
 wait "${pid[$dead]}" 2>/dev/null || true
 unset "pid[$dead]"

@@ -28,7 +28,7 @@ if [ "${1:-}" = --no-build ]; then
   shift
 else
   [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
-  dotnet build "$root/tests/Torture" -c Release -v quiet --nologo >/dev/null
+  dotnet build "$root/tests/Torture" -c Release -v quiet --nologo -clp:NoSummary >&2
 fi
 exec unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private sh -c '
   mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && dotnet "$@"' sh "$root/tests/Torture/bin/Release/net10.0/Torture.dll" "$@"

@@ -12,7 +12,10 @@ publish=(dotnet publish Ctl.CSharp/Ctl.CSharp.csproj -c Release -v quiet --nolog
 compiler=$(command -v clang || command -v gcc || true)
 # Debug symbols would take a quarter of the time, and are not shipped.
 native=(-p:PublishAot=true -p:CppCompilerAndLinker="$compiler" -p:NativeDebugSymbols=false)
-if [ "$rid" != "$here" ] || [ -z "$compiler" ] || ! "${publish[@]}" "${native[@]}" 2>/dev/null >&2; then
+if [ "$rid" != "$here" ] || [ -z "$compiler" ]; then
+  "${publish[@]}" "${@:3}"
+elif ! "${publish[@]}" "${native[@]}"; then
+  echo "warning: the native build of kvctl failed; building it as a .NET program, which starts more slowly" >&2
   "${publish[@]}" "${@:3}"
 fi
 rm -f "$dir/kvctl.dbg"

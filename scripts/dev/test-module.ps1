@@ -6,7 +6,8 @@
 param([Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/Pester", [string] $ResultPath)
 $ErrorActionPreference = 'Stop'
 $root = Convert-Path "$PSScriptRoot/../.."
-if (-not (Test-Path "$root/artifacts/Kv/Kv.psd1")) { & "$root/scripts/build.ps1" }
+& "$root/scripts/build.ps1"
+if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 Import-Module "$root/artifacts/Kv/Kv.psd1"
 dotnet restore "$root/tests/PSModule.Tests" -v quiet
 Import-Module "$(dotnet msbuild "$root/tests/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 [ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a
 scripts/fetch-etcd.sh artifacts/etcd34 bookworm
 for commit in "$@"; do
-  release=$PWD/artifacts/releases/$commit
+  release=$PWD/artifacts/releases/$(git rev-parse --short "$commit")
   if [ ! -x "$release/kvnode" ]; then
     echo "building $commit"
     sources=$(mktemp -d)

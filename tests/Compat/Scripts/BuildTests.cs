@@ -1,0 +1,66 @@
+using Harness;
+using Xunit;
+
+namespace Compat.Scripts;
+
+/// <summary>Tests when build.sh and the Windows part of build.ps1 build. Each line must succeed. fake-repository.sh defines
+/// <c>build</c>, and has run it once.</summary>
+public sealed class BuildTests
+{
+    public static TheoryData<string> Kinds { get; } = ["sh", "windows"];
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public Task A_current_build_prints_and_writes_nothing(string kind) => RunAsync(kind, """
+        mkdir Node.CSharp/obj
+        touch Node.CSharp/kvnode Node.CSharp/obj/cache README.md
+        before=$(find . -printf '%p %C@\n')
+        build 2>&1 | diff - /dev/null
+        test "$before" = "$(find . -printf '%p %C@\n')"
+        """);
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public Task Backdated_and_deleted_files_cause_a_build(string kind) => RunAsync(kind, """
+        echo changed >PSModule/extra
+        touch -t 200001010000 PSModule/extra artifacts/Kv/mine
+        build
+        grep changed artifacts/Kv/extra
+        test PSModule/extra -nt artifacts/Kv/mine
+        rm PSModule/extra
+        build
+        test ! -e artifacts/Kv/extra
+        rm artifacts/Kv/Kv.psd1
+        build
+        ls artifacts/Kv/Kv.psd1 artifacts/Kv/mine
+        """);
+
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public Task After_a_failed_build_one_of_two_concurrent_calls_builds(string kind) => RunAsync(kind, """
+        touch Core.FSharp/new
+        FAIL=PSModule build && exit 1
+        rm Core.FSharp/new
+        { build & build; wait $!; } | grep -c ^built | grep -x 1
+        """);
+
+    [Fact]
+    public Task A_node_runs_from_the_current_sources_or_not_at_all() => RunAsync("sh", """
+        echo 'echo second' >>Node.CSharp/kvnode
+        FAIL=Node.CSharp scripts/run-node.sh && exit 1
+        scripts/run-node.sh | grep second
+        """);
+
+    [Fact]
+    public Task A_failed_native_build_of_kvctl_is_reported() => RunAsync("sh", """
+        rm -r artifacts
+        FAIL=PublishAot build 2>&1 | grep 'native build of kvctl failed'
+        test -e artifacts/kvnode/kvctl
+        """);
+
+    private static async Task RunAsync(string kind, string commands)
+    {
+        var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/Compat/Scripts/fake-repository.sh"), kind, commands);
+        Assert.True(result.ExitCode == 0, result.Error + result.Output);
+    }
+}

@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# Runs shell commands in a temporary repository that has the real scripts, a stand-in for dotnet, and one complete build.
+# usage: fake-repository.sh sh|windows COMMANDS
+set -euo pipefail
+root=$(cd "$(dirname "$0")/../../.." && pwd)
+kind=$1 work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir -p "$work/a clone/deploy" "$work/path"
+cd "$work/a clone"
+cp -R "$root/scripts" "$root/.config" .
+for input in $(grep -v '^#' scripts/dev/build-inputs.txt); do
+  if [ -d "$root/$input" ]; then mkdir "$input"; else cp "$root/$input" "$input"; fi
+done
+printf '#!/bin/sh\necho first\n' >Node.CSharp/kvnode
+chmod +x Node.CSharp/kvnode
+touch Ctl.CSharp/kvctl PSModule/{Kv.psd1,extra}
+
+# Publishing copies the project's files, and fails if an argument contains $FAIL.
+cat >"$work/path/dotnet" <<'END'
+#!/usr/bin/env bash
+[ "$1" = publish ] || exit 0
+[[ -z $FAIL || $* != *$FAIL* ]] || exit 1
+project=${2%/*}
+until [ "$1" = -o ]; do shift; done
+mkdir -p "$2" && cp -R "$project/." "$2"
+END
+chmod +x "$work/path/dotnet"
+ln -s dotnet "$work/path/clang"
+
+if [ "$kind" = windows ]; then
+  touch Ctl.CSharp/kvctl.exe
+  dotnet tool restore >/dev/null
+  export FAKE_PATH=$work/path:$PATH
+  build() { OS=Windows_NT dotnet pwsh -NoProfile -Command '$env:PATH = $env:FAKE_PATH; ./scripts/build.ps1'; }
+else
+  PATH=$work/path:$PATH
+  build() { scripts/build.sh; }
+fi
+
+trap 'echo "failed: $BASH_COMMAND" >&2' ERR
+build
+eval "$2"
