@@ -23,7 +23,6 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
-      - uses: mamba-org/setup-micromamba@v2
       - if: github.event_name != 'schedule'
         run: .ci/run
       - if: github.event_name == 'schedule'
