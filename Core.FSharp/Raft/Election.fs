@@ -213,10 +213,20 @@ module internal Election =
         if NodeState.isLeader step.State && isIntervalOver step.State then
             Replication.heartbeat step
 
-    /// An election needs two syncs in a row. On slow disks, the next one must not start before they end.
     let private timeout (state: NodeState) =
-        let isUndecided = state.Leader = 0UL<node> && state.Log.LastTerm < state.Term
-        state.Timers.Timeout + (if isUndecided then state.Waits.Grace else 0)
+        let options = state.Options
+
+        if state.Leader <> 0UL<node> then
+            state.Timers.Timeout
+        elif state.Log.LastTerm < state.Term then
+            // An election needs two syncs in a row. On slow disks, the next one must not start before they end.
+            state.Timers.Timeout + state.Waits.Grace
+        elif options.PreVote && options.CheckQuorum then
+            // A long timeout protects a leader, but this member knows none. Members that do reject the pre-vote.
+            state.Timers.Timeout
+            / max 1 (options.ElectionTicks / (10 * options.HeartbeatTicks))
+        else
+            state.Timers.Timeout
 
     let private tickOther (step: StepContext) =
         let state = step.State

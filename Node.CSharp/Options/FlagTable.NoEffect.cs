@@ -14,7 +14,7 @@ internal static partial class FlagTable
 
     private static IEnumerable<OptionFlag> NoEffectRows() =>
     [
-        Ignored("initial-election-tick-advance", "the first election never waits longer than --election-timeout", isBoolean: true),
+        Ignored("initial-election-tick-advance", "with --pre-vote, a long --election-timeout does not delay the first election", isBoolean: true),
         Ignored("max-snapshots", "two snapshots are kept"),
         Ignored("max-wals", "the log is kept as long as the older snapshot needs it"),
         Ignored("memory-mlock", MemoryMoves, isBoolean: true),

@@ -117,7 +117,8 @@ module SimOptions =
             Voters = voters
             Learners = min (7 - voters) (sometimes rng 30 1 2)
             MembersMax = 7
-            ElectionTicks = electionTicks
+            // A member without a leader shortens only long timeouts.
+            ElectionTicks = electionTicks * (if seed % 16UL = 13UL then 5 else 1)
             HeartbeatTicks = rng.Between(1, max 1 (electionTicks / 4))
             PreVote = rng.Chance 700
             CheckQuorum = rng.Chance 700

@@ -534,6 +534,32 @@ type RaftTests() =
 
         Assert.Equal(preVote, ticksUntilElection true < ticksUntilElection false)
 
+    [<Property>]
+    member _.``A long election timeout delays only campaigns that could disturb a leader or an election``
+        (seed: uint64)
+        =
+        let ticksUntilCampaign preVote term knowsLeader =
+            let options = RaftOptions(1UL<node>, 100, 1, seed, PreVote = preVote)
+
+            let node =
+                Alone(RaftMachine.Restore(options, hard term 0 0, bootstrap, [| normal 1 1 |]))
+
+            let mutable ticks = 0
+
+            if knowsLeader then
+                node.Receive(2, term, MessageBody.Heartbeat(0UL<index>, 0UL)) |> ignore
+
+            while node.Status.Role = Role.Follower do
+                node.Step Input.Tick |> ignore
+                ticks <- ticks + 1
+
+            ticks
+
+        Assert.InRange(ticksUntilCampaign true 1 false, 10, 19)
+        Assert.InRange(ticksUntilCampaign false 1 false, 100, 199)
+        Assert.InRange(ticksUntilCampaign true 2 false, 100, 199)
+        Assert.InRange(ticksUntilCampaign true 1 true, 100, 199)
+
     [<Fact>]
     member _.``Election timeouts differ between seeds``() =
         let timeout seed =
