@@ -3,36 +3,64 @@ using System.Net.Sockets;
 
 namespace Harness;
 
-/// <summary>Free loopback ports for test servers. They are below the range for outgoing connections, so that no such connection
-/// takes one, and each is used by only one test of a run.</summary>
+/// <summary>Free loopback ports for test servers. They are below the ranges of the module and of outgoing connections. A process
+/// reserves them in blocks, by listening on a block's first port until it exits, so no other suite gets the same ones.</summary>
 internal static class Ports
 {
     private const int First = 10_000;
-    private const int Count = 11_000;
+    private const int End = 21_000;
+    private const int BlockSize = 100;
 
-    private static int _next = Random.Shared.Next(Count);
+    private static readonly List<TcpListener> Reservations = [];
+
+    private static int _next = First;
 
     /// <summary>Returns ports that are currently free. A run never gets the same port twice.</summary>
     public static int[] Free(int count) => [.. Enumerable.Range(0, count).Select(_ => FreeOne())];
 
     public static int FreeOne()
     {
-        while (true)
+        lock (Reservations)
         {
-            var port = First + (int)((uint)Interlocked.Increment(ref _next) % Count);
-            if (IsFree(port))
+            while (_next < End)
             {
-                return port;
+                if (_next % BlockSize == 0)
+                {
+                    _next += TryReserve(_next) ? 1 : BlockSize;
+                }
+                else if (IsFree(_next++))
+                {
+                    return _next - 1;
+                }
             }
         }
+
+        throw new InvalidOperationException($"all ports from {First} to {End} are used");
     }
 
-    private static bool IsFree(int port)
+    private static bool TryReserve(int port)
     {
-        using var listener = new TcpListener(IPAddress.Loopback, port);
+        var listener = new TcpListener(IPAddress.Loopback, port);
         try
         {
             listener.Start();
+            Reservations.Add(listener);
+            return true;
+        }
+        catch (SocketException)
+        {
+            listener.Dispose();
+            return false;
+        }
+    }
+
+    /// <summary>Does not listen: a process that another test is starting could inherit the socket and block the port.</summary>
+    private static bool IsFree(int port)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
             return true;
         }
         catch (SocketException)
