@@ -14,6 +14,8 @@ internal sealed partial class ServerProcess : IDisposable
     private const int SigTerm = 15;
 
     private readonly Process _process;
+    private readonly string? _dataDirectory;
+    private readonly string? _evidence;
     private readonly ConcurrentQueue<string> _log = new();
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -35,6 +37,9 @@ internal sealed partial class ServerProcess : IDisposable
             start.Environment[name] = value;
         }
 
+        _dataDirectory = start.ArgumentList.SkipWhile(argument => argument != "--data-dir").ElementAtOrDefault(1);
+        _evidence = Evidence.NewDirectory(Path.GetFileName(_dataDirectory ?? program));
+        Save($"{program} {string.Join(' ', start.ArgumentList)}");
         _process = new Process { StartInfo = start };
         _process.ErrorDataReceived += (_, e) => OnLine(e.Data);
         _process.OutputDataReceived += (_, e) => OnLine(e.Data);
@@ -126,6 +131,22 @@ internal sealed partial class ServerProcess : IDisposable
         }
 
         _process.Dispose();
+        if (_dataDirectory is not null)
+        {
+            Evidence.Keep(Path.Combine(_dataDirectory, "member"), _evidence);
+        }
+    }
+
+    /// <summary>Writes each line at once, because a test that hangs is killed.</summary>
+    private void Save(string line)
+    {
+        if (_evidence is not null)
+        {
+            lock (_log)
+            {
+                File.AppendAllText(Path.Combine(_evidence, "output.log"), line + "\n");
+            }
+        }
     }
 
     private void OnLine(string? line)
@@ -136,6 +157,7 @@ internal sealed partial class ServerProcess : IDisposable
         }
 
         _log.Enqueue(line);
+        Save(line);
         if (line.Contains("ready to serve client requests", StringComparison.Ordinal))
         {
             _ready.TrySetResult();

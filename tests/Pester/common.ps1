@@ -15,6 +15,14 @@ function Connect-SpecCluster {
     $connection
 }
 
+# Copies the logs and recordings of a cluster to the folder that scripts/test.sh keeps if a test fails.
+function Save-SpecEvidence([string] $Cluster) {
+    if (-not $env:KV_TEST_EVIDENCE) { return }
+    foreach ($folder in (Get-KvNode "$Cluster-*").ClusterPath | Select-Object -Unique) {
+        '*.log', '*.rec' | ForEach-Object { Copy-Item $folder $env:KV_TEST_EVIDENCE -Filter $_ -Recurse -Force }
+    }
+}
+
 # Waits until a condition holds.
 function Wait-Spec([scriptblock] $Condition) {
     $deadline = [datetime]::UtcNow.AddSeconds(120)

@@ -1,0 +1,53 @@
+using System.Reflection;
+using Xunit.Sdk;
+
+namespace Harness;
+
+/// <summary>Collects the logs and recordings of each test's servers in the directory KV_TEST_EVIDENCE. scripts/test.sh deletes it
+/// if the suite passes.</summary>
+internal static class Evidence
+{
+    private static readonly AsyncLocal<string?> Test = new();
+
+    private static int _count;
+
+    /// <summary>Null if nothing is collected.</summary>
+    public static string? Root { get; } = Environment.GetEnvironmentVariable("KV_TEST_EVIDENCE") is { Length: > 0 } root ? root : null;
+
+    /// <summary>Creates a directory for a server of the current test. Returns null if nothing is collected.</summary>
+    public static string? NewDirectory(string name) => Root is null
+        ? null
+        : Directory.CreateDirectory(Path.Combine(Root, Test.Value ?? "fixtures", $"{Interlocked.Increment(ref _count)}-{name}")).FullName;
+
+    /// <summary>Copies all logs and recordings below a directory.</summary>
+    public static void Keep(string source, string? destination)
+    {
+        if (destination is null || !Directory.Exists(source))
+        {
+            return;
+        }
+
+        try
+        {
+            var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+            foreach (var file in Directory.EnumerateFiles(source, "*", options).Where(file => Path.GetExtension(file) is ".log" or ".rec"))
+            {
+                var copy = Path.Combine(destination, Path.GetRelativePath(source, file));
+                Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+                File.Copy(file, copy, overwrite: true);
+            }
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Tests break disks and permissions on purpose.
+            File.WriteAllText(Path.Combine(destination, "incomplete.log"), failure.Message);
+        }
+    }
+
+    /// <summary>Names the directories of an assembly's evidence after its tests.</summary>
+    [AttributeUsage(AttributeTargets.Assembly)]
+    public sealed class ByTestAttribute : BeforeAfterTestAttribute
+    {
+        public override void Before(MethodInfo methodUnderTest) => Test.Value = $"{methodUnderTest.ReflectedType!.Name}.{methodUnderTest.Name}";
+    }
+}
