@@ -27,7 +27,7 @@ case "${1:-}" in
     ;;
   load)
     [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
-    "$root/scripts/fetch-etcd.sh" "$root/artifacts/etcd34" bookworm >&2
+    "$root/scripts/dev/install.sh" etcd >&2
     build Load
     exec dotnet "$program" "${@:2}"
     ;;
@@ -38,7 +38,7 @@ case "${1:-}" in
     ;;
   *)
     [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
-    "$root/scripts/fetch-etcd.sh"
+    "$root/scripts/dev/install.sh" etcd
     build Bench
     exec dotnet "$program" "$root" "$@"
     ;;

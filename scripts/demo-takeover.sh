@@ -4,7 +4,7 @@
 #   scripts/demo-takeover.sh [--etcd PATH] [--minutes M] …     --help shows all options
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
-"$root/scripts/fetch-etcd.sh"
+"$root/scripts/dev/install.sh" etcd
 if [ "${1:-}" = --no-build ]; then
   shift
 else

@@ -23,7 +23,7 @@ done <<'END'
 /usr/sbin/mkfs.xfs xfsprogs
 /usr/sbin/mkfs.btrfs btrfs-progs
 END
-case " $* " in *' --etcd '*) "$root/scripts/fetch-etcd.sh" >&2 ;; esac
+case " $* " in *' --etcd '*) "$root/scripts/dev/install.sh" etcd >&2 ;; esac
 if [ "${1:-}" = --no-build ]; then
   shift
 else

@@ -22,12 +22,16 @@ if ($ResultPath) {
 
 # Do not touch the user's own local clusters.
 $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PID"
+# A busy machine must not cause elections.
+$env:ETCD_ELECTION_TIMEOUT = 10000
 try {
     New-KvCluster spec -Count 3 | Start-KvNode
     $result = Invoke-Pester -Configuration $configuration
 }
 finally {
     Get-KvConnection | Disconnect-KvCluster
+    . "$root/tests/Pester/common.ps1"
+    Save-SpecEvidence spec
     Remove-KvCluster spec -Force -Confirm:$false
     Remove-Item $env:KV_CLUSTER_HOME -Recurse
 }

@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 [ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a
-scripts/fetch-etcd.sh artifacts/etcd34 bookworm
+scripts/dev/install.sh etcd
 for commit in "$@"; do
   release=$PWD/artifacts/releases/$(git rev-parse --short "$commit")
   if [ ! -x "$release/kvnode" ]; then

@@ -5,6 +5,7 @@ namespace Compat;
 
 /// <summary>Tries to reproduce the vulnerabilities from etcd's 2026 security advisories on kvnode. TlsTests covers the handshake
 /// that blocked all clients, and AuthWalkTests checks the permissions of every RPC.</summary>
+[Trait("Tier", "interop")]
 public sealed class AdvisoryTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-advisory-").FullName;

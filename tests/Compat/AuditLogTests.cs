@@ -25,6 +25,7 @@ public sealed class AuditLogTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Each_way_in_leaves_its_line()
     {
         using var cluster = await TestCluster.StartAsync(1, "--audit-log", File, "--enable-v2", "--bcrypt-cost", "4");
@@ -87,6 +88,7 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Reads_are_told_if_asked_for_and_the_last_line_at_a_stop()
     {
         using var cluster = await TestCluster.StartAsync(1, "--audit-log", File, "--audit-log-reads");
@@ -172,6 +174,7 @@ public sealed class AuditLogTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "interop")]
     public async Task Lines_can_go_to_the_standard_output(bool isLinked)
     {
         var path = "/dev/stdout";
@@ -218,6 +221,7 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Slow_calls_and_with_debug_all_calls_name_client_and_key_but_no_value()
     {
         using var cluster = await TestCluster.StartAsync(1, "--log-level", "debug", "--warning-unary-request-duration", "1us");

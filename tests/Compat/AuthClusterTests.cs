@@ -11,6 +11,7 @@ namespace Compat;
 /// <summary>Authentication on a cluster, with etcdctl and over JSON: tokens are valid on every member, users survive
 /// restarts and move between kvnode and etcd, names come from certificates, and many logins do not delay other
 /// calls.</summary>
+[Trait("Tier", "interop")]
 public sealed class AuthClusterTests : IDisposable
 {
     private const string Put = """{"key":"YQ==","value":"YQ=="}""";

@@ -10,6 +10,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>A node keeps serving when its backup or tracing fails, and reports the failure.</summary>
+[Trait("Tier", "interop")]
 public sealed class AuxiliaryFailureTests : IAsyncLifetime, IDisposable
 {
     private readonly TestCluster _cluster = TestCluster.Plan(1);

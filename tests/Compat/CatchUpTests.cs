@@ -40,9 +40,10 @@ public sealed class CatchUpTests
 
     /// <summary>The leader keeps only 50 entries in memory, and clients write more than that during any snapshot.</summary>
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Members_of_a_large_store_catch_up_from_the_log_on_disk()
     {
-        using var cluster = await TestCluster.StartAsync(1, "--snapshot-catchup-entries", "1");
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare, "--snapshot-catchup-entries", "1");
         var (leader, joiner) = (cluster.Nodes[0], cluster.PlanJoiner());
         using var client = new Client(leader.ClientUrl);
         var value = ByteString.CopyFrom(new byte[1_000_000]);

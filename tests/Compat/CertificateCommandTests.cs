@@ -12,6 +12,7 @@ public sealed class CertificateCommandTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_cluster_and_its_clients_work_with_them()
     {
         var ca = File("ca.crt");
@@ -36,6 +37,7 @@ public sealed class CertificateCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task An_authority_made_elsewhere_signs_too_and_nothing_outlives_it()
     {
         await Command.RunAsync(

@@ -51,6 +51,7 @@ public sealed class CheckTests : IDisposable
     [InlineData("--data-dir", "closed/data", "cannot read and write in {0}/closed: Permission denied")]
     [InlineData("--wal-dir", "closed/wal", "cannot read and write in {0}/closed: Permission denied")]
     [InlineData("--data-dir", "file/data", "{0}/file is not a directory")]
+    [Trait("Tier", "system")]
     public async Task A_directory_that_cannot_be_used_fails(string flag, string path, string reason)
     {
         Directory.CreateDirectory(Path.Combine(_directory, "closed"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
@@ -68,6 +69,7 @@ public sealed class CheckTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_member_of_a_running_cluster_is_checked_while_it_is_down()
     {
         using var cluster = await TestCluster.StartAsync(3);

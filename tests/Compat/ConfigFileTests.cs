@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed class ConfigFileTests : IDisposable
 {
     /// <summary>Settings that both servers print at startup, by a common name.</summary>

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed class CorruptionTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-corrupt-").FullName;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Compat;
 
 [UnsupportedOSPlatform("windows")]
+[Trait("Tier", "interop")]
 public sealed partial class DataDirectoryTests : IDisposable
 {
     private const UnixFileMode OfOthers = (UnixFileMode)0b111_111;

@@ -18,6 +18,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Three_nodes_meet_through_any_node_and_a_fourth_is_told_that_the_cluster_is_full()
     {
         // The registry needs no flag, and no other part of the v2 API is available.
@@ -101,6 +102,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Real_etcd_members_meet_through_kvnode()
     {
         var registry = shared.Url;
@@ -110,6 +112,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Nodes_meet_through_a_real_etcds_v2_registry()
     {
         var registry = await StartRegistryAsync(Tools.Etcd, "--enable-v2");
@@ -121,6 +124,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "interop")]
     public async Task Nodes_meet_through_a_v3_registry(bool isEtcd)
     {
         var registry = isEtcd ? await StartRegistryAsync(Tools.Etcd) : shared.Url;
@@ -140,6 +144,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_v3_registry_is_reached_over_tls_as_a_user_would()
     {
         using var ca = new TestCertificates(_directory.FullName);
@@ -188,7 +193,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
         string[] flags =
         [
             "--name", name, "--data-dir", Path.Combine(_directory.FullName, name), "--listen-client-urls", client,
-            "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, .. way,
+            "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, Elections.Rare, .. way,
         ];
         Again();
         return (_processes[^1], Again);

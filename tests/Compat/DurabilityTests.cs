@@ -34,9 +34,10 @@ public sealed class DurabilityTests
     }
 
     [Fact]
+    [Trait("Runs", "alone")]
     public async Task The_death_of_the_leader_loses_no_write()
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = await TestCluster.StartAsync(3, Elections.AsShipped);
         var leader = await cluster.LeaderAsync();
         var writer = new Writer([.. cluster.Nodes.Select(n => n.ClientUrl)], "k/");
         await using (writer)
@@ -57,6 +58,7 @@ public sealed class DurabilityTests
     }
 
     [Fact]
+    [Trait("Runs", "alone")]
     public async Task A_write_lost_with_the_leader_is_answered_as_soon_as_there_is_another_one()
     {
         // The request must be forwarded before the others elect another leader, also on a busy machine.

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Compat;
 
-[Collection(nameof(HostileTests))]
+[Trait("Tier", "interop")]
 public sealed class EnvironmentTests
 {
     private const int Crowd = 600;
@@ -19,8 +19,7 @@ public sealed class EnvironmentTests
     [Fact]
     public async Task Clients_that_take_all_file_descriptors_stop_neither_the_log_nor_snapshots_nor_other_members()
     {
-        // With one follower down, a stall of the other that lasts an election timeout deposes the leader.
-        using var cluster = TestCluster.Plan(3, "--snapshot-count", "20", "--election-timeout", "10000");
+        using var cluster = TestCluster.Plan(3, "--snapshot-count", "20");
         foreach (var node in cluster.Nodes)
         {
             node.Launcher = ["prlimit", "--nofile=400"];
@@ -113,6 +112,7 @@ public sealed class EnvironmentTests
     }
 
     [Fact]
+    [Trait("Tier", "system")]
     public async Task A_node_with_few_threads_serves_many_clients_and_stops_cleanly()
     {
         using var cluster = TestCluster.Plan(1);

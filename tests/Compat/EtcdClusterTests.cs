@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed class EtcdClusterTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-in-etcd-").FullName;
@@ -117,9 +118,9 @@ public sealed class EtcdClusterTests : IDisposable
         var ports = Ports.Free(2 * (count + 1));
         string Members(int last) => string.Join(',', Enumerable.Range(0, last).Select(i => $"n{i}=http://127.0.0.1:{ports[(2 * i) + 1]}"));
         _etcds = [.. Enumerable.Range(0, count).Select(i =>
-            new Node($"n{i}", _directory, "http", ports[2 * i], ports[(2 * i) + 1], Members(count), flags) { Program = Tools.OldEtcd })];
+            new Node($"n{i}", _directory, "http", ports[2 * i], ports[(2 * i) + 1], Members(count), [Elections.Rare, .. flags]) { Program = Tools.OldEtcd })];
         _own = new Node(
-            $"n{count}", _directory, "http", ports[2 * count], ports[(2 * count) + 1], Members(count + 1), "--initial-cluster-state", "existing");
+            $"n{count}", _directory, "http", ports[2 * count], ports[(2 * count) + 1], Members(count + 1), Elections.Rare, "--initial-cluster-state", "existing");
     }
 
     /// <summary>Starts such a cluster, with kvnode as a voting member.</summary>

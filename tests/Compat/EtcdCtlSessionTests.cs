@@ -5,6 +5,7 @@ namespace Compat;
 
 /// <summary>Interactive and long-running commands of Debian's etcdctl: locks, elections, interactive watches, mirrors, and
 /// leadership transfer. The output must be the same for kvnode and etcd.</summary>
+[Trait("Tier", "interop")]
 public sealed class EtcdCtlSessionTests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     [Fact]

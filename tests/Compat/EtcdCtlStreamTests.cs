@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Commands of Debian's etcdctl that use a stream: watches and lease keep-alives.</summary>
+[Trait("Tier", "interop")]
 public sealed class EtcdCtlStreamTests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     [Fact]

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed partial class EtcdDirectoryTests : IDisposable
 {
     private const int Count = 30;

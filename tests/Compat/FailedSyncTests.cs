@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>No program reports a file as saved if the disk fails to sync it or its directory.</summary>
+[Trait("Tier", "interop")]
 public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
 {
     private const string IOError = "5";

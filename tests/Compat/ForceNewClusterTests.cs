@@ -7,6 +7,7 @@ namespace Compat;
 public sealed class ForceNewClusterTests
 {
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task One_survivor_goes_on_alone_and_grows_again()
     {
         using var cluster = await TestCluster.StartAsync(3, "--snapshot-count", "100");
@@ -63,9 +64,10 @@ public sealed class ForceNewClusterTests
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_learner_can_be_the_survivor()
     {
-        using var cluster = await TestCluster.StartAsync(1);
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare);
         await EtcdCtl.RunAsync(cluster.Nodes[0].ClientUrl, "put", "k", "v");
         var learner = cluster.PlanJoiner();
         await Membership.AddAsync(cluster.Nodes[0].ClientUrl, learner);

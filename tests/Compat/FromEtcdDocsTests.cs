@@ -6,6 +6,7 @@ namespace Compat;
 
 /// <summary>Runs the commands from docs/from-etcd.md unchanged, on a host that has all the addresses.</summary>
 [Collection(nameof(TestHosts))]
+[Trait("Tier", "system")]
 public sealed class FromEtcdDocsTests : IDisposable
 {
     private const int Old = 3;
@@ -13,7 +14,11 @@ public sealed class FromEtcdDocsTests : IDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-from-etcd-").FullName;
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose()
+    {
+        Evidence.Keep(_directory, Evidence.NewDirectory("page"));
+        Directory.Delete(_directory, recursive: true);
+    }
 
     [Fact]
     public async Task The_page_takes_a_cluster_from_etcd_and_back()

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed class FromEtcdTests : IDisposable
 {
     private const string User = "--user=root:secret";
@@ -140,7 +141,7 @@ public sealed class FromEtcdTests : IDisposable
     private async Task<Node> StartEtcdAsync()
     {
         var ports = Ports.Free(2);
-        var etcd = new Node("e1", _directory, "http", ports[0], ports[1], $"e1=http://127.0.0.1:{ports[1]}") { Program = Tools.Etcd };
+        var etcd = new Node("e1", _directory, "http", ports[0], ports[1], $"e1=http://127.0.0.1:{ports[1]}", Elections.Rare) { Program = Tools.Etcd };
         _nodes.Add(etcd);
         await etcd.Start().WhenReadyAsync();
         return etcd;
@@ -150,7 +151,7 @@ public sealed class FromEtcdTests : IDisposable
     {
         var ports = Ports.Free(2);
         var initial = $"{etcd.Name}={etcd.PeerUrl},k1=http://127.0.0.1:{ports[1]}";
-        var node = new Node("k1", _directory, "http", ports[0], ports[1], initial, ["--initial-cluster-state=existing", .. flags]);
+        var node = new Node("k1", _directory, "http", ports[0], ports[1], initial, [Elections.Rare, "--initial-cluster-state=existing", .. flags]);
         _nodes.Add(node);
         await Membership.AddAsync(etcd.ClientUrl, node);
         await node.Start().WhenReadyAsync();

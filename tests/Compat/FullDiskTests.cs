@@ -9,6 +9,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "system")]
 public sealed class FullDiskTests : IDisposable
 {
     private const int ValueBytes = 1_000_000;

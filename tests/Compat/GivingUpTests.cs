@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Compat;
 
-public sealed class GivingUpTests(ThreeNodes three) : IClassFixture<ThreeNodes>
+[Trait("Runs", "alone")]
+[Trait("Tier", "interop")]
+public sealed class GivingUpTests(FailoverNodes three) : IClassFixture<FailoverNodes>
 {
     private static readonly ByteString Old = ByteString.CopyFromUtf8("old");
 

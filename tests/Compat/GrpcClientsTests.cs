@@ -4,6 +4,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Tests gRPC clients in other languages.</summary>
+[Trait("Tier", "interop")]
 public sealed class GrpcClientsTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-grpc-").FullName;

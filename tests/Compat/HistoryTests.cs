@@ -4,6 +4,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Members that were wiped or restored keep their ids, but must not mix with those that have the cluster's data.</summary>
+[Trait("Tier", "interop")]
 public sealed class HistoryTests
 {
     /// <param name="started">With 2, one member of the second cluster has never met the survivor.</param>

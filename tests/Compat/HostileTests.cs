@@ -6,16 +6,13 @@ using Xunit;
 
 namespace Compat;
 
-/// <summary>Tests that use all processors. Tests that depend on time must not run at the same time.</summary>
-[CollectionDefinition(nameof(HostileTests), DisableParallelization = true)]
-public sealed class HostileCollection;
-
 /// <summary>Runs all attacks on both ports for a few seconds, together with idle connections. The node must keep serving other
 /// clients and running, with bounded memory. scripts/bench.sh load hostile runs for minutes and measures the effects.</summary>
-[Collection(nameof(HostileTests))]
 public sealed class HostileTests
 {
     [Fact]
+    [Trait("Runs", "alone")]
+    [Trait("Tier", "interop")]
     public async Task The_node_outlives_them_and_serves_others()
     {
         using var cluster = await StartAsync(memoryMax: 1 << 30);

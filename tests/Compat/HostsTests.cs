@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 [Collection(nameof(TestHosts))]
+[Trait("Tier", "system")]
 public sealed class HostsTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-hosts-");
@@ -200,7 +201,7 @@ public sealed class HostsTests : IDisposable
     {
         var file = In($"host{host}.user-data");
         File.WriteAllText(file, File.ReadAllText(In($"rendered/{name}.user-data"))
-            .Replace("/var/lib/kvnode/data", In($"data{host}"), StringComparison.Ordinal) + "  enable-v2: true\n");
+            .Replace("/var/lib/kvnode/data", In($"data{host}"), StringComparison.Ordinal) + $"  enable-v2: true\n  election-timeout: {Elections.RareMs}\n");
         _processes.Add(hosts.Start(host, Tools.KvNode, ["--cloud-config", file]));
         return _processes[^1];
     }
@@ -213,7 +214,7 @@ public sealed class HostsTests : IDisposable
         [
             "--name", $"n{host}", "--data-dir", In($"srv{host}"), "--listen-client-urls", $"http://{address}:2379",
             "--advertise-client-urls", $"http://{address}:2379", "--listen-peer-urls", $"http://{address}:2380",
-            "--initial-advertise-peer-urls", peerUrl, .. way,
+            "--initial-advertise-peer-urls", peerUrl, Elections.Rare, .. way,
         ]));
         return _processes[^1];
     }

@@ -33,7 +33,7 @@ public sealed class LeaseTests
             await RefusedAsync(
                 StatusCode.OutOfRange, "etcdserver: too large lease TTL", client, new() { TTL = 9_000_000_001 });
             // The minimum is one and a half election timeouts, as in etcd.
-            Assert.Equal(2, (await client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = -1 })).TTL);
+            Assert.Equal(15, (await client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = -1 })).TTL);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed class LeaseTests
         await client.Kv.PutAsync(Put("l/kept", 1_000_000));
         await Task.WhenAll(Enumerable.Range(1, Count).Select(async id =>
         {
-            await client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 10, ID = id });
+            await client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 15, ID = id });
             try
             {
                 await client.Kv.PutAsync(Put($"l/{id}", id));

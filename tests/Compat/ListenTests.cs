@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed class ListenTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-listen-").FullName;
@@ -90,7 +91,7 @@ public sealed class ListenTests : IDisposable
         [
             "--name", member.Name, "--data-dir", In(member.Name), "--listen-client-urls", member.Client, "--advertise-client-urls", member.Client,
             "--listen-peer-urls", member.Peer, "--initial-advertise-peer-urls", member.Peer, "--initial-cluster", all,
-            .. scheme == "unixs" ? tls : [],
+            Elections.Rare, .. scheme == "unixs" ? tls : [],
         ])).ToArray();
         try
         {

@@ -111,6 +111,7 @@ public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAs
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Locks_of_the_service_and_of_etcdctl_exclude_each_other()
     {
         await GrantAsync(1);
@@ -140,6 +141,7 @@ public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAs
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Candidates_of_the_service_and_of_etcdctl_follow_each_other()
     {
         await GrantAsync(1);

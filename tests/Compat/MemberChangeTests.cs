@@ -9,12 +9,13 @@ namespace Compat;
 
 /// <summary>Membership changes under load and with kill -9: no acknowledged write is lost, writes continue, and all members have
 /// the same member list. scripts/bench.sh load growth measures how long clients wait during changes.</summary>
+[Trait("Tier", "interop")]
 public sealed class MemberChangeTests(ITestOutputHelper output)
 {
     [Fact]
     public async Task A_cluster_grows_to_five_and_shrinks_to_one_under_load()
     {
-        using var cluster = await TestCluster.StartAsync(1, "--snapshot-count", "1000");
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare, "--snapshot-count", "1000");
         for (var i = 0; i < 4; i++)
         {
             cluster.PlanJoiner("--snapshot-count", "1000");

@@ -4,6 +4,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Compares all errors of the Cluster service with those of a real etcd.</summary>
+[Trait("Tier", "interop")]
 public sealed class MemberErrorTests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     [Fact]

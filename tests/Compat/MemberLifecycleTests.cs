@@ -5,12 +5,13 @@ namespace Compat;
 
 /// <summary>The life of a member managed by kubeadm and operators: it is added as a learner, started, promoted, moved and
 /// removed. Also tests wrong starts.</summary>
+[Trait("Tier", "interop")]
 public sealed class MemberLifecycleTests
 {
     [Fact]
     public async Task Kubeadms_procedure_from_learner_to_removal()
     {
-        using var cluster = await TestCluster.StartAsync(1);
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare);
         var first = cluster.Nodes[0];
         await EtcdCtl.RunAsync(first.ClientUrl, "put", "before", "joining");
         var joiner = cluster.PlanJoiner();
@@ -47,7 +48,7 @@ public sealed class MemberLifecycleTests
     [Fact]
     public async Task A_learner_that_has_just_stopped_is_not_promoted()
     {
-        using var cluster = await TestCluster.StartAsync(1);
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare);
         var voter = cluster.Nodes[0].ClientUrl;
         var learner = cluster.PlanJoiner();
         await Membership.AddAsync(voter, learner);
@@ -124,7 +125,7 @@ public sealed class MemberLifecycleTests
     [Fact]
     public async Task A_joiner_must_describe_the_cluster_as_it_is()
     {
-        using var cluster = await TestCluster.StartAsync(1);
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare);
         var first = cluster.Nodes[0];
         var joiner = cluster.PlanJoiner();
         await RefusedAsync("add it before starting");

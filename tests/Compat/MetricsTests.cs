@@ -9,6 +9,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>The names, types and values of the metrics of real members.</summary>
+[Trait("Tier", "interop")]
 public sealed partial class MetricsTests : IAsyncLifetime, IDisposable
 {
     /// <summary>The metrics that the official dashboard and the alert mixin use, with their types.</summary>
@@ -270,6 +271,7 @@ public sealed class MetricsReferencePair : ReferencePair
 }
 
 /// <summary>Compares the metrics of etcd and kvnode after the same requests.</summary>
+[Trait("Tier", "interop")]
 public sealed class MetricsReferenceTests(MetricsReferencePair servers) : IClassFixture<MetricsReferencePair>, IDisposable
 {
     /// <summary>etcd's metrics that do not apply to kvnode. docs/monitoring.md explains why.</summary>

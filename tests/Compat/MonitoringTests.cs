@@ -118,6 +118,7 @@ public sealed class MonitoringTests : IDisposable
 
     /// <summary>The output on a terminal: of commands, of a failed start, and of a running node.</summary>
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_terminal_gets_text_and_no_escape_sequences()
     {
         using var cluster = TestCluster.Plan(1);

@@ -10,6 +10,7 @@ namespace Compat;
 public sealed class MoveLeaderTests(ThreeNodes three) : IClassFixture<ThreeNodes>
 {
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task The_leader_hands_over_to_each_member_in_turn_and_loses_no_write()
     {
         var writer = new Writer([.. three.Cluster.Nodes.Select(node => node.ClientUrl)], "w/");
@@ -48,6 +49,7 @@ public sealed class MoveLeaderTests(ThreeNodes three) : IClassFixture<ThreeNodes
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_target_that_does_not_answer_is_given_up()
     {
         var leader = three.Cluster.Nodes[0];

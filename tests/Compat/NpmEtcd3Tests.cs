@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Uses npm's etcd3 package like a Node.js program.</summary>
+[Trait("Tier", "interop")]
 public sealed class NpmEtcd3Tests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     [Fact]

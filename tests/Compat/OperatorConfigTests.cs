@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "interop")]
 public sealed class OperatorConfigTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-operator-").FullName;

@@ -6,6 +6,7 @@ namespace Compat;
 
 /// <summary>Tests the packages as users get them: the self-contained archive with its service, the .NET tool, the PowerShell
 /// module and the container image.</summary>
+[Trait("Tier", "system")]
 public sealed class PackageTests : IDisposable
 {
     private static readonly string Packages = Path.Combine(Tools.Scripts, "../artifacts/packages");

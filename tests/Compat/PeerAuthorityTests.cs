@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Follows the TLS recipe in docs/security.md, which must keep users out of the peer port.</summary>
+[Trait("Tier", "interop")]
 public sealed class PeerAuthorityTests : IAsyncLifetime
 {
     private const string Warning = "the peer port accepts the certificates of clients";

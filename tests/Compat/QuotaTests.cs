@@ -18,6 +18,7 @@ public sealed class QuotaTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_full_store_refuses_what_adds_to_it_on_every_member_until_there_is_room_and_the_alarm_is_disarmed()
     {
         using var cluster = await TestCluster.StartAsync(3, "--quota-backend-bytes", "1000000");
@@ -58,6 +59,7 @@ public sealed class QuotaTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task An_alarm_that_may_clear_itself_does_so_once_there_is_room()
     {
         using var cluster = await TestCluster.StartAsync(1, "--quota-backend-bytes", "1000000", "--quota-auto-clear");
@@ -73,9 +75,10 @@ public sealed class QuotaTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_learner_whose_quota_is_smaller_than_the_data_is_not_promoted()
     {
-        using var cluster = await TestCluster.StartAsync(1);
+        using var cluster = await TestCluster.StartAsync(1, Elections.Rare);
         var leader = cluster.Nodes[0].ClientUrl;
         for (var i = 0; i < 10; i++)
         {
@@ -98,6 +101,7 @@ public sealed class QuotaTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Without_a_quota_nothing_is_refused()
     {
         using var cluster = await TestCluster.StartAsync(1, "--quota-backend-bytes", "-1");

@@ -16,6 +16,7 @@ public sealed class ReplayTests
     private const string BcryptPrefix = "$2a$10$";
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_killed_leader_is_a_story_that_the_survivors_tell_and_holds_no_secrets()
     {
         using var cluster = await TestCluster.StartAsync(3);

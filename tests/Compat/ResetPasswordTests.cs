@@ -5,6 +5,7 @@ namespace Compat;
 
 /// <summary>Tests <c>kvnode reset-password</c>, which restores access to a cluster through the data directory of one
 /// member.</summary>
+[Trait("Tier", "interop")]
 public sealed class ResetPasswordTests
 {
     private const string Password = "pässwörd 2";

@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Tests <c>kvnode salvage</c>, which recovers the remaining data of a damaged data directory.</summary>
+[Trait("Tier", "interop")]
 public sealed class SalvageTests : IDisposable
 {
     private const int Keys = 30;

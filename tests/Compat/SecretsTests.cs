@@ -15,6 +15,7 @@ public sealed class SecretsTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Open_endpoints_hide_passwords_and_with_authentication_all_settings()
     {
         // The destination is a file, so the backup has a problem that names it.

@@ -2,7 +2,7 @@ using Harness;
 using Xunit;
 
 // These tests mostly wait for servers. With more tests in parallel, the servers would compete for CPU time.
-[assembly: CollectionBehavior(MaxParallelThreads = 3)]
+[assembly: CollectionBehavior(MaxParallelThreads = 4)]
 
 namespace Compat;
 
@@ -27,3 +27,5 @@ public abstract class SharedCluster(int count, params string[] flags) : IAsyncLi
 public sealed class OneNode() : SharedCluster(1);
 
 public sealed class ThreeNodes() : SharedCluster(3);
+
+public sealed class FailoverNodes() : SharedCluster(3, Elections.AsShipped);

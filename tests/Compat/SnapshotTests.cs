@@ -8,6 +8,7 @@ namespace Compat;
 
 /// <summary>Migrates from etcd to kvnode and back with snapshots and etcd's own tools: Debian's etcdctl 3.4, and etcd, etcdctl
 /// and etcdutl 3.5. Clients must see the same data before and after, including the hash.</summary>
+[Trait("Tier", "interop")]
 public sealed class SnapshotTests : IDisposable
 {
     private const long KeptLease = 0x5001;

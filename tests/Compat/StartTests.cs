@@ -55,6 +55,7 @@ public sealed class StartTests
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_torn_log_tail_is_repaired_and_said()
     {
         using var cluster = await TestCluster.StartAsync(1);
@@ -68,6 +69,7 @@ public sealed class StartTests
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_flipped_bit_in_the_log_stops_the_start_with_file_and_offset()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -7,6 +7,7 @@ namespace Compat;
 
 /// <summary>TLS on both ports, with curl, openssl and etcdctl: accepted and refused clients, replacement of certificates at
 /// runtime, and certificates that the node generates.</summary>
+[Trait("Tier", "interop")]
 public sealed class TlsTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-tls-").FullName;

@@ -10,6 +10,7 @@ namespace Compat;
 
 /// <summary>Tests a learner in a cluster of an etcd release that kvnode has not been tested with. The cluster is a real etcd 3.5
 /// behind a proxy that changes the release in its responses.</summary>
+[Trait("Tier", "interop")]
 public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
 {
     private const string Release = "3.8.0";
@@ -25,9 +26,12 @@ public sealed class UntestedEtcdTests : IAsyncLifetime, IDisposable
     {
         var ports = Ports.Free(5);
         var proxyUrl = $"http://127.0.0.1:{ports[4]}";
-        _etcd = new Node("e1", _directory, "http", ports[0], ports[1], $"e1={proxyUrl}", "--initial-advertise-peer-urls", proxyUrl) { Program = Tools.Etcd };
+        _etcd = new Node("e1", _directory, "http", ports[0], ports[1], $"e1={proxyUrl}", "--initial-advertise-peer-urls", proxyUrl, Elections.Rare)
+        {
+            Program = Tools.Etcd,
+        };
         _own = new Node(
-            "k1", _directory, "http", ports[2], ports[3], $"e1={proxyUrl},k1=http://127.0.0.1:{ports[3]}", "--initial-cluster-state", "existing");
+            "k1", _directory, "http", ports[2], ports[3], $"e1={proxyUrl},k1=http://127.0.0.1:{ports[3]}", Elections.Rare, "--initial-cluster-state=existing");
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, ports[4]));

@@ -11,9 +11,10 @@ namespace Compat;
 public sealed class WatchTests
 {
     [Fact]
+    [Trait("Runs", "alone")]
     public async Task A_stream_that_requires_a_leader_ends_with_it_and_others_go_on()
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        using var cluster = await TestCluster.StartAsync(3, Elections.AsShipped);
         using var client = new Client(cluster.Nodes[0].ClientUrl);
         using var strict = client.Watch.Watch(new Metadata { { "hasleader", "true" } });
         using var patient = client.Watch.Watch();

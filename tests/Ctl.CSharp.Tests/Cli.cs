@@ -8,8 +8,8 @@ namespace Kv.Ctl.Tests;
 /// <summary>Runs commands of kvctl with the endpoints of a cluster.</summary>
 internal sealed class Cli(string endpoints)
 {
-    /// <summary>kvctl as a program, next to the test assembly.</summary>
-    public static string Program { get; } = Path.Combine(AppContext.BaseDirectory, "kvctl");
+    /// <summary>The kvctl that ships.</summary>
+    public static string Program => Tools.KvCtl;
 
     /// <summary>Runs a command that may fail.</summary>
     public Task<(int ExitCode, byte[] Output, string Error)> TryAsync(params string[] arguments) =>

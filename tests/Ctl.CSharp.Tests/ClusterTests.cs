@@ -1,6 +1,5 @@
 using System.Text;
 using Harness;
-using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;

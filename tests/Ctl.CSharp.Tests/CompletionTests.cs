@@ -1,11 +1,10 @@
 using Harness;
-using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
 
 [Collection(OneByOne.Name)]
-public sealed class CompletionTests(Servers servers)
+public sealed class CompletionTests(TwoStores servers)
 {
     [Fact]
     public async Task Bash_completes_commands_values_and_keys()
@@ -23,6 +22,7 @@ public sealed class CompletionTests(Servers servers)
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Fish_completes_commands_and_values()
     {
         var output = await RunAsync("fish", """
@@ -35,6 +35,7 @@ public sealed class CompletionTests(Servers servers)
 
     /// <summary>zsh completes only in a terminal, so this replaces the function that shows the candidates.</summary>
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task Zsh_completes_commands_and_keys()
     {
         await new Cli(servers.KvUrl).RunAsync("put", "shade:light blue", "1");

@@ -7,7 +7,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>What etcdctl does not have.</summary>
 [Collection(OneByOne.Name)]
-public sealed class ExtraTests(Servers servers)
+public sealed class ExtraTests(TwoStores servers)
 {
     private readonly Cli _ctl = new(servers.KvUrl);
 

@@ -7,7 +7,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>No argument is ignored, wherever it is.</summary>
 [Collection(OneByOne.Name)]
-public sealed class FlagPositionTests(Servers servers) : IClassFixture<Servers>
+public sealed class FlagPositionTests(TwoStores servers) : IClassFixture<TwoStores>
 {
     private readonly Cli _ctl = new(servers.KvUrl);
 
@@ -21,6 +21,7 @@ public sealed class FlagPositionTests(Servers servers) : IClassFixture<Servers>
     [InlineData("--hex false del kept", "unknown command \"false\" for \"kvctl\"")]
     [InlineData("del --prefix=", "")]
     [InlineData("del kept --prefix=", "invalid argument \"\" for \"--prefix\" flag")]
+    [Trait("Tier", "interop")]
     public async Task A_mistake_fails_as_in_etcdctl_and_changes_nothing(string line, string error)
     {
         await _ctl.RunAsync("put", "kept", "1");
@@ -63,7 +64,7 @@ public sealed class FlagPositionTests(Servers servers) : IClassFixture<Servers>
     public async Task The_peers_flag_takes_precedence_over_the_endpoints_variable()
     {
         using var list = new RunningCommand(
-            $"ETCDCTL_ENDPOINTS={servers.EtcdUrl}", Cli.Program, $"--peers={servers.KvUrl}", "--timeout=1m", "--total-timeout=1m", "member", "list");
+            $"ETCDCTL_ENDPOINTS={servers.OtherUrl}", Cli.Program, $"--peers={servers.KvUrl}", "--timeout=1m", "--total-timeout=1m", "member", "list");
         Assert.Contains(servers.KvUrl, Encoding.UTF8.GetString((await list.FinishAsync()).Output), StringComparison.Ordinal);
     }
 }

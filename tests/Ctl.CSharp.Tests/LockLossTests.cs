@@ -1,13 +1,12 @@
 using System.Text;
 using Harness;
-using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
 
 /// <summary>The holder of a lock or leadership learns that it has lost it.</summary>
 [Collection(OneByOne.Name)]
-public sealed class LockLossTests(Servers servers)
+public sealed class LockLossTests(TwoStores servers)
 {
     private readonly Cli _ctl = new(servers.KvUrl);
 

@@ -14,6 +14,7 @@ public sealed class LoginRenewalTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "interop")]
     public async Task Long_commands_survive_a_restart_with_invalid_tokens(bool isEtcd)
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");

@@ -1,13 +1,12 @@
 using System.Text;
 using Harness;
-using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
 
 /// <summary>Commands that keep running, and the programs that they start.</summary>
 [Collection(OneByOne.Name)]
-public sealed class LongCommandTests(Servers servers)
+public sealed class LongCommandTests(TwoStores servers)
 {
     private readonly Cli _ctl = new(servers.KvUrl);
 
@@ -91,11 +90,11 @@ public sealed class LongCommandTests(Servers servers)
     [Fact]
     public async Task A_mirror_has_all_keys_and_then_every_change()
     {
-        var mirror = new Cli(servers.EtcdUrl);
+        var mirror = new Cli(servers.OtherUrl);
         await _ctl.RunAsync("put", "app/old", "1");
         await _ctl.RunAsync("put", "app/gone", "1");
         await _ctl.RunAsync("put", "other", "1");
-        using var copy = _ctl.Open("make-mirror", "--prefix=app/", "--dest-prefix=copy/", servers.EtcdUrl);
+        using var copy = _ctl.Open("make-mirror", "--prefix=app/", "--dest-prefix=copy/", servers.OtherUrl);
         await HoldsAsync("copy/gone\n1\ncopy/old\n1\n");
         await _ctl.RunAsync("put", "app/new", "2");
         await _ctl.RunAsync("del", "app/gone");

@@ -1,13 +1,12 @@
 using System.Text;
 using Harness;
-using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
 
 /// <summary>Runs kvctl in a directory that has its own programs named echo, kvnode and local.</summary>
 [Collection(OneByOne.Name)]
-public sealed class ProgramSearchTests(Servers servers) : IDisposable
+public sealed class ProgramSearchTests(TwoStores servers) : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-programs-").FullName;
 

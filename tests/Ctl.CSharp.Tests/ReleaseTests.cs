@@ -1,14 +1,13 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Harness;
-using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
 
 /// <summary>The output of etcdctl 3.6 where it differs from that of 3.5, which <see cref="EtcdctlComparisonTests"/> runs.</summary>
 [Collection(OneByOne.Name)]
-public sealed class ReleaseTests(Servers servers) : IAsyncLifetime
+public sealed class ReleaseTests(TwoStores servers) : IAsyncLifetime
 {
     private readonly Cli _ctl = new(servers.KvUrl);
 

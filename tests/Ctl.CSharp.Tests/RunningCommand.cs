@@ -54,7 +54,7 @@ internal sealed class RunningCommand : IDisposable
         return Printed.Split('\n')[_linesRead++];
     }
 
-    public Task SignalAsync(string signal) => Command.RunAsync("kill", $"-{signal}", $"{_process.Id}");
+    public Task SignalAsync(string signal) => Command.RunAsync("sh", "-c", $"kill -{signal} {_process.Id}");
 
     /// <summary>Ends the command as with Ctrl+C.</summary>
     public async Task<(int ExitCode, byte[] Output, string Error)> InterruptAsync()

@@ -7,13 +7,14 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>Snapshots. kvctl uses the kvnode in the PATH to read them.</summary>
 [Collection(OneByOne.Name)]
-public sealed class SnapshotTests(Servers servers) : IDisposable
+public sealed class SnapshotTests(TwoStores servers) : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kvctl-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task A_snapshot_is_saved_shown_and_restored()
     {
         var (file, data) = (Path.Combine(_directory, "kv.db"), Path.Combine(_directory, "restored"));

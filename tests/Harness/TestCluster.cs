@@ -1,6 +1,7 @@
 namespace Harness;
 
-/// <summary>A cluster of kvnodes in its own directory.</summary>
+/// <summary>A cluster of kvnodes in its own directory. Several members have <see cref="Elections.Rare"/>, unless the flags set
+/// another timeout.</summary>
 internal sealed class TestCluster : IDisposable
 {
     private TestCluster(string directory, Node[] nodes) => (Directory, Nodes) = (directory, nodes);
@@ -32,7 +33,7 @@ internal sealed class TestCluster : IDisposable
         var ports = Ports.Free(count * 2);
         var initial = string.Join(',', Enumerable.Range(0, count).Select(i => $"n{i + 1}={scheme}://127.0.0.1:{ports[count + i]}"));
         var nodes = Enumerable.Range(0, count)
-            .Select(i => new Node($"n{i + 1}", directory, scheme, ports[i], ports[count + i], initial, flags))
+            .Select(i => new Node($"n{i + 1}", directory, scheme, ports[i], ports[count + i], initial, count > 1 ? [Elections.Rare, .. flags] : flags))
             .ToArray();
         return new TestCluster(directory, nodes);
     }
@@ -45,7 +46,7 @@ internal sealed class TestCluster : IDisposable
         var initial = string.Join(
             ',', Nodes.Select(n => $"{n.Name}={n.PeerUrl}").Append($"{name}=http://127.0.0.1:{ports[1]}"));
         var node = new Node(
-            name, Directory, "http", ports[0], ports[1], initial, ["--initial-cluster-state", "existing", .. flags]);
+            name, Directory, "http", ports[0], ports[1], initial, [Elections.Rare, "--initial-cluster-state", "existing", .. flags]);
         Nodes = [.. Nodes, node];
         return node;
     }

@@ -20,14 +20,14 @@ internal static class Tools
 
     /// <summary>Debian 12's etcdctl (3.4).</summary>
     public static string EtcdCtl => Find(
-        "ETCDCTL", Path.Combine(Root, "artifacts/etcd34/etcdctl"), "run scripts/fetch-etcd.sh artifacts/etcd34 bookworm");
+        "ETCDCTL", Path.Combine(Root, "artifacts/etcd34/etcdctl"), "run scripts/dev/install.sh etcd");
 
     /// <summary>Debian 13's etcdctl (3.5), for commands that 3.4 does not support.</summary>
     public static string NewEtcdCtl => Path.Combine(Path.GetDirectoryName(Etcd)!, "etcdctl");
 
     /// <summary>Debian 13's etcd (3.5), the reference server.</summary>
     public static string Etcd => Find(
-        "ETCD", Path.Combine(Root, "artifacts/etcd/etcd"), "run scripts/fetch-etcd.sh");
+        "ETCD", Path.Combine(Root, "artifacts/etcd/etcd"), "run scripts/dev/install.sh etcd");
 
     /// <summary>Debian 12's etcd (3.4).</summary>
     public static string OldEtcd => Path.Combine(Path.GetDirectoryName(EtcdCtl)!, "etcd");
@@ -43,7 +43,7 @@ internal static class Tools
 
     /// <summary>Debian 13's etcdutl (3.5), which reads and restores snapshots.</summary>
     public static string EtcdUtl => Find(
-        "ETCDUTL", Path.Combine(Root, "artifacts/etcd/etcdutl"), "run scripts/fetch-etcd.sh");
+        "ETCDUTL", Path.Combine(Root, "artifacts/etcd/etcdutl"), "run scripts/dev/install.sh etcd");
 
     /// <summary>The test programs for npm's etcd3, next to its packages.</summary>
     public static string NpmPrograms { get; } = Path.Combine(Root, "tests/Compat/NpmEtcd3");
@@ -62,11 +62,13 @@ internal static class Tools
         "apt-get install nodejs npm");
 
     public static string Chromium => Find(
-        "CHROMIUM", Path.Combine(Root, "artifacts/chromium/chromium"), "run scripts/fetch-chromium.sh");
+        "CHROMIUM",
+        FindInPath("chromium-headless-shell") ?? FindInPath("google-chrome") ?? FindInPath("chromium") ?? "chromium",
+        "run scripts/dev/install.sh clients");
 
     /// <summary>A server with Amazon's S3 API.</summary>
     public static string SeaweedFs => Find(
-        "SEAWEEDFS", Path.Combine(Root, "artifacts/seaweedfs/bin/weed"), "run scripts/fetch-seaweedfs.sh");
+        "SEAWEEDFS", Path.Combine(Root, "artifacts/conda/bin/weed"), "run scripts/dev/install.sh conda");
 
     private static string? FindInPath(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)

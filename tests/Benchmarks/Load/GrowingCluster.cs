@@ -17,7 +17,7 @@ internal static class GrowingCluster
         using var cluster = await TestCluster.StartAsync(1);
         for (var i = 0; i < 4; i++)
         {
-            cluster.PlanJoiner();
+            cluster.PlanJoiner(Elections.AsShipped);
         }
 
         var nodes = cluster.Nodes;

@@ -19,7 +19,7 @@ internal sealed class RollingUpgrade(TestCluster cluster)
     /// <param name="old">The program of the older release.</param>
     public static async Task<int> RunAsync(string old)
     {
-        using var cluster = TestCluster.Plan(3, "--snapshot-count", "20", "--snapshot-catchup-entries", "5");
+        using var cluster = TestCluster.Plan(3, Elections.AsShipped, "--snapshot-count", "20", "--snapshot-catchup-entries", "5");
         var test = new RollingUpgrade(cluster);
         var (first, second, third) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
         Array.ForEach(cluster.Nodes, node => node.Program = old);

@@ -13,7 +13,7 @@ internal sealed class StepTable(string unit)
     public static TestCluster Plan(int memory)
     {
         var cluster = TestCluster.Plan(1, "--quota-backend-bytes", "1T");
-        cluster.PlanJoiner("--quota-backend-bytes", "1T");
+        cluster.PlanJoiner(Elections.AsShipped, "--quota-backend-bytes", "1T");
         foreach (var node in cluster.Nodes)
         {
             // The share of its memory that .NET uses in a container.

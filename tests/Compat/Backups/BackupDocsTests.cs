@@ -6,13 +6,18 @@ namespace Compat.Backups;
 
 /// <summary>Runs the commands from docs/backups.md.</summary>
 [Collection(nameof(TestHosts))]
+[Trait("Tier", "system")]
 public sealed partial class BackupDocsTests : IDisposable
 {
     private const string Time = "2026-12-22T13:05:00Z";
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-backups-page-").FullName;
 
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
+    public void Dispose()
+    {
+        Evidence.Keep(_directory, Evidence.NewDirectory("page"));
+        Directory.Delete(_directory, recursive: true);
+    }
 
     [Fact]
     public async Task The_commands_of_the_page_work()

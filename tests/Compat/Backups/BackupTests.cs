@@ -10,6 +10,7 @@ using Xunit;
 
 namespace Compat.Backups;
 
+[Trait("Tier", "interop")]
 public sealed partial class BackupTests : IDisposable
 {
     private const string Missing = "does not contain the cluster's backup";
@@ -92,6 +93,7 @@ public sealed partial class BackupTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "system")]
     public async Task A_full_file_system_delays_the_backup_but_no_writes()
     {
         using var disk = await SmallDisk.MountAsync("ext4", Path.Combine(_directory, "disk"));

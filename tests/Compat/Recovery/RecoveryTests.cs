@@ -10,6 +10,7 @@ namespace Compat.Recovery;
 /// <summary>Runs the commands from docs/recovery.md unchanged: causes each failure on real hosts, runs the commands of its
 /// section in order, and checks that no data is lost.</summary>
 [Collection(nameof(TestHosts))]
+[Trait("Tier", "system")]
 public sealed class RecoveryTests : IAsyncLifetime
 {
     private const string Before = "Prepare";
@@ -35,6 +36,7 @@ public sealed class RecoveryTests : IAsyncLifetime
         }
 
         _hosts.Dispose();
+        Evidence.Keep(_directory, Evidence.NewDirectory("hosts"));
         Directory.Delete(_directory, recursive: true);
     }
 
@@ -223,6 +225,7 @@ public sealed class RecoveryTests : IAsyncLifetime
             initial-advertise-peer-urls: http://{name}:2380
             initial-cluster: {initialCluster}
             initial-cluster-state: new
+            election-timeout: {Elections.RareMs}
             {more}
             """);
     }

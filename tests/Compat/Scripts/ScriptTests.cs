@@ -5,6 +5,7 @@ namespace Compat.Scripts;
 
 /// <summary>Runs scripts and documented commands as users type them, with the default ports and directories. Each line must
 /// succeed. sandbox.sh defines <c>healthy</c> and <c>documented</c>.</summary>
+[Trait("Tier", "system")]
 public sealed class ScriptTests
 {
     [Theory]

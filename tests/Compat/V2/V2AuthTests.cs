@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Compat.V2;
 
+[Trait("Tier", "interop")]
 public sealed partial class V2AuthTests
 {
     /// <summary>Credentials (- for none), method, target (under the auth API unless it starts with /v2), and body.</summary>

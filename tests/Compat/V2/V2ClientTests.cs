@@ -4,6 +4,7 @@ using Xunit;
 namespace Compat.V2;
 
 /// <summary>Compares kvnode and etcd with v2 clients in other languages: Debian's python3-etcd and npm's node-etcd.</summary>
+[Trait("Tier", "interop")]
 public sealed class V2ClientTests(V2ReferencePair servers) : IClassFixture<V2ReferencePair>
 {
     private static readonly Dictionary<string, string> NoVariables = [];

@@ -7,6 +7,7 @@ namespace Compat.V2;
 
 /// <summary>Compares the output of Debian's etcdctl with the v2 API for kvnode and etcd. V2AuthTests covers the auth
 /// commands.</summary>
+[Trait("Tier", "interop")]
 public sealed class V2EtcdCtlTests(V2ReferencePair servers) : IClassFixture<V2ReferencePair>
 {
     private static readonly Dictionary<string, string> Api = new() { ["ETCDCTL_API"] = "2" };

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Compat.V2;
 
+[Trait("Tier", "interop")]
 public sealed class V2MemberTests(V2ReferencePair servers) : IClassFixture<V2ReferencePair>
 {
     private const string Json = "application/json";

@@ -8,6 +8,7 @@ namespace Compat.V2;
 
 /// <summary>Tests long polls and streams that depend on time, connections and limits, and compares them with etcd where
 /// possible.</summary>
+[Trait("Tier", "interop")]
 public sealed class V2WatchTests(V2ReferencePair servers) : IClassFixture<V2ReferencePair>, IDisposable
 {
     private static readonly TimeSpan Patience = Eventually.Patience;

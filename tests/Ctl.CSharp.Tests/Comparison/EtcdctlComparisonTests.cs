@@ -9,6 +9,7 @@ namespace Kv.Ctl.Tests.Comparison;
 /// get the same commands in the same order, so that even revisions are equal: first etcdctl talks to etcd and kvctl to kvnode,
 /// then the other way around.</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "interop")]
 public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixture<Servers>
 {
     private const int UnsupportedFormat = 4;

@@ -7,6 +7,7 @@ namespace Kv.Ctl.Tests.Comparison;
 
 /// <summary>Compares kvctl with Debian's etcdctl 3.5 for commands that keep running, write files or need several servers. Each
 /// scenario runs with both programs, against kvnode and against etcd. Numbers are not compared.</summary>
+[Trait("Tier", "interop")]
 public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFixture<Servers>, IDisposable
 {
     private static readonly string[] Formats = ["simple", "json", "fields", "protobuf", "table"];
@@ -148,8 +149,7 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
     {
         foreach (var server in new[] { Tools.Etcd, Tools.KvNode })
         {
-            // A long election timeout keeps the leader on a busy machine.
-            using var cluster = TestCluster.Plan(2, "--election-timeout=5000");
+            using var cluster = TestCluster.Plan(2);
             Array.ForEach(cluster.Nodes, node => node.Program = server);
             await cluster.StartAllAsync();
             var members = (await EtcdCtl.RunAsync(cluster.Endpoints, "member", "list")).Split('\n').SkipLast(1).Select(line => line.Split(", "));

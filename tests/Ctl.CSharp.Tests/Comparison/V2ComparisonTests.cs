@@ -7,6 +7,7 @@ namespace Kv.Ctl.Tests.Comparison;
 
 /// <summary>Runs the commands of the v2 API with kvctl and with Debian's etcdctl 3.4, the last one that supports them all.</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "interop")]
 public sealed partial class V2ComparisonTests(Servers servers) : IClassFixture<Servers>
 {
     private static readonly Dictionary<string, string> Api = new() { ["ETCDCTL_API"] = "2" };

@@ -46,7 +46,8 @@ internal sealed class ShadowRun : IDisposable
             // The cluster checks its data for corruption every minute.
             string[] flags = isShadow ? ["--initial-cluster-state", "existing"] : ["--experimental-corrupt-check-time", "1m"];
             return new Node(
-                name, _directory, "http", ports[2 * i], ports[(2 * i) + 1], string.Join(',', members), ["--max-request-bytes", "65536", .. flags])
+                name, _directory, "http", ports[2 * i], ports[(2 * i) + 1], string.Join(',', members),
+                [Elections.Rare, "--max-request-bytes", "65536", .. flags])
             {
                 Program = isShadow ? null : Tools.Etcd,
             };

@@ -21,6 +21,7 @@ public sealed class SecureClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "interop")]
     public async Task The_peer_port_rejects_clients_and_a_cluster_with_one_authority_starts_with_a_warning()
     {
         const string Start = "Start-KvNode safepeer-n1 3>&1 | ForEach-Object Message";

@@ -1,6 +1,5 @@
 // Tests cmdlets of each area with real etcd.
 
-using System.Diagnostics;
 using Harness;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -11,21 +10,19 @@ namespace PSModule.Tests.Connections;
 public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
 {
     private readonly Shell _shell = new();
-    private readonly Process _etcd;
+    private readonly ServerProcess _etcd;
     private readonly string _client = $"http://127.0.0.1:{Ports.FreeOne()}";
 
-    protected RealEtcdTests(string name, string howToGet)
+    protected RealEtcdTests(string program)
     {
-        var program = Path.Combine(TestPaths.Repository, "artifacts", name, "etcd");
-        Assert.True(File.Exists(program), $"{program} is missing: run {howToGet}");
         var folder = Directory.CreateDirectory(TestPaths.NewFolder()).FullName;
         var peer = $"http://127.0.0.1:{Ports.FreeOne()}";
-        _etcd = Process.Start(program,
+        // Even a single etcd waits for its election timeout.
+        _etcd = ServerProcess.Start(program,
         [
             "--data-dir", Path.Combine(folder, "data"), "--listen-client-urls", _client, "--advertise-client-urls", _client,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", $"default={peer}",
-            "--log-outputs", Path.Combine(folder, "log"), "--logger", "zap",
-        ]);
+        ], new Dictionary<string, string> { ["ETCD_ELECTION_TIMEOUT"] = "1000" });
     }
 
     public async Task InitializeAsync()
@@ -39,8 +36,6 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
     public void Dispose()
     {
         GC.SuppressFinalize(this);
-        _etcd.Kill();
-        _etcd.WaitForExit();
         _etcd.Dispose();
         _shell.Dispose();
     }
@@ -142,6 +137,8 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
     }
 }
 
-public sealed class RealEtcd35Tests() : RealEtcdTests("etcd", "scripts/fetch-etcd.sh");
+[Trait("Tier", "interop")]
+public sealed class RealEtcd35Tests() : RealEtcdTests(Tools.Etcd);
 
-public sealed class RealEtcd34Tests() : RealEtcdTests("etcd34", "scripts/fetch-etcd.sh artifacts/etcd34 bookworm");
+[Trait("Tier", "interop")]
+public sealed class RealEtcd34Tests() : RealEtcdTests(Tools.OldEtcd);

@@ -3,6 +3,7 @@
 
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Harness;
 
 namespace PSModule.Tests.Hosting;
 
@@ -10,8 +11,8 @@ internal static class TestPaths
 {
     public static string Manifest { get; } = Path.Combine(AppContext.BaseDirectory, "Kv.psd1");
 
-    /// <summary>The temporary folder of this test run, which is removed when the process ends.</summary>
-    public static string Scratch { get; } = Directory.CreateTempSubdirectory("kv-psmodule-").FullName;
+    /// <summary>The temporary folder of this test run, which is removed when the process ends, unless it is kept as evidence.</summary>
+    public static string Scratch { get; } = Evidence.NewDirectory("clusters") ?? Directory.CreateTempSubdirectory("kv-psmodule-").FullName;
 
     /// <summary>The kvnode program: that of the variable KVNODE, or artifacts/kvnode/kvnode in the repository.</summary>
     public static string NodeProgram => Environment.GetEnvironmentVariable("KVNODE") is { Length: > 0 } given
@@ -28,9 +29,15 @@ internal static class TestPaths
     {
         // Do not touch the user's own local clusters.
         Environment.SetEnvironmentVariable("KV_CLUSTER_HOME", Path.Combine(Scratch, "home"));
+        Environment.SetEnvironmentVariable("ETCD_ELECTION_TIMEOUT", Elections.RareMs);
         foreach (var name in Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(static n => n.StartsWith("ETCDCTL_", StringComparison.Ordinal)).ToList())
         {
             Environment.SetEnvironmentVariable(name, null);
+        }
+
+        if (Evidence.Root is not null)
+        {
+            return;
         }
 
         // This may delete gigabytes, but the test runner gives an exiting process only a tenth of a second, so another process

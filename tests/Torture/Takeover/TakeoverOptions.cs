@@ -9,7 +9,7 @@ internal sealed record TakeoverOptions
     public const string Usage = """
         usage: demo-takeover.sh [--etcd PATH] [--minutes M] [--clients N] [--patience S] [--seed S] [--keep DIR]
           --etcd PATH    the etcd program to replace, or its directory (default: artifacts/etcd, from
-                         scripts/fetch-etcd.sh)
+                         scripts/dev/install.sh etcd)
           --minutes M    duration (default: 2). Each new member runs for a third of it before it is promoted
           --clients N    number of clients that read and write keys, in addition to lease holders, lock holders and
                          watchers (default: 6)

@@ -1,0 +1,96 @@
+#!/usr/bin/env bash
+# Installs the programs that tests and benchmarks need, unless they exist. Needs Debian or Ubuntu.
+# usage: install.sh NAME...
+#   etcd      etcd 3.5 and 3.4 with their tools, in artifacts/etcd and artifacts/etcd34
+#   conda     SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
+#   clients   etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
+#   system    tools for networks and file systems; as root or with sudo
+#   compiler  a C compiler; as root or with sudo
+set -euo pipefail
+usage=$(sed -n '3,8s/^# //p' "$0")
+cd "$(dirname "$0")/../.."
+
+fail() {
+  echo "install.sh: $1" >&2
+  exit 1
+}
+
+packages() { # names...
+  local package missing=() as_root=(env)
+  for package in "$@"; do
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
+  done
+  [ ${#missing[@]} -gt 0 ] || return 0
+  local install="apt-get -qq update && apt-get -qq install -y --no-install-recommends ${missing[*]}"
+  if [ "$(id -u)" != 0 ]; then
+    command -v sudo >/dev/null || fail "packages are missing. Run this command as root: $install"
+    as_root=(sudo env)
+  fi
+  "${as_root[@]}" DEBIAN_FRONTEND=noninteractive sh -c "$install" >/dev/null || fail "cannot install ${missing[*]}"
+  echo "installed ${missing[*]}"
+}
+
+# Unpacks the etcd of a Debian release. A separate apt state leaves the machine's configuration unchanged.
+unpack_etcd() ( # directory, release
+  [ ! -x "$1/etcd" ] || exit 0
+  mirror=$(apt-get indextargets --format '$(SITE) $(ORIGIN)' 'Created-By: Packages' |
+    awk '!found && $2 == "Debian" && $1 !~ /security/ { print $1; found = 1 }')
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  mkdir -p "$work/lists/partial" "$work/cache/archives/partial" "$work/state" "$1"
+  echo "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $2 main" >"$work/sources.list"
+  apt=(apt-get -qq -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
+    -o Dir::State="$work/state" -o Dir::State::Lists="$work/lists" -o Dir::Cache="$work/cache"
+    -o Dir::State::status=/var/lib/dpkg/status -o APT::Sandbox::User=root)
+  (cd "$work" && "${apt[@]}" update && "${apt[@]}" download etcd-server etcd-client) || fail "cannot download etcd from Debian $2"
+  for package in "$work"/*.deb; do dpkg-deb -x "$package" "$work/root"; done
+  cp "$work"/root/usr/bin/etcd?* "$work/root/usr/bin/etcd" "$1/"
+)
+
+install_etcd() {
+  keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+  [ -e $keyring ] || packages debian-archive-keyring
+  unpack_etcd artifacts/etcd trixie &
+  unpack_etcd artifacts/etcd34 bookworm
+  wait $!
+}
+
+install_conda() {
+  if [ -x artifacts/conda/bin/weed ] && [ -x artifacts/conda/bin/actionlint ]; then return; fi
+  local tool
+  for tool in micromamba mamba conda "${CONDA:-}/bin/conda"; do
+    if command -v "$tool" >/dev/null; then
+      "$tool" create -y -q -p "$PWD/artifacts/conda" --override-channels -c conda-forge seaweedfs=4 actionlint
+      return
+    fi
+  done
+  fail "SeaweedFS and actionlint come from conda-forge. Install micromamba first (https://mamba.readthedocs.io)"
+}
+
+install_clients() {
+  local client more=()
+  # These may come from other sources.
+  { command -v node && command -v npm; } >/dev/null || more+=(nodejs npm)
+  command -v javac >/dev/null || more+=(default-jdk-headless)
+  [ -n "${CHROMIUM:-}" ] || command -v chromium google-chrome >/dev/null || more+=(chromium-headless-shell)
+  packages curl fish fontconfig-config libgrpc-java libguava-java libnetty-java libperfmark-java nghttp2-client nginx-light \
+    openssl procps python3 python3-etcd python3-grpcio zsh "${more[@]}"
+  for client in tests/Compat/{NpmEtcd3,NodeEtcd}; do
+    [ "$client/node_modules/.package-lock.json" -nt "$client/package-lock.json" ] ||
+      npm ci --prefix "$client" --ignore-scripts --no-audit --no-fund --loglevel error
+  done
+}
+
+install_system() {
+  packages btrfs-progs curl e2fsprogs iproute2 mount nftables openssl procps python3 util-linux vde-switch vde-wirefilter xfsprogs
+}
+
+install_compiler() {
+  packages gcc libc6-dev
+}
+
+command -v apt-get >/dev/null || fail "this needs Debian or Ubuntu"
+for name in "${@:-}"; do
+  declare -F "install_$name" >/dev/null || { echo "$usage" >&2; exit 2; }
+  "install_$name"
+done
