@@ -80,7 +80,7 @@ internal sealed class HealthMonitor(NodeContext node, ReplicatedStore store, Log
         }
 
         _shortage = shortage;
-        if (shortage is not null)
+        if (shortage is not null || log.NeedsRetry)
         {
             // Retry the writes that did not fit on the disk.
             log.Signal.Set();

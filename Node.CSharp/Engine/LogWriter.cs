@@ -27,6 +27,7 @@ internal sealed class LogWriter : IWork
     private ulong _release;
     private long _flushStarted;
     private bool _mustSync;
+    private volatile bool _needsRetry;
 
     /// <param name="send">Sends a message that had to wait until the log is durable.</param>
     public LogWriter(WriteAheadLog log, Mailbox mailbox, Action<Message> send, NodeMetrics metrics)
@@ -45,6 +46,9 @@ internal sealed class LogWriter : IWork
 
     /// <inheritdoc cref="WriteAheadLog.Shortage"/>
     public DiskFailureException? Shortage => _log.Shortage;
+
+    /// <summary>True if the last run found the disk full. The shortage may end without another run.</summary>
+    public bool NeedsRetry => _needsRetry;
 
     /// <summary>Completes once the log durably holds an entry or the mark of a received snapshot.</summary>
     public Task Begun => _begun.Task;
@@ -83,10 +87,12 @@ internal sealed class LogWriter : IWork
             TakeAll();
             Flush();
             Release();
+            _needsRetry = false;
         }
         catch (LogFullException)
         {
-            // The health monitor detects the shortage and sets the signal again.
+            // The health monitor sets the signal again.
+            _needsRetry = true;
         }
     }
 
