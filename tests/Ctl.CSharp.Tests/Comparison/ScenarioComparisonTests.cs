@@ -166,10 +166,17 @@ public sealed partial class ScenarioComparisonTests(Servers servers) : IClassFix
         }
     }
 
+    /// <summary>The format does not reach the server, and each check writes 10,000 keys, so etcd gets only one format.</summary>
     [Theory]
     [MemberData(nameof(EachFormat))]
-    public Task The_check_of_memory(string format) => CompareAsync("exit 0\nStart data scale check", async (program, url) =>
-        ProgressBar().Replace(await RunAsync(program, url, $"check datascale --auto-compact --auto-defrag --write-out={format}"), ""));
+    public async Task The_check_of_memory(string format)
+    {
+        foreach (var server in format == "simple" ? [servers.EtcdUrl, servers.KvUrl] : new[] { servers.KvUrl })
+        {
+            await CompareAsync(server, "exit 0\nStart data scale check", async (program, url) =>
+                ProgressBar().Replace(await RunAsync(program, url, $"check datascale --auto-compact --auto-defrag --write-out={format}"), ""));
+        }
+    }
 
     /// <summary>The check takes a minute, so all four run at once. Their verdicts depend on the machine, and only have to match
     /// their exit codes.</summary>
