@@ -17,6 +17,7 @@ fail() {
 
 packages() { # names...
   local package missing=() as_root=(env)
+  command -v apt-get >/dev/null || fail "this needs Debian or Ubuntu"
   for package in "$@"; do
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing+=("$package")
   done
@@ -48,6 +49,7 @@ unpack_etcd() ( # directory, release
 )
 
 install_etcd() {
+  if [ -x artifacts/etcd/etcd ] && [ -x artifacts/etcd34/etcd ]; then return; fi
   keyring=/usr/share/keyrings/debian-archive-keyring.gpg
   [ -e $keyring ] || packages debian-archive-keyring
   unpack_etcd artifacts/etcd trixie &
@@ -89,7 +91,6 @@ install_compiler() {
   packages gcc libc6-dev
 }
 
-command -v apt-get >/dev/null || fail "this needs Debian or Ubuntu"
 for name in "${@:-}"; do
   declare -F "install_$name" >/dev/null || { echo "$usage" >&2; exit 2; }
   "install_$name"
