@@ -16,7 +16,7 @@ public sealed class FromEtcdDocsTests : IDisposable
 
     public void Dispose()
     {
-        Evidence.Keep(_directory, Evidence.NewDirectory("page"));
+        NodeLogs.Keep(_directory, NodeLogs.NewDirectory("page"));
         Directory.Delete(_directory, recursive: true);
     }
 

@@ -38,7 +38,7 @@ internal sealed partial class ServerProcess : IDisposable
         }
 
         _dataDirectory = start.ArgumentList.SkipWhile(argument => argument != "--data-dir").ElementAtOrDefault(1);
-        _evidence = Evidence.NewDirectory(Path.GetFileName(_dataDirectory ?? program));
+        _evidence = NodeLogs.NewDirectory(Path.GetFileName(_dataDirectory ?? program));
         Save($"{program} {string.Join(' ', start.ArgumentList)}");
         _process = new Process { StartInfo = start };
         _process.ErrorDataReceived += (_, e) => OnLine(e.Data);
@@ -133,7 +133,7 @@ internal sealed partial class ServerProcess : IDisposable
         _process.Dispose();
         if (_dataDirectory is not null)
         {
-            Evidence.Keep(Path.Combine(_dataDirectory, "member"), _evidence);
+            NodeLogs.Keep(Path.Combine(_dataDirectory, "member"), _evidence);
         }
     }
 

@@ -15,7 +15,7 @@ public sealed partial class BackupDocsTests : IDisposable
 
     public void Dispose()
     {
-        Evidence.Keep(_directory, Evidence.NewDirectory("page"));
+        NodeLogs.Keep(_directory, NodeLogs.NewDirectory("page"));
         Directory.Delete(_directory, recursive: true);
     }
 

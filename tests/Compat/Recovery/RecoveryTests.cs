@@ -36,7 +36,7 @@ public sealed class RecoveryTests : IAsyncLifetime
         }
 
         _hosts.Dispose();
-        Evidence.Keep(_directory, Evidence.NewDirectory("hosts"));
+        NodeLogs.Keep(_directory, NodeLogs.NewDirectory("hosts"));
         Directory.Delete(_directory, recursive: true);
     }
 

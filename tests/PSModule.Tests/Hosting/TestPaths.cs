@@ -12,7 +12,7 @@ internal static class TestPaths
     public static string Manifest { get; } = Path.Combine(AppContext.BaseDirectory, "Kv.psd1");
 
     /// <summary>The temporary folder of this test run, which is removed when the process ends, unless it is kept as evidence.</summary>
-    public static string Scratch { get; } = Evidence.NewDirectory("clusters") ?? Directory.CreateTempSubdirectory("kv-psmodule-").FullName;
+    public static string Scratch { get; } = NodeLogs.NewDirectory("clusters") ?? Directory.CreateTempSubdirectory("kv-psmodule-").FullName;
 
     /// <summary>The kvnode program: that of the variable KVNODE, or artifacts/kvnode/kvnode in the repository.</summary>
     public static string NodeProgram => Environment.GetEnvironmentVariable("KVNODE") is { Length: > 0 } given
@@ -35,7 +35,7 @@ internal static class TestPaths
             Environment.SetEnvironmentVariable(name, null);
         }
 
-        if (Evidence.Root is not null)
+        if (NodeLogs.Root is not null)
         {
             return;
         }

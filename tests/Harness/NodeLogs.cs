@@ -5,7 +5,7 @@ namespace Harness;
 
 /// <summary>Collects the logs and recordings of each test's servers in the directory KV_TEST_EVIDENCE. scripts/test.sh deletes it
 /// if the suite passes.</summary>
-internal static class Evidence
+internal static class NodeLogs
 {
     private static readonly AsyncLocal<string?> Test = new();
 
