@@ -52,7 +52,7 @@ suite() { # name, command...; REPORT stands for the report file
   local name=$1 log=$logs/$1.log report=$logs/$1.xml evidence=$logs/$1 begun=$SECONDS status run failed
   shift
   mkdir "$evidence"
-  TMPDIR=$scratch KV_TEST_EVIDENCE=$evidence "${@//REPORT/$report}" >"$log" 2>&1
+  TMPDIR=$scratch TEST_NODE_LOGS=$evidence "${@//REPORT/$report}" >"$log" 2>&1
   status=$?
   run=$(attribute 'total|executed' "$report")
   failed=$(attribute 'failed|failures' "$report")
@@ -103,7 +103,7 @@ as_root() {
   sudo -n -E env "PATH=$PATH:/usr/sbin" "TMPDIR=$TMPDIR" HOME=/root "DOTNET_CLI_HOME=$HOME" \
     "NUGET_PACKAGES=${NUGET_PACKAGES:-$HOME/.nuget/packages}" "${isolated[@]}"
   status=$?
-  sudo -n chown -R "$(id -u):$(id -g)" "$KV_TEST_EVIDENCE"
+  sudo -n chown -R "$(id -u):$(id -g)" "$TEST_NODE_LOGS"
   return $status
 }
 

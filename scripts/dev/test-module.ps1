@@ -31,7 +31,7 @@ try {
 finally {
     Get-KvConnection | Disconnect-KvCluster
     . "$root/tests/Pester/common.ps1"
-    Save-SpecEvidence spec
+    Save-NodeLog spec
     Remove-KvCluster spec -Force -Confirm:$false
     Remove-Item $env:KV_CLUSTER_HOME -Recurse
 }

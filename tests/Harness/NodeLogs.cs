@@ -3,7 +3,7 @@ using Xunit.Sdk;
 
 namespace Harness;
 
-/// <summary>Collects the logs and recordings of each test's servers in the directory KV_TEST_EVIDENCE. scripts/test.sh deletes it
+/// <summary>Collects the logs and recordings of each test's servers in the directory TEST_NODE_LOGS. scripts/test.sh deletes it
 /// if the suite passes.</summary>
 internal static class NodeLogs
 {
@@ -12,12 +12,14 @@ internal static class NodeLogs
     private static int _count;
 
     /// <summary>Null if nothing is collected.</summary>
-    public static string? Root { get; } = Environment.GetEnvironmentVariable("KV_TEST_EVIDENCE") is { Length: > 0 } root ? root : null;
+    public static string? Root { get; } = Environment.GetEnvironmentVariable("TEST_NODE_LOGS") is { Length: > 0 } root ? root : null;
 
     /// <summary>Creates a directory for a server of the current test. Returns null if nothing is collected.</summary>
-    public static string? NewDirectory(string name) => Root is null
-        ? null
-        : Directory.CreateDirectory(Path.Combine(Root, Test.Value ?? "fixtures", $"{Interlocked.Increment(ref _count)}-{name}")).FullName;
+    public static string? NewDirectory(string name)
+    {
+        var test = Test.Value ?? $"setup-{Environment.ProcessId}";
+        return Root is null ? null : Directory.CreateDirectory(Path.Combine(Root, test, $"{Interlocked.Increment(ref _count)}-{name}")).FullName;
+    }
 
     /// <summary>Copies all logs and recordings below a directory.</summary>
     public static void Keep(string source, string? destination)

@@ -19,7 +19,7 @@ Describe 'A continuous backup' {
         Set-KvKey app/other x
     }
 
-    AfterAll { 'prod', 'again' | ForEach-Object { Save-SpecEvidence $_; Remove-KvCluster $_ -Force -ErrorAction Ignore } }
+    AfterAll { 'prod', 'again' | ForEach-Object { Save-NodeLog $_; Remove-KvCluster $_ -Force -ErrorAction Ignore } }
 
     It 'reports the age of its latest restore point' {
         $backup = Get-KvBackup

@@ -45,7 +45,7 @@ Describe 'A local cluster' {
     }
 
     It 'is removed only if it is stopped, or with -Force' {
-        Save-SpecEvidence local
+        Save-NodeLog local
         { Remove-KvCluster local -Confirm:$false } | Should -Throw -ErrorId 'KvNodeRunning*'
         Remove-KvCluster local -Force -WhatIf
         (Get-KvNode local*).State | Should -Be @('Running', 'Running', 'Running')

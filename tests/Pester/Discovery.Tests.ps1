@@ -6,7 +6,7 @@ BeforeAll {
 }
 
 Describe 'A discovery token' {
-    AfterAll { Save-SpecEvidence found; Remove-KvCluster found -Force -Confirm:$false }
+    AfterAll { Save-NodeLog found; Remove-KvCluster found -Force -Confirm:$false }
 
     It 'connects new nodes to a cluster' {
         $token = New-KvDiscoveryToken 2 -Registry $connection.Endpoint[0]

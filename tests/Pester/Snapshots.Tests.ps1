@@ -20,7 +20,7 @@ Describe 'A snapshot' {
         $other = $nodes | Connect-KvCluster -NoDefault
         Get-KvKey b/ -Prefix -CountOnly -Connection $other | Should -Be 20
         Disconnect-KvCluster $other
-        Save-SpecEvidence restored
+        Save-NodeLog restored
         Remove-KvCluster restored -Force -Confirm:$false
     }
 

@@ -16,10 +16,10 @@ function Connect-SpecCluster {
 }
 
 # Copies the logs and recordings of a cluster to the folder that scripts/test.sh keeps if a test fails.
-function Save-SpecEvidence([string] $Cluster) {
-    if (-not $env:KV_TEST_EVIDENCE) { return }
+function Save-NodeLog([string] $Cluster) {
+    if (-not $env:TEST_NODE_LOGS) { return }
     foreach ($folder in (Get-KvNode "$Cluster-*").ClusterPath | Select-Object -Unique) {
-        '*.log', '*.rec' | ForEach-Object { Copy-Item $folder $env:KV_TEST_EVIDENCE -Filter $_ -Recurse -Force }
+        '*.log', '*.rec' | ForEach-Object { Copy-Item $folder $env:TEST_NODE_LOGS -Filter $_ -Recurse -Force }
     }
 }
 
