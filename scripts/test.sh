@@ -52,11 +52,9 @@ tier_standard() {
   add computing 'project Checking.Tests'
   add builds 'step "format F#" dotnet fantomas --check Core.FSharp tests'
   add builds 'step "format C#" dotnet format whitespace . --folder --exclude artifacts "**/obj/**" --verify-no-changes'
-  # These share the module's range of ports.
+  # The module's suites share a range of ports. They take longest, and a third lane would only slow them down.
   add clusters 'live standard PSModule.Tests; with_nodes suite Pester dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -ResultPath REPORT'
-  add clusters 'live standard Compat'
-  add clusters 'project Node.CSharp.Tests'
-  add clusters 'live standard Ctl.CSharp.Tests'
+  add clusters 'live standard Compat; project Node.CSharp.Tests; live standard Ctl.CSharp.Tests'
   add alone 'one_by_one standard'
 }
 
@@ -157,7 +155,7 @@ scratch=$(mktemp -d "${TMPDIR:-/tmp}/kv.XXXX") && chmod 1777 "$scratch" || exit
 remove=(rm -rf)
 trap 'stop_lanes; "${remove[@]}" "$scratch"' EXIT
 
-for tier in system interop mutants standard native; do
+for tier in system mutants standard interop native; do
   case -$tiers- in *-all-* | *-$tier-*) "tier_$tier" ;; esac
 done
 case $tiers in *all*) ;; *quick*) tier_quick ;; esac
