@@ -45,7 +45,8 @@ public sealed class LeaseTests
         using var client = new Client(cluster.Nodes.First(node => node != leader).ClientUrl);
         await client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 600, ID = 1 });
         await client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 600, ID = 2 });
-        await Eventually.Holds(async () => await LeftAsync(client, 1) <= 597, "some time has passed");
+        // A new leader adds an election timeout.
+        await Eventually.Holds(async () => await LeftAsync(client, 1) <= 588, "some time has passed");
         Assert.Equal([600L], await KeepAliveAsync(client, 2));
 
         leader.Process!.Terminate();

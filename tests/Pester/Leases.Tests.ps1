@@ -75,7 +75,10 @@ Describe 'A lease' {
     It 'is renewed at another node when one crashes' {
         Use-KvLease 10 {
             Set-KvKey l/through 1 -LeaseId $_.LeaseId
-            Get-KvNode spec-* | Where-Object ClientUrl -EQ (Get-KvConnection).CurrentEndpoint | Stop-KvNode -Force
+            $node = Get-KvNode spec-* | Where-Object ClientUrl -EQ (Get-KvConnection).CurrentEndpoint
+            # An election could outlast the lease.
+            (Get-KvMember | Where-Object { $_.Name -ne $node.Name -and -not $_.IsLeader })[0] | Move-KvLeader -Confirm:$false
+            $node | Stop-KvNode -Force
             # A new leader resets the remaining time of every lease once, so a single renewal proves nothing.
             Wait-Renewal $_
             Wait-Renewal $_
