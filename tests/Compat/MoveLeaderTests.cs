@@ -52,29 +52,20 @@ public sealed class MoveLeaderTests(ThreeNodes three) : IClassFixture<ThreeNodes
     [Trait("Tier", "interop")]
     public async Task A_target_that_does_not_answer_is_given_up()
     {
-        var leader = three.Cluster.Nodes[0];
-        foreach (var node in three.Cluster.Nodes)
-        {
-            using var candidate = new Client(node.ClientUrl);
-            leader = await candidate.LeadsAsync() ? node : leader;
-        }
-
-        var silent = three.Cluster.Nodes.First(node => node != leader);
+        // The target would start an election when it is resumed, so no other test may use this cluster.
+        using var cluster = await TestCluster.StartAsync(3);
+        var leader = await cluster.LeaderAsync();
+        var silent = cluster.Nodes.First(node => node != leader);
         using var silentClient = new Client(silent.ClientUrl);
         var target = (await silentClient.Maintenance.StatusAsync(new StatusRequest())).Header.MemberId;
         silent.Process!.Pause();
-        try
-        {
-            using var client = new Client(leader.ClientUrl);
-            var error = await Assert.ThrowsAsync<RpcException>(
-                () => client.Maintenance.MoveLeaderAsync(new MoveLeaderRequest { TargetID = target }).ResponseAsync);
-            Assert.Equal(StatusCode.Unknown, error.StatusCode);
-            Assert.Equal("etcdserver: request timed out, leader transfer took too long", error.Status.Detail);
-            await EtcdCtl.RunAsync(leader.ClientUrl, "put", "still", "writable");
-        }
-        finally
-        {
-            silent.Process.Resume();
-        }
+
+        using var client = new Client(leader.ClientUrl);
+        var error = await Assert.ThrowsAsync<RpcException>(
+            () => client.Maintenance.MoveLeaderAsync(new MoveLeaderRequest { TargetID = target }).ResponseAsync);
+
+        Assert.Equal(StatusCode.Unknown, error.StatusCode);
+        Assert.Equal("etcdserver: request timed out, leader transfer took too long", error.Status.Detail);
+        await EtcdCtl.RunAsync(leader.ClientUrl, "put", "still", "writable");
     }
 }
