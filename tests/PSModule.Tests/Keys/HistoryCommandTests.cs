@@ -18,7 +18,8 @@ public sealed class HistoryCommandTests
             shell.Run("New-KvCluster astime -Count 1 -Path $a | Start-KvNode -NodePath $b; $null = Connect-KvCluster", TestPaths.NewFolder(), TestPaths.NodeProgram).WithoutErrors();
             shell.Run("Set-KvKey t one").WithoutErrors();
             var first = await FirstTimeOf(shell, "one");
-            shell.Run("Set-KvKey t two; Set-KvKey t/other x").WithoutErrors();
+            // A change after the last sample would make the time until the restart unknown, so t changes last.
+            shell.Run("Set-KvKey t/other x; Set-KvKey t two").WithoutErrors();
             var second = await FirstTimeOf(shell, "two");
             Assert.Equal("one", Value(shell, first));
             Assert.Equal(1L, shell.Run("Get-KvKey t -Prefix -CountOnly -AsOf $a", first.ToUniversalTime()).WithoutErrors().Single<long>());
