@@ -17,9 +17,6 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
-        with:
-          # Upgrade tests build earlier releases.
-          fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
