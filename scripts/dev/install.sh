@@ -6,8 +6,9 @@
 #   clients   etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
 #   system    tools for networks and file systems; as root or with sudo
 #   compiler  a C compiler; as root or with sudo
+#   wine      Wine 10, in artifacts/wine
 set -euo pipefail
-usage=$(sed -n '3,8s/^# //p' "$0")
+usage=$(sed -n '3,9s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -31,9 +32,10 @@ packages() { # names...
   echo "installed ${missing[*]}"
 }
 
-# Unpacks the etcd of a Debian release. A separate apt state leaves the machine's configuration unchanged.
-unpack_etcd() ( # directory, release
-  [ ! -x "$1/etcd" ] || exit 0
+keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+
+# Unpacks packages of a Debian release. A separate apt state leaves the machine's configuration unchanged.
+unpack() ( # directory, release, packages...
   mirror=$(apt-get indextargets --format '$(SITE) $(ORIGIN)' 'Created-By: Packages' |
     awk '!found && $2 == "Debian" && $1 !~ /security/ { print $1; found = 1 }')
   work=$(mktemp -d)
@@ -43,18 +45,42 @@ unpack_etcd() ( # directory, release
   apt=(apt-get -qq -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
     -o Dir::State="$work/state" -o Dir::State::Lists="$work/lists" -o Dir::Cache="$work/cache"
     -o Dir::State::status=/var/lib/dpkg/status -o APT::Sandbox::User=root)
-  (cd "$work" && "${apt[@]}" update && "${apt[@]}" download etcd-server etcd-client) || fail "cannot download etcd from Debian $2"
-  for package in "$work"/*.deb; do dpkg-deb -x "$package" "$work/root"; done
-  cp "$work"/root/usr/bin/etcd?* "$work/root/usr/bin/etcd" "$1/"
+  (cd "$work" && "${apt[@]}" update && "${apt[@]}" download "${@:3}") || fail "cannot download $3 from Debian $2"
+  for package in "$work"/*.deb; do dpkg-deb -x "$package" "$1"; done
 )
+
+unpack_etcd() { # directory, release
+  [ ! -x "$1/etcd" ] || return 0
+  unpack "$1/root" "$2" etcd-server etcd-client
+  mv "$1"/root/usr/bin/etcd?* "$1/root/usr/bin/etcd" "$1/"
+  rm -r "$1/root"
+}
 
 install_etcd() {
   if [ -x artifacts/etcd/etcd ] && [ -x artifacts/etcd34/etcd ]; then return; fi
-  keyring=/usr/share/keyrings/debian-archive-keyring.gpg
   [ -e $keyring ] || packages debian-archive-keyring
   unpack_etcd artifacts/etcd trixie &
   unpack_etcd artifacts/etcd34 bookworm
   wait $!
+}
+
+# Stop-KvNode needs Wine 10, which needs a newer C library than the machine may have. So Wine gets its own libraries.
+install_wine() {
+  local root=$PWD/artifacts/wine
+  local libraries=$root/usr/lib/x86_64-linux-gnu
+  [ "$(uname -sm)" = 'Linux x86_64' ] || fail "Wine needs Linux on x86-64"
+  packages bsdutils debian-archive-keyring iproute2 mount patchelf
+  if [ -L "$root/usr/lib/wine/wineserver" ] && "$root/usr/lib/wine/wineserver" --version &>/dev/null; then return; fi
+  rm -rf "$root"
+  unpack "$root" trixie wine64 libwine libz-mingw-w64 libc6 libgcc-s1 libunwind8 liblzma5
+  # Wine looks for these files in other places.
+  ln -s . "$root/usr/share/wine/wine"
+  cp "$root/usr/x86_64-w64-mingw32/lib/zlib1.dll" "$libraries/wine/x86_64-windows"
+  # Wine installs only libraries that have this mark in their header.
+  printf 'Wine builtin DLL\0' | dd of="$libraries/wine/x86_64-windows/zlib1.dll" bs=1 seek=64 conv=notrunc status=none
+  patchelf --set-interpreter "$libraries/ld-linux-x86-64.so.2" "$root"/usr/lib/wine/wine{,server}64
+  patchelf --force-rpath --set-rpath "$libraries" "$root"/usr/lib/wine/wine{,server}64
+  ln -sf wineserver64 "$root/usr/lib/wine/wineserver"
 }
 
 install_conda() {

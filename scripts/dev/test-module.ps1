@@ -3,18 +3,31 @@
 #   dotnet tool restore; dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-ResultPath FILE]
 # ResultPath is a report file in NUnit 2.5 format. The exit code is 1 if a test failed.
 [CmdletBinding(PositionalBinding = $false)]
-param([Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/Pester", [string] $ResultPath)
+param(
+    [Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/Pester",
+    [string] $ResultPath,
+    # For tests/Windows/Wine/run.sh. There is no SDK under Wine.
+    [switch] $Wine
+)
 $ErrorActionPreference = 'Stop'
 $root = Convert-Path "$PSScriptRoot/../.."
 & "$root/scripts/build.ps1"
 if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 Import-Module "$root/artifacts/Kv/Kv.psd1"
-dotnet restore "$root/tests/PSModule.Tests" -v quiet
-Import-Module "$(dotnet msbuild "$root/tests/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"
+if ($Wine) { Import-Module "$root/artifacts/Pester/Pester.psd1" }
+else {
+    dotnet restore "$root/tests/PSModule.Tests" -v quiet
+    Import-Module "$(dotnet msbuild "$root/tests/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"
+}
 
 $configuration = New-PesterConfiguration
 $configuration.Run.Path = $Path
 $configuration.Run.PassThru = $true
+$configuration.Filter.ExcludeTag = @(
+    if ($IsWindows) { 'Unix' }
+    if ($Wine) { 'NotOnWine' }
+    if (-not $Wine -and -not [Environment]::IsPrivilegedProcess) { 'Administrator' }
+)
 if ($ResultPath) {
     $configuration.TestResult.Enabled = $true
     $configuration.TestResult.OutputPath = [System.IO.Path]::GetFullPath($ResultPath, $PWD)

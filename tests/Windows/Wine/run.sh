@@ -1,0 +1,38 @@
+#!/usr/bin/env bash
+# Runs Pester files in PowerShell for Windows, on a new Wine machine. Run "scripts/dev/install.sh wine" and build.sh first.
+# usage: run.sh REPORT PATH...     paths are relative to the repository
+set -euo pipefail
+report=$(realpath "${1:?usage: run.sh REPORT PATH...}")
+cd "$(dirname "$0")/../../.."
+wine=$PWD/artifacts/wine/usr/lib/wine
+work=$(mktemp -d)
+trap '"$wine/wineserver" -k || true; "$wine/wineserver" -w; rm -rf "$work"' EXIT
+# Debian's Wine crashes if TMPDIR is set.
+unset TMPDIR DISPLAY WAYLAND_DISPLAY DOTNET_ROOT KVNODE
+export HOME=$work WINEPREFIX=$work/machine WINEDEBUG=-all LC_ALL=C.UTF-8 NO_COLOR=1
+export POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off
+[ -z "${TEST_NODE_LOGS:-}" ] || TEST_NODE_LOGS=Z:$TEST_NODE_LOGS
+
+# Without the overrides, Wine offers to download Mono and Gecko.
+WINEDLLOVERRIDES=mscoree,mshtml= "$wine/wine64" wineboot --init
+# Wine has no ICU. Services get their variables from the registry.
+for variable in DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_EnableWriteXorExecute=0; do
+  "$wine/wine64" reg add 'HKLM\System\CurrentControlSet\Control\Session Manager\Environment' /v "${variable%=*}" /d "${variable#*=}" /f >/dev/null
+done
+ln -s "$PWD"/artifacts/windows/{dotnet,pwsh} "$WINEPREFIX/drive_c/Program Files"
+export WINEPATH='C:\Program Files\pwsh'
+
+# The specs expect a built repository. The space in its path exposes missing quotes.
+copy="$WINEPREFIX/drive_c/kv sources"
+mkdir -p "$copy/artifacts"
+cp -r --parents README.md deploy docs scripts tests/{Pester,Windows,testdata} "$copy"
+cp -rL artifacts/windows/{kvnode,Kv,Pester} "$copy/artifacts"
+echo 'exit 0' >"$copy/scripts/build.ps1"
+cd "$copy"
+
+# Without a terminal, PowerShell does nothing and exits with 0. So it gets one, and has to write the report.
+rm -f "$report"
+command=("$wine/wine64" 'C:\Program Files\pwsh\pwsh.exe' -NoProfile -NonInteractive -File scripts/dev/test-module.ps1 -Wine
+  -ResultPath "Z:$report" "${@:2}")
+SHELL=$BASH timeout --foreground --verbose 1h script -qec "${command[*]@Q} >&3 2>&3" /dev/null 3>&1 >/dev/null </dev/null
+[ -s "$report" ] || { echo "run.sh: PowerShell wrote no report" >&2; exit 1; }
