@@ -213,20 +213,32 @@ module internal Election =
         if NodeState.isLeader step.State && isIntervalOver step.State then
             Replication.heartbeat step
 
+    /// True if this member campaigned in the current term, and was rejected by a voter or has given up.
+    let private isContested (state: NodeState) =
+        state.Vote = state.Options.Id
+        && (state.Role <> Role.Candidate
+            || ValueOption.exists (fun ballot -> ballot.Rejected.Length > 0) state.Ballot)
+
     let private timeout (state: NodeState) =
         let options = state.Options
 
+        // A long timeout protects a leader. Members that know one reject the pre-vote of a member that knows none.
+        let speedup =
+            if options.PreVote && options.CheckQuorum then
+                options.ElectionTicks / (10 * options.HeartbeatTicks)
+            else
+                1
+
         if state.Leader <> 0UL<node> then
             state.Timers.Timeout
-        elif state.Log.LastTerm < state.Term then
-            // An election needs two syncs in a row. On slow disks, the next one must not start before they end.
-            state.Timers.Timeout + state.Waits.Grace
-        elif options.PreVote && options.CheckQuorum then
-            // A long timeout protects a leader, but this member knows none. Members that do reject the pre-vote.
-            state.Timers.Timeout
-            / max 1 (options.ElectionTicks / (10 * options.HeartbeatTicks))
+        elif state.Log.LastTerm >= state.Term then
+            state.Timers.Timeout / max 1 speedup
         else
-            state.Timers.Timeout
+            // Each failed election doubles the wait, in case elections do take as long as the timeout.
+            let failures = int (min 31UL (uint64 (state.Term - state.Log.LastTerm) - 1UL))
+            let speedup = if isContested state then speedup >>> failures else 1
+            // An election needs two syncs in a row. On slow disks, the next one must not start before they end.
+            state.Timers.Timeout / max 1 speedup + state.Waits.Grace
 
     let private tickOther (step: StepContext) =
         let state = step.State

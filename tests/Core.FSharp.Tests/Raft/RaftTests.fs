@@ -560,6 +560,32 @@ type RaftTests() =
         Assert.InRange(ticksUntilCampaign true 2 false, 100, 199)
         Assert.InRange(ticksUntilCampaign true 1 true, 100, 199)
 
+    [<Property>]
+    member _.``A split vote is repeated promptly, and later each time``(seed: uint64) =
+        let ticksUntilRetry term (rejecting: int list) =
+            let options = RaftOptions(1UL<node>, 100, 1, seed)
+            let node = Alone(RaftMachine.Restore(options, hard (term - 1) 0 0, bootstrap, [||]))
+            node.Step Input.CampaignRequested |> ignore
+            node.Receive(2, term, MessageBody.PreVoteResponse true) |> ignore
+            node.Step(Input.Persisted node.Node.Durability.HardIssued) |> ignore
+            let mutable ticks = 0
+
+            for voter in rejecting do
+                node.Receive(voter, term, MessageBody.VoteResponse false) |> ignore
+
+            while node.Status.Role <> Role.PreCandidate do
+                node.Step Input.Tick |> ignore
+                ticks <- ticks + 1
+
+            ticks
+
+        Assert.InRange(ticksUntilRetry 1 [], 100, 199)
+        Assert.InRange(ticksUntilRetry 1 [ 2 ], 10, 19)
+        Assert.InRange(ticksUntilRetry 1 [ 2; 3 ], 10, 19)
+        Assert.InRange(ticksUntilRetry 2 [ 2 ], 20, 39)
+        Assert.InRange(ticksUntilRetry 4 [ 2 ], 100, 199)
+        Assert.InRange(ticksUntilRetry 33 [ 2 ], 100, 199)
+
     [<Fact>]
     member _.``Election timeouts differ between seeds``() =
         let timeout seed =
