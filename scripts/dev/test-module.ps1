@@ -35,8 +35,9 @@ if ($ResultPath) {
 
 # Do not touch the user's own local clusters.
 $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PID"
-# A busy machine must not cause elections.
+# A busy machine must not cause elections or timeouts.
 $env:ETCD_ELECTION_TIMEOUT = 10000
+$PSDefaultParameterValues['*-Kv*Node:TimeoutSec'] = 120
 try {
     New-KvCluster spec -Count 3 | Start-KvNode
     $result = Invoke-Pester -Configuration $configuration

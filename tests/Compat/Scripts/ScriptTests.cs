@@ -90,6 +90,7 @@ public sealed class ScriptTests
         printf 'Key,Value\napp/color,blue\n' >settings.csv
         {
           echo '$ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1'
+          echo '$PSDefaultParameterValues = @{ "*-KvNode:TimeoutSec" = 120; "Connect-KvCluster:OperationTimeoutSeconds" = 120 }'
           documented docs/powershell.md 'New-KvCluster -Count'
           echo 'Get-KvNode | Start-KvNode | Wait-KvCluster; Connect-KvCluster'
           for text in Import-Csv -IfModRevision Invoke-KvTransaction Use-KvLock Export-KvKey -IfAbsent Save-KvSnapshot; do

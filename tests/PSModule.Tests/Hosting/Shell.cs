@@ -30,6 +30,8 @@ internal sealed class Shell : IDisposable
 
         _runspace = RunspaceFactory.CreateRunspace(Host, state);
         _runspace.Open();
+        // A busy machine must not exceed the time limits for starting and stopping nodes.
+        _runspace.SessionStateProxy.SetVariable("PSDefaultParameterValues", new DefaultParameterDictionary { ["*-Kv*Node:TimeoutSec"] = 120 });
     }
 
     public TestHost Host { get; } = new();
