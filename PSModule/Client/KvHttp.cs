@@ -27,6 +27,7 @@ internal sealed class KvHttp : IDisposable
 
     private readonly KvClientOptions _options;
     private readonly HttpClient _client;
+    private readonly string? _certificateProof;
 
     public KvHttp(KvClientOptions options)
     {
@@ -47,6 +48,7 @@ internal sealed class KvHttp : IDisposable
         {
             handler.ClientCertificateOptions = ClientCertificateOption.Manual;
             handler.ClientCertificates.Add(certificate);
+            _certificateProof = options.Credential is null && options.Token is null ? CertificateProof.Of(certificate) : null;
         }
 
         _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
@@ -104,7 +106,7 @@ internal sealed class KvHttp : IDisposable
     /// than that of stop is a timeout.</summary>
     /// <exception cref="KvTimeoutException">The time limit was exceeded.</exception>
     /// <exception cref="KvConnectionException">The connection failed.</exception>
-    public static async Task<T> GuardAsync<T>(KvEndpoint endpoint, Func<Task<T>> act, CancellationToken stop)
+    public async Task<T> GuardAsync<T>(KvEndpoint endpoint, Func<Task<T>> act, CancellationToken stop)
     {
         var elapsed = Stopwatch.StartNew();
         try
@@ -117,7 +119,7 @@ internal sealed class KvHttp : IDisposable
             && (exception is OperationCanceledException || TransportError.Is(exception)))
         {
             endpoint.Proven = false;
-            throw await TransportError.ExplainAsync(exception, endpoint, elapsed.Elapsed).ConfigureAwait(false);
+            throw await TransportError.ExplainAsync(exception, endpoint, _options, elapsed.Elapsed).ConfigureAwait(false);
         }
     }
 
@@ -127,7 +129,7 @@ internal sealed class KvHttp : IDisposable
     /// <exception cref="SocketException">No connection was accepted within the limit.</exception>
     public static async Task ConnectAsync(Uri uri, TimeSpan limit, CancellationToken stop)
     {
-        using var client = new TcpClient();
+        using var client = NewTcpClient();
         using var timer = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var connecting = client.ConnectAsync(uri.DnsSafeHost, uri.Port);
         var limitReached = Task.Delay(limit, timer.Token);
@@ -146,6 +148,10 @@ internal sealed class KvHttp : IDisposable
         stop.ThrowIfCancellationRequested();
         throw new SocketException((int)SocketError.TimedOut);
     }
+
+    /// <summary>In Windows PowerShell, the default TcpClient supports only IPv4.</summary>
+    public static TcpClient NewTcpClient() =>
+        Socket.OSSupportsIPv6 ? new TcpClient(AddressFamily.InterNetworkV6) { Client = { DualMode = true } } : new TcpClient();
 
     private Task<T> UseAsync<T>(
         KvEndpoint endpoint, Func<string?, Task<T>> send, Action<string> note, CancellationToken limit, CancellationToken stop) =>
@@ -209,6 +215,10 @@ internal sealed class KvHttp : IDisposable
             // The typed header requires a scheme and a parameter, but etcd's tokens have no scheme.
             request.Headers.TryAddWithoutValidation("Authorization", login);
         }
+        else if (_certificateProof is not null && endpoint.Uri.Scheme == "https")
+        {
+            request.Headers.Add(CertificateProof.Header, _certificateProof);
+        }
 
         var response = await _client.SendAsync(request, completion, token).ConfigureAwait(false);
         if (response.IsSuccessStatusCode)
@@ -229,6 +239,19 @@ internal sealed class KvHttp : IDisposable
         if (text.Contains("HTTP request to an HTTPS server"))
         {
             return TransportError.WrongScheme(endpoint, null);
+        }
+
+        // etcd's plain-text response to a certificate with a common name while authentication is on, even with a token.
+        if (text.StartsWith("CommonName of client", StringComparison.Ordinal))
+        {
+            return new KvAuthorizationException(
+                KvErrorId.AuthFailed,
+                ErrorCategory.AuthenticationError,
+                $"{endpoint.Text} runs etcd, which has no login by certificate over JSON. Use -Credential and a certificate without a common name.")
+            {
+                Endpoint = endpoint.Text,
+                EndsCommand = true,
+            };
         }
 
         ErrorBody? error = null;
@@ -292,7 +315,8 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
 
     /// <summary>True if logging in again may resolve a refusal with this message.</summary>
     public bool MayHaveExpired(string? text) => options.Credential is not null && text is not null
-        && (text.Contains("invalid auth token") || text.Contains("revision of auth store is old") || text.Contains("user name is empty"));
+        && (text.Contains("invalid auth token") || text.Contains("revision of auth store is old") || text.Contains("user name is empty")
+            || text.Contains(ServerError.CertificateIsNoLogin));
 
     /// <summary>True if a login was refused because authentication is disabled.</summary>
     public static bool SaysAuthIsDisabled(KvException refusal) => refusal.Message.Contains("authentication is not enabled");

@@ -20,6 +20,7 @@ internal sealed class SnapshotDownload : IDisposable
     private const string Path = "/v3/maintenance/snapshot";
     private const int HashSize = 32;
 
+    private readonly KvHttp _http;
     private readonly KvEndpoint _endpoint;
     private readonly HttpResponseMessage _response;
     private readonly StreamReader _lines;
@@ -27,8 +28,9 @@ internal sealed class SnapshotDownload : IDisposable
     private readonly byte[] _tail = new byte[HashSize];
     private int _tailSize;
 
-    private SnapshotDownload(KvEndpoint endpoint, HttpResponseMessage response, StreamReader lines)
+    private SnapshotDownload(KvHttp http, KvEndpoint endpoint, HttpResponseMessage response, StreamReader lines)
     {
+        _http = http;
         _endpoint = endpoint;
         _response = response;
         _lines = lines;
@@ -43,7 +45,8 @@ internal sealed class SnapshotDownload : IDisposable
         var response = await client.OpenStreamAsync(
             endpoint, Path, EmptyRequest.Instance, call.Timeout, call.Verbose, call.Stop).ConfigureAwait(false);
         call.Verbose($"POST {endpoint.Text}{Path}: receiving");
-        return new SnapshotDownload(endpoint, response, new StreamReader(await response.Content.ReadAsStreamAsync().ConfigureAwait(false), Encoding.UTF8));
+        return new SnapshotDownload(
+            client.Http, endpoint, response, new StreamReader(await response.Content.ReadAsStreamAsync().ConfigureAwait(false), Encoding.UTF8));
     }
 
     public void Dispose()
@@ -55,7 +58,7 @@ internal sealed class SnapshotDownload : IDisposable
 
     /// <summary>Writes the next part and returns its size, or 0 after the last part, once the checksum is verified.</summary>
     /// <exception cref="KvException">The stream failed, stalled, or contained invalid data.</exception>
-    public Task<int> CopyNextAsync(Stream file, KvCall call) => KvHttp.GuardAsync(
+    public Task<int> CopyNextAsync(Stream file, KvCall call) => _http.GuardAsync(
         _endpoint,
         async () =>
         {

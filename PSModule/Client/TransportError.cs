@@ -5,8 +5,11 @@ using System;
 using System.IO;
 using System.Management.Automation;
 using System.Net.Http;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
 
@@ -14,14 +17,20 @@ namespace Kv.PowerShell.Client;
 
 internal static class TransportError
 {
-    private static readonly TimeSpan ProbeLimit = TimeSpan.FromSeconds(2);
-
     /// <summary>Returns the exception for a request that failed after this time.</summary>
-    public static async Task<KvException> ExplainAsync(Exception exception, KvEndpoint endpoint, TimeSpan elapsed)
+    public static async Task<KvException> ExplainAsync(Exception exception, KvEndpoint endpoint, KvClientOptions options, TimeSpan elapsed)
     {
-        if (!endpoint.HasAnswered && IsLost(Innermost(exception)) && await AnswersOtherSchemeAsync(endpoint.Uri).ConfigureAwait(false))
+        if (!endpoint.HasAnswered && options.Proxy is null && IsLost(Innermost(exception)))
         {
-            return WrongScheme(endpoint, exception);
+            if (endpoint.Uri.Scheme == "https" && await AsksForCertificateAsync(endpoint.Uri, options).ConfigureAwait(false))
+            {
+                return CertificateWanted(exception, endpoint, options.ClientCertificate);
+            }
+
+            if (await AnswersOtherSchemeAsync(endpoint.Uri, options.ConnectTimeout).ConfigureAwait(false))
+            {
+                return WrongScheme(endpoint, exception);
+            }
         }
 
         return exception is OperationCanceledException
@@ -67,11 +76,56 @@ internal static class TransportError
         RecommendedAction = $"Connect to {OtherScheme(endpoint.Uri).GetLeftPart(UriPartial.Authority)}.",
     };
 
+    private static KvConnectionException CertificateWanted(Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => new(
+        KvErrorId.EndpointUnavailable,
+        ErrorCategory.ConnectionError,
+        $"{endpoint.Text}: " + sent switch
+        {
+            null => "the server requires a client certificate",
+            { HasPrivateKey: false } => $"the client certificate ({sent.Subject}) has no private key",
+            _ when sent.NotAfter < DateTime.Now => $"the client certificate ({sent.Subject}) has expired",
+            _ => $"the server closed the connection, probably because it rejects the client certificate ({sent.Subject}); see its log",
+        },
+        exception)
+    {
+        Code = KvStatusCode.Unavailable,
+        Endpoint = endpoint.Text,
+        NotSent = IsNotSent(Innermost(exception)),
+        RecommendedAction = "Specify a certificate that the server trusts with -CertificateFile and -KeyFile, or with -CertificateThumbprint.",
+    };
+
+    /// <summary>True if the server asks for a client certificate. With TLS 1.3, it rejects a client only after the client has
+    /// completed the handshake, which looks like a lost connection.</summary>
+    private static async Task<bool> AsksForCertificateAsync(Uri uri, KvClientOptions options)
+    {
+        var selections = 0;
+        using var client = KvHttp.NewTcpClient();
+        using var limit = new CancellationTokenSource(options.ConnectTimeout);
+        using var closing = limit.Token.Register(client.Dispose);
+        try
+        {
+            await client.ConnectAsync(uri.DnsSafeHost, uri.Port).ConfigureAwait(false);
+            using var tls = new SslStream(client.GetStream(), false, null, (_, _, _, _, _) =>
+            {
+                selections++;
+                return null;
+            });
+            await tls.AuthenticateAsClientAsync(uri.DnsSafeHost, null, options.SslProtocols, false).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is AuthenticationException or InvalidOperationException || Is(exception))
+        {
+            // The handshake need not succeed.
+        }
+
+        // SslStream selects a certificate before the handshake, and again if the server asks for one.
+        return selections > 1;
+    }
+
     private static Uri OtherScheme(Uri uri) => new UriBuilder(uri) { Scheme = uri.Scheme == "https" ? "http" : "https" }.Uri;
 
     /// <summary>True if a server responds to https instead of http at this address, or vice versa. Without this check, a wrong
     /// scheme looks like a lost connection.</summary>
-    private static async Task<bool> AnswersOtherSchemeAsync(Uri uri)
+    private static async Task<bool> AnswersOtherSchemeAsync(Uri uri, TimeSpan limit)
     {
         var hasCertificate = false;
         using var handler = new HttpClientHandler
@@ -81,7 +135,7 @@ internal static class TransportError
             // The probe sends nothing secret, and a server that requests a client certificate has already sent its own.
             ServerCertificateCustomValidationCallback = (_, _, _, _) => hasCertificate = true,
         };
-        using var client = new HttpClient(handler) { Timeout = ProbeLimit };
+        using var client = new HttpClient(handler) { Timeout = limit };
         try
         {
             using var response = await client.GetAsync(new Uri(OtherScheme(uri), "/version")).ConfigureAwait(false);

@@ -8,6 +8,8 @@ namespace Kv.PowerShell.Errors;
 
 internal static class ServerError
 {
+    public const string CertificateIsNoLogin = "is not used as a user name over HTTP";
+
     /// <summary>Creates the exception for this status and message.</summary>
     public static KvException ToException(KvStatusCode code, string message, string endpoint) => code switch
     {
@@ -116,7 +118,7 @@ internal static class ServerError
 
     private static bool IsAuthText(string message) =>
         Has(message, "authentication failed") || Has(message, "user name is empty")
-        || Has(message, "revision of auth store is old");
+        || Has(message, "revision of auth store is old") || Has(message, CertificateIsNoLogin);
 
     private static ErrorCategory CategoryOf(KvStatusCode code, string message) => code switch
     {

@@ -203,7 +203,7 @@ public sealed class AuthClusterTests : IDisposable
         // A token takes precedence over the name in the certificate.
         await EtcdCtl.RunAsync(url, ["put", "q", "1", "--user", "root:rp", .. ann]);
 
-        // The gateway ignores the names in certificates.
+        // The gateway needs a proof of the key before it uses the name in a certificate.
         var issued = ca.Issue("ann", "ann", []);
         var answer = await Command.RunAsync(
             "curl", "-s", "--cacert", ca.AuthorityFile, "--cert", issued.Certificate, "--key", issued.Key, "-d", Put, $"{url}/v3/kv/put");

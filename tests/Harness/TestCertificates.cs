@@ -43,10 +43,10 @@ internal sealed class TestCertificates : IDisposable
     public Issued IssueNode(string file) => Issue(file, "node", ["127.0.0.1", "localhost"]);
 
     /// <summary>Issues a certificate, and overwrites existing files.</summary>
-    public Issued Issue(string file, string commonName, string[] hosts, bool forClients = true, int daysLeft = 5)
+    public Issued Issue(string file, string commonName, string[] hosts, bool forClients = true, int daysLeft = 5, bool rsa = false)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={commonName}", key, HashAlgorithmName.SHA256);
+        using AsymmetricAlgorithm key = rsa ? RSA.Create(2048) : ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest(new X500DistinguishedName($"CN={commonName}"), new PublicKey(key), HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         foreach (var host in hosts)
         {
@@ -68,7 +68,9 @@ internal sealed class TestCertificates : IDisposable
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
             forClients ? [ServerUsage, ClientUsage] : [ServerUsage], critical: false));
         var end = DateTimeOffset.UtcNow.AddDays(daysLeft);
-        using var certificate = request.Create(_authority, end.AddDays(-10), end, RandomNumberGenerator.GetBytes(12));
+        using var signer = _authority.GetECDsaPrivateKey()!;
+        using var certificate = request.Create(
+            _authority.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), end.AddDays(-10), end, RandomNumberGenerator.GetBytes(12));
         var issued = new Issued(
             Path.Combine(_directory, file + ".pem"), Path.Combine(_directory, file + ".key"), certificate.SerialNumber);
         Replace(issued.Key, key.ExportPkcs8PrivateKeyPem());

@@ -144,8 +144,9 @@ internal sealed class RpcGate(
             return Caller.Nobody;
         }
 
-        // Behind a proxy, every request to the gateway would carry the proxy's certificate. etcd also refuses such names.
-        return origin.IsGateway ? throw EtcdErrors.CommonNameInGateway : Logged(Caller.User(name, auth.Revision), origin);
+        // A page can also imitate a gRPC call, but its browser then adds the header Origin.
+        var isOwner = origin.IsGateway ? CertificateProof.IsIn(origin.Metadata) : origin.Metadata.Find("origin") is null;
+        return isOwner ? Logged(Caller.User(name, auth.Revision), origin) : throw EtcdErrors.CommonNameInGateway;
     }
 
     public AccessRule RuleOf(RpcInfo rpc) =>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
 using System.Net;
@@ -60,7 +61,13 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [ValidateRange(1, 86400)]
     public int OperationTimeoutSeconds { get; set; } = 10;
 
-    /// <summary>The number of retries, within the time limit of the operation, for a request that reached no endpoint.</summary>
+    /// <summary>The seconds to keep trying while no endpoint responds, for example because the hosts are still booting.</summary>
+    [Parameter]
+    [ValidateRange(0, 86400)]
+    public int WaitSec { get; set; }
+
+    /// <summary>The number of retries, within the time limit of the operation, for a request that reached no endpoint. This
+    /// includes the first contact.</summary>
     [Parameter]
     [ValidateRange(0, 10000)]
     public int MaximumRetryCount { get; set; }
@@ -342,14 +349,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     /// first.</summary>
     private List<StatusResponse> Probe(KvClient client)
     {
-        var call = new KvCall(client.Options.OperationTimeout, Stop);
         var order = client.Endpoints.InOrder();
-        var results = Wait(Task.WhenAll(order.Select(e => AskAsync(client, e, call))));
-        while (call.TryTakeNote(out var note))
-        {
-            WriteVerbose(note.Text);
-        }
-
+        var results = AskUntilOneResponds(client, order);
         var answers = new List<StatusResponse>();
         for (var i = 0; i < order.Length; i++)
         {
@@ -366,6 +367,33 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
         Check(results.Select(static r => r.Failure).OfType<KvException>().ToList(), answers);
         return answers;
+    }
+
+    private (StatusResponse? Answer, KvException? Failure)[] AskUntilOneResponds(KvClient client, KvEndpoint[] order)
+    {
+        using var progress = new ProgressBar(this, "Waiting for the cluster", 0);
+        var elapsed = Stopwatch.StartNew();
+        for (var retry = 0; ; retry++)
+        {
+            var call = new KvCall(client.Options.OperationTimeout, Stop);
+            var results = Wait(Task.WhenAll(order.Select(e => AskAsync(client, e, call))));
+            while (call.TryTakeNote(out var note))
+            {
+                WriteVerbose(note.Text);
+            }
+
+            // Waiting cannot fix a wrong password, scheme or certificate. Only those errors of an endpoint recommend an action.
+            var isFinal = results.Any(static r => r.Failure is null or KvAuthorizationException)
+                || results.All(static r => r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null });
+            var left = Math.Max(WaitSec, retry < MaximumRetryCount ? OperationTimeoutSeconds : 0) - elapsed.Elapsed.TotalSeconds;
+            if (isFinal || left <= 0)
+            {
+                return results;
+            }
+
+            progress.Show(results[0].Failure!.Message);
+            Pause(TimeSpan.FromSeconds(Math.Min(left, RetryIntervalSec)));
+        }
     }
 
     private void Check(List<KvException> failures, List<StatusResponse> answers)
@@ -386,7 +414,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
                 Code = KvStatusCode.Unavailable,
                 EndsCommand = true,
                 RecommendedAction = failures.Find(static f => f.RecommendedAction is not null)?.RecommendedAction
-                    ?? "Check that the cluster is running (Get-KvNode) and that the endpoints are correct.",
+                    ?? "Check that the cluster is running (Get-KvNode) and that the endpoints are correct. -WaitSec waits for it.",
             };
         }
 

@@ -52,6 +52,6 @@ public abstract class RegistryCommandBase : KvCommandBase
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         limit.CancelAfter(TimeSpan.FromSeconds(TimeoutSec));
         WriteVerbose($"GET {address}");
-        return Wait(KvHttp.GuardAsync(new KvEndpoint(address), () => request(new DiscoveryRegistry(http), limit.Token), Stop));
+        return Wait(http.GuardAsync(new KvEndpoint(address), () => request(new DiscoveryRegistry(http), limit.Token), Stop));
     }
 }
