@@ -70,6 +70,7 @@
         'Remove-KvKey'
         'Remove-KvLease'
         'Remove-KvMember'
+        'Remove-KvNode'
         'Remove-KvRole'
         'Remove-KvUser'
         'Rename-KvKey'

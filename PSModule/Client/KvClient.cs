@@ -59,6 +59,9 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     public Task<MemberListResponse> MemberListAsync(KvCall call) =>
         SendAsync<MemberListResponse>("/v3/cluster/member/list", EmptyRequest.Instance, true, call);
 
+    public Task<MemberListResponse> CurrentMembersAsync(KvCall call) =>
+        SendAsync<MemberListResponse>("/v3/cluster/member/list", new MemberListRequest { Linearizable = true }, true, call);
+
     public Task<MemberAddResponse> MemberAddAsync(MemberAddRequest request, KvCall call) =>
         SendAsync<MemberAddResponse>("/v3/cluster/member/add", request, false, call);
 

@@ -24,7 +24,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private bool _isDisposed;
 
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
-    private protected CancellationToken Stop => _stop.Token;
+    internal CancellationToken Stop => _stop.Token;
 
     private protected static KvSession Session => KvSession.Current
         ?? throw new InvalidOperationException("The cmdlet is not running in a runspace.");
@@ -96,7 +96,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     }
 
     /// <summary>Waits for a task on the pipeline thread; Ctrl-C ends the wait.</summary>
-    private protected T Wait<T>(Task<T> task)
+    internal T Wait<T>(Task<T> task)
     {
         Wait((Task)task);
         return task.GetAwaiter().GetResult();

@@ -37,6 +37,10 @@ internal sealed class ClusterFile
     [JsonProperty("tls", DefaultValueHandling = DefaultValueHandling.Ignore)]
     public bool Tls { get; set; }
 
+    /// <summary>The initial nodes as name=peer-url, once a node has been deleted. The cluster's id depends on them.</summary>
+    [JsonProperty("initialCluster", DefaultValueHandling = DefaultValueHandling.Ignore)]
+    public string? InitialCluster { get; set; }
+
     [JsonProperty("nodes")]
     public List<ClusterFileNode> Nodes { get; set; } = [];
 

@@ -104,5 +104,7 @@ internal static class ClusterStore
     }
 
     /// <summary>Returns the node in its current state.</summary>
-    public static KvNode Refresh(KvNode node) => LocalCluster.Open(node.ClusterPath).Nodes().First(n => n.Equals(node));
+    /// <exception cref="KvException">The node or its cluster has been deleted.</exception>
+    public static KvNode Refresh(KvNode node) => LocalCluster.Open(node.ClusterPath).Nodes().FirstOrDefault(n => n.Equals(node))
+        ?? throw new KvNotFoundException(KvErrorId.NodeNotFound, $"There is no local node '{node.Name}'.");
 }

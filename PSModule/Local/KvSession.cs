@@ -119,6 +119,15 @@ internal sealed class KvSession
         }
     }
 
+    /// <summary>Removes a node that has left its cluster from <see cref="LastStarted"/>.</summary>
+    public void ForgetEndpoint(string clientUrl)
+    {
+        lock (_gate)
+        {
+            _lastStarted = _lastStarted is { } access ? new LocalAccess([.. access.ClientUrls.Except([clientUrl])], access.AuthorityFile) : null;
+        }
+    }
+
     public void RememberFolder(string folder)
     {
         lock (_gate)

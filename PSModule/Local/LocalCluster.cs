@@ -24,7 +24,11 @@ internal sealed class LocalCluster
 
     public string Name => _file.Name;
 
-    public LocalAccess Access => new([.. _file.Nodes.Select(static n => n.ClientUrl)], Certificates?.AuthorityFile);
+    public LocalAccess Access =>
+        new([.. Nodes().Where(static n => n.State != KvNodeState.Removed).Select(static n => n.ClientUrl)], Certificates?.AuthorityFile);
+
+    /// <summary>False until a node has been started or restored.</summary>
+    public bool HasData => Nodes().Any(static n => n.State == KvNodeState.Running || Directory.Exists(n.DataDirectory));
 
     /// <summary>Null for a cluster without TLS.</summary>
     public LocalCertificates? Certificates => _file.Tls ? new LocalCertificates(Folder) : null;
@@ -52,6 +56,24 @@ internal sealed class LocalCluster
 
     public static string RecordPath(KvNode node) => Path.Combine(node.ClusterPath, node.Name + ".pid");
 
+    /// <summary>Records that a node is no longer a member. A node that is not running cannot find that out.</summary>
+    public static void MarkRemoved(KvNode node) => File.WriteAllText(RemovedPath(node.ClusterPath, node.Name), string.Empty);
+
+    /// <summary>Resets the state of a node that is not running to Stopped.</summary>
+    public static void ClearState(KvNode node)
+    {
+        File.Delete(RecordPath(node));
+        File.Delete(RemovedPath(node.ClusterPath, node.Name));
+    }
+
+    public bool IsReachedBy(KvConnection connection) => connection.Client.Options.Endpoints
+        .Any(e => e.Uri.IsLoopback && _file.Nodes.Exists(n => new Uri(n.ClientUrl).Port == e.Uri.Port));
+
+    /// <summary>Returns the members of a restored cluster as name=peer-url: the restored nodes, and the remaining initial ones,
+    /// which may be restored separately.</summary>
+    public string MembersAfterRestore(IEnumerable<KvNode> restored) =>
+        Peers(n => Describe(n) is var node && (restored.Contains(node) || (n.Joins is null && node.State != KvNodeState.Removed)));
+
     /// <summary>Adds a node to the cluster file that joins the existing members, given as name=peer-url.</summary>
     public KvNode AddJoining(IEnumerable<string> members)
     {
@@ -70,12 +92,36 @@ internal sealed class LocalCluster
         _file.Write(Folder);
     }
 
+    /// <summary>Deletes a stopped node with its files.</summary>
+    public void Delete(KvNode node)
+    {
+        if (HasData)
+        {
+            _file.InitialCluster ??= Peers(static n => n.Joins is null);
+        }
+
+        // The files go first, because a new node may get the same name.
+        if (Directory.Exists(node.DataDirectory))
+        {
+            Directory.Delete(node.DataDirectory, true);
+        }
+
+        File.Delete(node.LogPath);
+        ClearState(node);
+        Forget(node);
+    }
+
     /// <summary>Sets the destination of the cluster's backups for the next start of its nodes.</summary>
     public void ChangeBackup(string destination)
     {
         _file.BackupTo = destination;
         _file.Write(Folder);
     }
+
+    private static string RemovedPath(string folder, string node) => Path.Combine(folder, node + ".removed");
+
+    private string Peers(Func<ClusterFileNode, bool> filter) =>
+        string.Join(",", _file.Nodes.Where(filter).Select(static n => $"{n.Name}={n.PeerUrl}"));
 
     private static ClusterFileNode NewNode(ClusterFile file, int clientPort, int peerPort)
     {
@@ -101,14 +147,19 @@ internal sealed class LocalCluster
         var record = NodeRecord.Read(Path.Combine(Folder, node.Name + ".pid"));
         var isAlive = record is not null && NodeProcess.IsAlive(record);
         var settings = Settings(node);
+        var log = Path.Combine(Folder, node.Name + ".log");
         return new KvNode(node.Name, _file.Name, Folder)
         {
-            State = isAlive ? KvNodeState.Running : record is null ? KvNodeState.Stopped : KvNodeState.Crashed,
+            State = isAlive ? KvNodeState.Running
+                : File.Exists(RemovedPath(Folder, node.Name)) ? KvNodeState.Removed
+                : record is null ? KvNodeState.Stopped
+                : NodeLog.EndsWithRemoval(log) ? KvNodeState.Removed
+                : KvNodeState.Crashed,
             Pid = isAlive ? record!.Pid : null,
             ClientUrl = node.ClientUrl,
             PeerUrl = node.PeerUrl,
             DataDirectory = settings.DataDirectory,
-            LogPath = Path.Combine(Folder, node.Name + ".log"),
+            LogPath = log,
             CACertificateFile = Certificates?.AuthorityFile,
             Arguments = settings.Arguments(),
         };
@@ -122,8 +173,7 @@ internal sealed class LocalCluster
         AdvertiseClientUrl = node.ClientUrl,
         ListenPeerUrl = node.PeerUrl,
         AdvertisePeerUrl = node.PeerUrl,
-        InitialCluster = node.Joins
-            ?? string.Join(",", _file.Nodes.Where(static n => n.Joins is null).Select(static n => $"{n.Name}={n.PeerUrl}")),
+        InitialCluster = node.Joins ?? _file.InitialCluster ?? Peers(static n => n.Joins is null),
         Joins = node.Joins is not null,
         Token = _file.Token,
         Certificates = Certificates,

@@ -10,13 +10,17 @@ namespace Kv.PowerShell.Local;
 internal sealed class NodeLog
 {
     private const string ReadyMark = "ready to serve client requests";
+    private const string StartMark = "starting kvnode";
+    private const string RemovalMark = "has been removed from the cluster, shutting down";
     private const int TailLines = 20;
+    private const int TailBytes = 16 * 1024;
 
     private readonly string _path;
     private readonly Queue<string> _tail = new();
     private readonly StringBuilder _line = new();
     private readonly Decoder _decoder = Encoding.UTF8.GetDecoder();
     private long _position;
+    private bool _isRemoved;
 
     public NodeLog(string path)
     {
@@ -33,6 +37,23 @@ internal sealed class NodeLog
     public bool IsReady { get; private set; }
 
     public string Tail => string.Join(Environment.NewLine, _tail);
+
+    /// <summary>True if the node's last run ended because it is no longer a member.</summary>
+    public static bool EndsWithRemoval(string path)
+    {
+        try
+        {
+            var log = new NodeLog(path);
+            log._position = Math.Max(0, log._position - TailBytes);
+            log.Read();
+            return log._isRemoved;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // An unreadable log must not keep the node from being listed.
+            return false;
+        }
+    }
 
     /// <summary>Reads the lines written since the last call.</summary>
     public void Read()
@@ -67,6 +88,7 @@ internal sealed class NodeLog
             var line = _line.ToString().TrimEnd('\r');
             _line.Clear();
             IsReady |= line.Contains(ReadyMark);
+            _isRemoved = line.Contains(RemovalMark) || (_isRemoved && !line.Contains(StartMark));
             _tail.Enqueue(line);
             if (_tail.Count > TailLines)
             {

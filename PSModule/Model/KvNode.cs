@@ -72,4 +72,7 @@ public enum KvNodeState
 
     /// <summary>The process has exited without Stop-KvNode.</summary>
     Crashed,
+
+    /// <summary>The node is no longer a member of its cluster. Remove-KvNode deletes it.</summary>
+    Removed,
 }

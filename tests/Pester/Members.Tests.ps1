@@ -38,6 +38,10 @@ Describe 'Members' {
         (Get-KvMember spec-n4).IsLearner | Should -BeFalse
         Wait-Spec { try { Remove-KvMember spec-n4 -Confirm:$false; $true } catch { $false } }
         (Get-KvMember).Name | Should -Not -Contain 'spec-n4'
+        Wait-Spec { (Get-KvNode spec-n4).State -ne 'Running' }
+        (Get-KvNode spec-n4).State | Should -Be 'Removed'
+        Remove-KvNode spec-n4 -Confirm:$false
+        (Get-KvNode spec-*).Name | Should -Be 'spec-n1', 'spec-n2', 'spec-n3'
     }
 
     It 'are not added with -WhatIf' {

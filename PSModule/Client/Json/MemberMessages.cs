@@ -23,6 +23,12 @@ internal sealed class Member
     public bool IsLearner { get; set; }
 }
 
+internal sealed class MemberListRequest
+{
+    [JsonProperty("linearizable")]
+    public bool Linearizable { get; set; }
+}
+
 internal sealed class MemberListResponse : Response
 {
     [JsonProperty("members")]

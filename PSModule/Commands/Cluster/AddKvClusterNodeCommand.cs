@@ -1,9 +1,7 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
@@ -17,7 +15,6 @@ namespace Kv.PowerShell.Commands;
 public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
 {
     private const int TimeoutDefault = 30;
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The node receives the log but cannot vote until it is promoted.</summary>
     [Parameter]
@@ -45,20 +42,16 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
             return;
         }
 
-        var access = cluster.Access;
-        var connection = Connection
-            ?? (Session.Default is { } known && known.Endpoint.Intersect(access.ClientUrls).Any() ? known : null);
-        using var own = connection is null ? new KvClient(access.ClientOptions()) : null;
-        var client = connection?.Client ?? own!;
+        using var members = new LocalMembers(this, cluster, Connection);
         var names = cluster.Nodes().ToDictionary(static n => n.PeerUrl, static n => n.Name);
-        var members = Wait(client.MemberListAsync(new KvCall(client.Options.OperationTimeout, Stop))).Members
-            .SelectMany(m => (m.PeerUrls ?? []).Select(url => $"{NameOf(m, url, names)}={url}"));
+        var peers = members.List().SelectMany(m => (m.PeerUrls ?? []).Select(url => $"{NameOf(m, url, names)}={url}"));
 
         // Write the file first: a node without membership is harmless, but a member without a node is not.
-        var node = cluster.AddJoining(members);
+        var node = cluster.AddJoining(peers);
         try
         {
-            Announce(client, new MemberAddRequest { PeerUrls = [node.PeerUrl], IsLearner = Learner });
+            var request = new MemberAddRequest { PeerUrls = [node.PeerUrl], IsLearner = Learner };
+            members.Change("Adding a node", TimeoutSec, (client, call) => client.MemberAddAsync(request, call));
         }
         catch
         {
@@ -68,27 +61,6 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
 
         Session.RememberFolder(cluster.Folder);
         WriteObject(node);
-    }
-
-    private void Announce(KvClient client, MemberAddRequest request)
-    {
-        using var progress = new ProgressBar(this, "Adding a node", 0);
-        var elapsed = Stopwatch.StartNew();
-        while (true)
-        {
-            try
-            {
-                Wait(client.MemberAddAsync(request, new KvCall(client.Options.OperationTimeout, Stop)));
-                return;
-            }
-            catch (KvRequestException failure)
-                when (failure.Code == KvStatusCode.Unavailable && elapsed.Elapsed.TotalSeconds < TimeoutSec)
-            {
-                WriteVerbose("Waiting until all members have been connected for a few seconds.");
-                progress.Show("Waiting until all members have been connected for a few seconds");
-                Pause(PollInterval);
-            }
-        }
     }
 
     /// <summary>A member that has never started has not reported its name yet, but the cluster file contains it.</summary>

@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Local;
 
@@ -33,6 +34,6 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
     {
         var program = NodeProgram.Find(this, NodePath);
         WriteVerbose($"Using the program {program}.");
-        return new NodeStarter(this, program, ArgumentList ?? [], TimeoutSec);
+        return new NodeStarter(this, program, ArgumentList ?? [], TimeoutSec) { SkipsRemoved = Selected.Count() > 1 };
     }
 }

@@ -17,6 +17,9 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Skips nodes that are no longer members. A node that is selected alone may have been added again.</summary>
+    public bool SkipsRemoved { get; init; }
+
     /// <summary>Starts the stopped nodes and reports failures. Returns the nodes to wait for.</summary>
     public List<StartedNode> Start(IEnumerable<KvNode> nodes)
     {
@@ -58,7 +61,7 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
             }
         }
 
-        return started.TrueForAll(static n => n.IsReady);
+        return started.TrueForAll(static n => !n.HasFailed);
     }
 
     /// <summary>Starts one process. Returns null if there is nothing to wait for.</summary>
@@ -70,8 +73,14 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
             return null;
         }
 
+        if (Skip(node))
+        {
+            return null;
+        }
+
         try
         {
+            LocalCluster.ClearState(node);
             var log = new NodeLog(node.LogPath);
             var record = NodeProcess.Start(program, node.Arguments.Concat(extraArguments), node.LogPath, node.ClusterPath);
             try
@@ -109,7 +118,6 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
         started.Log.Read();
         if (started.Log.IsReady && isAlive)
         {
-            started.IsReady = true;
             command.WriteVerbose(FormattableString.Invariant(
                 $"{started.Node.Name} is ready after {elapsed.TotalMilliseconds:0} ms."));
             return true;
@@ -117,7 +125,11 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
 
         if (!isAlive)
         {
-            Fail(started, KvErrorId.NodeExited, ErrorCategory.InvalidResult, "exited before it was ready");
+            if (!Skip(ClusterStore.Refresh(started.Node)))
+            {
+                Fail(started, KvErrorId.NodeExited, ErrorCategory.InvalidResult, "exited before it was ready");
+            }
+
             return true;
         }
 
@@ -131,8 +143,20 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
         return false;
     }
 
+    private bool Skip(KvNode node)
+    {
+        var isSkipped = SkipsRemoved && node.State == KvNodeState.Removed;
+        if (isSkipped)
+        {
+            command.WriteWarning($"Skipping {node.Name}, which is no longer a member of its cluster. Delete it with Remove-KvNode.");
+        }
+
+        return isSkipped;
+    }
+
     private void Fail(StartedNode started, string errorId, ErrorCategory category, string what)
     {
+        started.HasFailed = true;
         var tail = started.Log.Tail;
         var message = $"The node {started.Node.Name} {what}. Its log ({started.Node.LogPath}) ends with:"
             + Environment.NewLine + (tail.Length > 0 ? tail : "(nothing)");
@@ -147,6 +171,6 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
 
         public NodeLog Log { get; } = log;
 
-        public bool IsReady { get; set; }
+        public bool HasFailed { get; set; }
     }
 }

@@ -49,13 +49,18 @@ public sealed class RestartKvNodeCommand : NodeStartCommandBase
             return false;
         }
 
-        var isReady = starter.WaitUntilReady(starter.Start([ClusterStore.Refresh(node)]));
-        if (isReady && PassThru)
+        if (!starter.WaitUntilReady(starter.Start([ClusterStore.Refresh(node)])))
         {
-            WriteObject(ClusterStore.Refresh(node));
+            return false;
         }
 
-        return isReady;
+        var after = ClusterStore.Refresh(node);
+        if (PassThru && after.State == KvNodeState.Running)
+        {
+            WriteObject(after);
+        }
+
+        return after.State is KvNodeState.Running or KvNodeState.Removed;
     }
 
     private void WarnOfRest(IEnumerable<KvNode> nodes)

@@ -1,4 +1,9 @@
+using System;
+using System.IO;
+using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -14,10 +19,29 @@ public sealed class RemoveKvMemberCommand : MemberSelectionCommandBase
         if (ShouldProcess($"{member} ({member.HexId})", "Remove from the cluster"))
         {
             Send((client, call) => client.MemberRemoveAsync(member.Id, call));
+            MarkLocalNode(member);
             if (PassThru)
             {
                 WriteObject(member);
             }
+        }
+    }
+
+    private void MarkLocalNode(KvMember member)
+    {
+        try
+        {
+            var nodes = ClusterStore.Clusters(Session, null).Where(c => c.IsReachedBy(Used)).SelectMany(static c => c.Nodes());
+            foreach (var node in nodes.Where(n => member.PeerUrl.Contains(n.PeerUrl)))
+            {
+                LocalCluster.MarkRemoved(node);
+                Session.ForgetEndpoint(node.ClientUrl);
+            }
+        }
+        catch (Exception exception) when (exception is KvException or IOException or UnauthorizedAccessException)
+        {
+            // The removal succeeded, and a local node learns of it when it next runs.
+            WriteVerbose($"The local nodes were not updated: {exception.Message}");
         }
     }
 }

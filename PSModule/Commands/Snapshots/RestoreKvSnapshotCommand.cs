@@ -25,7 +25,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
 
     /// <summary>The flags that identify a node and its cluster.</summary>
     private static readonly string[] Kept =
-        ["--name", "--data-dir", "--initial-cluster", "--initial-cluster-token", "--initial-advertise-peer-urls"];
+        ["--name", "--data-dir", "--initial-cluster-token", "--initial-advertise-peer-urls"];
 
     private readonly List<KvNode> _nodes = [];
 
@@ -187,10 +187,12 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
 
         if (ShouldProcess(node.Name, $"Restore {Source} into {node.DataDirectory}"))
         {
-            Restore(node.DataDirectory, NodeArguments(node));
+            var cluster = LocalCluster.Open(node.ClusterPath);
+            Restore(node.DataDirectory, [.. NodeArguments(node), "--initial-cluster", cluster.MembersAfterRestore(_nodes)]);
+            LocalCluster.ClearState(node);
             if (BackupTo is not null)
             {
-                LocalCluster.Open(node.ClusterPath).ChangeBackup(BackupAddress(BackupTo));
+                cluster.ChangeBackup(BackupAddress(BackupTo));
             }
 
             if (PassThru)
