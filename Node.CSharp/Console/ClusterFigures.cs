@@ -10,10 +10,13 @@ namespace Kv.Node.Console;
 /// <summary>The statistics of all members. While the console is open in any browser, this member polls each other member once a
 /// second, and caches its last response.</summary>
 internal sealed class ClusterFigures(
-    ReplicatedStore store, NodeContext node, Leadership leadership, StoreQuota quota, NodeFigures own, PeerClient peers, Func<ulong, TimeSpan?> connectedFor,
-    BackupKeeper? backups)
+    ReplicatedStore store, NodeContext node, Leadership leadership, HealthMonitor health, StoreQuota quota, NodeFigures own, PeerClient peers,
+    IPeerNetwork network, BackupKeeper? backups)
 {
     private const int AskEvery = 1_000;
+
+    /// <summary>Milliseconds after which a member's response no longer proves that it is healthy.</summary>
+    private const int CurrentFor = 5_000;
 
     private readonly ConcurrentDictionary<ulong, Known> _others = new();
     private readonly FaultBarrier _barrier = node.NewBarrier("console");
@@ -33,6 +36,7 @@ internal sealed class ClusterFigures(
             Cluster: PeerHeaders.Hex(node.ClusterId),
             Time: DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
             Leader: leadership.Leader is var leader and not 0 ? PeerHeaders.Hex(leader) : null,
+            Outage: FindOutage(),
             LeaderSince: leadership.Since.ToUnixTimeMilliseconds(),
             Revision: state.Revision,
             Keys: state.KeyCount,
@@ -44,15 +48,33 @@ internal sealed class ClusterFigures(
             Backup: backups is null ? null : new BackupView(Math.Round(backups.Age.TotalSeconds), backups.IsLate, backups.Report.Problem));
     }
 
+    /// <summary>Returns why this member cannot serve logins, writes and linearizable reads: <c>quorum</c>, <c>leader</c> or
+    /// <c>stall</c>. Null if there is no known reason.</summary>
+    public string? FindOutage()
+    {
+        var voters = store.State.Configuration.Voters;
+        // A follower needs only its leader, which may reach members that the follower does not.
+        var isFollowing = !leadership.IsHere && IsConnected(leadership.Leader);
+        return !isFollowing && voters.Count(IsConnected) <= voters.Length / 2 ? "quorum"
+            : health.DescribeStall() is not null ? "stall"
+            : !leadership.IsKnown ? "leader"
+            : null;
+    }
+
+    private bool IsConnected(ulong member) => member == node.MemberId || network.ConnectedFor(member) is not null;
+
     private MemberView View(StoreState state, Member member, long since)
     {
         var isSelf = member.Id == node.MemberId;
         return new MemberView(
             Id: PeerHeaders.Hex(member.Id),
             Name: member.Name,
+            PeerUrls: member.PeerUrls,
             ClientUrls: member.ClientUrls,
             IsLearner: state.Configuration.Learners.Contains(member.Id),
-            IsConnected: isSelf || connectedFor(member.Id) is not null,
+            IsConnected: IsConnected(member.Id),
+            IsReporting: isSelf || (_others.TryGetValue(member.Id, out var known) && Environment.TickCount64 - known.AnsweredAt < CurrentFor),
+            EtcdRelease: network.EtcdReleaseOf(member.Id),
             Figures: isSelf ? own.Read(since) : Ask(member, since));
     }
 
@@ -61,7 +83,7 @@ internal sealed class ClusterFigures(
         var known = _others.GetOrAdd(member.Id, _ => new Known());
         var now = Environment.TickCount64;
         // Poll immediately after a leader change.
-        var isOutdated = known.Figures is { } last && last.Term < leadership.Term && connectedFor(member.Id) is not null;
+        var isOutdated = known.Figures is { } last && last.Term < leadership.Term && IsConnected(member.Id);
         if ((now - known.AskedAt >= AskEvery || isOutdated) && Interlocked.CompareExchange(ref known.IsAsking, 1, 0) == 0)
         {
             known.AskedAt = now;
@@ -79,8 +101,9 @@ internal sealed class ClusterFigures(
             {
                 known.Rows.Add(figures.Rows);
                 known.Figures = figures;
+                known.AnsweredAt = Environment.TickCount64;
             }
-            else if (connectedFor(member.Id) is not null)
+            else if (IsConnected(member.Id))
             {
                 // The member is connected but no longer has a console. For a disconnected member, the last statistics remain
                 // useful.
@@ -103,6 +126,8 @@ internal sealed class ClusterFigures(
         public int IsAsking;
 
         public long AskedAt { get; set; } = -AskEvery;
+
+        public long AnsweredAt { get; set; } = -CurrentFor;
 
         public FigureRows Rows { get; } = new();
 

@@ -106,7 +106,8 @@ internal sealed class ConsoleHttp(
         Name: options.ConsoleName,
         Color: options.ConsoleColor,
         Version: ProductVersion.Product,
-        MaxTxnOps: options.MaxTxnOps);
+        MaxTxnOps: options.MaxTxnOps,
+        Outage: cluster.FindOutage());
 
     /// <summary>Serves GET api/cluster?since=SECOND to callers who may request a member's status.</summary>
     private Task ServeClusterAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, () =>

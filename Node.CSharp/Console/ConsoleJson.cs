@@ -9,7 +9,8 @@ namespace Kv.Node.Console;
 /// <param name="Name">The cluster's name in the console; may be empty.</param>
 /// <param name="Color">The cluster's color in the console; may be empty.</param>
 /// <param name="MaxTxnOps">Maximum number of operations per transaction.</param>
-internal sealed record ConsoleSettings(bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps);
+/// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
+internal sealed record ConsoleSettings(bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps, string? Outage);
 
 /// <summary>Requests the first error in a YAML text.</summary>
 internal sealed record YamlQuestion(string Text);
@@ -23,13 +24,14 @@ internal sealed record YamlAnswer(long Line, string? Problem, string? Formatted)
 /// <param name="Self">The ID of the responding member.</param>
 /// <param name="Time">The responding member's clock.</param>
 /// <param name="Leader">Null if there is no known leader.</param>
+/// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
 /// <param name="LeaderSince">When the responding member learned of the leader.</param>
 /// <param name="Revision">The latest revision on the responding member.</param>
 /// <param name="Bytes">Size of keys, values and history.</param>
 /// <param name="Quota">The size at which the store is full.</param>
 /// <param name="Backup">Null if the responding member makes no backups.</param>
 internal sealed record ClusterView(
-    string Self, string Cluster, long Time, string? Leader, long LeaderSince, long Revision, long Keys, long Bytes, long Quota,
+    string Self, string Cluster, long Time, string? Leader, string? Outage, long LeaderSince, long Revision, long Keys, long Bytes, long Quota,
     IReadOnlyList<AlarmView> Alarms, IReadOnlyList<MemberView> Members, BackupView? Backup);
 
 /// <param name="Age">Seconds since the latest restorable point.</param>
@@ -43,9 +45,12 @@ internal sealed record AlarmView(string Member, string Kind);
 
 /// <param name="Name">Empty until the member has started.</param>
 /// <param name="IsConnected">True if the member is connected to the responding member.</param>
+/// <param name="IsReporting">True if the member has sent its statistics in the last few seconds.</param>
+/// <param name="EtcdRelease">Null unless the member is a connected etcd.</param>
 /// <param name="Figures">The member's last statistics; null if its release has no console or the console is disabled.</param>
 internal sealed record MemberView(
-    string Id, string Name, IReadOnlyList<string> ClientUrls, bool IsLearner, bool IsConnected, MemberFigures? Figures);
+    string Id, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, bool IsLearner, bool IsConnected,
+    bool IsReporting, string? EtcdRelease, MemberFigures? Figures);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ConsoleSettings))]

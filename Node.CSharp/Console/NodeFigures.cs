@@ -56,6 +56,7 @@ internal sealed class NodeFigures : IAsyncDisposable
             DiskFree = use.DiskFree,
             DiskSize = use.DiskSize,
             Stall = _health.DescribeStall(),
+            DiskProblem = _health.DiskProblem,
             Lags = raft.Followers.ToDictionary(
                 follower => PeerHeaders.Hex(follower.Node), follower => raft.Commit - Math.Min(raft.Commit, follower.Match)),
             Story = _leadership.History.Events,

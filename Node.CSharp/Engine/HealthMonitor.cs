@@ -31,6 +31,9 @@ internal sealed class HealthMonitor(NodeContext node, ReplicatedStore store, Log
     /// <summary>True if this member's data is damaged and must not be served.</summary>
     public bool IsFenced => store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt);
 
+    /// <summary>Why the log cannot grow, so that this member rejects writes; null if it can.</summary>
+    public string? DiskProblem => log.Shortage?.Message;
+
     public CancellationToken Fence => _fence.Token;
 
     /// <summary>Describes a stall that makes this member unhealthy; null if there is none.</summary>

@@ -135,7 +135,7 @@ internal sealed class NodeParts : IAsyncDisposable
         if (_figures is { } figures)
         {
             builder.Services
-                .AddSingleton(new ClusterFigures(Engine.Store, Engine.Context, Engine.Leadership, Engine.Quota, figures, _peerClient, _network.ConnectedFor, Engine.Backups))
+                .AddSingleton(new ClusterFigures(Engine.Store, Engine.Context, Engine.Leadership, Engine.Health, Engine.Quota, figures, _peerClient, _network, Engine.Backups))
                 .AddSingleton(new LeaderChange(Engine.Store, Engine.Leadership, Engine.Transfer, _peerClient))
                 .AddSingleton<KeyQuestions>()
                 .AddSingleton<ConsoleHttp>();

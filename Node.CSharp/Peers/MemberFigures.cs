@@ -31,6 +31,9 @@ internal sealed record MemberFigures : IPeerDocument
     /// <summary>Describes the part of the member that makes no progress; null if there is none.</summary>
     public string? Stall { get; init; }
 
+    /// <inheritdoc cref="HealthMonitor.DiskProblem"/>
+    public string? DiskProblem { get; init; }
+
     /// <summary>On the leader, the number of entries that each member lags behind, by member id.</summary>
     public required IReadOnlyDictionary<string, ulong> Lags { get; init; }
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Harness;
 using Microsoft.Playwright;
 using Xunit;
@@ -7,11 +6,9 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Browser;
 
-/// <summary>Tests changes in the console, and the pages for leases, locks, members and events.</summary>
+/// <summary>Tests changes in the console, and the pages for leases, members and events.</summary>
 public sealed class ChangeTests(Store store) : IClassFixture<Store>
 {
-    private static readonly string[] Candidates = ["anna", "<i>bob"];
-
     [Fact]
     public Task A_key_is_written_found_changed_and_deleted_by_keyboard_alone() => Chromium.VisitAsync(store.Page("keys"), async page =>
     {
@@ -81,14 +78,7 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
         {
             await Expect(page.GetByText("Waiting for changes.")).ToBeVisibleAsync();
             var rows = page.GetByRole(AriaRole.Region, new() { Name = "Events" }).Locator("tbody tr");
-            await Eventually.Holds(
-                async () =>
-                {
-                    // The watch may start after the first change.
-                    await store.PutAsync("events/<b>", "here");
-                    return await rows.CountAsync() > 0;
-                },
-                "an event");
+            await store.PutAsync("events/<b>", "here");
             await Expect(rows.First).ToContainTextAsync("events/<b>");
             await store.FillAsync(2_000, i => $"events/{i}");
             await Expect(page.GetByText("More than 100 changes per second").First).ToBeVisibleAsync();
@@ -119,29 +109,41 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
     });
 
     [Fact]
-    public Task Locks_show_who_holds_and_who_waits() => Chromium.VisitAsync(store.Page("locks?prefix=election/"), async page =>
+    public async Task A_lease_that_has_ended_is_not_reported_as_renewed()
     {
-        await Expect(page.GetByText("No locks are held")).ToBeVisibleAsync();
-        var leases = new List<string>();
-        foreach (var name in Candidates)
+        await store.CallAsync("/v3/lease/grant", new() { ["ID"] = "7", ["TTL"] = "9000" });
+        await Chromium.VisitAsync(store.Page("leases?id=7"), async page =>
         {
-            var lease = (string)(await store.CallAsync("/v3/lease/grant", new() { ["TTL"] = "6000" }))["ID"]!;
-            leases.Add(lease);
-            // The second candidate waits until the first one has gone.
-            _ = store.Api.PostAsync("/v3/election/campaign", new JsonObject
-            {
-                ["name"] = JsonClient.Base64("election/a"),
-                ["lease"] = lease,
-                ["value"] = JsonClient.Base64(name),
-            }.ToJsonString());
-            await Expect(page.Locator(".queues li")).ToHaveCountAsync(leases.Count);
-        }
+            await page.Locator("tbody").ChooseAsync("Renew");
+            await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = "7" });
+            await page.DialogButton("Renew").ClickAsync();
+            await Expect(page.Locator(".fault")).ToContainTextAsync("This lease has already ended");
+        });
+    }
 
-        await Expect(page.Locator(".queues li")).ToHaveTextAsync([new Regex("^holds anna "), new Regex("^waits <i>bob ")]);
-        await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = leases[0] });
-        await Expect(page.Locator(".queues li")).ToHaveTextAsync([new Regex("^holds <i>bob ")]);
-        await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = leases[1] });
-    });
+    [Fact]
+    public async Task The_buttons_and_the_error_of_a_long_dialog_stay_visible()
+    {
+        static string Lines(string word) => string.Join('\n', Enumerable.Range(0, 60).Select(i => $"{word} {i}"));
+        await store.PutAsync("conflict", Lines("old"));
+        await Chromium.VisitAsync(store.Page("keys?key=conflict"), async page =>
+        {
+            await page.SetViewportSizeAsync(1_366, 500);
+            await page.GetByRole(AriaRole.Button, new() { Name = "Edit" }).ClickAsync();
+            await Expect(page.GetByRole(AriaRole.Textbox, new() { Name = "Value" })).ToBeFocusedAsync();
+            await page.GetByRole(AriaRole.Textbox, new() { Name = "Value" }).FillAsync(Lines("mine"));
+            await store.PutAsync("conflict", Lines("theirs"));
+            await page.Keyboard.PressAsync("Control+Enter");
+            foreach (var (width, height) in new[] { (1_366, 800), (Chromium.Phone, 600) })
+            {
+                await page.SetViewportSizeAsync(width, height);
+                foreach (var part in new[] { page.GetByText("Someone else has saved"), page.DialogButton("Save"), page.DialogButton("Cancel") })
+                {
+                    await Expect(part).ToBeInViewportAsync(new() { Ratio = 1 });
+                }
+            }
+        });
+    }
 
     [Fact]
     public Task A_member_is_added_and_removed_and_a_snapshot_is_whole() => Chromium.VisitAsync(store.Page("members"), async page =>

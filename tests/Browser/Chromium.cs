@@ -73,6 +73,13 @@ internal static class Chromium
         await part.GetByRole(AriaRole.Button, new() { Name = item }).ClickAsync();
     }
 
+    /// <summary>Returns the cells below a heading.</summary>
+    public static ILocator Column(this IPage page, string heading) => page.Locator($"td[data-heading='{heading}']");
+
+    /// <summary>Returns a button of the open dialog.</summary>
+    public static ILocator DialogButton(this IPage page, string name) =>
+        page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = name, Exact = true });
+
     /// <summary>Presses Tab until a button or the tree with this name has the focus.</summary>
     public static Task TabToAsync(this IPage page, string name) => Eventually.Holds(
         async () =>

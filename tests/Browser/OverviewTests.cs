@@ -36,6 +36,27 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
         await Assertions.Expect(page.Locator(".chart").First).ToContainTextAsync(new Regex("n1 [0-9.]+ *n2 [0-9.]+ *n3 [0-9.]+"));
     });
 
+    [Theory]
+    [InlineData(ColorScheme.Light)]
+    [InlineData(ColorScheme.Dark)]
+    public Task Chart_colors_stay_in_the_charts_and_do_not_resemble_health(ColorScheme scheme) => Chromium.VisitAsync(
+        cluster.Console(),
+        async page =>
+        {
+            await Assertions.Expect(page.Locator(".chart [class*=series]")).ToHaveCountAsync(18);
+            await Assertions.Expect(page.Locator("[class*=series]")).ToHaveCountAsync(18);
+            var colors = await page.Locator(".stroke").First.EvaluateAsync<int[][]>(
+                """
+                stroke => Array.from({ length: 7 }, (_, i) => {
+                  stroke.className = `series-${i}`;
+                  return getComputedStyle(stroke).backgroundColor.match(/\d+/g).map(Number);
+                })
+                """);
+            // The hues from cyan to magenta.
+            Assert.All(colors, rgb => Assert.InRange(System.Drawing.Color.FromArgb(rgb[0], rgb[1], rgb[2]).GetHue(), 185, 315));
+        },
+        scheme);
+
     /// <summary>A restarted member no longer knows that it was the leader before.</summary>
     [Fact]
     public async Task A_killed_leader_is_shown_with_its_story_which_stays_the_same_after_its_restart()
@@ -99,7 +120,7 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
             var row = page.GetByRole(AriaRole.Row, new() { NameRegex = new Regex($"^{next.Name}") });
             await row.ChooseAsync("Make leader");
             await page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Make leader" }).ClickAsync();
-            await Assertions.Expect(row.Locator(".badge")).ToHaveTextAsync("leader");
+            await Assertions.Expect(row.Locator("[data-heading=Role]")).ToHaveTextAsync("leader");
         });
     }
 
@@ -168,6 +189,7 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
                 await Assertions.Expect(page.GetByRole(AriaRole.Row)).ToHaveCountAsync(4);
                 node.Kill();
                 await Assertions.Expect(page.Locator(".silence")).ToContainTextAsync("n3 is not responding.");
+                await Assertions.Expect(page.Column("Health")).ToHaveTextAsync(["unknown", "unknown", "unknown"]);
                 await page.GetByRole(AriaRole.Link, new() { Name = "Leases" }).ClickAsync();
                 await Assertions.Expect(page.GetByText("Retrying automatically.")).ToBeVisibleAsync();
                 await node.Start().WhenReadyAsync();

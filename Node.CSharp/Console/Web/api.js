@@ -26,7 +26,7 @@ export class ApiError extends Error {
   }
 }
 
-/** The settings available before sign-in: mayWrite, hasUsers, version. */
+/** The settings available before sign-in: mayWrite, hasUsers, version, outage. */
 export const settings = {};
 
 export async function loadSettings(signal, patience) {

@@ -1,8 +1,9 @@
 // The frame around all pages: selects the page for the URL, shows the state of the cluster, and handles sign-in.
 
 import { ApiError, loadSettings, mayWrite, permissionDenied, settings, signIn, signOut, unavailable, user } from './api.js';
-import { cluster, health, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
+import { cluster, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
 import { fill, hasUnsaved, make, mayDiscard, openDialog } from './dom.js';
+import { health, outage } from './health.js';
 import { addShortcuts, showShortcuts } from './shortcuts.js';
 
 /** Each page is a module in pages/ that exports title and show(element, parameters, signal). */
@@ -105,13 +106,13 @@ function showError(error) {
 function showFrame() {
   const { view, isLive, isDead } = cluster;
   const { text, grade } = isDead ? { text: 'Not responding', grade: 'bad' }
-    : settings.hasUsers && user() === null ? { text: 'Connected', grade: 'good' }
     : !isLive || isSlow() ? { text: 'Slow to respond', grade: 'warn' }
+    : settings.hasUsers && user() === null ? outage() ?? { text: 'Not signed in', grade: '' }
     : view ? health(view) : { text: 'Connecting …', grade: '' };
   redraw(brand, [settings.name, settings.color], () => settings.name || 'Kv');
   brand.className = `cluster ${settings.color ?? ''}`;
   redraw(state, [text, grade, view && ownName(view)], () => [
-    make('i', { class: `light ${grade}` }), make('b', { title: view && ownName(view) }, view ? ownName(view) : location.host), make('span', { class: 'muted' }, text)]);
+    make('b', { title: view && ownName(view) }, view ? ownName(view) : location.host), make('i', { class: `light ${grade}` }), make('span', { class: 'muted' }, text)]);
   redraw(account, [user(), mayWrite()], () => [
     !mayWrite() && (!settings.hasUsers || user() !== null) && make('span', { class: 'badge' }, 'Read-only'),
     user() !== null && [make('span', { class: 'muted' }, user()), make('button', { onclick: leave }, 'Sign out')],
@@ -119,18 +120,19 @@ function showFrame() {
   showSilence();
 }
 
-/** Reports that the page is no longer live. Dialogs cover the rest of the page, so it appears inside an open one. */
+/** Reports an outage, or that the page is no longer live. Dialogs cover the page, so the report appears inside an open one. */
 function showSilence() {
   const { view, isLive, isDead } = cluster;
-  silence.hidden = isLive;
-  silence.classList.toggle('late', !isDead);
+  const problem = outage();
+  silence.hidden = isLive && !problem;
+  silence.classList.toggle('late', !isLive && !isDead);
   const dialog = [...document.querySelectorAll('dialog[open]')].at(-1);
-  if (!isLive && silence.parentElement !== (dialog ?? document.body)) {
+  if (!silence.hidden && silence.parentElement !== (dialog ?? document.body)) {
     dialog ? dialog.prepend(silence) : content.before(silence);
   }
 
   const others = view ? otherConsoles(view) : [];
-  redraw(silence, [isLive, isDead, others], () => isLive ? null : [
+  redraw(silence, [isLive, isDead, others, problem], () => isLive ? problem && [make('strong', null, `${problem.text}.`), ` ${problem.detail}`] : [
     make('strong', null, `${view ? ownName(view) : 'The node'} ${isDead ? 'is not responding.' : 'is slow to respond.'}`),
     ' This page is out of date until the node responds again.',
     others.length > 0 && [' Other members: ', others.map(({ name, url }) => [make('a', { href: url }, name), ' '])],
@@ -191,10 +193,17 @@ function signInForm(name, onend) {
     event.preventDefault();
     button.disabled = true;
     try {
+      fill(fault);
+      await loadSettings();
+      // Without a quorum, the request could only time out.
+      if (settings.outage === 'quorum') {
+        throw new Error('You cannot sign in until the cluster has a quorum again.');
+      }
+
       await signIn(nameField.value, password.value);
       onend();
     } catch (error) {
-      fill(fault, error.message);
+      fill(fault, error.code === unavailable ? `The password could not be checked (${error.message}). Try again, or use another member.` : error.message);
       button.disabled = false;
       password.select();
     }

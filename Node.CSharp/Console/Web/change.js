@@ -31,15 +31,15 @@ export function proposeChange(
     const form = make('form', { oninput: describeSoon, onchecked: describe, onsubmit: submit, onkeydown: press },
       fields,
       sentence,
-      warned,
-      commands,
-      fault);
+      commands);
     let isDone = false;
     /** Why the last attempt failed, until the user types something. */
     let failure = null;
     /** How long it took to describe the change, and the timer for the next time. */
     let [tookMs, waiting] = [0, null];
-    const dialog = openDialog(title, form, close => [make('button', { onclick: close, autofocus: !fields && isDangerous }, 'Cancel'), apply], signal);
+    const dialog = openDialog(title, form, close => [
+      warned, fault, make('button', { onclick: close, autofocus: !fields && isDangerous }, 'Cancel'), apply,
+    ], signal);
     dialog.classList.toggle('wide', isWide);
     apply.addEventListener('click', () => form.requestSubmit());
     dialog.addEventListener('close', () => resolve(isDone));

@@ -36,7 +36,7 @@ export class Chart {
     this.lines = lines;
     this.isBinary = isBinary;
     this.#values = make('span', { class: 'values' }, lines.filter(line => !line.dashed).map(line =>
-      make('span', null, make('i', { class: `dot series-${line.colour % 7}` }), make('span'))));
+      make('span', null, make('i', { class: `stroke series-${line.colour % 7}` }), make('span'))));
     this.#figure = make('figure', { class: 'card chart' },
       make('figcaption', null, make('b', null, title), this.#values),
       make('div', { class: 'plot', 'aria-hidden': 'true' }));

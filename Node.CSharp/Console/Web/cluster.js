@@ -21,10 +21,10 @@ export const byName = new Intl.Collator('en', { numeric: true });
 
 /**
  * view is the last known state, null before the first response. isLive is false while the page is not up to date, and isDead
- * once the node is not just slow. tookMs is the duration of the last response. Pages with charts set since() to the second
- * after which they need the statistics.
+ * once the node is not just slow. isCurrent is true if the last request returned the view. tookMs is the duration of the last
+ * response. Pages with charts set since() to the second after which they need the statistics.
  */
-export const cluster = { view: null, isLive: true, isDead: false, tookMs: 0, since: () => noRows };
+export const cluster = { view: null, isLive: true, isDead: false, isCurrent: false, tookMs: 0, since: () => noRows };
 
 /** Ends the current pause. */
 let wake = () => {};
@@ -62,16 +62,17 @@ export async function readCluster() {
     if (settings.hasUsers === false || user() !== null) {
       const view = await get(`console/api/cluster?since=${cluster.since()}`, undefined, patienceMs);
       view.members.sort((one, other) => byName.compare(one.name, other.name));
-      cluster.view = view;
+      [cluster.view, cluster.isCurrent, settings.outage] = [view, true, view.outage];
     } else {
       // Without a user, only the settings are available.
+      cluster.isCurrent = false;
       await loadSettings(undefined, patienceMs);
     }
 
     [cluster.isLive, cluster.isDead, cluster.tookMs] = [true, false, performance.now() - started];
   } catch (error) {
     cluster.isDead = error instanceof ApiError && error.code === unavailable;
-    [cluster.isLive, cluster.tookMs] = [!cluster.isDead, 0];
+    [cluster.isLive, cluster.isCurrent, cluster.tookMs] = [!cluster.isDead, false, 0];
   } finally {
     clearTimeout(late);
   }
@@ -91,16 +92,4 @@ export function otherConsoles({ members, self }) {
     .map(({ id, name, clientUrls }) => ({ id, name, url: clientUrls.find(url => url.startsWith('http')) }))
     .filter(({ id, url }) => id !== self && url)
     .map(({ name, url }) => ({ name, url: `${url}/console/${location.hash}` }));
-}
-
-/** Summarizes the state: { text, grade }, where the grade is good, warn or bad. */
-export function health(view) {
-  const count = view.members.length;
-  const healthy = view.members.filter(member => member.isConnected && !member.figures?.stall).length;
-  const kinds = view.alarms.map(alarm => alarm.kind);
-  return !view.leader ? { text: 'No leader', grade: 'bad' }
-    : kinds.includes('NOSPACE') ? { text: 'Out of space: writes are rejected', grade: 'bad' }
-    : kinds.includes('CORRUPT') ? { text: 'The data of a member is corrupt', grade: 'bad' }
-    : healthy < count ? { text: `${healthy} of ${count} members are healthy`, grade: 'warn' }
-    : { text: count === 1 ? 'The member is healthy' : `All ${count} members are healthy`, grade: 'good' };
 }

@@ -49,6 +49,31 @@ export function tableRow(headings, cells, attributes) {
   return make('tr', attributes, cells.map((cell, at) => make('td', { 'data-heading': headings[at] }, make('div', null, cell))));
 }
 
+/**
+ * Updates a table to the rows [{ id, cells }]. Cells with the same markup stay in place with their event listeners, so that
+ * the focus, selected text and open menus survive.
+ */
+export function updateTable(element, rows) {
+  const headings = [...element.querySelectorAll('th')].map(heading => heading.dataset.heading);
+  const body = element.querySelector('tbody');
+  const ids = new Set(rows.map(({ id }) => id));
+  const old = new Map([...body.rows].map(row => [row.key, row]));
+  old.forEach((row, id) => ids.has(id) || row.remove());
+  rows.forEach(({ id, cells }, at) => {
+    const row = old.get(id) ?? Object.assign(tableRow(headings, headings.map(() => null)), { key: id });
+    [...row.cells].forEach((cell, column) => {
+      const content = make('div', null, cells[column]);
+      if (cell.key !== content.innerHTML) {
+        cell.key = content.innerHTML;
+        fill(cell, content);
+      }
+    });
+    if (body.rows[at] !== row) {
+      body.insertBefore(row, body.rows[at] ?? null);
+    }
+  });
+}
+
 /** Creates the empty state of a page or table: a sentence and, if possible, what to do. */
 export function emptyState(text, ...actions) {
   return make('div', { class: 'empty' }, make('p', null, text), make('div', { class: 'choices' }, actions));
@@ -67,7 +92,7 @@ export function notify(text, isError = false) {
 
 /**
  * Opens a modal dialog: openDialog('Delete a key', content, close => [button, …]). Escape or the signal also close it.
- * If the user has typed something, closing needs a confirmation, unless dialog.close() is called.
+ * Only the content scrolls. If the user has typed something, closing needs a confirmation, unless dialog.close() is called.
  */
 export function openDialog(title, content, buttons, signal) {
   const dialog = make('dialog', {
@@ -88,9 +113,14 @@ export function openDialog(title, content, buttons, signal) {
   });
   const close = () => mayDiscard(dialog) && dialog.close();
   signal?.addEventListener('abort', () => dialog.close(), { once: true });
-  dialog.append(make('h2', null, title), ...flat([content]), make('div', { class: 'buttons' }, buttons(close)));
+  dialog.append(make('h2', null, title), make('div', { class: 'content' }, content), make('div', { class: 'buttons' }, buttons(close)));
   document.body.append(dialog);
   dialog.showModal();
+  // If the content scrolls, browsers focus it instead of its first field.
+  if (document.activeElement.matches('.content')) {
+    dialog.querySelector('input, textarea, select')?.focus();
+  }
+
   const field = document.activeElement;
   if (field.matches('input:not([type])')) {
     // Browsers put the cursor before the text.

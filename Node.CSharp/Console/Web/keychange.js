@@ -65,6 +65,8 @@ export async function editKey(key, row, signal, prefix = '') {
         }
 
         replaced = await readKey(target(), 0);
+        // By the next frame, the dialog shows the new differences.
+        requestAnimationFrame(() => changes.scrollIntoView({ block: 'nearest' }));
         throw new Error(replaced
           ? `Someone else has saved revision ${replaced.modRevision} of this key. Nothing was overwritten, and your text is kept. `
             + 'Compare both under “Changes”. Saving again replaces their value.'

@@ -1,7 +1,10 @@
 // Determines the user's permissions, so that pages only offer permitted changes. The node still checks every request.
 
-import { call, settings, user } from './api.js';
+import { call, settings, unavailable, user } from './api.js';
 import { after, interval } from './bytes.js';
+import { rest } from './live.js';
+
+const retryMs = 2_000;
 
 /**
  * Returns { isRoot, mayChange(start, end), changesAny, readable(prefix) }: whether the user may manage the cluster, change all
@@ -16,6 +19,21 @@ export async function loadRights(signal) {
   const { roles = [] } = await call('/v3/auth/user/get', { name: user() }, signal);
   const granted = roles.includes('root') ? [] : await Promise.all(roles.map(role => call('/v3/auth/role/get', { role }, signal)));
   return rightsOf(roles.includes('root'), granted.flatMap(({ perm = [] }) => perm));
+}
+
+/** Like loadRights(), but outlasts an outage: reading permissions needs a quorum. Throws when the signal fires. */
+export async function waitForRights(signal) {
+  while (true) {
+    try {
+      return await loadRights(signal);
+    } catch (error) {
+      if (error.code !== unavailable) {
+        throw error;
+      }
+
+      await rest(retryMs, signal);
+    }
+  }
 }
 
 function rightsOf(isRoot, permissions) {

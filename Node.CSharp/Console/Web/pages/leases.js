@@ -100,7 +100,13 @@ export async function show(element, parameters, signal) {
     return proposeChange('Renew a lease', {
       what: () => `This resets the lease ${hex(id)} to its full time to live, once.`,
       lines: () => ({ kvctl: kvctl(`lease keep-alive --once ${hex(id)}`), powershell: `Update-KvLease 0x${hex(id)}` }),
-      act: () => call('/v3/lease/keepalive', { ID: id }),
+      async act() {
+        // This is a stream, so a failure can also have the HTTP status 200.
+        const { result, error } = await call('/v3/lease/keepalive', { ID: id });
+        if (!(Number(result?.TTL) > 0)) {
+          throw new Error(error?.message ?? 'This lease has already ended, so it cannot be renewed.');
+        }
+      },
       done: 'Lease renewed.',
       button: 'Renew',
     }, signal);

@@ -3,60 +3,59 @@
 import { call, stream } from '../api.js';
 import { fromText, toArray } from '../bytes.js';
 import { proposeChange } from '../change.js';
-import { byName, cluster } from '../cluster.js';
-import { hex, kvctl, powershellText, shellWord } from '../commands.js';
-import { copyButton, fill, make, menu, notify, showBytes, table } from '../dom.js';
-import { loadRights } from '../rights.js';
+import { cluster, readCluster } from '../cluster.js';
+import { kvctl, powershellText, shellWord } from '../commands.js';
+import { copyButton, fill, make, menu, notify, setText, showBytes, table, updateTable } from '../dom.js';
+import { statusCells, statusHeadings } from '../health.js';
+import { changeMember, previewRemoval } from '../quorum.js';
+import { waitForRights } from '../rights.js';
 import { save } from '../value.js';
 
 export const title = 'Members';
 
 export async function show(element, parameters, signal) {
-  const { isRoot } = await loadRights(signal);
-  let drawn = '';
-  await read();
-  let known = keyOf(cluster.view);
-  addEventListener('cluster', () => {
-    if (cluster.isLive && keyOf(cluster.view) !== known) {
-      known = keyOf(cluster.view);
-      read().catch(error => signal.aborted || notify(error.message, true));
-    }
-  }, { signal });
+  let isRoot = false;
+  const said = make('span', { class: 'muted' });
+  const head = make('div', { class: 'head' }, said);
+  const list = table('Members', ['Member', ...statusHeadings, 'URLs', 'Actions'], []);
+  const act = change => change.then(isDone => isDone && readCluster()).catch(error => signal.aborted || notify(error.message, true));
+  fill(element, head, list);
+  addEventListener('cluster', draw, { signal });
+  draw();
+  ({ isRoot } = await waitForRights(signal));
+  if (isRoot) {
+    head.append(
+      make('button', { onclick: () => act(download()) }, 'Download a snapshot'),
+      menu('More', [['Compact the history …', () => act(compact())]]),
+      make('button', { class: 'primary', onclick: () => act(add()) }, 'Add a member'));
+  }
 
-  async function read() {
-    const [{ members }, status] = await Promise.all([
-      call('/v3/cluster/member/list', {}, signal), call('/v3/maintenance/status', {}, signal),
-    ]);
-    // Do not replace the buttons while the user may be about to click one.
-    const key = JSON.stringify([members, status.leader]);
-    if (key === drawn) {
+  await readCluster();
+
+  function draw() {
+    const { view } = cluster;
+    if (view === null) {
       return;
     }
 
-    drawn = key;
-    members.sort((one, other) => byName.compare(one.name, other.name));
-    const leader = members.find(({ ID }) => ID === status.leader);
-    const act = change => change.then(isDone => isDone && read()).catch(error => signal.aborted || notify(error.message, true));
-    fill(element,
-      make('div', { class: 'head' },
-        make('span', { class: 'muted' }, members.length === 1 ? '1 member' : `${members.length} members`),
-        isRoot && [
-          make('button', { onclick: () => act(download()) }, 'Download a snapshot'),
-          menu('More', [['Compact the history …', () => act(compact())]]),
-          make('button', { class: 'primary', onclick: () => act(add()) }, 'Add a member'),
-        ]),
-      table('Members', ['Name', 'ID', 'Role', 'Peer URLs', 'Client URLs', ...isRoot ? ['Actions'] : []], members.map((member, at) => [
-        [make('i', { class: `dot series-${at % 7}` }), member.name ? member.name : make('span', { class: 'muted' }, 'not started yet')],
-        [make('span', { class: 'mono' }, hex(member.ID)), ' ', copyButton(`Copy the member ID ${hex(member.ID)}`, () => hex(member.ID))],
-        make('span', { class: member === leader ? 'badge leader' : 'badge' }, member === leader ? 'leader' : member.isLearner ? 'learner' : 'follower'),
-        (member.peerURLs ?? []).join(', '),
-        (member.clientURLs ?? []).join(', '),
-        ...isRoot ? [menu(`Change ${member.name || hex(member.ID)}`, [
+    setText(said, view.members.length === 1 ? '1 member' : `${view.members.length} members`);
+    updateTable(list, view.members.map(member => ({
+      id: member.id,
+      cells: [
+        [
+          member.name, member.id === view.self && make('span', { class: 'muted' }, ' (this member)'),
+          make('div', { class: 'muted' }, make('span', { class: 'mono' }, member.id), ' ', copyButton(`Copy the member ID ${member.id}`, () => member.id)),
+        ],
+        ...statusCells(view, member),
+        [['peer', member.peerUrls], ['client', member.clientUrls]].map(([kind, urls]) =>
+          urls.map(url => make('div', null, url, make('span', { class: 'muted' }, ` (${kind})`)))),
+        isRoot && menu(`Change ${member.name || member.id}`, [
           member.isLearner && ['Promote …', () => act(promote(member))],
-          !member.isLearner && member !== leader && ['Make leader …', () => act(lead(member, leader))],
+          !member.isLearner && member.isConnected && member.id !== view.leader && ['Make leader …', () => act(lead(member))],
           ['Remove …', () => act(remove(member))],
-        ])] : [],
-      ])));
+        ]),
+      ],
+    })));
   }
 
   function add() {
@@ -78,43 +77,45 @@ export async function show(element, parameters, signal) {
         kvctl: kvctl(`member add NAME --peer-urls=${shellWord(fromText(address()))}${isVoter.checked ? '' : ' --learner'}`),
         powershell: `Add-KvMember ${powershellText(fromText(address()))}${isVoter.checked ? '' : ' -Learner'}`,
       }),
-      act: () => call('/v3/cluster/member/add', { peerURLs: [url.value], isLearner: !isVoter.checked }),
+      act: () => changeMember('add', { peerURLs: [url.value], isLearner: !isVoter.checked }),
       done: 'Member added. Start it with --initial-cluster-state existing.',
       button: 'Add',
     }, signal);
   }
 
-  function promote({ ID: id, name }) {
+  function promote({ id, name }) {
     return proposeChange('Promote a member', {
-      what: () => `This makes ${name || hex(id)} a voting member. The cluster rejects this while the member is far behind.`,
-      // Use decimal IDs for PowerShell, which treats large hexadecimal numbers as negative.
-      lines: () => ({ kvctl: kvctl(`member promote ${hex(id)}`), powershell: `Set-KvMember -Id ${BigInt(id)} -Promote` }),
-      act: () => call('/v3/cluster/member/promote', { ID: id }),
+      what: () => `This makes ${name || id} a voting member. The cluster rejects this while the member is far behind.`,
+      lines: () => ({ kvctl: kvctl(`member promote ${id}`), powershell: `Set-KvMember -Id ${decimal(id)} -Promote` }),
+      act: () => changeMember('promote', { ID: decimal(id) }),
       done: 'Member promoted. It now votes.',
       button: 'Promote',
     }, signal);
   }
 
-  function remove({ ID: id, name }) {
+  function remove(member) {
+    const { id, name } = member;
     return proposeChange('Remove a member', {
-      what: () => `This permanently removes ${name || hex(id)}. It shuts down, and its data directory cannot rejoin.`,
-      lines: () => ({ kvctl: kvctl(`member remove ${hex(id)}`), powershell: `Remove-KvMember -Id ${BigInt(id)}` }),
-      act: () => call('/v3/cluster/member/remove', { ID: id }),
+      what: () => `This permanently removes ${name || id}. It shuts down, and its data directory cannot rejoin. ${previewRemoval(member).effect}`,
+      warning: () => previewRemoval(member).warning,
+      lines: () => ({ kvctl: kvctl(`member remove ${id}`), powershell: `Remove-KvMember -Id ${decimal(id)}` }),
+      act: () => changeMember('remove', { ID: decimal(id) }, id),
       done: 'Member removed.',
       button: 'Remove',
       isDangerous: true,
     }, signal);
   }
 
-  function lead({ ID: id, name }, leader) {
+  function lead({ id, name }) {
+    const leader = cluster.view.members.find(member => member.id === cluster.view.leader);
     return proposeChange('Make a member the leader', {
       what: () => `This makes ${name} the leader${leader ? ` instead of ${leader.name}` : ''}. Writes pause briefly.`,
       lines: () => ({
-        kvctl: kvctl(`move-leader ${hex(id)}`, leader?.clientURLs?.[0]),
-        powershell: `Move-KvLeader -Id ${BigInt(id)}`,
+        kvctl: kvctl(`move-leader ${id}`, leader?.clientUrls[0]),
+        powershell: `Move-KvLeader -Id ${decimal(id)}`,
       }),
       // The API accepts this only on the leader.
-      act: () => call(`/console/api/leader?member=${hex(id)}`),
+      act: () => call(`/console/api/leader?member=${id}`),
       done: `${name} is now the leader.`,
       button: 'Make leader',
     }, signal);
@@ -160,6 +161,8 @@ export async function show(element, parameters, signal) {
           // The checksum follows in a message of its own, and does not count as remaining.
           isChecksumNext = left === '0';
         }, AbortSignal.any([signal, done.signal]));
+        // Leaving the page also ends the stream, and the snapshot is then incomplete.
+        signal.throwIfAborted();
         save(new Blob(parts), 'snapshot.db');
         return length;
       },
@@ -169,7 +172,7 @@ export async function show(element, parameters, signal) {
   }
 }
 
-/** What the page shows of the cluster's state. */
-function keyOf(view) {
-  return view && JSON.stringify([view.leader, view.members.map(({ id, name, isLearner, clientUrls }) => [id, name, isLearner, clientUrls])]);
+/** Converts a member ID for the API, and for PowerShell, which treats large hexadecimal numbers as negative. */
+function decimal(id) {
+  return BigInt(`0x${id}`).toString();
 }

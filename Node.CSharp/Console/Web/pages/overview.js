@@ -1,9 +1,10 @@
 // The status of the cluster: its members, the leader, problems that need attention, and charts of the last 15 minutes.
 
-import { cluster, health, ownName, readCluster } from '../cluster.js';
+import { cluster, ownName, readCluster } from '../cluster.js';
 import { Chart } from '../chart.js';
 import { kvctl } from '../commands.js';
-import { copyButton, fill, make, setText, showBytes, showSeconds, table } from '../dom.js';
+import { copyButton, fill, make, setText, showBytes, showSeconds, table, updateTable } from '../dom.js';
+import { currentFigures, health, isResponsive, statusCells, statusHeadings } from '../health.js';
 
 export const title = 'Overview';
 
@@ -35,7 +36,7 @@ export async function show(element, parameters, signal) {
     state: make('div', { role: 'status' }),
     attention: make('div', { class: 'stack' }),
     tiles: make('div', { class: 'tiles' }),
-    members: make('div'),
+    members: table('Members', ['Member', ...statusHeadings, 'Memory', 'Free on disk', 'Uptime'], []),
     charts: make('div', { class: 'charts' }),
   };
   /** The rows by member, each a map by second. */
@@ -57,6 +58,7 @@ export async function show(element, parameters, signal) {
       return;
     }
 
+    drawMembers(parts.members, view);
     if (isDead) {
       redraw(parts.state, 'silence', () => make('div', { class: 'headline card bad' }, make('strong', null, `${ownName(view)} is not responding`)));
       return;
@@ -97,21 +99,20 @@ function keep(view, history) {
 function draw(parts, view) {
   const names = new Map(view.members.map(member => [member.id, member.name || member.id]));
   const voters = view.members.filter(member => !member.isLearner);
-  const spare = voters.filter(member => member.isConnected).length - Math.floor(voters.length / 2) - 1;
-  const leader = view.leader && names.get(view.leader);
+  const spare = voters.filter(isResponsive).length - Math.floor(voters.length / 2) - 1;
+  const leader = view.outage !== 'quorum' && view.leader && names.get(view.leader);
   const { text: headline, grade } = health(view);
   const story = readStory(view, names);
-  const summary = leader ? `${leader} has been the leader since ${clock.format(view.leaderSince)}.` : 'Writes wait until a majority of the members elects one.';
+  const summary = leader ? `${leader} has been the leader since ${clock.format(view.leaderSince)}.` : 'Writes wait until a majority of the members elects a leader.';
   redraw(parts.state, [headline, grade, summary, story.line, spare], () => make('div', { class: `headline card ${grade}` },
     make('strong', null, headline),
     make('span', null, summary, ' ', voters.length === 1 || !leader ? '' : spare > 0 ? `The cluster can tolerate ${spare} more ${spare > 1 ? 'failures' : 'failure'}.` : 'The cluster cannot tolerate another failure.'),
-    story.line && make('details', null, make('summary', null, story.line), make('ol', { class: 'story' },
+    story.line && make('details', null, make('summary', null, leader ? story.line : 'Earlier elections'), make('ol', { class: 'story' },
       story.lines.map(line => make('li', null, make('time', null, clock.format(line.time)), ` ${line.text}`))))));
   const attention = findAttention(view, names);
   redraw(parts.attention, attention, () => attention.map(({ text, todo, commands }) => make('div', { class: 'notice warn' },
     make('div', null, make('strong', null, text), ' ', todo, commands && make('pre', null, commands.join('\n'))))));
   drawTiles(parts.tiles, view);
-  drawMembers(parts.members, view, names);
 }
 
 function drawTiles(place, view) {
@@ -129,37 +130,22 @@ function drawTiles(place, view) {
   tiles.forEach(([, value], i) => setText(place.children[i].lastChild, value));
 }
 
-function drawMembers(place, view, names) {
-  const lags = view.members.find(member => member.id === view.leader)?.figures?.lags ?? {};
-  const headings = ['Member', 'Role', 'Health', 'Version', 'Entries behind', 'Memory', 'Free on disk', 'Uptime'];
-  const rows = view.members.map(({ id, name, isLearner, isConnected, clientUrls, figures }) => {
-    const isLeader = id === view.leader;
-    const known = isConnected ? figures : null;
+function drawMembers(place, view) {
+  updateTable(place, view.members.map(member => {
+    const { id, name, clientUrls } = member;
+    const url = id !== view.self && clientUrls.find(url => url.startsWith('http'));
+    const known = currentFigures(member);
     return {
       id,
-      url: id === view.self ? null : clientUrls.find(url => url.startsWith('http')),
       cells: [
-        names.get(id),
-        !isConnected ? '–' : isLeader ? 'leader' : isLearner ? 'learner' : known?.role === 'candidate' ? 'candidate' : 'follower',
-        name === '' ? 'not started yet' : known?.stall ? 'stalled' : isConnected ? 'healthy' : 'not responding',
-        figures?.version ?? 'unknown',
-        isLeader ? '0' : isConnected && id in lags ? count.format(lags[id]) : '–',
+        [url ? make('a', { href: `${url}/console/` }, name || id) : name || id, id === view.self && make('span', { class: 'muted' }, ' (this member)')],
+        ...statusCells(view, member),
         known ? showBytes(known.memory) : '–',
         known?.diskSize > 0 ? `${showBytes(known.diskFree)} of ${showBytes(known.diskSize)}` : '–',
         known ? showSeconds(Math.max(0, view.time - known.startedAt) / 1000) : '–',
       ],
     };
-  });
-  // Usually only texts change, so update them in place. This does not disturb screen readers or selected text.
-  redraw(place, rows.map(({ id, url, cells }) => [id, url, ...cells.slice(0, 3)]), () => table('Members', headings, rows.map(({ id, url, cells }, n) => [
-    [make('i', { class: `dot series-${n % 7}` }), url ? make('a', { href: `${url}/console/` }, cells[0]) : cells[0],
-      id === view.self && make('span', { class: 'muted' }, ' (this member)')],
-    make('span', { class: `badge ${cells[1] === 'leader' ? 'leader' : ''}` }, cells[1]),
-    make('span', { class: `badge ${cells[2] === 'healthy' ? 'good' : 'bad'}` }, cells[2]),
-    ...cells.slice(3),
-  ])));
-  const body = place.querySelector('tbody');
-  rows.forEach(({ cells }, row) => cells.forEach((text, i) => i > 2 && setText(body.rows[row].cells[i].firstChild, text)));
+  }));
 }
 
 /** Finds problems that need attention, and suggests solutions. */
@@ -189,7 +175,7 @@ function findAttention(view, names) {
     } else if (figures?.diskSize > 0 && figures.diskFree < figures.diskSize / 20) {
       found.push({ text: `The disk of ${names.get(id)} is nearly full.`, todo: 'Free some disk space: a member that cannot write its log gives up leadership and rejects writes.' });
     } else if (figures === null && id !== view.self && performance.now() > firstFiguresMs) {
-      found.push({ text: `${names.get(id)} reports no metrics.`, todo: 'It runs an older release, or its console is disabled.' });
+      found.push({ text: `${names.get(id)} reports no metrics.`, todo: 'It may be overloaded, run etcd or an older release, or have its console disabled.' });
     }
   }
 

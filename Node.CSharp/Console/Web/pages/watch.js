@@ -3,7 +3,7 @@
 import { ApiError, permissionDenied, stream, unavailable } from '../api.js';
 import { fromParameter, fromText, labelled, toParameter, utf8 } from '../bytes.js';
 import { explain } from '../change.js';
-import { fill, make, showBytes, table, tableRow } from '../dom.js';
+import { fill, make, setText, showBytes, table, tableRow } from '../dom.js';
 import { rowOf } from '../keychange.js';
 import { rest } from '../live.js';
 import { loadRights } from '../rights.js';
@@ -55,7 +55,7 @@ export async function show(element, parameters, signal) {
     watching = new AbortController();
     const ended = AbortSignal.any([signal, watching.signal]);
     fill(stop, 'Stop');
-    fill(said, 'Waiting for changes. The newest appear first.');
+    fill(said, 'Connecting …');
     while (!ended.aborted) {
       try {
         await watchForAWhile(ended);
@@ -80,11 +80,13 @@ export async function show(element, parameters, signal) {
   async function watchForAWhile(ended) {
     const enough = new AbortController();
     let [second, count, last] = [0, 0, 0];
-    await stream('/v3/watch', rights.readable(prefix).map(interval => ({ create_request: interval })), ({ events = [], canceled, cancel_reason: reason }) => {
+    await stream('/v3/watch', rights.readable(prefix).map(interval => ({ create_request: interval })), ({ events = [], created, canceled, cancel_reason: reason }) => {
       if (canceled) {
         watching.abort();
         fill(stop, 'Resume');
         fill(said, explain(new ApiError(/permission denied/.test(reason) ? permissionDenied : unavailable, reason)));
+      } else if (created) {
+        setText(said, 'Waiting for changes. The newest appear first.');
       }
 
       const now = Math.floor(performance.now() / 1_000);

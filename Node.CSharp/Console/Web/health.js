@@ -1,0 +1,84 @@
+// Judges the health of the cluster and its members. A grade is good, warn or bad, or empty if the health was not checked.
+
+import { settings } from './api.js';
+import { cluster } from './cluster.js';
+import { make } from './dom.js';
+
+const outages = {
+  quorum: {
+    text: 'No quorum',
+    detail: 'This node cannot reach a majority of the voting members, so sign-ins, changes and most reads fail. '
+      + 'Start the stopped members, or repair the network between them.',
+  },
+  leader: { text: 'No leader', detail: 'Sign-ins, changes and most reads fail until the members elect one. If this lasts, check their logs.' },
+  stall: { text: 'This node is stalled', detail: 'Its disk may be hanging. Check its log, and use another member.' },
+};
+
+/** Returns why the node cannot serve most requests, which is also known before sign-in: { text, detail, grade }, or null. */
+export function outage() {
+  return settings.outage && !cluster.isDead ? { ...outages[settings.outage], grade: 'bad' } : null;
+}
+
+/** Summarizes the cluster: { text, grade }. */
+export function health(view) {
+  if (!cluster.isCurrent) {
+    return { text: 'Status unknown', grade: '' };
+  }
+
+  const grades = view.members.map(member => memberHealth(view, member).grade);
+  const count = grades.length;
+  const [healthy, unchecked] = ['good', ''].map(wanted => grades.filter(grade => grade === wanted).length);
+  const kinds = view.alarms.map(alarm => alarm.kind);
+  return outage() ?? (!view.leader ? { text: 'No leader', grade: 'bad' }
+    : kinds.includes('NOSPACE') ? { text: 'Out of space: writes are rejected', grade: 'bad' }
+    : kinds.includes('CORRUPT') ? { text: 'The data of a member is corrupt', grade: 'bad' }
+    : healthy + unchecked < count ? { text: `${healthy} of ${count} members are healthy${unchecked > 0 ? `, ${unchecked} unknown` : ''}`, grade: 'warn' }
+    : unchecked > 0 ? { text: `All ${count} members are connected`, grade: '' }
+    : { text: count === 1 ? 'The member is healthy' : `All ${count} members are healthy`, grade: 'good' });
+}
+
+/** Returns the statistics of a member; null if they are missing or out of date. */
+export function currentFigures({ isConnected, isReporting, figures }) {
+  return cluster.isCurrent && isConnected && isReporting ? figures : null;
+}
+
+/** Whether a member can help to form a quorum. */
+export function isResponsive(member) {
+  return member.isConnected && !currentFigures(member)?.stall;
+}
+
+/** Returns { text, grade, detail }. */
+function memberHealth(view, member) {
+  const figures = currentFigures(member);
+  const hasAlarm = kind => view.alarms.some(alarm => alarm.member === member.id && alarm.kind === kind);
+  return !cluster.isCurrent ? { text: 'unknown', grade: '' }
+    : member.name === '' ? { text: 'not started yet', grade: 'warn' }
+    : !member.isConnected ? { text: 'not responding', grade: 'bad' }
+    : hasAlarm('CORRUPT') ? { text: 'corrupt', grade: 'bad' }
+    : hasAlarm('NOSPACE') ? { text: 'out of space', grade: 'bad' }
+    : !figures ? { text: 'connected', grade: '', detail: 'It has not reported its health.' }
+    : figures.stall ? { text: 'stalled', grade: 'bad', detail: figures.stall }
+    : figures.diskProblem ? { text: 'cannot write', grade: 'bad', detail: figures.diskProblem }
+    : view.outage === 'quorum' ? { text: 'no quorum', grade: 'warn' }
+    : !view.leader || figures.role === 'candidate' ? { text: 'no leader', grade: 'warn' }
+    : { text: 'healthy', grade: 'good' };
+}
+
+export const statusHeadings = ['Role', 'Health', 'Version', 'Entries behind'];
+
+/** Creates a member's table cells for statusHeadings. */
+export function statusCells(view, member) {
+  const { text, grade, detail } = memberHealth(view, member);
+  const leader = view.outage === 'quorum' ? null : view.members.find(({ id }) => id === view.leader);
+  const role = member.isLearner ? 'learner'
+    : !cluster.isCurrent || !member.isConnected || !leader ? 'voter'
+    : member === leader ? 'leader'
+    : currentFigures(member)?.role === 'candidate' ? 'candidate' : 'follower';
+  const lag = role === 'leader' ? 0 : leader && member.isConnected ? currentFigures(leader)?.lags[member.id] : null;
+  return [
+    make('span', { class: role === 'leader' ? 'badge leader' : 'badge' }, role),
+    make('span', { class: `badge ${grade}`, title: detail }, text),
+    member.etcdRelease ? `etcd ${member.etcdRelease}` : member.figures?.version ?? 'unknown',
+    lag?.toLocaleString('en') ?? '–',
+  ];
+}
