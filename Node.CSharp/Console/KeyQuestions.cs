@@ -213,6 +213,8 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     {
         var state = store.State;
         List<Contender> contenders = [];
+        Dictionary<ByteString, long> oldest = [];
+        var now = node.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var lease in state.Leases.Take(LeasesMax))
         {
             var end = new QueueKeys(ByteString.Empty).KeyOf(lease.Id).Span;
@@ -220,13 +222,30 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
             {
                 if (key.Span.EndsWith(end) && IsWithin(key.Span, question.Key, question.RangeEnd) && MayRead(state, caller, key) && state.Get(key, 0) is { } row)
                 {
+                    var name = ByteString.CopyFrom(key.Span[..^end.Length]);
+                    if (!oldest.TryGetValue(name, out var first))
+                    {
+                        oldest[name] = first = OldestIn(state, new QueueKeys(name));
+                    }
+
+                    var (age, isExact) = revisions.AgeOf(row.CreateRevision, now);
                     contenders.Add(new Contender(
-                        key.ToArray(), RowFacts.Of(row)!, row.CreateRevision, row.Value[..Math.Min(row.Value.Length, ValueMax)].ToArray()));
+                        key.ToArray(), RowFacts.Of(row)!, row.CreateRevision, row.Value[..Math.Min(row.Value.Length, ValueMax)].ToArray(),
+                        IsHolder: row.CreateRevision == first, age / 1_000, isExact));
                 }
             }
         }
 
         return new QueuesAnswer(contenders, IsWhole: state.LeaseCount <= LeasesMax);
+    }
+
+    /// <summary>Returns the revision that created the first key of a queue. Clients wait for any older key below the name, even
+    /// one that does not belong to the lock.</summary>
+    private static long OldestIn(StoreState state, QueueKeys queue)
+    {
+        var (error, reply) = state.Range(queue.First);
+        StoreErrors.ThrowIfAny(error);
+        return reply.Rows[0].CreateRevision;
     }
 
     private static bool MayRead(StoreState state, Caller caller, ReadOnlyMemory<byte> key)

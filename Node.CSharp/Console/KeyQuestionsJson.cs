@@ -96,8 +96,10 @@ internal sealed record QueuesQuestion : KeyQuestion;
 /// <param name="IsWhole">False if there were too many leases to search.</param>
 internal sealed record QueuesAnswer(IReadOnlyList<Contender> Contenders, bool IsWhole);
 
-/// <summary>A client that holds or waits for a lock or election. Of those with the same name, the oldest is the holder.</summary>
-internal sealed record Contender(byte[] Key, RowFacts Row, long CreateRevision, byte[] Value);
+/// <summary>A client that holds or waits for a lock or election.</summary>
+/// <param name="Age">Seconds since the client joined the queue.</param>
+/// <param name="IsAgeExact">False if the age is only a minimum.</param>
+internal sealed record Contender(byte[] Key, RowFacts Row, long CreateRevision, byte[] Value, bool IsHolder, long Age, bool IsAgeExact);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -72,6 +72,15 @@ export function putLines(key, value, lease, modRevision) {
   };
 }
 
+/** Deletes the key of a lock, unless it has been created again. */
+export function releaseLines(key, createRevision) {
+  return {
+    kvctl: transaction([`create(${goText(key)}) = "${createRevision}"`], [`del -- ${goText(key)}`]),
+    powershell: `Invoke-KvTransaction -If (New-KvCompare ${powershellText(key)} -CreateRevision ${createRevision})`
+      + ` -Then (New-KvOperation Remove ${powershellText(key)})`,
+  };
+}
+
 /** Deletes a key only if it has not changed. */
 export function deleteLines(key, modRevision) {
   return {

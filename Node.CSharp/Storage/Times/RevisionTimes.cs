@@ -146,6 +146,18 @@ internal sealed class RevisionTimes
         }
     }
 
+    /// <summary>Returns the milliseconds for which a revision is known to have existed. If the record has a gap there, the
+    /// result is not exact, and the revision may be much older.</summary>
+    public (long Age, bool IsExact) AgeOf(long revision, long now)
+    {
+        lock (_lock)
+        {
+            var first = First(point => point.Revision >= revision);
+            var seen = first < _points.Count ? _points[first].Time : now;
+            return (Math.Max(0, now - seen), first > 0 && seen - _points[first - 1].Time <= GapMax);
+        }
+    }
+
     private int FirstAfter(long time) => First(point => point.Time > time);
 
     /// <summary>Binary search for the first point that satisfies a condition. The condition must also hold for all

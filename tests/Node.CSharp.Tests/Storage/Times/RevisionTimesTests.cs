@@ -52,6 +52,9 @@ public sealed class RevisionTimesTests : IDisposable
         var times = new RevisionTimes([]);
         Add(times, (1_000, 5), (2_000, 5), (3_000, 7), (60_000, 7), (61_000, 8), (100_000, 9));
         Assert.Equal([null, 3_000, 3_000, 61_000, null, null], new long[] { 5, 6, 7, 8, 9, 10 }.Select(times.TimeOf));
+        Assert.Equal(
+            [(100_000, false), (98_000, true), (1_000, false), (0, true)],
+            new long[] { 5, 7, 9, 10 }.Select(revision => times.AgeOf(revision, now: 101_000)));
     }
 
     [Fact]
