@@ -49,6 +49,19 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public async Task Formulas_are_exported_unchanged_as_JSON_strings_and_not_as_a_spreadsheet()
+    {
+        await store.PutAsync("=1+1.csv/@a", "=2+2\n-3+3\t+4");
+        await Chromium.VisitAsync(store.Page($"keys?folder={Uri.EscapeDataString("=1+1.csv/")}"), async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            var download = await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
+            Assert.Equal("1-1.csv.jsonl", download.SuggestedFilename);
+            Assert.Equal("""{"key":"=1+1.csv/@a","value":"=2+2\n-3+3\t+4"}""", (await File.ReadAllLinesAsync(await download.PathAsync()))[1]);
+        });
+    }
+
+    [Fact]
     public async Task An_exported_folder_is_imported_byte_for_byte_even_after_an_editor_has_saved_the_file()
     {
         await store.PutAsync("export/text", "Größe\r\n\u0000\"");
