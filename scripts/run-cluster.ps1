@@ -8,7 +8,9 @@ $name = if ($env:OS -eq 'Windows_NT') { 'kvnode.exe' } else { 'kvnode' }
 $node = Join-Path $root "artifacts/kvnode/$name"
 & "$root/scripts/build.ps1"
 if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
-New-Item -ItemType Directory -Force $Path | Out-Null
+# The nodes understand neither ~ nor PowerShell's drives.
+$Path = $ExecutionContext.SessionState.Path.GetUnresolvedProviderPathFromPSPath($Path)
+$null = [IO.Directory]::CreateDirectory($Path)
 
 function Test-Port([int] $Port) {
     $client = [Net.Sockets.TcpClient]::new()
@@ -17,18 +19,18 @@ function Test-Port([int] $Port) {
 
 # Save the first port, since members keep their addresses.
 $choice = Join-Path $Path 'first-port'
-if (-not (Test-Path $choice)) {
-    $isUsed = -not (Test-Path (Join-Path $Path 'node1')) -and ((Test-Port 2379) -or (Test-Port 2380))
-    Set-Content $choice $(if ($isUsed) { '12' } else { '2' })
+if (-not (Test-Path -LiteralPath $choice)) {
+    $isUsed = -not (Test-Path -LiteralPath (Join-Path $Path 'node1')) -and ((Test-Port 2379) -or (Test-Port 2380))
+    Set-Content -LiteralPath $choice $(if ($isUsed) { '12' } else { '2' })
 }
-$first = (Get-Content $choice).Trim()
+$first = (Get-Content -LiteralPath $choice).Trim()
 $ports = foreach ($prefix in $first, '22', '32') { "${prefix}379", "${prefix}380" }
 foreach ($port in $ports) {
     if (Test-Port $port) { throw "Port $port is in use by another program." }
 }
 
 $cluster = "node1=http://127.0.0.1:${first}380,node2=http://127.0.0.1:22380,node3=http://127.0.0.1:32380"
-$token = Split-Path -Leaf $Path
+$token = (Split-Path -Leaf $Path).TrimEnd('\')
 $processes = foreach ($n in @(@(1, $first), @(2, '22'), @(3, '32'))) {
     $client = "http://127.0.0.1:$($n[1])379"
     $peer = "http://127.0.0.1:$($n[1])380"

@@ -4,6 +4,9 @@ namespace Kv.Node.Options;
 /// variables, because they may be secrets of other programs.</summary>
 internal static class EnvironmentSettings
 {
+    /// <summary>Belongs to the PowerShell module, whose nodes inherit it.</summary>
+    private const string ClusterHome = "KV_CLUSTER_HOME";
+
     private static readonly string[] Prefixes = ["ETCD_", "KV_"];
 
     /// <summary>Reads the variables of all flags. Empty variables count as unset.</summary>
@@ -12,7 +15,7 @@ internal static class EnvironmentSettings
     public static List<Setting> Read(IReadOnlyDictionary<string, string> environment, List<string> warnings)
     {
         var settings = new List<Setting>();
-        var known = new HashSet<string>(StringComparer.Ordinal);
+        var known = new HashSet<string>(StringComparer.Ordinal) { ClusterHome };
         foreach (var flag in FlagTable.Rows)
         {
             known.UnionWith(Prefixes.Select(flag.EnvironmentName));

@@ -13,7 +13,9 @@ internal static class OptionsLoader
         var environment = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
         {
-            environment[(string)variable.Key] = (string?)variable.Value ?? "";
+            // Windows ignores the case of variable names.
+            var name = (string)variable.Key;
+            environment[OperatingSystem.IsWindows() ? name.ToUpperInvariant() : name] = (string?)variable.Value ?? "";
         }
 
         return Load(arguments, environment);

@@ -50,7 +50,9 @@ internal sealed class HostPlan(
         };
         File.WriteAllText(plan.EnvironmentFile, string.Join("\n", settings.EnvironmentLines()) + "\n", Utf8);
         File.WriteAllText(plan.ShellScript, Shell(plan), Utf8);
-        File.WriteAllText(plan.PowerShellScript, PowerShell(plan), Utf8);
+
+        // Without a byte order mark, Windows PowerShell reads a script in the ANSI code page.
+        File.WriteAllText(plan.PowerShellScript, PowerShell(plan), Encoding.UTF8);
         if (!NodeProcess.IsWindows && UnixNative.ChangeMode(plan.ShellScript, UnixNative.ExecutableMode) != 0)
         {
             throw new IOException($"'{plan.ShellScript}' could not be made executable.");

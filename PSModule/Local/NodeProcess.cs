@@ -70,7 +70,7 @@ internal static class NodeProcess
             return;
         }
 
-        // The record contains the pid of the cmd.exe that runs the node, so kill the whole process tree.
+        // Kill the whole tree: the process is cmd.exe if a batch file or an earlier release started the node.
         using var kill = Run(ProgramPath.OfWindows("taskkill"), FormattableString.Invariant($"/PID {record.Pid} /T /F"), null);
         kill.WaitForExit();
     }
@@ -86,9 +86,8 @@ internal static class NodeProcess
 
     private static int StartOnWindows(IEnumerable<string> command, string logPath, string folder)
     {
-        var words = string.Join(" ", command.Select(ArgumentText.ForProcess));
-        using var shell = Run(ProgramPath.OfWindows("cmd"), $"/d /s /c \"{words} >>\"{logPath}\" 2>&1 <nul\"", folder);
-        return shell.Id;
+        var (program, arguments) = ArgumentText.ForStart([.. command]);
+        return WindowsLauncher.Start(program, arguments, logPath, folder);
     }
 
     private static Process Run(string program, string arguments, string? folder) => Process.Start(

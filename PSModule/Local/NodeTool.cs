@@ -7,6 +7,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -40,15 +41,17 @@ internal static class NodeTool
 
     private static Process Start(string program, IEnumerable<string> arguments)
     {
-        var words = NodeProgram.CommandLine(program, arguments).ToList();
         try
         {
-            return Process.Start(new ProcessStartInfo(words[0], string.Join(" ", words.Skip(1).Select(ArgumentText.ForProcess)))
+            var (file, quoted) = ArgumentText.ForStart([.. NodeProgram.CommandLine(program, arguments)]);
+            return Process.Start(new ProcessStartInfo(file, quoted)
             {
                 UseShellExecute = false,
                 CreateNoWindow = true,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                StandardOutputEncoding = Encoding.UTF8,
+                StandardErrorEncoding = Encoding.UTF8,
             }) ?? throw new IOException("the process did not start");
         }
         catch (Exception exception) when (exception is Win32Exception or IOException)
@@ -64,9 +67,9 @@ internal static class NodeTool
         {
             process.Kill();
         }
-        catch (InvalidOperationException)
+        catch (Exception exception) when (exception is InvalidOperationException or Win32Exception)
         {
-            // The process has already exited.
+            // The process has exited, or is exiting.
         }
     }
 

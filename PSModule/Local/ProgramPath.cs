@@ -12,7 +12,8 @@ internal static class ProgramPath
     /// current directory.</summary>
     public static string? Find(string name) => (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator)
         .Select(static folder => folder.Trim('"'))
-        .Where(Path.IsPathRooted)
+        // In Windows PowerShell, Path throws for invalid characters.
+        .Where(static folder => folder.IndexOfAny(Path.GetInvalidPathChars()) < 0 && Path.IsPathRooted(folder))
         .Select(folder => Path.Combine(folder, FileName(name)))
         .FirstOrDefault(File.Exists);
 

@@ -46,3 +46,8 @@ function Invoke-Shell([string] $Command) {
     $arguments = (Split-Path -Leaf $shell) -like 'dotnet*' ? @([Environment]::GetCommandLineArgs()[0]) : @()
     & $shell @arguments -NoProfile -Command $Command
 }
+
+# True if a program listens on this local port.
+function Test-Port([int] $Port) {
+    try { [System.Net.Sockets.TcpClient]::new('127.0.0.1', $Port).Dispose(); $true } catch [System.Net.Sockets.SocketException] { $false }
+}
