@@ -37,6 +37,7 @@ public sealed class BuildTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [InlineData("macos")]
     public Task After_a_failed_build_one_of_two_concurrent_calls_builds(string kind) => RunAsync(kind, """
         touch Core.FSharp/new
         FAIL=PSModule build && exit 1

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs shell commands in a temporary repository that has the real scripts, a stand-in for dotnet, and one complete build.
-# usage: fake-repository.sh sh|windows COMMANDS
+# usage: fake-repository.sh sh|macos|windows COMMANDS
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../../.." && pwd)
 kind=$1 work=$(mktemp -d)
@@ -35,6 +35,14 @@ if [ "$kind" = windows ]; then
 else
   PATH=$work/path:$PATH
   build() { scripts/build.sh; }
+fi
+
+if [ "$kind" = macos ]; then
+  # Hides flock.
+  command() { [ "$*" != '-v flock' ] && builtin command "$@"; }
+  flock() { return 127; }
+  export -f command flock
+  export BASH_COMPAT=3.2
 fi
 
 trap 'echo "failed: $BASH_COMMAND" >&2' ERR

@@ -1,0 +1,60 @@
+# Checks the scripts for features that stock macOS and Windows lack, and how scripts/test.ps1 counts.
+
+BeforeAll { $scripts = Convert-Path "$PSScriptRoot/../../scripts" }
+
+Describe 'Shell scripts for macOS' {
+    It 'use nothing like <Example>' -ForEach @(
+        # macOS has bash 3.2.
+        @{ Example = 'declare -A pid'; Pattern = '\b(declare|local|typeset) -\w*[Aglnu]' }
+        @{ Example = 'mapfile lines'; Pattern = '\b(mapfile|readarray|coproc|wait -n|globstar|lastpipe|inherit_errexit|BASHPID|EPOCH\w+)\b' }
+        @{ Example = 'a |& b'; Pattern = '\|&|&>>|;&|\[ -v |exec \{|\$\{\w+(\[.\])?([,^@]|\[-)' }
+        # Its tools come from BSD.
+        @{ Example = 'flock 9'; Pattern = '(?<![-\w])(flock|setsid|timeout|nproc|realpath|tac|shuf|sha\d+sum|md5sum|getent|wget)\b|/proc/' }
+        @{ Example = 'tar -c --sort=name'; Pattern = '--(sort|owner|group|mtime|transform)=|\b(cp|mv|rm|ln|ls|mkdir|mktemp|sed|date|head|cut) (-\w+ )*--\w' }
+        @{ Example = 'sed -i s/a/b/'; Pattern = '\b(sed -\w*[iz]|readlink -[efm]|stat -c|date (-u )?-d|grep -\w*P|(cp|mv|ln) -\w*[tT]|install -D|base64 -w|head -n -)| -printf |%N' }
+    ) {
+        $Example | Should -MatchExactly $Pattern
+        $forLinux = 'install.sh', 'install-service.sh', 'suites.sh', 'test.sh', 'torture.sh'
+        $files = Get-ChildItem $scripts -Recurse -Filter *.sh | Where-Object Name -NotIn $forLinux
+        $files.Name | Should -Contain build.sh
+        # A line may use a feature after checking for it.
+        $files | Select-String $Pattern -CaseSensitive | Where-Object Line -NotMatch '^\s*(#|if command -v |\*GNU\*\))' | Should -BeNullOrEmpty
+    }
+}
+
+Describe 'For Windows PowerShell 5.1' {
+    It '<_>.ps1 is ASCII, and has no newer operators or variables' -ForEach 'build', 'install-service', 'run-cluster', 'run-node', 'test' {
+        $text = Get-Content "$scripts/$_.ps1" -Raw
+        $text | Should -Not -Match '[^\x00-\x7f]|\$Is(Windows|Linux|MacOS)\b'
+        $tokens = $null
+        $null = [System.Management.Automation.Language.Parser]::ParseInput($text, [ref] $tokens, [ref] $null)
+        $tokens | Where-Object Kind -Match '^(AndAnd|OrOr|Question)' | Should -BeNullOrEmpty
+    }
+}
+
+Describe 'test.ps1' {
+    BeforeAll {
+        Copy-Item $scripts/test.ps1 (New-Item -ItemType Directory $TestDrive/scripts)
+        $saved, $env:OS = $env:OS, 'Windows_NT'
+
+        function dotnet {
+            $global:LASTEXITCODE = $args[0] -eq 'pwsh' ? $Code : 0
+            if ($args[0] -eq 'pwsh' -and $Counts) { Set-Content $args[-1] "<test-results $Counts />" }
+            if ($args[0] -eq 'test') {
+                Set-Content ($args[-1] -split '=', 2)[1] '<TestRun><ResultSummary><Counters executed="5" failed="0" /></ResultSummary></TestRun>'
+            }
+        }
+    }
+
+    AfterAll { $env:OS = $saved }
+
+    It 'ends with "<Summary>"' -ForEach @(
+        @{ Counts = 'total="3" failures="0"'; Code = 0; Summary = '16 passed, 0 failed' }
+        @{ Counts = 'total="3" failures="2"'; Code = 1; Summary = '12 passed, 4 failed' }
+        @{ Counts = 'total="3" failures="0"'; Code = 1; Summary = '16 passed, 2 failed' }
+        @{ Counts = $null; Code = 0; Summary = '10 passed, 2 failed' }
+    ) {
+        (& $TestDrive/scripts/test.ps1)[-1] | Should -Be $Summary
+        $LASTEXITCODE | Should -Be ($Summary -like '* 0 failed' ? 0 : 1)
+    }
+}
