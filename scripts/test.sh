@@ -6,14 +6,15 @@
 #   --interop  tests with etcd, other clients, Chromium and S3; installs them
 #   --system   tests that need root: networks, disks, services and packages
 #   --native   tests of the native build
+#   --windows  tests of the Windows build under Wine; installs it
 #   --mutants  planted bugs, which the simulators must find
 #   --all      all tiers
 set -uo pipefail
 tiers=
 for argument in "$@"; do
   case $argument in
-    --quick | --interop | --system | --native | --mutants | --all) tiers+=${tiers:+-}${argument#--} ;;
-    *) sed -n '3,10s/^# //p' "$0" >&2; exit 2 ;;
+    --quick | --interop | --system | --native | --windows | --mutants | --all) tiers+=${tiers:+-}${argument#--} ;;
+    *) sed -n '3,11s/^# //p' "$0" >&2; exit 2 ;;
   esac
 done
 tiers=${tiers:-standard}
@@ -37,7 +38,7 @@ export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)
 standard='Tier!=interop&Tier!=system' interop='Tier=interop&Tier!=system' system='Tier=system'
 
 # The phases run one after another, so that work that only computes does not delay live clusters. List long jobs first.
-builds= packaging= computing= clusters= alone= needs=
+builds= packaging= computing= clusters= wine= alone= needs=
 
 add() { # phase, job
   printf -v "$1" '%s%s\n' "${!1}" "$2"
@@ -91,6 +92,13 @@ tier_native() {
   native=$(named .{AuthReference,Backup,ConfigFile,Discovery,JsonReference,Metrics,Observing,Replay,Snapshot,Tls}Tests.)
 }
 
+tier_windows() {
+  needs+=' wine'
+  add packaging 'step "Windows programs" tests/Windows/Wine/build.sh && touch "$scratch/windows"'
+  add wine 'under_wine Pester'
+  add wine 'under_wine Windows'
+}
+
 tier_mutants() {
   add computing 'step "planted bugs" tests/Mutants/build.sh && { mutants Simulation; mutants Core.Simulation; }'
 }
@@ -120,6 +128,10 @@ serially() {
   "$@" -- xUnit.ParallelizeTestCollections=false
 }
 
+under_wine() { # folder in tests
+  [ ! -e "$scratch/windows" ] || with_nodes suite "$1-wine" as_root tests/Windows/Wine/run.sh REPORT "tests/$1"
+}
+
 mutants() { # project
   xunit "$1-mutants" "artifacts/mutants/tests/$1" Tier=mutants
 }
@@ -132,19 +144,24 @@ build() {
 
 run() {
   # These run in the foreground, where sudo can ask for a password.
-  if [[ $needs = *system* && $(id -u) != 0 ]]; then
+  if [[ $needs =~ system|wine && $(id -u) != 0 ]]; then
     step "root access with sudo" sudo true || return
     remove=(sudo -n rm -rf)
     (while sleep 60 && kill -0 $$; do sudo -n -v; done) &>/dev/null &
   fi
   [ -z "$needs" ] || step "other programs" scripts/dev/install.sh $needs || return
   [ "$tiers" = quick ] || step ".NET tools" dotnet tool restore || return
-  phase "Building" 2 "build"$'\n'"$builds"
-  [ -e "$scratch/built" ] || return
+  # The tests under Wine need no build for Linux.
+  if [ "$tiers" != windows ]; then
+    phase "Building" 2 "build"$'\n'"$builds"
+    [ -e "$scratch/built" ] || return
+    packaging="step programs scripts/build.sh;$packaging"
+  fi
   # All builds of the programs share intermediate files, so they are one job.
-  [ "$tiers" = quick ] || computing="step programs scripts/build.sh; ${packaging//$'\n'/;}"$'\n'$computing
+  [ "$tiers" = quick ] || computing="${packaging//$'\n'/;}"$'\n'$computing
   phase "Programs, unit tests and simulations" 2 "$computing"
   phase "Tests with nodes" 3 "$clusters"
+  phase "Tests under Wine" 2 "$wine"
   phase "Tests that depend on timing" 1 "$alone"
 }
 
@@ -155,7 +172,7 @@ scratch=$(mktemp -d "${TMPDIR:-/tmp}/kv.XXXX") && chmod 1777 "$scratch" || exit
 remove=(rm -rf)
 trap 'stop_lanes; "${remove[@]}" "$scratch"' EXIT
 
-for tier in system mutants standard interop native; do
+for tier in system mutants standard interop native windows; do
   case -$tiers- in *-all-* | *-$tier-*) "tier_$tier" ;; esac
 done
 case $tiers in *all*) ;; *quick*) tier_quick ;; esac

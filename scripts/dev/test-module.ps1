@@ -26,7 +26,7 @@ $configuration.Run.PassThru = $true
 $configuration.Filter.ExcludeTag = @(
     if ($IsWindows) { 'Unix' }
     if ($Wine) { 'NotOnWine' }
-    if (-not $Wine -and -not [Environment]::IsPrivilegedProcess) { 'Administrator' }
+    if ($IsWindows -and -not $Wine -and -not [Environment]::IsPrivilegedProcess) { 'Administrator' }
 )
 if ($ResultPath) {
     $configuration.TestResult.Enabled = $true

@@ -3,7 +3,7 @@
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
 Describe 'The demo' {
-    It 'shows all steps, and removes its files' {
+    It 'shows all steps, and removes its files' -Tag NotOnWine {
         function Out-Host { $input | Out-String }
         $folders = Join-Path ([System.IO.Path]::GetTempPath()) 'kv-demo-*'
         $before = @(Get-Item $folders).Count

@@ -70,7 +70,8 @@ Describe 'Names on the drive' {
 
     It 'are completed' {
         $line = 'Get-Item kvspec:/names/s'
-        (TabExpansion2 $line $line.Length).CompletionMatches.CompletionText | Should -Be 'kvspec:/names/star%2A', 'kvspec:/names/sub'
+        (TabExpansion2 $line $line.Length).CompletionMatches.CompletionText |
+            Should -Be ('kvspec:/names/star%2A', 'kvspec:/names/sub').Replace([char] '/', [IO.Path]::DirectorySeparatorChar)
     }
 
     It 'have parents that are paths of the drive' {

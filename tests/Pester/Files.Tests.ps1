@@ -133,6 +133,9 @@ more = { a.b = 1.10, c = [1, 2] }
         (Get-KvKey y.utf16).Value | Should -Be 'Käse'
         (Get-KvKey y.bytes).GetValueBytes() | Should -Be 0, 255, 10
         $warnings | Should -BeLike '*.git: skipped*'
+    }
+
+    It 'no links in a folder' -Tag Administrator, NotOnWine {
         $null = New-Item -ItemType SymbolicLink $TestDrive/folder/link -Target $TestDrive
         { Import-KvKey $TestDrive/folder } | Should -Throw -ErrorId 'KvExportInvalid*' -ExpectedMessage '*link: links are not supported*'
     }
@@ -287,7 +290,7 @@ Describe 'Export-KvKey -Force' {
 }
 
 Describe 'The libraries that read files' {
-    It 'work with another version that is loaded <when>' -ForEach @(
+    It 'work with another version that is loaded <when>' -Tag NotOnWine -ForEach @(
         @{ when = 'first'; order = 'theirs', 'ours' }, @{ when = 'later'; order = 'ours', 'theirs' }
     ) {
         # A process can import only one module of the same name, so each order runs in its own process.

@@ -49,7 +49,7 @@ Describe 'A pipeline' {
         finally { Disable-KvAuthentication -Connection $root -Confirm:$false }
     }
 
-    It 'fails when a file is damaged' {
+    It 'fails when a file is damaged' -Tag Administrator, NotOnWine {
         $null = New-Item -ItemType SymbolicLink $TestDrive/config/link -Target $TestDrive/kv.ps1
         Invoke-Pipeline './kv.ps1' 2>&1 | Out-String | Should -BeLike '*link*'
         $LASTEXITCODE | Should -Be 1

@@ -39,7 +39,7 @@ Describe 'A snapshot' {
         Get-Content $TestDrive/there.db | Should -Be 'precious'
     }
 
-    It 'does not replace a pipe or device' -Skip:$IsWindows {
+    It 'does not replace a pipe or device' -Tag Unix {
         mkfifo $TestDrive/pipe
         $null = New-Item -ItemType SymbolicLink $TestDrive/link -Target $TestDrive/pipe
         { Save-KvSnapshot $TestDrive/pipe -Force } | Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*a pipe or a device*'

@@ -6,12 +6,20 @@ report=$(realpath "${1:?usage: run.sh REPORT PATH...}")
 cd "$(dirname "$0")/../../.."
 wine=$PWD/artifacts/wine/usr/lib/wine
 work=$(mktemp -d)
-trap '"$wine/wineserver" -k || true; "$wine/wineserver" -w; rm -rf "$work"' EXIT
 # Debian's Wine crashes if TMPDIR is set.
 unset TMPDIR DISPLAY WAYLAND_DISPLAY DOTNET_ROOT KVNODE
 export HOME=$work WINEPREFIX=$work/machine WINEDEBUG=-all LC_ALL=C.UTF-8 NO_COLOR=1
 export POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off
 [ -z "${TEST_NODE_LOGS:-}" ] || TEST_NODE_LOGS=Z:$TEST_NODE_LOGS
+
+clean_up() {
+  "$wine/wineserver" -k || true
+  "$wine/wineserver" -w
+  # This file names the folder of the server's socket.
+  if socket=$(grep -aoE 'wine-\w{6}' "$WINEPREFIX/wineserver" 2>/dev/null); then rm -rf "/tmp/$socket"; fi
+  rm -rf "$work"
+}
+trap clean_up EXIT
 
 # Without the overrides, Wine offers to download Mono and Gecko.
 WINEDLLOVERRIDES=mscoree,mshtml= "$wine/wine64" wineboot --init
