@@ -66,7 +66,7 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
                 DiskSync.File(file);
             }
 
-            File.Move(part, path, overwrite: true);
+            FileInUse.Retry(() => FileInUse.Move(part, path));
             DiskSync.Name(path);
             return version;
         }

@@ -194,6 +194,9 @@ internal static partial class Log
     [LoggerMessage(277, LogLevel.Information, "starting without the initial corruption check: {Reason}")]
     public static partial void InitialCheckSkipped(this ILogger logger, string reason);
 
+    [LoggerMessage(292, LogLevel.Warning, "a file is in use, retrying later (exclude the data directory from virus scans and file backups): {Problem}")]
+    public static partial void FileInUse(this ILogger logger, string problem);
+
     [LoggerMessage(224, LogLevel.Warning, "cannot record the times of revisions for now: {Problem}")]
     public static partial void RevisionTimesNotWritten(this ILogger logger, string problem);
 

@@ -26,7 +26,7 @@ internal sealed class RotatingFile : WriteOnlyStream
     public RotatingFile(string path, LogRotation rotation, TimeProvider clock)
     {
         (_rotation, _clock) = (rotation, clock);
-        _file = Open(path);
+        _file = FileInUse.Retry(() => Open(path));
         _path = Path.GetFullPath(PrivateFiles.Follow(path));
         _extension = Path.GetExtension(_path);
         _stem = _path[..^_extension.Length] + "-";
@@ -62,20 +62,26 @@ internal sealed class RotatingFile : WriteOnlyStream
         lock (_removing)
         {
             var now = Now();
-            var kept = 0;
+            // A file and its compressed copy count as one.
+            var times = new HashSet<DateTime>();
             foreach (var (file, time) in OlderFiles())
             {
-                if ((_rotation.MaxBackups > 0 && kept == _rotation.MaxBackups)
-                    || (_rotation.MaxAge > 0 && now - time > TimeSpan.FromDays(_rotation.MaxAge)))
+                times.Add(time);
+                try
                 {
-                    File.Delete(file);
-                    continue;
+                    if ((_rotation.MaxBackups > 0 && times.Count > _rotation.MaxBackups)
+                        || (_rotation.MaxAge > 0 && now - time > TimeSpan.FromDays(_rotation.MaxAge)))
+                    {
+                        File.Delete(file);
+                    }
+                    else if (_rotation.IsCompressed && !file.EndsWith(Compressed, StringComparison.Ordinal))
+                    {
+                        Compress(file);
+                    }
                 }
-
-                kept++;
-                if (_rotation.IsCompressed && !file.EndsWith(Compressed, StringComparison.Ordinal))
+                catch (IOException problem) when (FileInUse.Caused(problem))
                 {
-                    Compress(file);
+                    // The next rotation tries again.
                 }
             }
         }

@@ -76,7 +76,9 @@ internal static class NodeHost
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completions);
         var metrics = NodeMetrics.OfProcess();
         using var tracing = Tracing.Start(options, metrics, logger);
-        EtcdDirectory.Refuse(new PhysicalDisk(), options);
+        var inUse = new InUsePolicy(logger, stop.Token);
+        var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync) { Retries = inUse.Retries };
+        EtcdDirectory.Refuse(disk, options);
         foreach (var line in DirectoryPermissions.Restrict(options))
         {
             logger.DataDirectoryOpen(line);
@@ -88,7 +90,8 @@ internal static class NodeHost
             logger.TlsInsecure(SharedAuthority.Warning);
         }
 
-        var storage = await OpenStorageAsync(options, tls, logger, stop.Token);
+        var storage = await OpenStorageAsync(options, disk, tls, logger, stop.Token);
+        inUse.EndStart();
         storage.Backup = OpenBackup(options.Backup);
         await using var node = new NodeParts(options, tls, storage, metrics, loggers);
         await node.StartPeersAsync(stop.Token);
@@ -142,7 +145,7 @@ internal static class NodeHost
     }
 
     private static async Task<NodeStorage> OpenStorageAsync(
-        NodeOptions options, NodeTls tls, ILogger logger, CancellationToken token)
+        NodeOptions options, IDisk disk, NodeTls tls, ILogger logger, CancellationToken token)
     {
         // A member without data has no ID yet.
         using var search = new PeerClient(new PeerOptions
@@ -153,7 +156,6 @@ internal static class NodeHost
             Tls = tls.Peers,
             WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
         });
-        var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync);
         return await NodeStorage.OpenAsync(
             options, search, disk, HostServices.OfProcess, logger, token, WalOptions.Of(options.Tuning), ValueOptions.Of(options.Tuning));
     }

@@ -18,7 +18,8 @@ internal static class PasswordReset
     /// <exception cref="StorageException">The file cannot be read or removed.</exception>
     public static async Task CompleteAsync(ReplicatedStore store, NodeOptions options, ILogger logger, CancellationToken stop)
     {
-        var disk = new PhysicalDisk();
+        // Deleting the file cannot be postponed: after a crash, it would undo a later change of the password.
+        var disk = new PhysicalDisk { Retries = new InUsePolicy(logger, stop).Retries };
         if (PendingPassword.Read(disk, options) is not { } hash)
         {
             return;

@@ -56,8 +56,8 @@ internal static class CertificateFactory
     public static void Write(string certificatePath, string keyPath, X509Certificate2 certificate, ECDsa key)
     {
         WriteSecret(keyPath, System.Text.Encoding.ASCII.GetBytes(key.ExportPkcs8PrivateKeyPem() + "\n"));
-        File.WriteAllText(certificatePath, certificate.ExportCertificatePem() + "\n");
-        DiskSync.File(certificatePath);
+        FileInUse.Retry(() => File.WriteAllText(certificatePath, certificate.ExportCertificatePem() + "\n"));
+        FileInUse.Retry(() => DiskSync.File(certificatePath));
         DiskSync.Name(certificatePath);
     }
 
@@ -65,7 +65,7 @@ internal static class CertificateFactory
     /// <exception cref="IOException">The file cannot be written.</exception>
     public static void WriteSecret(string path, ReadOnlySpan<byte> content)
     {
-        using var file = PrivateFiles.Replace(path);
+        using var file = FileInUse.Retry(() => PrivateFiles.Replace(path));
         file.Write(content);
         DiskSync.File(file);
         DiskSync.Name(file.Name);

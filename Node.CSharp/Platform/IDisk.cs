@@ -8,6 +8,27 @@ internal interface IDisk
     /// <summary>Creates an empty file for reading and writing, replacing any existing file.</summary>
     IDiskFile Create(string path);
 
+    /// <summary>Like <see cref="Create"/>, for a file that is renamed before it is closed. On Windows, nobody else can read it until
+    /// then, because a reader could prevent the rename.</summary>
+    IDiskFile CreateTemporary(string path) => Create(path);
+
+    /// <summary>Closes a file that was renamed, and opens it under its new name. No other program can claim it in between.</summary>
+    IDiskFile Reopen(IDiskFile file, string path)
+    {
+        file.Dispose();
+        return Open(path);
+    }
+
+    /// <summary>Creates or replaces a small file atomically and durably.</summary>
+    void Replace(string path, string temporary, ReadOnlySpan<byte> content)
+    {
+        using var file = CreateTemporary(temporary);
+        file.Write(content, 0);
+        file.Sync();
+        Rename(temporary, path);
+        SyncDirectory(Path.GetDirectoryName(path)!);
+    }
+
     /// <summary>Opens an existing file for reading and writing.</summary>
     IDiskFile Open(string path);
 
@@ -26,6 +47,13 @@ internal interface IDisk
 
     /// <summary>Deletes a file if it exists.</summary>
     void Delete(string path);
+
+    /// <summary>Deletes a file if it exists; returns false immediately if another program has it open.</summary>
+    bool DeleteUnlessInUse(string path)
+    {
+        Delete(path);
+        return true;
+    }
 
     /// <summary>Makes created, renamed and deleted names in a directory durable.</summary>
     void SyncDirectory(string directory);

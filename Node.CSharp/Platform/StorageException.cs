@@ -23,7 +23,7 @@ internal sealed class DirectoryInUseException(string directory)
 }
 
 /// <summary>Thrown when a file system operation fails. After a failed sync, the content of the disk is unknown, so the
-/// node stops and recovers from the data on disk. Only operations that failed for lack of space can be retried.</summary>
+/// node stops and recovers from the data on disk. An operation can be retried only if <see cref="IsShortage"/>.</summary>
 /// <param name="operation">The operation as a verb: <c>write</c>, <c>sync</c>, <c>rename</c>.</param>
 /// <param name="cause">The error reported by the system.</param>
 internal sealed class DiskFailureException(string operation, string path, Exception cause)
@@ -36,9 +36,12 @@ internal sealed class DiskFailureException(string operation, string path, Except
     public bool IsForWantOfRoom { get; } = cause is IOException
         && cause.HResult is 28 or 122 or 69 or unchecked((int)0x80070027) or unchecked((int)0x80070070) or unchecked((int)0x8007050F);
 
+    /// <summary>Whether another program has the file open.</summary>
+    public bool IsInUse => FileInUse.Caused(InnerException);
+
     /// <summary>Whether the operation may succeed later: there was no disk space, file descriptor (EMFILE, ENFILE) or
-    /// memory (ENOMEM) left.</summary>
-    public bool IsShortage => IsForWantOfRoom || InnerException is IOException { HResult: 24 or 23 or 12 };
+    /// memory (ENOMEM) left, or the file was in use.</summary>
+    public bool IsShortage => IsForWantOfRoom || IsInUse || InnerException is IOException { HResult: 24 or 23 or 12 };
 
     /// <summary>Removes the path that .NET appends to the system's message.</summary>
     private static string ReasonOf(Exception cause, string path) => cause.Message.Replace($" : '{path}'", "", StringComparison.Ordinal);

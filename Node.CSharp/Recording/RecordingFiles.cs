@@ -17,6 +17,9 @@ internal sealed class RecordingFiles : IDisposable
     private readonly string _directory;
     private readonly long _bytesMax;
     private readonly Queue<(string Path, long Bytes)> _closed = new();
+
+    /// <summary>Old segments that could not be deleted because another program has them open.</summary>
+    private readonly List<string> _postponed = [];
     private IDiskFile? _current;
     private ulong _next;
     private long _length;
@@ -45,6 +48,7 @@ internal sealed class RecordingFiles : IDisposable
             Prepare();
         }
 
+        _postponed.RemoveAll(_disk.DeleteUnlessInUse);
         MakeRoom(SegmentBytes);
         var path = Path.Combine(_directory, RecordingFormat.NameOf(_next));
         _current = _disk.Create(path);
@@ -79,6 +83,10 @@ internal sealed class RecordingFiles : IDisposable
 
     private void Prepare()
     {
+        // An earlier attempt may have failed halfway.
+        _closed.Clear();
+        _closedBytes = 0;
+        ulong last = 0;
         _disk.CreateDirectory(_directory);
         foreach (var name in _disk.List(_directory))
         {
@@ -88,11 +96,11 @@ internal sealed class RecordingFiles : IDisposable
                 using var file = _disk.OpenRead(path);
                 _closed.Enqueue((path, file.Length));
                 _closedBytes += file.Length;
-                _next = sequence;
+                last = sequence;
             }
         }
 
-        _next++;
+        _next = last + 1;
     }
 
     private void MakeRoom(long bytes)
@@ -100,7 +108,10 @@ internal sealed class RecordingFiles : IDisposable
         while (_closedBytes + bytes > _bytesMax && _closed.TryDequeue(out var oldest))
         {
             _closedBytes -= oldest.Bytes;
-            _disk.Delete(oldest.Path);
+            if (!_disk.DeleteUnlessInUse(oldest.Path))
+            {
+                _postponed.Add(oldest.Path);
+            }
         }
     }
 }

@@ -33,15 +33,7 @@ internal static class PendingPassword
     public static string Write(IDisk disk, NodeOptions options, string hash)
     {
         var path = PathIn(options);
-        var part = path + WritingSuffix;
-        using (var file = disk.Create(part))
-        {
-            file.Write(Encoding.ASCII.GetBytes(hash), 0);
-            file.Sync();
-        }
-
-        disk.Rename(part, path);
-        disk.SyncDirectory(options.DataDir);
+        disk.Replace(path, path + WritingSuffix, Encoding.ASCII.GetBytes(hash));
         return path;
     }
 

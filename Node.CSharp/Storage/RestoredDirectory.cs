@@ -47,7 +47,7 @@ internal static class RestoredDirectory
         {
             if (entry is not DirectoryInfo directory)
             {
-                entry.Delete();
+                FileInUse.Retry(entry.Delete);
             }
             else if (Directory.Exists(directory.FullName))
             {

@@ -34,18 +34,7 @@ internal sealed class RosterFile(IDisk disk, NodeOptions options)
     }
 
     /// <summary>Replaces the file atomically and durably.</summary>
-    public void Write(Roster roster)
-    {
-        var next = _path + ".new";
-        using (var file = disk.Create(next))
-        {
-            file.Write(Encode(roster), 0);
-            file.Sync();
-        }
-
-        disk.Rename(next, _path);
-        SyncName();
-    }
+    public void Write(Roster roster) => disk.Replace(_path, _path + ".new", Encode(roster));
 
     public void Delete()
     {

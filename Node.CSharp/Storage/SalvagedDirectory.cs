@@ -131,7 +131,7 @@ internal static class SalvagedDirectory
 
         foreach (var directory in new[] { build.DataDir, build.WalDir }.Where(Directory.Exists))
         {
-            Directory.Delete(directory, recursive: true);
+            FileInUse.Retry(() => Directory.Delete(directory, recursive: true));
         }
     }
 }

@@ -63,6 +63,9 @@ internal sealed class FaultDisk : IDisk
     /// <summary>The error code for the operations in <see cref="Full"/>.</summary>
     public int FullError { get; set; } = NoSpace;
 
+    /// <summary>Files that another program has open, as on Windows: they cannot be renamed, replaced or deleted.</summary>
+    public HashSet<string> InUse { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Called with the bytes of each read, which it may change.</summary>
     public Action<Span<byte>>? OnRead { get; set; }
 
@@ -80,6 +83,7 @@ internal sealed class FaultDisk : IDisk
     {
         Step();
         RequireRoom(FullFor.Create, path);
+        RequireUnused(path);
         var file = new FaultFile(this);
         ChangeNames(names => names[path] = file);
         return new FaultHandle(this, path, file);
@@ -111,6 +115,8 @@ internal sealed class FaultDisk : IDisk
     {
         Step();
         RequireRoom(FullFor.Rename, from);
+        RequireUnused(from);
+        RequireUnused(to);
         var file = Find(from);
         ChangeNames(names =>
         {
@@ -122,7 +128,18 @@ internal sealed class FaultDisk : IDisk
     public void Delete(string path)
     {
         Step();
+        RequireUnused(path);
         ChangeNames(names => names.Remove(path));
+    }
+
+    public bool DeleteUnlessInUse(string path)
+    {
+        if (!InUse.Contains(path))
+        {
+            Delete(path);
+        }
+
+        return !Exists(path);
     }
 
     public void SyncDirectory(string directory)
@@ -223,6 +240,14 @@ internal sealed class FaultDisk : IDisk
         }
 
         return next;
+    }
+
+    private void RequireUnused(string path)
+    {
+        if (InUse.Contains(path) && Exists(path))
+        {
+            throw new DiskFailureException("change", path, new IOException("in use on purpose", FileInUse.SharingViolation));
+        }
     }
 
     private FaultFile Find(string path) => _names.TryGetValue(path, out var file)

@@ -105,15 +105,7 @@ internal sealed class BackupIdentity
             return;
         }
 
-        var next = _path + ".new";
-        using (var file = _disk.Create(next))
-        {
-            file.Write(Encoding.ASCII.GetBytes(backup), 0);
-            file.Sync();
-        }
-
-        _disk.Rename(next, _path);
-        _disk.SyncDirectory(Path.GetDirectoryName(_path)!);
+        _disk.Replace(_path, _path + ".new", Encoding.ASCII.GetBytes(backup));
         Backup = backup;
     }
 

@@ -97,7 +97,7 @@ internal static class EtcdSnapshots
         var path = options.SnapshotFile;
         try
         {
-            await using (var file = PrivateFiles.Replace(path))
+            await using (var file = FileInUse.Retry(() => PrivateFiles.Replace(path)))
             {
                 await body.CopyToAsync(file, token);
             }
@@ -110,7 +110,7 @@ internal static class EtcdSnapshots
         }
         finally
         {
-            File.Delete(path);
+            FileInUse.Retry(() => File.Delete(path));
         }
     }
 }

@@ -134,7 +134,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 return false;
             }
 
-            File.Move(part, path, overwrite: replaces);
+            FileInUse.Retry(() => FileInUse.Move(part, path, overwrite: replaces));
             isRenamed = true;
             // Other members may already rely on the owner. The next file syncs its directory again.
             SyncNames(path, root, deletesOnFailure: !exists && name != BackupNames.Owner);

@@ -66,7 +66,7 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
             using var file = disk.OpenRead(path);
             return file.Length;
         }
-        catch (DiskFailureException) when (!disk.Exists(path))
+        catch (DiskFailureException failure) when (failure.IsInUse || !disk.Exists(path))
         {
             // The log deletes and reuses released segments in the background.
             return 0;

@@ -16,11 +16,13 @@ internal sealed class SegmentPreparer(
     /// <summary>The fraction of the segment size that is preallocated in addition: 1 MiB by default.</summary>
     private const int SpareShare = 64;
 
-    private readonly string _path = Path.Combine(directory, "next" + WalFormat.TemporarySuffix);
+    /// <summary>Maximum number of temporary names to try.</summary>
+    private const int NamesMax = 64;
 
     /// <summary>Held while a file is created.</summary>
     private readonly Lock _making = new();
 
+    private string _path = PathOf(directory, 0);
     private volatile DiskFailureException? _shortage;
     private Task _preparing = Task.CompletedTask;
     private ITimer? _retry;
@@ -79,7 +81,7 @@ internal sealed class SegmentPreparer(
         }
     }
 
-    /// <summary>Starts over after the last file could not be used for lack of space.</summary>
+    /// <summary>Starts over after the last file could not be used.</summary>
     public void Restart(DiskFailureException shortage)
     {
         Discard();
@@ -140,7 +142,7 @@ internal sealed class SegmentPreparer(
     private PreparedFile Make()
     {
         var old = remover.TryReuse(_path);
-        var file = old ?? disk.Create(_path);
+        var file = old ?? Create();
         try
         {
             file.Preallocate(options.SegmentBytes);
@@ -158,12 +160,32 @@ internal sealed class SegmentPreparer(
         }
     }
 
+    /// <summary>Creates the file under the first name that is not taken by a leftover that another program has open.</summary>
+    private IDiskFile Create()
+    {
+        for (var number = 0; ; number++)
+        {
+            _path = PathOf(directory, number);
+            try
+            {
+                return disk.CreateTemporary(_path);
+            }
+            catch (DiskFailureException failure) when (failure.IsInUse && number < NamesMax)
+            {
+                // A later segment replaces the leftover, or the next recovery deletes it.
+            }
+        }
+    }
+
+    private static string PathOf(string directory, int number) =>
+        Path.Combine(directory, (number == 0 ? "next" : $"next.{number}") + WalFormat.TemporarySuffix);
+
     /// <summary>Frees the space of an unused file.</summary>
     private void Discard()
     {
         try
         {
-            disk.Delete(_path);
+            disk.DeleteUnlessInUse(_path);
         }
         catch (DiskFailureException)
         {

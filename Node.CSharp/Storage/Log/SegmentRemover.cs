@@ -133,7 +133,7 @@ internal sealed class SegmentRemover(IDisk disk, string directory, WalOptions op
             }
             catch (DiskFailureException failure) when (failure.IsShortage)
             {
-                // Btrfs may need space even to delete files. The remaining files are deleted next time.
+                // The file is in use, or btrfs needs space to delete it. Newer files must also wait, to leave no gap.
             }
 
             _timer?.Dispose();

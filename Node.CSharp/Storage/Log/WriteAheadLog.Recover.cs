@@ -73,12 +73,9 @@ internal sealed partial class WriteAheadLog
 
     private static void RemoveTemporaries(IDisk disk, string directory)
     {
-        foreach (var name in disk.List(directory))
+        foreach (var name in disk.List(directory).Where(name => name.EndsWith(WalFormat.TemporarySuffix, StringComparison.Ordinal)))
         {
-            if (name.EndsWith(WalFormat.TemporarySuffix, StringComparison.Ordinal))
-            {
-                disk.Delete(Path.Combine(directory, name));
-            }
+            disk.DeleteUnlessInUse(Path.Combine(directory, name));
         }
     }
 

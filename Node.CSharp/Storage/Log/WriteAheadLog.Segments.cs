@@ -61,9 +61,9 @@ internal sealed partial class WriteAheadLog
             file.Sync();
             file.Truncate(offset + end.Length);
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom)
+        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
         {
-            // The next recovery writes the end record.
+            // The next recovery writes the end record if it is missing.
         }
     }
 
@@ -77,10 +77,10 @@ internal sealed partial class WriteAheadLog
         var firstIndex = _lastIndex + 1;
         var path = Path.Combine(_directory, WalFormat.SegmentName(sequence, firstIndex));
         var current = (_limit, _offset, _stamp, _seed, _chain);
+        var next = _preparer.Take();
+        using var file = next.File;
         try
         {
-            var next = _preparer.Take();
-            using var file = next.File;
             _limit = Math.Max(Options.SegmentBytes, (long)OpeningBytes + needed + WalFormat.ReservedBytes);
             file.Preallocate(_limit);
             file.Truncate(_limit);
@@ -89,8 +89,9 @@ internal sealed partial class WriteAheadLog
             file.Sync();
             _disk.Rename(file.Path, path);
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom)
+        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
         {
+            file.Dispose();
             _buffer.Clear();
             (_limit, _offset, _stamp, _seed, _chain) = current;
             _preparer.Restart(failure);
@@ -98,7 +99,7 @@ internal sealed partial class WriteAheadLog
         }
 
         _disk.SyncDirectory(_directory);
-        _file = _disk.Open(path);
+        _file = _disk.Reopen(file, path);
         _segments.Add(new WalSegment(path, sequence));
         _preparer.Start();
     }

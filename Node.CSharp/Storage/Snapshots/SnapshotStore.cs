@@ -155,7 +155,7 @@ internal sealed partial class SnapshotStore
             // Without files, write the older format, which older releases can read.
             var files = _values is not null && state.DiskBytes > 0 ? new Dictionary<IValueFile, long>() : null;
             FileAppender written;
-            using (var file = _disk.Create(temporary))
+            using (var file = _disk.CreateTemporary(temporary))
             {
                 written = new FileAppender(file);
                 var encoder = SnapshotEncoder.Of(state, packs: true, files);
@@ -165,10 +165,10 @@ internal sealed partial class SnapshotStore
                 }
 
                 written.Sync();
+                SyncValues(files);
+                _disk.Rename(temporary, path);
             }
 
-            SyncValues(files);
-            _disk.Rename(temporary, path);
             _disk.SyncDirectory(_directory);
             if (files is not null)
             {

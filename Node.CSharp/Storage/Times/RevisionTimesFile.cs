@@ -23,7 +23,7 @@ internal sealed class RevisionTimesFile : IDisposable
     private readonly IDisk _disk;
     private readonly string _path;
 
-    /// <summary>Null while the disk is full.</summary>
+    /// <summary>Null while the disk is full or the file is in use.</summary>
     private IDiskFile? _file;
     private long _length;
 
@@ -100,7 +100,7 @@ internal sealed class RevisionTimesFile : IDisposable
         {
             made._file = made.Make();
         }
-        catch (DiskFailureException failure) when (failure.IsForWantOfRoom)
+        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
         {
             // The node starts without the file. The next append creates it.
         }
@@ -111,14 +111,11 @@ internal sealed class RevisionTimesFile : IDisposable
     private IDiskFile Make()
     {
         var next = _path + ".new";
-        using (var file = _disk.Create(next))
-        {
-            file.Write(Header, 0);
-            file.Write(Encode(Points), HeaderBytes);
-        }
-
+        using var file = _disk.CreateTemporary(next);
+        file.Write(Header, 0);
+        file.Write(Encode(Points), HeaderBytes);
         _disk.Rename(next, _path);
-        return _disk.Open(_path);
+        return _disk.Reopen(file, _path);
     }
 
     /// <summary>Reads a damaged file again, because rewriting it would make a misread permanent.</summary>

@@ -73,7 +73,7 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
     {
         var disk = new PhysicalDisk(syncs: false);
         var path = Path.Combine(DiskSpace.NearestDirectory(target), $".kv-values-{Guid.NewGuid():N}");
-        var file = disk.Create(path);
+        var file = disk.CreateTemporary(path);
         disk.Delete(path);
         return file;
     }

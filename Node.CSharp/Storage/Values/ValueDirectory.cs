@@ -134,9 +134,9 @@ internal sealed class ValueDirectory
             _found.Clear();
         }
 
-        try
+        for (var left = _unused.Count; left > 0 && _unused.TryPeek(out var unused); left--)
         {
-            while (_unused.TryPeek(out var unused))
+            try
             {
                 using var file = _disk.Exists(unused.Path) ? _disk.Open(unused.Path) : null;
                 _disk.Delete(unused.Path);
@@ -144,10 +144,17 @@ internal sealed class ValueDirectory
                 Interlocked.Add(ref _bytes, -unused.Bytes);
                 file?.Free();
             }
-        }
-        catch (DiskFailureException failure) when (failure.IsShortage)
-        {
-            // The next call deletes the remaining files.
+            catch (DiskFailureException failure) when (failure.IsInUse)
+            {
+                // The other files need not wait for this one.
+                _unused.Enqueue(unused);
+                _unused.TryDequeue(out _);
+            }
+            catch (DiskFailureException failure) when (failure.IsShortage)
+            {
+                // The next call deletes the remaining files.
+                return;
+            }
         }
     }
 

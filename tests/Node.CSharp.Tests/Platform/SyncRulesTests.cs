@@ -9,6 +9,9 @@ public sealed partial class SyncRulesTests
 {
     private static readonly string[] Projects = ["Node.CSharp", "Ctl.CSharp", "PSModule"];
 
+    /// <summary>These only wrap a rename, so the rule applies to their callers.</summary>
+    private static readonly string[] Wrappers = ["FileInUse.cs", "WindowsDeletion.cs"];
+
     private static IEnumerable<(string Name, string Text)> Sources =>
         from project in Projects
         from path in Directory.EnumerateFiles(Path.Combine(DocsPage.Repository, project), "*.cs", SearchOption.AllDirectories)
@@ -25,6 +28,7 @@ public sealed partial class SyncRulesTests
     [Fact]
     public void Code_that_renames_also_syncs_a_directory() => Assert.Empty(
         from source in Sources
+        where !Wrappers.Contains(Path.GetFileName(source.Name))
         where Rename().IsMatch(source.Text) && !DirectorySync().IsMatch(source.Text)
         select source.Name);
 
@@ -32,7 +36,7 @@ public sealed partial class SyncRulesTests
     [GeneratedRegex("""[Ff]lushToDisk|(?<![Ll]og|[Ww]al)\.Flush\([^)]|"f(data)?sync"|FlushFileBuffers""")]
     private static partial Regex OtherSync();
 
-    [GeneratedRegex(@"\b(File|Directory)\.(Move|Replace)\(|\.MoveTo\(")]
+    [GeneratedRegex(@"\b(File|Directory|FileInUse)\.(Move|Replace)\(|WindowsDeletion\.Delete\(|\.MoveTo\(")]
     private static partial Regex Rename();
 
     [GeneratedRegex(@"DiskSync\.(Name|Directory)\(")]

@@ -58,6 +58,33 @@ public sealed class CrashTests
         }
     }
 
+    [Fact]
+    public void FilesInUseNeitherStopTheLogNorLoseEntriesInACrash()
+    {
+        for (var seed = 0; seed < 60; seed++)
+        {
+            var (random, disk, model) = (new Random(seed), new FaultDisk(), new LogModel());
+            var options = SmallSegments with { ReusedMax = seed % 3 };
+            var log = Create(disk, options);
+            for (var round = 0; round < CrashesPerSeed; round++)
+            {
+                disk.OperationsUntilCrash = random.Next(600);
+                Assert.Throws<CrashException>(void () =>
+                {
+                    while (true)
+                    {
+                        disk.InUse.Clear();
+                        disk.InUse.UnionWith(disk.Paths().Where(_ => random.Next(2) == 0));
+                        Work(log, model, random);
+                    }
+                });
+                disk = disk.Crash((CrashKind)random.Next(3), random);
+                disk.InUse.UnionWith(disk.Paths());
+                model.Accept(Recover(disk, out log, options), seed);
+            }
+        }
+    }
+
     private static void Work(WriteAheadLog log, LogModel model, Random random)
     {
         for (var i = 0; i < 200; i++)
