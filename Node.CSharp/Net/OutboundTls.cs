@@ -19,8 +19,8 @@ internal static class OutboundTls
     {
         if (certificateFile.Length > 0)
         {
-            options.ClientCertificates =
-                [X509Certificate2.CreateFromPemFile(certificateFile, keyFile.Length > 0 ? keyFile : null)];
+            using var certificate = X509Certificate2.CreateFromPemFile(certificateFile, keyFile.Length > 0 ? keyFile : null);
+            options.ClientCertificates = [TlsIdentity.Of(certificate)];
         }
 
         if (authorityFile.Length > 0)

@@ -67,11 +67,7 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
             try
             {
                 using var own = FindOwn(chain, key);
-                // TLS on Windows does not accept a key that exists only in memory.
-                var usable = OperatingSystem.IsWindows()
-                    ? X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pfx), null)
-                    : new X509Certificate2(own);
-                return SslStreamCertificateContext.Create(usable, [.. chain.Where(other => !other.Equals(own))], offline: true);
+                return SslStreamCertificateContext.Create(TlsIdentity.Of(own), [.. chain.Where(other => !other.Equals(own))], offline: true);
             }
             catch (Exception problem) when (problem.IsKeyError())
             {
