@@ -66,7 +66,8 @@ internal static class CloudConfig
     {
         try
         {
-            return File.ReadLines(EnvironmentFile)
+            // On Windows, any user could create this file.
+            return OperatingSystem.IsWindows() ? null : File.ReadLines(EnvironmentFile)
                 .Select(line => line.Trim().Split('=', 2))
                 .Where(pair => pair.Length == 2 && pair[0] == name)
                 .Select(pair => pair[1].Trim('"', '\''))

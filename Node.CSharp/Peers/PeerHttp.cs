@@ -22,6 +22,9 @@ internal static class PeerHttp
     /// <summary>Linux's TCP_USER_TIMEOUT, an option of IPPROTO_TCP.</summary>
     private const int TcpUserTimeout = 18;
 
+    /// <summary>TCP_RXT_CONNDROPTIME, its equivalent on macOS, in seconds.</summary>
+    private const int TcpDropTime = 0x80;
+
     /// <summary>Linux's TCP_NOTSENT_LOWAT, an option of IPPROTO_TCP.</summary>
     private const int TcpUnsentMax = 25;
 
@@ -131,6 +134,10 @@ internal static class PeerHttp
         {
             socket.SetRawSocketOption(
                 (int)SocketOptionLevel.Tcp, TcpUserTimeout, BitConverter.GetBytes((int)limit.TotalMilliseconds));
+        }
+        else if (OperatingSystem.IsMacOS())
+        {
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpDropTime, BitConverter.GetBytes((int)Math.Ceiling(limit.TotalSeconds)));
         }
     }
 

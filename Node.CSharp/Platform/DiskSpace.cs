@@ -1,7 +1,9 @@
+using System.Runtime.InteropServices;
+
 namespace Kv.Node.Platform;
 
 /// <summary>The free and the total bytes of a file system.</summary>
-internal readonly record struct DiskSpace(long Free, long Size)
+internal readonly partial record struct DiskSpace(long Free, long Size)
 {
     public bool IsNearlyFull => Free < Size / 10;
 
@@ -11,7 +13,13 @@ internal readonly record struct DiskSpace(long Free, long Size)
         try
         {
             var path = NearestDirectory(directory);
-            var disk = new DriveInfo(OperatingSystem.IsWindows() ? Path.GetPathRoot(path)! : path);
+            if (OperatingSystem.IsWindows())
+            {
+                // DriveInfo supports neither shares nor volumes that are mounted in a folder.
+                return GetDiskFreeSpace(path.TrimEnd('\\') + '\\', out var free, out var size, out _) != 0 ? new(free, size) : default;
+            }
+
+            var disk = new DriveInfo(path);
             return new(disk.AvailableFreeSpace, disk.TotalSize);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
@@ -32,4 +40,7 @@ internal readonly record struct DiskSpace(long Free, long Size)
 
         return directory;
     }
+
+    [LibraryImport("kernel32", EntryPoint = "GetDiskFreeSpaceExW", StringMarshalling = StringMarshalling.Utf16)]
+    private static partial int GetDiskFreeSpace(string directory, out long available, out long size, out long free);
 }

@@ -144,12 +144,14 @@ internal static partial class NativeFiles
             || ChangeOwner(path, (uint)owner, (uint)ownerGroup) == 0;
     }
 
-    /// <summary>Returns whether a path refers to a regular file instead of a directory, pipe or device. Only
-    /// supported on Linux; elsewhere returns true.</summary>
+    /// <summary>Returns whether a path refers to a regular file instead of a directory, pipe or device. Systems other than Linux
+    /// recognize pipes and devices only by their location.</summary>
     public static bool IsRegular(string path)
     {
         const uint type = 1;
-        return !OperatingSystem.IsLinux() || (ReadStatus(path, type, ModeAt) & TypeBits) == Regular;
+        return OperatingSystem.IsLinux()
+            ? (ReadStatus(path, type, ModeAt) & TypeBits) == Regular
+            : !Path.GetFullPath(path).StartsWith(OperatingSystem.IsWindows() ? @"\\.\" : "/dev/", StringComparison.Ordinal) && !Directory.Exists(path);
     }
 
     /// <summary>Returns a text that changes when the file at a path is written or replaced, including through

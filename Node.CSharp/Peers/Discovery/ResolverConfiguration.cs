@@ -75,7 +75,8 @@ internal static class ResolverConfiguration
     {
         try
         {
-            return File.ReadAllLines(Configuration);
+            // On Windows, any user could create this file.
+            return OperatingSystem.IsWindows() ? [] : File.ReadAllLines(Configuration);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
