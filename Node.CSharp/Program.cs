@@ -3,10 +3,12 @@
 using Kv.Node.Hosting;
 using Kv.Node.Hosting.Commands;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 // For known terminals, the .NET runtime starts its output with escape sequences for line editing, which kvnode does not need.
 Environment.SetEnvironmentVariable("TERM", null);
+Terminal.UseUnicode();
 
 try
 {

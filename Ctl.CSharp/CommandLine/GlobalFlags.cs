@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Kv.Ctl.Client;
 using Kv.Ctl.Output;
+using Kv.Node.Platform;
 
 namespace Kv.Ctl.CommandLine;
 
@@ -54,9 +55,9 @@ internal sealed class GlobalFlags
     };
 
     public Out Open(ParseResult parsed) => new(
-        StandardStreams.OpenOutput(), Value(parsed, _hex), HasColor(parsed), Is36(parsed));
+        StandardStreams.OpenOutput(), Value(parsed, _hex), WantsColor(parsed) && (Console.IsOutputRedirected || Terminal.TryEnableColors()), Is36(parsed));
 
-    private bool HasColor(ParseResult parsed) => Value(parsed, _color) switch
+    private bool WantsColor(ParseResult parsed) => Value(parsed, _color) switch
     {
         "always" => true,
         "never" => false,

@@ -16,7 +16,8 @@ internal static class RawText
     /// <exception cref="CtlException">The system does not provide the original bytes.</exception>
     public static string[] Restore(string[] arguments)
     {
-        if (!arguments.Any(argument => argument.Contains(Invalid, StringComparison.Ordinal)))
+        // Windows passes arguments as UTF-16, so nothing was replaced.
+        if (OperatingSystem.IsWindows() || !arguments.Any(argument => argument.Contains(Invalid, StringComparison.Ordinal)))
         {
             return arguments;
         }

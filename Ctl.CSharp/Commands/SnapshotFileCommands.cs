@@ -85,8 +85,8 @@ internal static class NodeProgram
         // The .NET tool and the PowerShell module have one program for all systems, which runs with dotnet.
         var library = Path.ChangeExtension(program, "dll");
         var start = File.Exists(program) ? new ProcessStartInfo(program, arguments)
-            : File.Exists(library) ? new ProcessStartInfo(Find("dotnet"), [library, .. arguments])
-            : new ProcessStartInfo(Find("kvnode"), arguments);
+            : File.Exists(library) ? ProgramStart.Of(Find("dotnet"), [library, .. arguments])
+            : ProgramStart.Of(Find("kvnode"), arguments);
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
         using var process = Start(start);

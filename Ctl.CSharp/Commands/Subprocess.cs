@@ -19,7 +19,8 @@ internal static partial class Subprocess
     {
         var path = ProgramPath.Find(program[0]) ?? throw new CtlException(
             ExitCode.Error, $"cannot run {program[0]}: not found in the PATH; for a program in the current directory, use ./{program[0]}");
-        var start = new ProcessStartInfo(path, program[1..]) { UseShellExecute = false, RedirectStandardInput = !hasInput };
+        var start = ProgramStart.Of(path, program[1..]);
+        start.RedirectStandardInput = !hasInput;
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value;

@@ -20,6 +20,7 @@ internal static partial class BrokenPipe
     {
         if (OperatingSystem.IsWindows())
         {
+            // See WindowsPipe.
             return;
         }
 

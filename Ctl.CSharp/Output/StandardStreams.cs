@@ -1,9 +1,12 @@
+using Kv.Node.Platform;
+
 namespace Kv.Ctl.Output;
 
 /// <summary>Opens standard input and output as bytes. Tests replace them.</summary>
 internal static class StandardStreams
 {
-    public static Func<Stream> OpenInput { get; set; } = Console.OpenStandardInput;
+    public static Func<Stream> OpenInput { get; set; } = Terminal.OpenInput;
 
-    public static Func<Stream> OpenOutput { get; set; } = Console.OpenStandardOutput;
+    public static Func<Stream> OpenOutput { get; set; } =
+        () => OperatingSystem.IsWindows() && Console.IsOutputRedirected ? new WindowsPipe() : Terminal.OpenOutput();
 }

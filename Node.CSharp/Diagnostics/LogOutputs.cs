@@ -1,4 +1,5 @@
 using Kv.Node.Options;
+using Kv.Node.Platform;
 
 namespace Kv.Node.Diagnostics;
 
@@ -70,7 +71,7 @@ internal sealed class LogOutputs : WriteOnlyStream
     {
         if (!NodeOptions.IsLogFile(name))
         {
-            return name == "stdout" ? System.Console.OpenStandardOutput() : System.Console.OpenStandardError();
+            return name == "stdout" ? Terminal.OpenOutput() : Terminal.OpenError();
         }
 
         try

@@ -5,6 +5,7 @@ using Kv.Core.Mvcc;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Hosting.Commands;
@@ -120,7 +121,7 @@ internal static class BackupCommand
 
         var restored = await source.ReadAsync(Path.GetTempPath());
         var (_, found) = restored.State.Range(RangeRequest.OfPrefix(Encoding.UTF8.GetBytes(prefix)));
-        await using var output = System.Console.OpenStandardOutput();
+        await using var output = Terminal.OpenOutput();
         await using var json = new Utf8JsonWriter(output);
         json.WriteStartObject();
         json.WriteStartObject("header");
