@@ -42,6 +42,11 @@ try
             throw new OptionsException($"unknown command \"{other}\"; kvnode --help lists the commands, and settings start with --");
     }
 
+    if (OperatingSystem.IsWindows() && WindowsService.IsThis)
+    {
+        return WindowsService.Run(args);
+    }
+
     var loaded = OptionsLoader.Load(args);
     switch (loaded.Action)
     {
@@ -52,9 +57,7 @@ try
             Console.Out.Write(ProductVersion.Describe());
             return 0;
         default:
-            return OperatingSystem.IsWindows() && WindowsService.IsThis
-                ? WindowsService.Run(loaded)
-                : await NodeHost.RunAsync(loaded);
+            return await NodeHost.RunAsync(loaded);
     }
 }
 catch (Exception error) when (StartFailure.Explain(error) is { } reason)

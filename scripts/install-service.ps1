@@ -9,11 +9,13 @@ The directory with kvnode. By default, artifacts/kvnode, or the directory of an 
 .PARAMETER Config
 A configuration file that replaces the installed one.
 .PARAMETER Name
-The name of the Windows service.
+The name of the Windows service. Each service has its own folders and account.
 .PARAMETER NoStart
 Does not start the service.
 .PARAMETER Uninstall
 Removes the program and the service, but keeps configuration and data.
+.PARAMETER PassThru
+On Windows, also returns the paths of the program and the configuration file.
 .EXAMPLE
 ./scripts/install-service.ps1 -Config ./n1.yaml
 #>
@@ -21,9 +23,11 @@ Removes the program and the service, but keeps configuration and data.
 param(
     [string] $From,
     [string] $Config,
+    [ValidatePattern('^[^\\/:*?"<>|%;]+$')]
     [string] $Name = 'kvnode',
     [switch] $NoStart,
-    [switch] $Uninstall
+    [switch] $Uninstall,
+    [switch] $PassThru
 )
 Set-StrictMode -Version 3
 $ErrorActionPreference = 'Stop'
@@ -42,10 +46,54 @@ if ($env:OS -ne 'Windows_NT') {
     return
 }
 
-$program = Join-Path $env:ProgramFiles 'kvnode'
-$data = Join-Path $env:ProgramData 'kvnode'
+$services = 'HKLM:\SYSTEM\CurrentControlSet\Services'
+
+# The first service uses the folder kvnode, whatever its name, and keeps it when it is reinstalled.
+function Get-FolderName {
+    $first = Join-Path $env:ProgramData 'kvnode'
+    $owners = @(
+        if (Test-Path -LiteralPath "$first/service-name") { [System.IO.File]::ReadAllText("$first/service-name") }
+        else {
+            # Earlier releases did not record the name.
+            $pattern = [regex]::Escape((Join-Path $first 'kvnode.yaml'))
+            Get-ChildItem $services -ErrorAction SilentlyContinue | Where-Object { $_.GetValue('ImagePath') -match $pattern } | ForEach-Object { $_.PSChildName }
+        }
+    )
+    if ($owners -contains $Name -or -not ($owners -or (Test-Path -LiteralPath "$first-$Name"))) { 'kvnode' } else { "kvnode-$Name" }
+}
+
+$folderName = Get-FolderName
+$program = Join-Path $env:ProgramFiles $folderName
+$data = Join-Path $env:ProgramData $folderName
 $settings = Join-Path $data 'kvnode.yaml'
 $service = Get-Service -Name $Name -ErrorAction SilentlyContinue
+
+# Passes a command line unchanged, because versions of PowerShell treat quotes in arguments differently.
+function Invoke-Tool([string] $Tool, [string] $Line) {
+    $env:_KV_ARGUMENTS = $Line
+    $output = & $Tool --% %_KV_ARGUMENTS%
+    $env:_KV_ARGUMENTS = $null
+    if ($LASTEXITCODE -ne 0) { throw "$Tool $Line failed with exit code ${LASTEXITCODE}: $output" }
+}
+
+# A stopped service may still be exiting, and a virus scanner may have its files open.
+function Invoke-WithRetry([scriptblock] $Change) {
+    foreach ($attempt in 1..60) {
+        try { return & $Change }
+        catch [System.IO.IOException], [System.UnauthorizedAccessException] { Start-Sleep -Milliseconds 500 }
+    }
+    & $Change
+}
+
+# Returns the client port for a new configuration; the peer port is the next one. Stopped services also keep their ports.
+function Find-Port {
+    if ($folderName -eq 'kvnode') { return 2379 }
+    $taken = @(Get-Content (Join-Path $env:ProgramData 'kvnode*/kvnode.yaml') -ErrorAction SilentlyContinue) +
+        [System.Net.NetworkInformation.IPGlobalProperties]::GetIPGlobalProperties().GetActiveTcpListeners()
+    $port = 2389
+    while ($taken -match ":($port|$($port + 1))\b") { $port += 10 }
+    $port
+}
 
 # Adds the folder of the programs to the Path of all users, or removes it. Keeps variables such as %SystemRoot% in the Path.
 function Update-Path([switch] $Remove) {
@@ -61,11 +109,11 @@ if ($Uninstall) {
     if ($PSCmdlet.ShouldProcess($Name, 'Uninstall')) {
         if ($service) {
             Stop-Service -Name $Name -Force
-            & sc.exe delete $Name | Out-Null
+            Invoke-Tool sc.exe "delete `"$Name`""
         }
-        Remove-Item -LiteralPath $program -Recurse -Force -ErrorAction SilentlyContinue
+        if (Test-Path -LiteralPath $program) { Invoke-WithRetry { Remove-Item -LiteralPath $program -Recurse -Force } }
         Update-Path -Remove
-        Write-Output "kvnode is uninstalled; $data is kept"
+        Write-Output "$Name is uninstalled; $data is kept"
     }
     return
 }
@@ -82,15 +130,17 @@ if (-not $PSCmdlet.ShouldProcess($Name, 'Install')) { return }
 if ($service) { Stop-Service -Name $Name -Force }
 New-Item -ItemType Directory -Force -Path $program, $data | Out-Null
 # All users can read ProgramData by default; restrict this directory to the system and administrators.
-& icacls.exe $data /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' | Out-Null
-Copy-Item -Path (Join-Path $From '*') -Destination $program -Recurse -Force
+Invoke-Tool icacls.exe "`"$data`" /inheritance:r /grant:r *S-1-5-18:(OI)(CI)F *S-1-5-32-544:(OI)(CI)F"
+[System.IO.File]::WriteAllText("$data/service-name", $Name)
+Invoke-WithRetry { Get-ChildItem -LiteralPath $From | Copy-Item -Destination $program -Recurse -Force }
 # Runbooks for etcd work unchanged. If its own client is installed, that comes first in the Path.
-Copy-Item -LiteralPath (Join-Path $program 'kvctl.exe') -Destination (Join-Path $program 'etcdctl.exe') -Force
+if (Test-Path -LiteralPath "$program/kvctl.exe") { Copy-Item -LiteralPath "$program/kvctl.exe" -Destination "$program/etcdctl.exe" -Force }
 Update-Path
 if ($Config) {
     Copy-Item -LiteralPath $Config -Destination $settings -Force
 }
 elseif (-not (Test-Path -LiteralPath $settings)) {
+    $port = Find-Port
     # Windows PowerShell would use the system's code page.
     [System.IO.File]::WriteAllText($settings, @"
 # A single node that accepts only connections from this machine. Every flag in kvnode --help is a valid key here.
@@ -99,11 +149,11 @@ data-dir: $($data.Replace('\', '/'))/data
 log-outputs: $($data.Replace('\', '/'))/kvnode.log
 enable-log-rotation: true
 log-rotation-config-json: '{"maxsize":100,"maxbackups":5}'
-listen-client-urls: http://127.0.0.1:2379
-advertise-client-urls: http://127.0.0.1:2379
-listen-peer-urls: http://127.0.0.1:2380
-initial-advertise-peer-urls: http://127.0.0.1:2380
-initial-cluster: default=http://127.0.0.1:2380
+listen-client-urls: http://127.0.0.1:$port
+advertise-client-urls: http://127.0.0.1:$port
+listen-peer-urls: http://127.0.0.1:$($port + 1)
+initial-advertise-peer-urls: http://127.0.0.1:$($port + 1)
+initial-cluster: default=http://127.0.0.1:$($port + 1)
 "@)
 }
 if (-not $service) {
@@ -112,10 +162,21 @@ if (-not $service) {
         # The program in the module's package is platform-independent and runs with dotnet.
         $binary = '"{0}" "{1}" --config-file "{2}"' -f (Get-Command dotnet).Source, (Join-Path $program 'kvnode.dll'), $settings
     }
-    New-Service -Name $Name -BinaryPathName $binary -DisplayName 'Kv node' -StartupType Automatic `
-        -Description 'A replicated key-value store with the protocols of etcd.' | Out-Null
+    $title = if ($Name -eq 'kvnode' -and $folderName -eq 'kvnode') { 'Kv node' } else { "Kv node ($Name)" }
+    # New-Service cannot select an account that has no password.
+    Invoke-Tool sc.exe ('create "{0}" binPath= "{1}" DisplayName= "{2}" start= auto obj= "NT SERVICE\{0}"' -f $Name, $binary.Replace('"', '\"'), $title)
+    Invoke-Tool sc.exe "description `"$Name`" `"A replicated key-value store with the protocols of etcd.`""
     # Restarts a failed node after five seconds. A member that was removed from its cluster exits successfully and stays stopped.
-    & sc.exe failure $Name reset= 3600 actions= restart/5000/restart/5000/restart/5000 | Out-Null
+    Invoke-Tool sc.exe "failure `"$Name`" reset= 3600 actions= restart/5000/restart/5000/restart/5000"
 }
-if (-not $NoStart) { Start-Service -Name $Name }
+# The account exists only once the service does.
+Invoke-Tool icacls.exe "`"$data`" /grant `"NT SERVICE\${Name}:(OI)(CI)M`""
+# Event Viewer needs a message file. This one is part of Windows, and shows the text of any event.
+Invoke-Tool reg.exe ('add {0}\EventLog\Application\kvnode /f /v EventMessageFile /t REG_EXPAND_SZ /d "{1}"' -f
+    $services.Replace(':', ''), "$env:SystemRoot\Microsoft.NET\Framework\v4.0.30319\EventLogMessages.dll")
+if (-not $NoStart) {
+    try { Start-Service -Name $Name }
+    catch { throw "The service $Name is installed, but did not start. For the reason, run: Get-WinEvent -ProviderName kvnode -MaxEvents 1 | Format-List`n$_" }
+}
 Write-Output "installed $program, the service $Name and $settings"
+if ($PassThru) { @{ Program = Join-Path $program 'kvnode.exe'; Configuration = $settings } }

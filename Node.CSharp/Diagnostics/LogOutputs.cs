@@ -39,7 +39,7 @@ internal sealed class LogOutputs : WriteOnlyStream
                 if (Path.Exists(name) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(name))))
                 {
                     // Also open the file for reading, because opening a named pipe only for writing would wait for a reader.
-                    File.OpenHandle(name, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+                    FileInUse.Retry(() => File.OpenHandle(name, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite)).Dispose();
                 }
             }
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException)

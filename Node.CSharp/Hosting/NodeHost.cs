@@ -39,7 +39,9 @@ internal static class NodeHost
     }
 
     /// <summary>Same as above, but the caller can also request the shutdown.</summary>
-    public static async Task<int> RunAsync(LoadedOptions loaded, StopSignals stop)
+    /// <param name="onReady">Called when the node serves clients.</param>
+    /// <param name="onFailure">Called with the reason if the exit code is 1.</param>
+    public static async Task<int> RunAsync(LoadedOptions loaded, StopSignals stop, Action? onReady = null, Action<string>? onFailure = null)
     {
         var warmUp = WarmUp.IsNative || Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
             ? Task.FromResult(Task.CompletedTask)
@@ -56,21 +58,27 @@ internal static class NodeHost
         logger.EffectiveConfiguration(EffectiveConfiguration.Describe(loaded.Options));
         try
         {
-            return await RunNodeAsync(loaded.Options, warmUp, loggers, logger, stop);
+            return await RunNodeAsync(loaded.Options, warmUp, loggers, logger, stop, onReady, Fail);
         }
         catch (Exception error) when (StartFailure.Explain(error, loaded.Options) is { } reason)
         {
-            logger.StartFailed(reason);
-            return 1;
+            return Fail(reason);
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
             return 0;
         }
+
+        int Fail(string reason)
+        {
+            logger.StartFailed(reason);
+            onFailure?.Invoke(reason);
+            return 1;
+        }
     }
 
     private static async Task<int> RunNodeAsync(
-        NodeOptions options, Task<Task> warmUp, ILoggerFactory loggers, ILogger logger, StopSignals stop)
+        NodeOptions options, Task<Task> warmUp, ILoggerFactory loggers, ILogger logger, StopSignals stop, Action? onReady, Func<string, int> fail)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completions);
@@ -98,7 +106,7 @@ internal static class NodeHost
         node.Engine.Start();
         await node.StartMonitoringAsync(stop.Token);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        using var manager = new ServiceManager();
+        using var manager = new ServiceManager(onReady);
         var serving = ServeAsync(node, options, warmUp, manager, logger, end.Token);
         var ended = await Task.WhenAny(serving, node.Engine.Fault, node.Engine.Removed);
         if (ended == node.Engine.Removed)
@@ -114,8 +122,7 @@ internal static class NodeHost
 
         if (node.Engine.Fault.IsCompleted)
         {
-            logger.StartFailed((await node.Engine.Fault).Message);
-            return 1;
+            return fail((await node.Engine.Fault).Message);
         }
 
         logger.Stopping();

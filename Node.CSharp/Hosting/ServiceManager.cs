@@ -5,7 +5,8 @@ namespace Kv.Node.Hosting;
 
 /// <summary>Notifies systemd (sd_notify(3)) when the node is ready or stopping, and notifies its watchdog while the Raft loop
 /// makes progress. Does nothing without systemd.</summary>
-internal sealed class ServiceManager : IDisposable
+/// <param name="onReady">Notifies another kind of service manager.</param>
+internal sealed class ServiceManager(Action? onReady) : IDisposable
 {
     private static readonly ServiceState WatchdogPing = new("WATCHDOG=1");
 
@@ -16,6 +17,7 @@ internal sealed class ServiceManager : IDisposable
     /// <param name="sinceLastTurn">Returns the time since the Raft loop last made progress.</param>
     public void Ready(Func<TimeSpan> sinceLastTurn)
     {
+        onReady?.Invoke();
         _notifier.Notify(ServiceState.Ready);
         if (WatchdogTime() is not { } time)
         {

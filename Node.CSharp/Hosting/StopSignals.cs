@@ -8,6 +8,7 @@ internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
     private readonly PosixSignalRegistration[] _registrations;
+    private int _signals;
 
     public StopSignals()
     {
@@ -38,7 +39,8 @@ internal sealed class StopSignals : IDisposable
     private void Handle(PosixSignalContext context)
     {
         context.Cancel = true;
-        if (_stop.IsCancellationRequested)
+        // When Windows shuts down, a service gets both a stop request and a signal.
+        if (Interlocked.Increment(ref _signals) > 1)
         {
             Environment.Exit(1);
         }

@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 using System.ServiceProcess;
-using Kv.Node.Options;
+using Kv.Node.Diagnostics;
 using Microsoft.Extensions.Hosting.WindowsServices;
 
 namespace Kv.Node.Hosting;
@@ -9,13 +9,20 @@ namespace Kv.Node.Hosting;
 [SupportedOSPlatform("windows")]
 internal sealed class WindowsService : ServiceBase
 {
-    private readonly LoadedOptions _loaded;
+    /// <summary>ERROR_BAD_CONFIGURATION.</summary>
+    private const int BadConfiguration = 1610;
+
+    /// <summary>A starting service cannot be stopped, and a node may wait indefinitely for other members.</summary>
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(15);
+
+    private readonly string[] _arguments;
     private readonly StopSignals _stop = new();
     private Task<int> _running = Task.FromResult(0);
 
-    private WindowsService(LoadedOptions loaded)
+    private WindowsService(string[] arguments)
     {
-        _loaded = loaded;
+        _arguments = arguments;
+        AutoLog = false;
         // Also shut the node down properly when Windows shuts down, so that it transfers its leadership first.
         CanShutdown = true;
     }
@@ -25,16 +32,31 @@ internal sealed class WindowsService : ServiceBase
 
     /// <summary>Runs until the service is stopped or the node exits.</summary>
     /// <returns>The node's exit code.</returns>
-    public static int Run(LoadedOptions loaded)
+    public static int Run(string[] arguments)
     {
-        using var service = new WindowsService(loaded);
+        using var service = new WindowsService(arguments);
         Run(service);
         return service.ExitCode;
     }
 
     protected override void OnStart(string[] args)
     {
-        _running = Task.Run(() => NodeHost.RunAsync(_loaded, _stop));
+        RequestAdditionalTime(2 * StartTimeMax);
+        var ready = new TaskCompletionSource();
+        try
+        {
+            var loaded = ServiceSettings.Load(_arguments);
+            _running = Task.Run(() => NodeHost.RunAsync(loaded, _stop, ready.SetResult, Report));
+        }
+        catch (Exception error)
+        {
+            Report(error);
+            ExitCode = BadConfiguration;
+            throw;
+        }
+
+        _running = ExitOnFailureAsync(_running, _stop.Token);
+        Task.WaitAny([ready.Task, _running], StartTimeMax);
         _ = StopWithNodeAsync(_stop.Token);
     }
 
@@ -52,22 +74,41 @@ internal sealed class WindowsService : ServiceBase
         base.Dispose(disposing);
     }
 
-    /// <summary>Stops the service when the node exits on its own. An exit code other than 0 is a failure, which triggers the
-    /// service's recovery settings. After a requested stop nothing is reported, because Windows treats a second stop report as a
-    /// crash.</summary>
+    /// <summary>Ends the process without reporting a stop, which triggers the service's recovery settings.</summary>
+    private async Task<int> ExitOnFailureAsync(Task<int> node, CancellationToken stopRequested)
+    {
+        var code = 1;
+        try
+        {
+            code = await node;
+        }
+        catch (Exception error)
+        {
+            Report(error);
+        }
+
+        if (code != 0 && !stopRequested.IsCancellationRequested)
+        {
+            Environment.Exit(code);
+        }
+
+        return code;
+    }
+
+    /// <summary>Stops the service of a member that was removed from its cluster. After a requested stop nothing is reported, because
+    /// Windows treats a second stop report as a crash.</summary>
     private async Task StopWithNodeAsync(CancellationToken stopRequested)
     {
-        ExitCode = await _running;
-        if (stopRequested.IsCancellationRequested)
+        await _running;
+        // Stop does nothing until the start has been reported, which happens after OnStart returns.
+        while (!stopRequested.IsCancellationRequested)
         {
-            return;
+            await Task.Delay(100, stopRequested);
+            Stop();
         }
-
-        if (ExitCode != 0)
-        {
-            Environment.Exit(ExitCode);
-        }
-
-        Stop();
     }
+
+    private void Report(Exception error) => Report(StartFailure.Explain(error) ?? error.ToString());
+
+    private void Report(string reason) => WindowsEventLog.Error($"kvnode {string.Join(' ', _arguments)} failed: {reason}");
 }

@@ -10,10 +10,10 @@ Describe 'The installer on Windows' {
         'kvnode.exe', 'kvctl.exe' | ForEach-Object { Set-Content "$folder/$_" $_ }
         $registry = @{ Path = '%SystemRoot%\system32;C:\etcd' }
 
-        function sc.exe { }
-        function icacls.exe { }
+        function sc.exe { $global:LASTEXITCODE = 0 }
+        function icacls.exe { $global:LASTEXITCODE = 0 }
+        function reg.exe { $global:LASTEXITCODE = 0 }
         function Get-Service { }
-        function New-Service { }
         function Set-ItemProperty($Path, $Name, $Value, $Type) { $registry[$Name] = $Value }
         function Get-Item {
             [pscustomobject] @{ PSPath = 'registry' } | Add-Member GetValue -MemberType ScriptMethod -Value { $registry.Path } -PassThru

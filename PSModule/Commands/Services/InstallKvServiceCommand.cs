@@ -26,7 +26,7 @@ public sealed class InstallKvServiceCommand : ServiceCommandBase
     public SwitchParameter PassThru { get; set; }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => Try(Service.Name, () =>
+    protected override void ProcessRecord() => Try(ServiceName, () =>
     {
         var options = new List<KeyValuePair<string, string?>> { new("From", Path.GetDirectoryName(Program)) };
         if (ConfigurationPath is not null)
@@ -39,12 +39,12 @@ public sealed class InstallKvServiceCommand : ServiceCommandBase
             options.Add(new("NoStart", null));
         }
 
-        if (ShouldProcess(Service.Name, Root is null ? "Install the service" : $"Install the service's files under {Root}"))
+        if (ShouldProcess(ServiceName, Root is null ? "Install the service" : $"Install the service's files under {Root}"))
         {
-            RunScript(options);
+            var service = RunScript(options);
             if (PassThru)
             {
-                WriteObject(Service);
+                WriteObject(service);
             }
         }
     });

@@ -1,4 +1,5 @@
 using System;
+using System.Collections;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -17,7 +18,7 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
 {
     private protected const string NameDefault = "kvnode";
 
-    /// <summary>The name of the Windows service. The systemd unit is always named kvnode.</summary>
+    /// <summary>The name of the Windows service, which has its own folders and account. The systemd unit is always named kvnode.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string Name { get; set; } = NameDefault;
@@ -28,28 +29,15 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
     [ValidateNotNullOrEmpty]
     public string? Root { get; set; }
 
-    private protected KvService Service
-    {
-        get
-        {
-            if (NodeProcess.IsWindows)
-            {
-                var data = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData), NameDefault);
-                var program = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.ProgramFiles), NameDefault, "kvnode.exe");
-                return new KvService(Name, program, Path.Combine(data, "kvnode.yaml"));
-            }
-
-            var root = ResolvedRoot ?? string.Empty;
-            return new KvService(NameDefault + ".service", root + "/usr/local/bin/kvnode", root + "/etc/kvnode/kvnode.yaml");
-        }
-    }
+    private protected string ServiceName => NodeProcess.IsWindows ? Name : NameDefault + ".service";
 
     private string? ResolvedRoot => Root is null ? null : FullPath(Root);
 
     /// <summary>Runs the installation script for this operating system.</summary>
     /// <param name="options">The parameters of the PowerShell script; a switch has the value null.</param>
+    /// <returns>The service, if it was installed.</returns>
     /// <exception cref="KvNodeException">The script failed, or the system has neither systemd nor Windows services.</exception>
-    private protected void RunScript(IEnumerable<KeyValuePair<string, string?>> options)
+    private protected KvService? RunScript(IEnumerable<KeyValuePair<string, string?>> options)
     {
         var folder = Path.Combine(Path.GetDirectoryName(typeof(ServiceCommandBase).Assembly.Location)!, "service");
         if (NodeProcess.IsWindows)
@@ -59,8 +47,7 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
                 throw Failure("-Root is only supported for systemd, not for Windows services.", ErrorCategory.InvalidArgument, null);
             }
 
-            RunOnWindows(Path.Combine(folder, "install-service.ps1"), options);
-            return;
+            return RunOnWindows(Path.Combine(folder, "install-service.ps1"), options);
         }
 
         if (!RuntimeInformation.IsOSPlatform(OSPlatform.Linux))
@@ -73,12 +60,13 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
         string[] arguments = [Path.Combine(folder, "install-service.sh"), .. words];
         var bash = ProgramPath.Find("bash") ?? throw Failure("The installer needs bash, which is not in the PATH.", ErrorCategory.ObjectNotFound, null);
         WriteVerbose(Wait(NodeTool.RunAsync(bash, arguments, KvErrorId.ServiceFailed, Stop)).Text.Trim());
+        return new KvService(ServiceName, ResolvedRoot + "/usr/local/bin/kvnode", ResolvedRoot + "/etc/kvnode/kvnode.yaml");
     }
 
-    private void RunOnWindows(string script, IEnumerable<KeyValuePair<string, string?>> options)
+    private KvService? RunOnWindows(string script, IEnumerable<KeyValuePair<string, string?>> options)
     {
         using var shell = Shell.Create(RunspaceMode.CurrentRunspace);
-        shell.AddCommand(script).AddParameter("Name", Name).AddParameter("Confirm", false);
+        shell.AddCommand(script).AddParameter("Name", Name).AddParameter("PassThru").AddParameter("Confirm", false);
         foreach (var option in options)
         {
             _ = option.Value is null ? shell.AddParameter(option.Key) : shell.AddParameter(option.Key, option.Value);
@@ -88,8 +76,15 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
         {
             foreach (var line in shell.Invoke())
             {
+                if (line.BaseObject is Hashtable paths)
+                {
+                    return new KvService(Name, $"{paths["Program"]}", $"{paths["Configuration"]}");
+                }
+
                 WriteVerbose(line.ToString());
             }
+
+            return null;
         }
         catch (RuntimeException exception)
         {

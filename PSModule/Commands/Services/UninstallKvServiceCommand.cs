@@ -17,9 +17,9 @@ public sealed class UninstallKvServiceCommand : ServiceCommandBase
     protected override void ProcessRecord()
     {
         Name = InputObject?.Name ?? Name;
-        Try(Service.Name, () =>
+        Try(ServiceName, () =>
         {
-            if (ShouldProcess(Service.Name, "Uninstall the service, but keep its settings and data"))
+            if (ShouldProcess(ServiceName, "Uninstall the service, but keep its settings and data"))
             {
                 RunScript([new("Uninstall", null)]);
             }

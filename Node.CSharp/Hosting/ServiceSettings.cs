@@ -1,0 +1,41 @@
+using Kv.Node.Diagnostics;
+using Kv.Node.Options;
+using Kv.Node.Storage;
+
+namespace Kv.Node.Hosting;
+
+/// <summary>Adapts the settings to a Windows service, which starts in System32 and has no standard error.</summary>
+internal static class ServiceSettings
+{
+    /// <summary>Loads the settings, and makes the folder of the configuration file the working directory.</summary>
+    /// <exception cref="OptionsException">A setting is invalid, or a log cannot be written.</exception>
+    public static LoadedOptions Load(string[] arguments)
+    {
+        var system = Environment.CurrentDirectory;
+        var file = CommandLine.Parse(arguments).Settings.LastOrDefault(setting => setting.Flag.Name is FlagTable.ConfigFile or FlagTable.CloudConfig);
+        var log = file is { Text.Length: > 0 }
+            ? Path.ChangeExtension(Path.GetFullPath(file.Text), ".log")
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData), "kvnode", "kvnode.log");
+        var home = Directory.CreateDirectory(Path.GetDirectoryName(log)!).FullName;
+        Environment.CurrentDirectory = home;
+        var loaded = OptionsLoader.Load(arguments);
+        var options = loaded.Options;
+
+        // Services of earlier releases must find their files, and not start over without data.
+        string[] paths = [DataDirectory.Snapshots(options), DataDirectory.Log(options), options.ClientTls.CertFile, options.PeerTls.CertFile];
+        if (paths.FirstOrDefault(path => path.Length > 0 && !Path.Exists(path) && Path.Exists(Path.GetFullPath(path, system))) is { } found)
+        {
+            Environment.CurrentDirectory = system;
+            var warning = $"relative paths refer to {system}, because it contains {found}; stop the service and move its files to {home}";
+            loaded = loaded with { Warnings = [.. loaded.Warnings, warning] };
+        }
+
+        if (!options.LogOutputs.Any(NodeOptions.IsLogFile))
+        {
+            options = options with { LogOutputs = [log], EnableLogRotation = true, LogRotation = new LogRotation(MaxSize: 100, MaxBackups: 5) };
+        }
+
+        LogOutputs.Check(options);
+        return loaded with { Options = options };
+    }
+}
