@@ -70,6 +70,7 @@ $service = Get-Service -Name $Name -ErrorAction SilentlyContinue
 
 # Passes a command line unchanged, because versions of PowerShell treat quotes in arguments differently.
 function Invoke-Tool([string] $Tool, [string] $Line) {
+    $PSNativeCommandArgumentPassing = 'Legacy'
     $env:_KV_ARGUMENTS = $Line
     $output = & $Tool --% %_KV_ARGUMENTS%
     $env:_KV_ARGUMENTS = $null
@@ -165,7 +166,7 @@ if (-not $service) {
     $title = if ($Name -eq 'kvnode' -and $folderName -eq 'kvnode') { 'Kv node' } else { "Kv node ($Name)" }
     # New-Service cannot select an account that has no password.
     Invoke-Tool sc.exe ('create "{0}" binPath= "{1}" DisplayName= "{2}" start= auto obj= "NT SERVICE\{0}"' -f $Name, $binary.Replace('"', '\"'), $title)
-    Invoke-Tool sc.exe "description `"$Name`" `"A replicated key-value store with the protocols of etcd.`""
+    Set-Service -Name $Name -Description 'A replicated key-value store with the protocols of etcd.'
     # Restarts a failed node after five seconds. A member that was removed from its cluster exits successfully and stays stopped.
     Invoke-Tool sc.exe "failure `"$Name`" reset= 3600 actions= restart/5000/restart/5000/restart/5000"
 }

@@ -1,5 +1,6 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Kv.Node.Storage;
 
 namespace Kv.Node.Hosting;
@@ -22,7 +23,11 @@ internal static class ServiceSettings
         var options = loaded.Options;
 
         // Services of earlier releases must find their files, and not start over without data.
-        string[] paths = [DataDirectory.Snapshots(options), DataDirectory.Log(options), options.ClientTls.CertFile, options.PeerTls.CertFile];
+        string[] paths =
+        [
+            DataDirectory.Snapshots(options), DataDirectory.Log(options), options.ClientTls.CertFile, options.PeerTls.CertFile,
+            options.Audit.File, options.Backup.To,
+        ];
         if (paths.FirstOrDefault(path => path.Length > 0 && !Path.Exists(path) && Path.Exists(Path.GetFullPath(path, system))) is { } found)
         {
             Environment.CurrentDirectory = system;
@@ -30,12 +35,27 @@ internal static class ServiceSettings
             loaded = loaded with { Warnings = [.. loaded.Warnings, warning] };
         }
 
-        if (!options.LogOutputs.Any(NodeOptions.IsLogFile))
+        if (!options.LogOutputs.Any(NodeOptions.IsLogFile) && IsWritable(log))
         {
             options = options with { LogOutputs = [log], EnableLogRotation = true, LogRotation = new LogRotation(MaxSize: 100, MaxBackups: 5) };
         }
 
         LogOutputs.Check(options);
         return loaded with { Options = options };
+    }
+
+    /// <summary>A log that the settings do not ask for is no reason to fail, for example in a read-only folder.</summary>
+    private static bool IsWritable(string log)
+    {
+        try
+        {
+            FileInUse.Retry(() => PrivateFiles.Open(log, FileMode.Append, FileAccess.Write, FileShare.ReadWrite)).Dispose();
+            return true;
+        }
+        catch (Exception problem) when (PhysicalDisk.IsFailure(problem))
+        {
+            WindowsEventLog.Error($"kvnode runs without a log; set log-outputs to a file that it can write: {problem.Message}");
+            return false;
+        }
     }
 }

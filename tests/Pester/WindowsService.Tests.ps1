@@ -1,6 +1,6 @@
 # Runs scripts/install-service.ps1 as on Windows, with stand-ins for the registry and the commands that only Windows has.
 
-Describe 'The installer on Windows' {
+Describe 'The installer on Windows' -Tag Unix {
     BeforeAll {
         $saved = $env:OS, $env:ProgramFiles, $env:ProgramData
         $env:OS = 'Windows_NT'
@@ -14,6 +14,7 @@ Describe 'The installer on Windows' {
         function icacls.exe { $global:LASTEXITCODE = 0 }
         function reg.exe { $global:LASTEXITCODE = 0 }
         function Get-Service { }
+        function Set-Service { }
         function Set-ItemProperty($Path, $Name, $Value, $Type) { $registry[$Name] = $Value }
         function Get-Item {
             [pscustomobject] @{ PSPath = 'registry' } | Add-Member GetValue -MemberType ScriptMethod -Value { $registry.Path } -PassThru
