@@ -170,6 +170,9 @@ if (-not $service) {
     # Restarts a failed node after five seconds. A member that was removed from its cluster exits successfully and stays stopped.
     Invoke-Tool sc.exe "failure `"$Name`" reset= 3600 actions= restart/5000/restart/5000/restart/5000"
 }
+# A failed start also counts as a failure. Wine lacks this command.
+$output = & sc.exe failureflag $Name 1
+if ($LASTEXITCODE -ne 0) { Write-Warning "Windows will not retry a failed start of ${Name}: sc.exe failureflag failed. $output" }
 # The account exists only once the service does.
 Invoke-Tool icacls.exe "`"$data`" /grant `"NT SERVICE\${Name}:(OI)(CI)M`""
 # Event Viewer needs a message file. This one is part of Windows, and shows the text of any event.

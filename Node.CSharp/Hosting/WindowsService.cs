@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using System.ServiceProcess;
 using Kv.Node.Diagnostics;
+using Kv.Node.Options;
 using Microsoft.Extensions.Hosting.WindowsServices;
 
 namespace Kv.Node.Hosting;
@@ -46,7 +47,7 @@ internal sealed class WindowsService : ServiceBase
         try
         {
             var loaded = ServiceSettings.Load(_arguments);
-            _running = Task.Run(() => NodeHost.RunAsync(loaded, _stop, ready.SetResult, Report));
+            _running = Task.Run(() => RunNodeAsync(loaded, ready.SetResult));
         }
         catch (Exception error)
         {
@@ -55,8 +56,13 @@ internal sealed class WindowsService : ServiceBase
             throw;
         }
 
-        _running = ExitOnFailureAsync(_running, _stop.Token);
         Task.WaitAny([ready.Task, _running], StartTimeMax);
+        if (_running is { IsCompleted: true, Result: not 0 })
+        {
+            // Only an exception makes the start fail.
+            throw new IOException("the node did not start");
+        }
+
         _ = StopWithNodeAsync(_stop.Token);
     }
 
@@ -74,32 +80,30 @@ internal sealed class WindowsService : ServiceBase
         base.Dispose(disposing);
     }
 
-    /// <summary>Ends the process without reporting a stop, which triggers the service's recovery settings.</summary>
-    private async Task<int> ExitOnFailureAsync(Task<int> node, CancellationToken stopRequested)
+    private async Task<int> RunNodeAsync(LoadedOptions loaded, Action onReady)
     {
-        var code = 1;
         try
         {
-            code = await node;
+            return await NodeHost.RunAsync(loaded, _stop, onReady, Report);
         }
         catch (Exception error)
         {
             Report(error);
+            return 1;
         }
-
-        if (code != 0 && !stopRequested.IsCancellationRequested)
-        {
-            Environment.Exit(code);
-        }
-
-        return code;
     }
 
-    /// <summary>Stops the service of a member that was removed from its cluster. After a requested stop nothing is reported, because
-    /// Windows treats a second stop report as a crash.</summary>
+    /// <summary>Stops the service when the node exits on its own. An exit code other than 0 is a failure, which triggers the
+    /// service's recovery settings. After a requested stop nothing is reported, because Windows treats a second stop report as a
+    /// crash.</summary>
     private async Task StopWithNodeAsync(CancellationToken stopRequested)
     {
-        await _running;
+        ExitCode = await _running;
+        if (ExitCode != 0 && !stopRequested.IsCancellationRequested)
+        {
+            Environment.Exit(ExitCode);
+        }
+
         // Stop does nothing until the start has been reported, which happens after OnStart returns.
         while (!stopRequested.IsCancellationRequested)
         {

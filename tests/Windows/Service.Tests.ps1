@@ -9,6 +9,8 @@ Describe 'The Windows service' -Tag Administrator {
         $saved = $env:ProgramFiles, $env:ProgramData
         $env:ProgramFiles, $env:ProgramData = "$root\programs", "$root\data"
         $folder = "$env:ProgramData\kvnode"
+        # The folder in which services start.
+        $system = (Test-Path HKLM:\Software\Wine) ? $env:SystemRoot : "$env:SystemRoot\System32"
         $urls = New-KvCluster service -Count 1
         $settings = @(
             "name: $first"
@@ -38,7 +40,7 @@ Describe 'The Windows service' -Tag Administrator {
         try { $second, $first | ForEach-Object { Uninstall-KvService -Name $_ -Confirm:$false } }
         finally { $env:ProgramFiles, $env:ProgramData = $saved }
         Remove-KvCluster service -Force -Confirm:$false
-        Remove-Item $root, "$env:SystemRoot\System32\$first.kv" -Recurse -Force -ErrorAction Ignore
+        Remove-Item $root, "$system\$first.kv" -Recurse -Force -ErrorAction Ignore
     }
 
     It 'runs under a virtual account, with its log and data next to the configuration' {
@@ -75,15 +77,15 @@ Describe 'The Windows service' -Tag Administrator {
     It 'keeps the folders of an earlier release in an update, including data in System32' {
         Reset-Service
         Remove-Item "$folder\service-name"
-        Move-Item "$folder\$first.kv" "$env:SystemRoot\System32"
-        $null = icacls.exe "$env:SystemRoot\System32\$first.kv" /grant "NT SERVICE\${first}:(OI)(CI)M"
+        Move-Item "$folder\$first.kv" $system
+        $null = icacls.exe "$system\$first.kv" /grant "NT SERVICE\${first}:(OI)(CI)M"
         (Install-KvService -Name $first -PassThru).ConfigurationPath | Should -Be $service.ConfigurationPath
         Connect-Service
         (Get-KvKey owner).Value | Should -Be first
         "$folder\$first.kv" | Should -Not -Exist
     }
 
-    It 'stops when the node fails' {
+    It 'stops when the node cannot open its data' {
         Reset-Service 'data-dir: kvnode.yaml/data'
         Start-Service $first -ErrorAction Ignore
         Wait-Spec { (Get-Service $first).Status -eq 'Stopped' }
