@@ -13,6 +13,8 @@ internal static class ServerError
     /// <summary>Creates the exception for this status and message.</summary>
     public static KvException ToException(KvStatusCode code, string message, string endpoint) => code switch
     {
+        // The lock and election services report every error as Unknown.
+        KvStatusCode.Unknown when CodeOf(message) is { } actual => ToException(actual, message, endpoint),
         KvStatusCode.Unavailable => Unavailable(message, endpoint),
         KvStatusCode.DeadlineExceeded => new KvTimeoutException(message) { Code = code, Endpoint = endpoint },
         KvStatusCode.Unauthenticated => AuthFailed(code, message, endpoint),
@@ -34,6 +36,12 @@ internal static class ServerError
         _ when IsAuthText(message) => AuthFailed(code, message, endpoint),
         _ => new KvRequestException(CategoryOf(code, message), message) { Code = code, Endpoint = endpoint },
     };
+
+    private static KvStatusCode? CodeOf(string message) =>
+        Has(message, "etcdserver: permission denied") ? KvStatusCode.PermissionDenied
+        : Has(message, "etcdserver: invalid auth token") ? KvStatusCode.Unauthenticated
+        : Has(message, "etcdserver: no leader") || Has(message, "etcdserver: leader changed") || Has(message, "etcdserver: request timed out") ? KvStatusCode.Unavailable
+        : null;
 
     private static KvException Unavailable(string message, string endpoint)
     {

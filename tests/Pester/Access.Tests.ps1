@@ -51,6 +51,13 @@ Describe 'Authentication' {
         { Grant-KvRole reader nobody -Connection $root } | Should -Throw "*(user 'nobody', role 'reader')"
     }
 
+    It 'reports a denied lock or election as such: <_>' -ForEach 'Lock-KvResource job', 'Use-KvLock job { }', 'Enter-KvElection job', 'Get-KvElection job', 'Unlock-KvResource -LockKey job/1' {
+        $command = "$_ -Connection `$anna"
+        $anna = Connect-Spec anna secret
+        $failure = { Invoke-Expression $command } | Should -Throw "*(user 'anna'*" -ErrorId 'KvPermissionDenied*' -PassThru
+        $failure.CategoryInfo.Category | Should -Be PermissionDenied
+    }
+
     It 'is managed by root' {
         (Get-KvUser anna -Connection $root).Role | Should -Be 'reader'
         (Get-KvRole reader -Connection $root).Permission.Count | Should -Be 1
