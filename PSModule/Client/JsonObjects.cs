@@ -11,6 +11,7 @@ using System.Linq;
 using System.Management.Automation;
 using System.Numerics;
 using System.Security;
+using System.Text.RegularExpressions;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
@@ -20,6 +21,8 @@ namespace Kv.PowerShell.Client;
 internal static class JsonObjects
 {
     private const int ReadDepth = 256;
+
+    private static readonly Regex Number = new(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?\z", RegexOptions.CultureInvariant);
 
     /// <summary>Parses a JSON value. Dates remain strings.</summary>
     /// <exception cref="JsonException">The text is not a single JSON value.</exception>
@@ -86,6 +89,12 @@ internal static class JsonObjects
 
     private static JToken ToToken(object? value, int depth)
     {
+        // JSON has no .5, but 0.5 is closer to it than a string.
+        if (NumberLiteral.Typed(value) is { } typed && !(typed[0] == '.' && Number.IsMatch("0" + typed)))
+        {
+            return Number.IsMatch(typed) ? new JRaw(typed) : new JValue(typed);
+        }
+
         var plain = KvValue.Plain(value);
         return (JToken?)Plain(plain) ?? Structured(plain!, depth);
     }

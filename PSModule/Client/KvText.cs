@@ -165,7 +165,7 @@ internal static class KvValue
             return KvText.Encode(JsonObjects.Format(value, depth));
         }
 
-        return Plain(value) switch
+        return AsTyped(value) switch
         {
             byte[] bytes => bytes,
             byte one => [one],
@@ -206,6 +206,9 @@ internal static class KvValue
     /// <summary>Unwraps a PowerShell object; custom objects stay as they are.</summary>
     public static object? Plain(object? value) =>
         value is PSObject { BaseObject: not PSCustomObject } wrapped ? wrapped.BaseObject : value;
+
+    /// <summary>Like <see cref="Plain"/>, but returns an unquoted argument such as 1.10 as the text that was typed.</summary>
+    public static object? AsTyped(object? value) => NumberLiteral.Typed(value) ?? Plain(value);
 
     /// <summary>Formats a value as text that parses back to the same value; null if there is no such form.</summary>
     public static string? Text(object? plain) => plain switch

@@ -3,6 +3,7 @@ using System.Collections;
 using System.Globalization;
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Commands;
 
@@ -24,7 +25,8 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
-        var value = inputData is PSObject { BaseObject: not PSCustomObject } wrapped ? wrapped.BaseObject : inputData;
+        // PowerShell parses some hexadecimal ids, such as 1234e56 and 1234567d, as other numbers.
+        var value = NumberLiteral.Typed(inputData) is { } typed && typed.All(Uri.IsHexDigit) ? typed : KvValue.Plain(inputData);
         return value switch
         {
             string text => Parse(text),

@@ -12,7 +12,7 @@ public sealed class ValueTextTransformationAttribute : ArgumentTransformationAtt
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
     {
-        var plain = KvValue.Plain(inputData);
+        var plain = KvValue.AsTyped(inputData);
         return plain is null ? null : KvValue.Text(plain)
             ?? throw new ArgumentTransformationMetadataException("The value has no single text form. Pass a string, for example from ConvertTo-Json.");
     }

@@ -21,7 +21,7 @@ internal sealed class KvContentWriter(
     private bool _appends;
     private bool _isClosed;
 
-    private bool IsText => form is not { AsByteStream.IsPresent: true } && !_items.TrueForAll(static i => KvValue.Plain(i) is byte or byte[]);
+    private bool IsText => form is not { AsByteStream.IsPresent: true } && !_items.TrueForAll(static i => KvValue.AsTyped(i) is byte or byte[]);
 
     public IList Write(IList content)
     {
