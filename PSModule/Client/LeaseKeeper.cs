@@ -91,17 +91,20 @@ internal sealed class LeaseKeeper : IDisposable
         }
     }
 
+    /// <summary>At most a day, because a timer cannot wait for months.</summary>
+    private TimeSpan Interval => TimeSpan.FromTicks(Math.Min(_life.Ticks / RenewalsPerLife, TimeSpan.TicksPerDay));
+
     private async Task RunAsync()
     {
         try
         {
-            for (var pause = TimeSpan.FromTicks(_life.Ticks / RenewalsPerLife); !IsLost;)
+            for (var pause = Interval; !IsLost;)
             {
                 await Task.Delay(pause, _stop.Token).ConfigureAwait(false);
                 var sinceSent = Stopwatch.StartNew();
                 var isRenewed = await RenewAsync().ConfigureAwait(false);
                 _sinceRenewal = isRenewed ? sinceSent : _sinceRenewal;
-                pause = isRenewed ? TimeSpan.FromTicks(_life.Ticks / RenewalsPerLife) : RetryPause;
+                pause = isRenewed ? Interval : RetryPause;
             }
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
@@ -117,7 +120,7 @@ internal sealed class LeaseKeeper : IDisposable
     {
         try
         {
-            var call = new KvCall(TimeSpan.FromTicks(_life.Ticks / RenewalsPerLife), _stop.Token);
+            var call = new KvCall(Interval, _stop.Token);
             await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
             while (call.TryTakeNote(out var note))
             {

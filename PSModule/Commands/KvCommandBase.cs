@@ -210,7 +210,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 
     /// <summary>The time limit for one request, in seconds. By default, that of Connect-KvCluster.</summary>
     [Parameter]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; }
 
     private protected KvConnection Used => _used ?? throw new InvalidOperationException("BeginProcessing has not run yet.");

@@ -12,7 +12,7 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
 {
     private static readonly TimeSpan Patience = TimeSpan.FromDays(1);
 
-    /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span or a number of
+    /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span, text like 5m, or
     /// seconds.</summary>
     [Parameter]
     [SecondsTransformation]

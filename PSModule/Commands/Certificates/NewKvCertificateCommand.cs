@@ -49,6 +49,7 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
     /// <summary>The validity in days. By default, 3650 for an authority and 825 for other certificates, but never longer than the
     /// authority's.</summary>
     [Parameter]
+    [DurationTransformation(InDays = true)]
     [ValidateRange(1, 36500)]
     public int ValidDay { get; set; }
 

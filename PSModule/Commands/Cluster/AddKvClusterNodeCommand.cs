@@ -29,7 +29,8 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     /// <summary>The seconds to wait until the cluster accepts a new member. It accepts none until all its members have been
     /// connected for a few seconds.</summary>
     [Parameter]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     private protected override void Act(LocalCluster cluster) =>

@@ -22,7 +22,8 @@ public abstract class NodeStartCommandBase : NodeSelectionCommandBase
 
     /// <summary>The seconds to wait until the nodes are ready.</summary>
     [Parameter]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     /// <summary>Returns the nodes.</summary>

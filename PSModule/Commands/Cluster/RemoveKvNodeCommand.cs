@@ -22,7 +22,8 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
 
     /// <summary>The seconds to wait until the cluster accepts the removal, and then until the node stops.</summary>
     [Parameter]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     /// <inheritdoc/>

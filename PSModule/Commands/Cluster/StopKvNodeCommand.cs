@@ -14,7 +14,8 @@ public sealed class StopKvNodeCommand : NodeSelectionCommandBase
 
     /// <summary>The seconds a node may take to stop before it is killed.</summary>
     [Parameter]
-    [ValidateRange(1, 3600)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     /// <summary>Kills the nodes immediately, to simulate a crash.</summary>

@@ -34,7 +34,8 @@ public sealed class WaitKvClusterCommand : KvCommandBase
 
     /// <summary>The seconds to wait.</summary>
     [Parameter]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     /// <inheritdoc/>

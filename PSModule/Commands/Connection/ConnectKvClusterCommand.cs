@@ -52,18 +52,21 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     /// <summary>The time limit in seconds for one attempt to reach an endpoint.</summary>
     [Parameter]
-    [ValidateRange(1, 3600)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int ConnectionTimeoutSeconds { get; set; } = 3;
 
     /// <summary>The time limit in seconds for one operation; -TimeoutSec of a cmdlet overrides it.</summary>
     [Parameter]
     [Alias("TimeoutSec")]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int OperationTimeoutSeconds { get; set; } = 10;
 
     /// <summary>The seconds to keep trying while no endpoint responds, for example because the hosts are still booting.</summary>
     [Parameter]
-    [ValidateRange(0, 86400)]
+    [DurationTransformation]
+    [ValidateRange(0, Duration.WaitSecondsMax)]
     public int WaitSec { get; set; }
 
     /// <summary>The number of retries, within the time limit of the operation, for a request that reached no endpoint. This
@@ -74,7 +77,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     /// <summary>The seconds to wait before a retry.</summary>
     [Parameter]
-    [ValidateRange(1, 3600)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int RetryIntervalSec { get; set; } = 1;
 
     /// <summary>The proxy to use. By default, none.</summary>
@@ -191,6 +195,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     {
         var conflict = Credential is not null && Token is not null ? "-Credential and -Token cannot be used together."
             : Prefix is not null && Drive is null ? "-Prefix needs -Drive."
+            : Proxy is { IsAbsoluteUri: false } ? "-Proxy needs a URL such as http://proxy.example:3128."
             : null;
         if (conflict is not null)
         {

@@ -16,7 +16,8 @@ public abstract class RegistryCommandBase : KvCommandBase
 
     /// <summary>The time limit for one request, in seconds.</summary>
     [Parameter]
-    [ValidateRange(1, 86400)]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     /// <summary>The client certificate with its private key, for registries that request one.</summary>

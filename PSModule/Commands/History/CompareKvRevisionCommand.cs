@@ -15,11 +15,13 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     /// <summary>The first revision.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("ModRevision")]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>The second revision. By default, the current one.</summary>
     [Parameter(Position = 1)]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long ToRevision { get; set; }
 

@@ -12,11 +12,13 @@ public sealed class CompressKvHistoryCommand : KvConnectedCommandBase
     /// <summary>The oldest revision to keep.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Revision", ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("ModRevision")]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 
     /// <summary>The number of newest revisions to keep.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Keep", ValueFromPipelineByPropertyName = true)]
+    [RevisionTransformation]
     [ValidateRange(0, long.MaxValue)]
     public long Keep { get; set; }
 

@@ -37,6 +37,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>The revision of the earlier state.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByRevision)]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 

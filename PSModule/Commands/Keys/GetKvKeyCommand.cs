@@ -16,6 +16,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
 {
     /// <summary>Reads the keys at this revision.</summary>
     [Parameter]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 

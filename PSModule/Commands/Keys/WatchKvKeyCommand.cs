@@ -56,6 +56,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     /// <summary>Starts with the changes of this revision, which may be in the past.</summary>
     [Parameter]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long FromRevision { get; set; }
 

@@ -10,7 +10,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvLease))]
 public sealed class NewKvLeaseCommand : KvConnectedCommandBase
 {
-    /// <summary>The time to live after each renewal, as a time span or a number of seconds. The server may extend it.</summary>
+    /// <summary>The time to live after each renewal, as a time span, text like 5m, or seconds. The server may extend it.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SecondsTransformation]
     [ValidateTimeToLive]

@@ -11,7 +11,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(PSObject))]
 public sealed class UseKvLeaseCommand : KvConnectedCommandBase
 {
-    /// <summary>How long the lease remains if the session ends unexpectedly, as a time span or a number of seconds.</summary>
+    /// <summary>How long the lease remains if the session ends unexpectedly, as a time span, text like 5m, or seconds.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [SecondsTransformation]
     [ValidateTimeToLive]

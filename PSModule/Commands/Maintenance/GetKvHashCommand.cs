@@ -14,6 +14,7 @@ public sealed class GetKvHashCommand : KvClusterCommandBase
 {
     /// <summary>The last revision to hash. By default, the newest.</summary>
     [Parameter]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 

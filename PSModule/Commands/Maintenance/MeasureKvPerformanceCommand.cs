@@ -30,6 +30,7 @@ public sealed class MeasureKvPerformanceCommand : KvClusterCommandBase
     /// <summary>The seconds to measure each kind.</summary>
     [Parameter]
     [Alias("Duration")]
+    [DurationTransformation]
     [ValidateRange(1, 3600)]
     public int DurationSeconds { get; set; } = 5;
 

@@ -52,6 +52,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>Restores this revision instead of a time.</summary>
     [Parameter(ParameterSetName = BackupByNode)]
     [Parameter(ParameterSetName = BackupByDirectory)]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 
