@@ -1,5 +1,7 @@
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
+using Kv.PowerShell.Commands;
 
 namespace Kv.Formats;
 
@@ -9,10 +11,13 @@ internal static class CsvSink
 
     public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows)
     {
-        text.WriteLine("Key,Value");
-        foreach (var (key, value) in rows)
+        var hasFormula = rows.Any(static row => FormulaEscape.IsNeeded(row.Key) || FormulaEscape.IsNeeded(PlainFormat.Text(row.Key, row.Value)));
+        text.WriteLine(hasFormula ? "Key,Value," + FormulaEscape.Column : "Key,Value");
+        foreach (var (key, bytes) in rows)
         {
-            text.WriteLine($"{Field(key, key)},{Field(key, PlainFormat.Text(key, value))}");
+            var value = PlainFormat.Text(key, bytes);
+            var fields = $"{Field(key, FormulaEscape.Add(key))},{Field(key, FormulaEscape.Add(value))}";
+            text.WriteLine(hasFormula ? $"{fields},{FormulaEscape.Mark(key, value)}" : fields);
         }
     }
 

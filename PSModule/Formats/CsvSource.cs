@@ -1,10 +1,11 @@
-// A table with the columns Key and Value, in any order and possibly with other columns, separated by the characters that Excel
-// and Export-Csv use.
+// A table with the columns Key (or Name) and Value, in any order and possibly with other columns, separated by the characters that
+// Excel and Export-Csv use.
 
 using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using Kv.PowerShell.Commands;
 using Sylvan.Data.Csv;
 
 namespace Kv.Formats;
@@ -23,12 +24,13 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
             yield break;
         }
 
-        var key = names.FindIndex(IsKey);
+        var key = KeyColumn(names);
         var value = names.FindIndex(IsValue);
-        if (names.Count > 2)
+        var escaped = names.FindIndex(static name => name.Equals(FormulaEscape.Column, StringComparison.OrdinalIgnoreCase));
+        if (names.Count > (escaped < 0 ? 2 : 3))
         {
-            var others = string.Join(", ", names.Where((_, i) => i != key && i != value));
-            warn(FormattableString.Invariant($"line {_line}: ignored the columns {others}; only Key and Value are used"));
+            var others = string.Join(", ", names.Where((_, i) => i != key && i != value && i != escaped));
+            warn(FormattableString.Invariant($"line {_line}: ignored the columns {others}; only {names[key]} and {names[value]} are used"));
         }
 
         using var rows = Open(text, separator);
@@ -42,8 +44,9 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
                 continue;
             }
 
+            var mark = fields.ElementAtOrDefault(escaped);
             yield return fields.Count == names.Count
-                ? (fields[key], PlainFormat.Bytes(fields[value]), start)
+                ? (FormulaEscape.RemoveFromKey(fields[key], mark), PlainFormat.Bytes(FormulaEscape.RemoveFromValue(fields[value], mark)), start)
                 : throw PlainFormat.Damaged(start, FormattableString.Invariant($"expected {names.Count} fields, but found {fields.Count}"));
         }
     }
@@ -62,7 +65,7 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
             }
 
             var headers = ",;\t|".Select(separator => (Separator: separator, Names: TryFields(line, separator) ?? [])).ToList();
-            if (headers.Find(static header => header.Names.Exists(IsKey)) is { Names: { } names } found)
+            if (headers.Find(static header => KeyColumn(header.Names) >= 0) is { Names: { } names } found)
             {
                 return names.Exists(IsValue) ? found : throw PlainFormat.Damaged(_line, "the columns Key and Value are missing");
             }
@@ -87,13 +90,18 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
         using var row = Open(new StringReader(line), separator);
         try
         {
-            return row.Read() ? Fields(row) : null;
+            return row.Read() ? Fields(row).ConvertAll(static name => name.Trim()) : null;
         }
         catch (FormatException)
         {
             return null;
         }
     }
+
+    /// <summary>Name counts only next to Value, because it could also be a title.</summary>
+    private static int KeyColumn(List<string> names) => names.FindIndex(names.Exists(IsKey) || !names.Exists(IsValue) ? IsKey : IsName);
+
+    private static bool IsName(string name) => name.Equals("name", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsKey(string name) => name.Equals("key", StringComparison.OrdinalIgnoreCase);
 

@@ -15,6 +15,10 @@ internal sealed class EnvSource(TextReader text, Action<string> warn)
 
     private static readonly Regex Comment = new(@"(^|\s+)#.*\z", RegexOptions.CultureInvariant);
 
+    /// <summary>A single backslash after a drive, a server, a variable or the dots of a relative path.</summary>
+    private static readonly Regex WindowsPath = new(
+        @"([""\s;=,']([A-Za-z]:|\.\.?|~|\\\\[\w.-]+)|%\w+%)\\[^\\""]", RegexOptions.CultureInvariant);
+
     private int _line;
 
     public IEnumerable<(string Key, byte[]? Value, int Line)> Read()
@@ -64,6 +68,7 @@ internal sealed class EnvSource(TextReader text, Action<string> warn)
         var quote = rest[0];
         var value = new StringBuilder();
         var hasVariable = false;
+        var isUnreportedPath = WindowsPath.IsMatch(rest);
         for (var i = 1; ; i++)
         {
             if (i >= rest.Length)
@@ -84,6 +89,12 @@ internal sealed class EnvSource(TextReader text, Action<string> warn)
             }
             else if (quote == '"' && rest[i] == '\\' && i + 1 < rest.Length)
             {
+                if (isUnreportedPath && rest[i + 1] is 'n' or 'r' or 't' or '\\')
+                {
+                    isUnreportedPath = false;
+                    warn(FormattableString.Invariant($@"line {_line}: \n, \r, \t and \\ in a double-quoted Windows path are escapes; use single quotes"));
+                }
+
                 value.Append(Unescaped(rest[++i]));
             }
             else

@@ -12,12 +12,21 @@ internal sealed class JsonSink : TreeSink
     private JsonSink(JsonTextWriter json, string separator, Action<string> warn)
         : base(separator, warn) => _json = json;
 
-    public static void Write(TextWriter text, string separator, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+    public static void Write(TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
     {
         using var json = new JsonTextWriter(text) { Formatting = Formatting.Indented, CloseOutput = false };
-        json.WriteStartObject();
-        new JsonSink(json, separator, warn).WriteAll(rows);
-        json.WriteEndObject();
+        var sink = new JsonSink(json, separator, warn);
+        if (asArray)
+        {
+            sink.Tree(KeyTree.Of(separator, rows, warn));
+        }
+        else
+        {
+            json.WriteStartObject();
+            sink.WriteAll(rows);
+            json.WriteEndObject();
+        }
+
         text.WriteLine();
     }
 
@@ -33,5 +42,30 @@ internal sealed class JsonSink : TreeSink
     {
         _json.WritePropertyName(name);
         _json.WriteValue(PlainFormat.Text(key, value));
+    }
+
+    private void Tree(KeyTree.Node node)
+    {
+        if (node.Row is var (key, value))
+        {
+            _json.WriteValue(PlainFormat.Text(key, value));
+        }
+        else if (node.Items() is { } items)
+        {
+            _json.WriteStartArray();
+            items.ForEach(Tree);
+            _json.WriteEndArray();
+        }
+        else
+        {
+            _json.WriteStartObject();
+            foreach (var child in node.Children)
+            {
+                _json.WritePropertyName(child.Name);
+                Tree(child);
+            }
+
+            _json.WriteEndObject();
+        }
     }
 }

@@ -32,21 +32,21 @@ public static class PlainFormat
         }
     }
 
-    /// <summary>Writes keys, which must be in byte order.</summary>
+    /// <summary>Writes keys, which must be in byte order. CSV enumerates them twice.</summary>
     /// <exception cref="InvalidDataException">The format does not support a key or value; the message names it.</exception>
     public static void Write(
-        string format, TextWriter text, string separator, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+        string format, TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
     {
         switch (format)
         {
             case "Json":
-                JsonSink.Write(text, separator, rows, warn);
+                JsonSink.Write(text, separator, asArray, rows, warn);
                 break;
             case "Yaml":
-                YamlSink.Write(text, separator, rows, warn);
+                YamlSink.Write(text, separator, asArray, rows, warn);
                 break;
             case "Toml":
-                TomlSink.Write(text, separator, rows, warn);
+                TomlSink.Write(text, separator, asArray, rows, warn);
                 break;
             case "Env":
                 EnvSink.Write(text, rows, warn);

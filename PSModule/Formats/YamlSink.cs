@@ -23,14 +23,23 @@ internal sealed class YamlSink : TreeSink
     private YamlSink(Emitter yaml, string separator, Action<string> warn)
         : base(separator, warn) => _yaml = yaml;
 
-    public static void Write(TextWriter text, string separator, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+    public static void Write(TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
     {
         var yaml = new Emitter(text, new EmitterSettings().WithBestWidth(int.MaxValue));
         yaml.Emit(new StreamStart());
         yaml.Emit(new DocumentStart(null, null, isImplicit: true));
-        yaml.Emit(new MappingStart());
-        new YamlSink(yaml, separator, warn).WriteAll(rows);
-        yaml.Emit(new MappingEnd());
+        var sink = new YamlSink(yaml, separator, warn);
+        if (asArray)
+        {
+            sink.Tree(KeyTree.Of(separator, rows, warn));
+        }
+        else
+        {
+            yaml.Emit(new MappingStart());
+            sink.WriteAll(rows);
+            yaml.Emit(new MappingEnd());
+        }
+
         yaml.Emit(new DocumentEnd(isImplicit: true));
         yaml.Emit(new StreamEnd());
     }
@@ -46,6 +55,36 @@ internal sealed class YamlSink : TreeSink
     protected override void Value(string name, string key, byte[] value)
     {
         Text(name, ScalarStyle.DoubleQuoted);
+        Content(value);
+    }
+
+    private void Tree(KeyTree.Node node)
+    {
+        if (node.Row is { } row)
+        {
+            Content(row.Value);
+        }
+        else if (node.Items() is { } items)
+        {
+            _yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, true, SequenceStyle.Block));
+            items.ForEach(Tree);
+            _yaml.Emit(new SequenceEnd());
+        }
+        else
+        {
+            _yaml.Emit(new MappingStart());
+            foreach (var child in node.Children)
+            {
+                Text(child.Name, ScalarStyle.DoubleQuoted);
+                Tree(child);
+            }
+
+            _yaml.Emit(new MappingEnd());
+        }
+    }
+
+    private void Content(byte[] value)
+    {
         if (PlainFormat.TryText(value) is { } text)
         {
             Text(text, text.IndexOf('\n') >= 0 && Lines.IsMatch(text) ? ScalarStyle.Literal : ScalarStyle.DoubleQuoted);

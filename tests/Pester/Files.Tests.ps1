@@ -109,6 +109,10 @@ more = { a.b = 1.10, c = [1, 2] }
         @{ format = 'csv'; what = 'blanks around fields'; text = "Key , Value`r`n a, `"x , y `" `r`n   `r`nb, 2`t`r`n"; keys = @{ a = 'x , y '; b = '2' } }
         @{ format = 'csv'; what = 'empty rows'; text = "Key;Value`r`na;1`r`n;`r`n;`r`nb;2`r`n"; keys = @{ a = '1'; b = '2' } }
         @{ format = 'csv'; what = 'a title'; text = "Settings 2026;`n;`nKey;Value`na;1"; keys = @{ a = '1' } }
+        @{ format = 'csv'; what = 'Name as the key column'; text = "Name`n`"Name `",`" Value`"`n`"a`",`"1`""; keys = @{ a = '1' } }
+        @{ format = 'csv'; what = 'formulas and apostrophes of an earlier export'; text = "Key,Value`na,=1`nb,'=1`nc,`"'- x`""; keys = @{ a = '=1'; b = "'=1"; c = "'- x" } }
+        @{ format = 'jsonc'; what = 'comments'; text = "{//c`n`"a`":1}"; keys = @{ a = '1' } }
+        @{ format = 'env'; what = 'intact Windows paths'; text = "A='C:\new'`nB=`"C:\\new`"`nC=C:\new`nD=`"C:\Users`"`nE=`"Note:\nDone.\n`""; keys = @{ A = 'C:\new'; B = 'C:\new'; C = 'C:\new'; D = 'C:\Users'; E = "Note:`nDone.`n" } }
         @{ format = 'env'; what = 'backticks'; text = "A=``x #y``  # z`nB=``two`n`"lines`"```nexport  C=plain # c"; keys = @{ A = 'x #y'; B = "two`n`"lines`""; C = 'plain' } }
     ) {
         Import-Text "a.$format" $text | Should-HaveKeys $keys
@@ -193,12 +197,26 @@ Describe 'Import-KvKey reports with file and line' {
         @{ file = 'a.toml'; text = 'a = 2026-02-30 07:32'; why = 'line 1: Unable to parse the date*' }
         @{ file = 'a.env'; text = "A=1`nB"; why = 'line 2: expected NAME=value' }
         @{ file = 'a.env'; text = "A=1`nB='x`n"; why = 'line 2: a closing quote is missing' }
-        @{ file = 'a.csv'; text = "name,value`na,1"; why = 'line 1: the column Key is missing' }
+        @{ file = 'a.csv'; text = "setting,value`na,1"; why = 'line 1: the column Key is missing' }
         @{ file = 'a.csv'; text = "key,value`na,`"1`n2`"`nb,2,3"; why = 'line 4: expected 2 fields, but found 3' }
         @{ file = 'a.csv'; text = [byte[]](0x6B, 0x65, 0x79, 0x2C, 0x76, 0x61, 0x6C, 0x75, 0x65, 0x0A, 0x61, 0x2C, 0xE9); why = 'line 2: the text is not valid UTF-8' }
     ) {
         { Import-Text $file $text } | Should -Throw -ErrorId 'KvExportInvalid*' -ExpectedMessage "*$file, $why*"
         Test-KvKey x/ -Prefix | Should -BeFalse
+    }
+
+    It 'escapes in the Windows path <path>' -ForEach @(
+        @{ path = 'C:\new\tools'; value = "C:`new`tools" }, @{ path = '\\host\share'; value = '\host\share' }
+        @{ path = '.\run'; value = ".`run" }, @{ path = '%HOME%\a\tools'; value = "%HOME%\a`tools" }
+    ) {
+        Import-Text a.env "`nA=`"$path`"" | Should-HaveKeys @{ A = $value }
+        $warnings | Should -HaveCount 1
+        $warnings | Should -BeLike '*a.env, line 2: *are escapes; use single quotes.'
+    }
+
+    It 'the column Name next to Key' {
+        Import-Text a.csv "Name,Key,Value`nn,k,1" | Should-HaveKeys @{ k = '1' }
+        $warnings | Should -BeLike '*line 1: ignored the columns Name;*'
     }
 
     It 'everything that it skips' {
@@ -239,6 +257,77 @@ Describe 'A file from Export-KvKey' {
         Remove-KvKey back/ -Prefix -Force
         $null = Import-KvKey $TestDrive/$_ -Prefix back/ -WarningAction SilentlyContinue
         Get-All back/t/ | Should -Be (Get-All t/ | Where-Object { $_ -match '^\d' })
+    }
+
+    It 'has no formulas in CSV' {
+        $formulas = '=1+1', '+A1', '-Xmx1g', '@SUM(1,2)', '-1+2', "`t=1", "-1`n"
+        $others = '-1', '+1.5', '-2e-3', "'=1", 'a=1'
+        $formulas + $others | ForEach-Object { Set-KvKey "f/$_" $_; Set-KvKey "f/k$_" $_ }
+        Set-KvKey f/=key "'=1"
+        (Export-KvKey $TestDrive/f.csv -Prefix f/).Count | Should -Be 25
+        $rows = Import-Csv $TestDrive/f.csv
+        $formulas.ForEach{ "'$_" } + $others | ForEach-Object { $rows.Key | Should -Contain $_; $rows.Value -ceq $_ | Should -Not -BeNullOrEmpty }
+        $rows.Key + $rows.Value | Where-Object { $_ -cin $formulas } | Should -BeNullOrEmpty
+
+        $rows | Export-Csv $TestDrive/saved.csv -Delimiter ';'
+        foreach ($file in 'f.csv', 'saved.csv') {
+            $null = Import-KvKey $TestDrive/$file -Prefix "$file/" -WarningAction Stop
+            Get-All "$file/" | Should -BeExactly (Get-All f/)
+        }
+
+        $rows | Set-KvKey
+        (Get-KvKey -LiteralKey ($formulas + $others)).Value | Should -BeExactly ($formulas + $others)
+    }
+
+    It 'has two columns in CSV if nothing is escaped' {
+        Set-KvKey two-a -1
+        $null = Export-KvKey $TestDrive/two.csv -Key two-*
+        Get-Content $TestDrive/two.csv | Should -Be 'Key,Value', 'two-a,-1'
+        $null = Export-KvKey $TestDrive/two.csv -Prefix two -Force -WarningVariable warnings 3> $null
+        $warnings | Should -HaveCount 1
+    }
+
+    It 'has arrays with -AsArray: <format>' -ForEach @(
+        @{ format = 'json'; text = '{"gap":{"0":"a","2":"b"},"l":[["a"],{"k":"b"},"c","d","e","f","g","h","i","j","k"],"pad":{"00":"a"}}' }
+        @{ format = 'yaml'; text = 'gap:"0":a"2":bl:--a-k:b-c-d-e-f-g-h-i-j-kpad:"00":a' }
+        @{ format = 'toml'; text = 'gap.0="a"gap.2="b"l=[["a"],{k="b"},"c","d","e","f","g","h","i","j","k"]pad.00="a"' }
+    ) {
+        $null = Import-Text in.json '{"gap":{"0":"a","2":"b"},"l":[["a"],{"k":"b"},"c","d","e","f","g","h","i","j","k"],"pad":{"00":"a"}}'
+        foreach ($prefix in 't/', 'x/l/', 'x/') {
+            $null = Export-KvKey $TestDrive/list.$format -Prefix $prefix -AsArray -Force 3> $null
+            Remove-KvKey back/ -Prefix -Force
+            $null = Import-KvKey $TestDrive/list.$format -Prefix back/ 3> $null
+            Get-All back/ | Should -BeExactly (Get-All $prefix)
+        }
+
+        (Get-Content $TestDrive/list.$format -Raw) -replace '\s' | Should -BeExactly $text
+    }
+
+    It 'is not written with -AsArray in a format without arrays' {
+        { Export-KvKey $TestDrive/list.csv -AsArray } | Should -Throw -ErrorId 'KvParameterConflict*'
+    }
+
+    It 'never merges <first> and <second>' -ForEach @(
+        @{ first = 'Db/x'; second = 'db/y' }, @{ first = 'a/X'; second = 'a/x' }
+    ) {
+        $folder = New-Item -ItemType Directory "$TestDrive/$(New-Guid)"
+        Remove-KvKey case/, back/ -Prefix -Force
+        Set-KvKey case/$first 1
+        $null = Export-KvKey $folder/old/ -Prefix case/
+        Set-KvKey case/$second 2
+        $ignoresCase = Test-Path $folder/OLD
+        if ($ignoresCase) {
+            { Export-KvKey $folder/new/ -Prefix case/ } | Should -Throw "*'$second' conflicts with '$first'*" -ErrorId 'KvFormatUnfit*'
+            Remove-KvKey case/$first
+            { Export-KvKey $folder/old/ -Prefix case/ -Force } | Should -Throw -ErrorId 'KvFormatUnfit*'
+            Get-ChildItem $folder -Recurse -File | Get-Content | Should -Be 1
+        }
+        else {
+            $null = Export-KvKey $folder/old/ -Prefix case/ -Force -WarningVariable warnings 3> $null
+            $warnings | Should -BeLike "*'$second' conflicts with '$first' on Windows*"
+            $null = Import-KvKey $folder/old -Prefix back/
+            Get-All back/ | Should -BeExactly (Get-All case/)
+        }
     }
 
     It 'contains binary values if the format supports them; otherwise the error names the key' {

@@ -62,6 +62,17 @@ Describe 'A value' {
         Test-KvKey refused | Should -BeFalse
     }
 
+    It 'is the property Value of a piped object, with a warning if -AsJson omits others' {
+        $object = [pscustomobject]@{ Name = 't'; Value = 30 }
+        $object | Set-KvKey piped -AsJson -WarningVariable warnings 3> $null
+        $warnings | Should -BeLike '*without Name.*pass it as -Value.'
+        (Get-KvKey piped).Value | Should -BeExactly '30'
+        $object | Set-KvKey -AsJson -WarningAction Stop
+        Set-KvKey piped $object -AsJson -WarningAction Stop
+        Get-KvKey piped -AsJson | Set-KvKey copied -AsJson -WarningAction Stop
+        (Get-KvKey copied).Value | Should -BeExactly '{"Name":"t","Value":30}'
+    }
+
     It 'preserves dates exactly' {
         $time = [datetimeoffset]::new(2026, 2, 3, 4, 5, 6, 7, [timespan]::FromHours(2))
         Set-KvKey time $time

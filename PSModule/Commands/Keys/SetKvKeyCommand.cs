@@ -22,6 +22,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     private bool _isKeyPiped;
     private bool _isValuePiped;
     private bool _isLeasePiped;
+    private bool _isDropWarned;
     private int _replaced;
     private ValueForm _form;
 
@@ -45,7 +46,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     [IdTransformation(IdTransformationAttribute.OfLease)]
     public long LeaseId { get; set; }
 
-    /// <summary>Deletes the keys after this time, a time span or a number of seconds. All keys of the pipeline share one new
+    /// <summary>Deletes the keys after this time, a time span, text like 5m, or seconds. All keys of the pipeline share one new
     /// lease.</summary>
     [Parameter]
     [SecondsTransformation]
@@ -82,6 +83,10 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     public SwitchParameter PassThru { get; set; }
 
     private bool IsGuarded => ParameterSetName != "Always";
+
+    /// <summary>Set if Import-Csv read the piped object from a file of Export-KvKey.</summary>
+    private string? EscapeMark =>
+        _isValuePiped && Value is PSObject { BaseObject: PSCustomObject } row ? row.Properties[FormulaEscape.Column]?.Value as string : null;
 
     /// <inheritdoc/>
     protected override void BeginProcessing()
@@ -133,7 +138,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
             _form = AsJson ? ValueForm.Json : KvValue.Plain(value) is byte[]? ValueForm.Bytes : ValueForm.Text;
             var put = new PutRequest
             {
-                Key = KvText.Encode(Key!),
+                Key = KvText.Encode(_isKeyPiped ? FormulaEscape.RemoveFromKey(Key!, EscapeMark) : Key!),
                 Value = KvValue.Write(value, AsJson, Depth),
                 Lease = LeaseId,
             };
@@ -198,7 +203,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
 
         if (Value is not string && PSObject.AsPSObject(Value).Properties["Value"] is { } member)
         {
-            return member.Value;
+            WarnOfDroppedProperties(PSObject.AsPSObject(Value));
+            return member.Value is string text ? FormulaEscape.RemoveFromValue(text, EscapeMark) : member.Value;
         }
 
         if (_isKeyPiped)
@@ -212,6 +218,22 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
         }
 
         return Value;
+    }
+
+    /// <summary>With -Key and -AsJson, the caller may expect the whole object to be stored, unless it is another key.</summary>
+    private void WarnOfDroppedProperties(PSObject piped)
+    {
+        if (!AsJson || _isKeyPiped || _isDropWarned || piped.BaseObject is KvRow)
+        {
+            return;
+        }
+
+        var others = piped.Properties.Select(static p => p.Name).Except([nameof(Value)], System.StringComparer.OrdinalIgnoreCase).ToList();
+        if (others.Count > 0)
+        {
+            _isDropWarned = true;
+            WriteWarning($"Only the property Value of the piped object is stored in '{Key}', without {string.Join(", ", others)}. To store the whole object, pass it as -Value.");
+        }
     }
 
     private bool StopsAtError()

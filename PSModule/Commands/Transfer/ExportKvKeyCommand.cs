@@ -44,8 +44,13 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string Separator { get; set; } = "/";
 
+    /// <summary>Writes keys that are numbered from 0 without a gap as an array. Only for JSON, YAML and TOML.</summary>
+    [Parameter]
+    public SwitchParameter AsArray { get; set; }
+
     /// <summary>Exports the keys at this revision.</summary>
     [Parameter]
+    [RevisionTransformation]
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 
@@ -66,6 +71,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var format = Format ?? (Directory.Exists(path) ? KvFileFormat.Folder : KeyFile.FormatOf(path));
         Try(path, () => WriteObject(format switch
         {
+            not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray => throw new KvValueException(
+                KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-AsArray needs the format Json, Yaml or Toml, not {format}."),
             KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
             KvFileFormat.Folder => WriteFolder(range, path),
             _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
@@ -74,7 +81,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport WriteExact(KeyRange range, string path, string part)
     {
-        var pager = Pager(range);
+        var pager = Pager(range, Revision);
         long count = 0;
         using var file = new StreamWriter(part);
         using var rows = Rows(range, path, pager).GetEnumerator();
@@ -93,17 +100,12 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport WriteText(KeyRange range, string path, string part, KvFileFormat format)
     {
-        var pager = Pager(range);
+        RangePager? first = null;
         long count = 0;
         using var file = new StreamWriter(part) { NewLine = "\n" };
         try
         {
-            FormatLibrary.Write(
-                format.ToString(),
-                file,
-                Separator,
-                PlainRows(range, path, pager).Select(row => (row, ++count).row),
-                what => WriteWarning($"{path}: {what}."));
+            FormatLibrary.Write(format.ToString(), file, Separator, AsArray, Pass(), what => WriteWarning($"{path}: {what}."));
         }
         catch (InvalidDataException exception)
         {
@@ -111,7 +113,20 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         }
 
         KeepIfEmpty(range, path, count);
-        return new KvExport(path, count, RevisionOf(pager));
+        return new KvExport(path, count, RevisionOf(first!));
+
+        // A format may read the keys twice. Both passes use one revision, and each key is counted and warned about once.
+        IEnumerable<(string Key, byte[] Value)> Pass()
+        {
+            var pager = Pager(range, first is null ? Revision : RevisionOf(first));
+            first ??= pager;
+            long read = 0;
+            foreach (var row in PlainRows(range, path, pager, isNew: () => read == count))
+            {
+                count = Math.Max(count, ++read);
+                yield return row;
+            }
+        }
     }
 
     /// <summary>Prevents an empty export from overwriting a file, which may be the last backup of the keys.</summary>
@@ -128,10 +143,10 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport WriteFolder(KeyRange range, string path)
     {
-        var pager = Pager(range);
+        var pager = Pager(range, Revision);
         try
         {
-            return new KvExport(path, KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager)), RevisionOf(pager));
+            return new KvExport(path, KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager, isNew: static () => true), WriteWarning), RevisionOf(pager));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -139,8 +154,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         }
     }
 
-    private RangePager Pager(KeyRange range) =>
-        new(Used.Client, new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = Revision }, 0);
+    private RangePager Pager(KeyRange range, long revision) =>
+        new(Used.Client, new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = revision }, 0);
 
     private long RevisionOf(RangePager pager) => Revision > 0 ? Revision : pager.Revision;
 
@@ -161,7 +176,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     }
 
     /// <summary>Removes -Prefix from the keys, so that they can be imported under the same or another prefix.</summary>
-    private IEnumerable<(string Key, byte[] Value)> PlainRows(KeyRange range, string path, RangePager pager)
+    private IEnumerable<(string Key, byte[] Value)> PlainRows(KeyRange range, string path, RangePager pager, Func<bool> isNew)
     {
         var prefix = new KeyPrefix(Prefix, Separator);
         foreach (var row in Rows(range, path, pager))
@@ -174,7 +189,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             }
 
             var name = key.Substring(Prefix.Length);
-            if (!prefix.KeyOf(KvText.Encode(name)).SequenceEqual(row.Key))
+            if (isNew() && !prefix.KeyOf(KvText.Encode(name)).SequenceEqual(row.Key))
             {
                 WriteWarning($"{path}: '{key}' does not begin with '{Prefix}{Separator}', so Import-KvKey -Prefix {Prefix} will not restore it. Use -Key '{Prefix}*' to export full keys.");
             }

@@ -14,7 +14,7 @@ internal static class FormatLibrary
         string format, Func<TextReader> open, string separator, Action<string> warn, Func<string, bool> isTaken);
 
     public delegate void Writer(
-        string format, TextWriter text, string separator, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn);
+        string format, TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn);
 
     private static readonly Lazy<Type> Entry = new(() => Load().GetType("Kv.Formats.PlainFormat", true)!);
 

@@ -40,7 +40,7 @@ internal sealed class KeyFile
         return Path.GetExtension(name).ToUpperInvariant() switch
         {
             "" when name.Length == 0 => KvFileFormat.Folder,
-            ".JSON" => KvFileFormat.Json,
+            ".JSON" or ".JSONC" => KvFileFormat.Json,
             ".YAML" or ".YML" => KvFileFormat.Yaml,
             ".TOML" => KvFileFormat.Toml,
             ".CSV" => KvFileFormat.Csv,

@@ -29,7 +29,7 @@ internal static class KeyFolder
     /// <summary>Writes each key to its own file. The folder must be new or empty, unless it may be replaced.</summary>
     /// <returns>The number of keys.</returns>
     /// <exception cref="KvValueException">A key cannot be a file name, or writing failed.</exception>
-    public static long Write(string folder, string separator, bool mayReplace, IEnumerable<(string Key, byte[] Value)> rows)
+    public static long Write(string folder, string separator, bool mayReplace, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
     {
         folder = folder.TrimEnd(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);
         if (!mayReplace && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
@@ -37,15 +37,18 @@ internal static class KeyFolder
             throw new IOException($"The folder '{folder}' is not empty. Use -Force to overwrite its files with the keys of the same names.");
         }
 
-        var part = folder + ".part";
+        // The files of an interrupted export must not become part of this one.
+        var part = $"{folder}.{Path.GetFileNameWithoutExtension(Path.GetRandomFileName())}.part";
+        var names = new FolderNames(warn);
         try
         {
             Directory.CreateDirectory(part);
             var count = rows.Aggregate(0L, (count, row) =>
             {
-                WriteFile(FileOf(part, row.Key, separator), row.Key, row.Value);
+                WriteFile(FileOf(part, row.Key, separator, names), row.Key, row.Value);
                 return count + 1;
             });
+            FolderNames.CheckMerge(new DirectoryInfo(part), folder);
             Sync(part);
             Place(new DirectoryInfo(part), folder);
             return count;
@@ -108,7 +111,7 @@ internal static class KeyFolder
         }
     }
 
-    private static string FileOf(string folder, string key, string separator)
+    private static string FileOf(string folder, string key, string separator, FolderNames names)
     {
         var path = folder;
         foreach (var name in key.Split([separator], StringSplitOptions.None))
@@ -121,6 +124,7 @@ internal static class KeyFolder
                 throw Unfit($"The key '{key}' cannot be exported: '{name}' is not a valid file name.");
             }
 
+            names.Add(path, key);
             if (File.Exists(path))
             {
                 throw Unfit($"The key '{key}' conflicts with another key: a file and a folder cannot have the same name.");
@@ -183,5 +187,5 @@ internal static class KeyFolder
         }
     }
 
-    private static KvValueException Unfit(string message) => new(KvErrorId.FormatUnfit, ErrorCategory.InvalidData, message);
+    internal static KvValueException Unfit(string message) => new(KvErrorId.FormatUnfit, ErrorCategory.InvalidData, message);
 }
