@@ -15,11 +15,13 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     [ValidateNotNullOrEmpty]
     public string Name { get; set; } = string.Empty;
 
-    /// <summary>The value that this candidate publishes, such as its address.</summary>
+    /// <summary>The value that this candidate publishes, such as its address. By default, or if null, the name of this
+    /// machine.</summary>
     [Parameter(Position = 1, ValueFromPipelineByPropertyName = true)]
     [ValueTextTransformation]
     [AllowEmptyString]
-    public string Value { get; set; } = Environment.MachineName;
+    [AllowNull]
+    public string Value { get; set => field = value ?? Environment.MachineName; } = Environment.MachineName;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()

@@ -31,7 +31,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        if (ParameterSetName == ByKey && Key is null)
+        if ((ParameterSetName == ByKey && Key is null) || (ParameterSetName == ByRange && From is null && To is null))
         {
             End(NothingNamed(), null);
         }
