@@ -95,11 +95,11 @@ Describe 'Variables of the drive' {
 Describe 'A relative path on the drive' {
     BeforeEach {
         'a', 'b', 'sub/c' | ForEach-Object { Set-KvKey "app/in/$_" "value of $_" }
-        Set-Location kvspec:/in
+        Push-Location kvspec:/in
     }
 
     AfterEach {
-        Set-Location $TestDrive
+        Pop-Location
         Remove-KvKey app/in/ -Prefix -Force
     }
 

@@ -26,10 +26,10 @@ Describe 'A snapshot' {
 
     It 'is saved to the last file system location, even from a drive' {
         $null = Get-KvConnection -Default | Connect-KvCluster -Drive kvfiles -NoDefault
-        Set-Location $TestDrive
+        Push-Location $TestDrive
         Set-Location kvfiles:/
         try { (Save-KvSnapshot relative.db).FullName | Should -Be (Join-Path $TestDrive relative.db) }
-        finally { Set-Location $TestDrive }
+        finally { Pop-Location }
         { Save-KvSnapshot kvfiles:/x.db } | Should -Throw -ErrorId 'KvFileFailed*'
     }
 
