@@ -29,7 +29,7 @@ Describe 'History' {
     }
 
     It 'can be read at a time' {
-        Wait-Spec { try { $script:then = [datetime]::Now; (Get-KvKey h/c -AsOf $then).Value -eq 'new' } catch { $false } }
+        $then = Get-SampledTime
         Set-KvKey h/c newer
         (Get-KvKey h/c -AsOf $then).Value | Should -Be 'new'
         { Get-KvKey h/c -AsOf $then.AddYears(-1) } | Should -Throw -ErrorId 'KvTimeUnknown*'

@@ -34,12 +34,9 @@ Describe 'Restore-KvKey' {
     }
 
     It 'restores a time' {
-        Wait-Spec {
-            $script:time = Get-Date
-            try { (Get-KvKey app/added -AsOf $script:time).Value -eq 'new' } catch { $false }
-        }
+        $time = Get-SampledTime
         Remove-KvKey app/ -Prefix -Force
-        Restore-KvKey app/ -AsOf $script:time -Confirm:$false 6> $null
+        Restore-KvKey app/ -AsOf $time -Confirm:$false 6> $null
         Get-Text app/ | Should -Be 'app/added=new', 'app/color=new', 'app/same=old'
     }
 

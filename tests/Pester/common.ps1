@@ -32,6 +32,19 @@ function Wait-Spec([scriptblock] $Condition) {
     }
 }
 
+# Returns a time between two samples of the current revision. A node answers for two seconds after its last sample, but withdraws
+# the answer if the next one is late and has another revision.
+function Get-SampledTime {
+    $value = "$(New-Guid)"
+    Set-KvKey sampled $value
+    $isSeen = { try { (Get-KvKey sampled -AsOf ([datetime]::Now)).Value -eq $value } catch { $false } }
+    Wait-Spec $isSeen
+    $time = [datetime]::Now
+    Wait-Spec { [datetime]::Now -gt $time.AddSeconds(2) -and (& $isSeen) }
+    Remove-KvKey sampled
+    $time
+}
+
 # Returns a local port that is reserved but not listening, so that connections are refused.
 function New-ClosedPort {
     $script:closed = [System.Net.Sockets.Socket]::new('Stream', 'Tcp')

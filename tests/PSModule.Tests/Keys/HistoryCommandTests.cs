@@ -39,16 +39,17 @@ public sealed class HistoryCommandTests
         }
     }
 
-    /// <summary>Returns a current time as soon as the node knows the value of the key at that time.</summary>
+    /// <summary>Returns a time between two samples in which the key has this value. A node answers for two seconds after its last
+    /// sample, but withdraws the answer if the next one is late and has another revision.</summary>
     private static async Task<DateTime> FirstTimeOf(Shell shell, string value)
     {
-        DateTime now = default;
-        await Eventually.Holds(() =>
-        {
-            now = DateTime.Now;
-            return shell.Run("(Get-KvKey t -AsOf $a -ErrorAction SilentlyContinue).Value", now).Output is [{ BaseObject: string found }] && found == value;
-        }, $"'{value}' is seen");
-        return now;
+        DateTime time = default;
+        await Eventually.Holds(() => IsSeen(time = DateTime.Now), $"'{value}' is seen");
+        await Eventually.Holds(() => DateTime.Now > time.AddSeconds(2) && IsSeen(DateTime.Now), "a later sample exists");
+        return time;
+
+        bool IsSeen(DateTime at) =>
+            shell.Run("(Get-KvKey t -AsOf $a -ErrorAction SilentlyContinue).Value", at).Output is [{ BaseObject: string found }] && found == value;
     }
 
     private static string Value(Shell shell, DateTime time) => shell.Run("(Get-KvKey t -AsOf $a).Value", time).WithoutErrors().Single<string>();
