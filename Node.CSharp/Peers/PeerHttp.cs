@@ -99,7 +99,27 @@ internal static class PeerHttp
             : plain;
     }
 
+    /// <summary>Tries each address of the host. On Unix, .NET tries only the first if the socket is bound or has raw options.</summary>
     private static async Task<Socket> ConnectTcpAsync(DnsEndPoint peer, PeerOptions options, CancellationToken token)
+    {
+        var addresses = IPAddress.TryParse(peer.Host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(peer.Host, token);
+        SocketException? failure = null;
+        foreach (var address in addresses.Where(address => Socket.OSSupportsIPv6 || address.AddressFamily == AddressFamily.InterNetwork))
+        {
+            try
+            {
+                return await ConnectTcpAsync(new IPEndPoint(address, peer.Port), options, token);
+            }
+            catch (SocketException problem)
+            {
+                failure ??= problem;
+            }
+        }
+
+        throw failure ?? new SocketException((int)SocketError.NoData);
+    }
+
+    private static async Task<Socket> ConnectTcpAsync(IPEndPoint peer, PeerOptions options, CancellationToken token)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

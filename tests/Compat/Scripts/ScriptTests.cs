@@ -39,6 +39,17 @@ public sealed class ScriptTests
         test -d '{directory}/node3/member'
         """);
 
+    [Fact]
+    public Task Members_try_every_address_of_a_name() => RunAsync("""
+        printf '::1 both\n127.0.0.1 both\n' >>/etc/hosts
+        for n in 1 2; do
+          artifacts/kvnode/kvnode --name n$n --initial-cluster n1=http://both:12380,n2=http://both:22380 \
+            --listen-peer-urls http://127.0.0.1:${n}2380 --initial-advertise-peer-urls http://both:${n}2380 \
+            --listen-client-urls http://127.0.0.1:${n}2379 --advertise-client-urls http://127.0.0.1:${n}2379 &
+        done
+        healthy 12379
+        """);
+
     [Theory]
     [InlineData("scripts/install-service.sh", "--config", "--uninstall")]
     [InlineData("dotnet pwsh scripts/install-service.ps1", "-Config", "-Uninstall")]
