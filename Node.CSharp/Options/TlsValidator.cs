@@ -18,6 +18,11 @@ internal static class TlsValidator
             throw new OptionsException("--tls-min-version must not be higher than --tls-max-version");
         }
 
+        if (options.TlsMinVersion == TlsVersions.Tls13 && OperatingSystem.IsMacOS())
+        {
+            warnings.Add("--tls-min-version=TLS1.3 makes every TLS connection fail on macOS, where .NET servers support only TLS 1.2");
+        }
+
         if (options.CipherSuites.Count == 0)
         {
             return;
