@@ -77,6 +77,15 @@ function Invoke-Tool([string] $Tool, [string] $Line) {
     if ($LASTEXITCODE -ne 0) { throw "$Tool $Line failed with exit code ${LASTEXITCODE}: $output" }
 }
 
+# Every user can create folders and files in ProgramData, and their owner can always regain access.
+function Assert-Owner([string] $Path) {
+    $acl = Get-Acl -LiteralPath $Path
+    # SY is the system, and BA the group of administrators.
+    if ($acl.Sddl -cnotmatch '^O:(SY|BA)' -and $acl.Owner -ne "$env:USERDOMAIN\$env:USERNAME") {
+        throw "$Path belongs to $($acl.Owner). Delete it, or check its content and permissions and run: takeown /A /F `"$Path`""
+    }
+}
+
 # A stopped service may still be exiting, and a virus scanner may have its files open.
 function Invoke-WithRetry([scriptblock] $Change) {
     foreach ($attempt in 1..60) {
@@ -130,6 +139,7 @@ if (-not $PSCmdlet.ShouldProcess($Name, 'Install')) { return }
 
 if ($service) { Stop-Service -Name $Name -Force }
 New-Item -ItemType Directory -Force -Path $program, $data | Out-Null
+if (-not $service) { $data, $settings | Where-Object { Test-Path -LiteralPath $_ } | ForEach-Object { Assert-Owner $_ } }
 # All users can read ProgramData by default; restrict this directory to the system and administrators.
 Invoke-Tool icacls.exe "`"$data`" /inheritance:r /grant:r *S-1-5-18:(OI)(CI)F *S-1-5-32-544:(OI)(CI)F"
 [System.IO.File]::WriteAllText("$data/service-name", $Name)

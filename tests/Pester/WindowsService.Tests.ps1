@@ -13,6 +13,7 @@ Describe 'The installer on Windows' -Tag Unix {
         function sc.exe { $global:LASTEXITCODE = 0 }
         function icacls.exe { $global:LASTEXITCODE = 0 }
         function reg.exe { $global:LASTEXITCODE = 0 }
+        function Get-Acl { @{ Sddl = 'O:BAG:SY' } }
         function Get-Service { }
         function Set-Service { }
         function Set-ItemProperty($Path, $Name, $Value, $Type) { $registry[$Name] = $Value }
@@ -23,6 +24,12 @@ Describe 'The installer on Windows' -Tag Unix {
     }
 
     AfterAll { $env:OS, $env:ProgramFiles, $env:ProgramData = $saved }
+
+    It 'refuses a data folder that another user has created' {
+        function Get-Acl { @{ Sddl = 'O:S-1-5-21-1-2-3-1001G:SY'; Owner = 'PC\guest' } }
+        { & $install -From "$TestDrive/built" -NoStart -Confirm:$false } | Should -Throw '*kvnode belongs to PC\guest*'
+        "$env:ProgramData/kvnode/kvnode.yaml" | Should -Not -Exist
+    }
 
     It 'adds kvctl, also as etcdctl, to the Path, and removes both' {
         1..2 | ForEach-Object { & $install -From "$TestDrive/built" -NoStart -Confirm:$false }
