@@ -91,7 +91,7 @@ attribute() { # pattern for the name of a counter, report of dotnet test or Pest
 # Runs tests of a built project. A test that hangs is reported by name, and ends only its suite.
 xunit() { # title, project directory, filter, launcher...
   suite "$1" "${@:4}" dotnet test "$2/bin/Release/net10.0/${2##*/}.dll" --filter "$3" --nologo \
-    --blame-hang --blame-hang-timeout 5m --blame-hang-dump-type none --results-directory "$scratch/hangs" \
+    --blame-hang --blame-hang-timeout 15m --blame-hang-dump-type none --results-directory "$scratch/hangs" \
     --logger 'trx;LogFileName=REPORT' --logger 'console;verbosity=minimal'
 }
 

@@ -10,7 +10,7 @@ Set-Location $HOME
 
 Register-PSResourceRepository local -Uri $Packages -Trusted
 Install-PSResource Kv -Repository local
-New-KvCluster -Count 1 | Start-KvNode
+New-KvCluster -Count 1 | Start-KvNode -TimeoutSec 120
 $null = Connect-KvCluster
 $null = New-Item -ItemType Directory config
 1..3 | ForEach-Object { Set-Content "config/$_" hello }

@@ -33,9 +33,18 @@ internal static class Command
         using var process = started;
         var output = process.StandardOutput.ReadToEndAsync();
         var error = process.StandardError.ReadToEndAsync();
-        // Long enough for a whole run of tests/Torture.
-        using var limit = new CancellationTokenSource(2 * Eventually.Patience);
-        await process.WaitForExitAsync(limit.Token);
+        // Only for programs that hang: next to other tests on a busy machine, a script gets a twentieth of a processor.
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(12));
+        try
+        {
+            await process.WaitForExitAsync(limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill(entireProcessTree: true);
+            throw new TimeoutException($"{process.StartInfo.FileName} {string.Join(' ', process.StartInfo.ArgumentList)} did not end");
+        }
+
         return new CommandResult(process.ExitCode, await output, await error);
     }
 

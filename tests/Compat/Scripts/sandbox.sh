@@ -3,7 +3,7 @@
 # to system directories disappear at the end. systemctl is a stand-in. Needs root.
 # usage: sandbox.sh COMMANDS
 set -euo pipefail
-[ $$ = 1 ] || exec timeout --signal KILL 220 unshare --net --pid --fork --kill-child --mount-proc --propagation private "$0" "$@"
+[ $$ = 1 ] || exec timeout --signal KILL 11m unshare --net --pid --fork --kill-child --mount-proc --propagation private "$0" "$@"
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 ip link set lo up
