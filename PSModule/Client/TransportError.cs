@@ -48,19 +48,7 @@ internal static class TransportError
     public static KvConnectionException ToException(Exception exception, KvEndpoint endpoint)
     {
         var cause = Innermost(exception);
-        return new KvConnectionException(
-            KvErrorId.EndpointUnavailable,
-            ErrorCategory.ConnectionError,
-            $"{endpoint.Text}: {Describe(cause)}",
-            exception)
-        {
-            Code = KvStatusCode.Unavailable,
-            Endpoint = endpoint.Text,
-            // If the client was disposed before the request, this exception is the outermost one. Otherwise it is wrapped in
-            // another.
-            NotSent = exception is ObjectDisposedException || IsNotSent(cause),
-            RecommendedAction = (cause as CertificateRefusedException)?.RecommendedAction,
-        };
+        return Unavailable(exception, endpoint, Describe(cause), (cause as CertificateRefusedException)?.RecommendedAction);
     }
 
     /// <summary>The error for http on a TLS port, or https on a port without TLS.</summary>
@@ -76,23 +64,27 @@ internal static class TransportError
         RecommendedAction = $"Connect to {OtherScheme(endpoint.Uri).GetLeftPart(UriPartial.Authority)}.",
     };
 
-    private static KvConnectionException CertificateWanted(Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => new(
-        KvErrorId.EndpointUnavailable,
-        ErrorCategory.ConnectionError,
-        $"{endpoint.Text}: " + sent switch
+    private static KvConnectionException Unavailable(Exception exception, KvEndpoint endpoint, string reason, string? action) => new(
+        KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, $"{endpoint.Text}: {reason}", exception)
+    {
+        Code = KvStatusCode.Unavailable,
+        Endpoint = endpoint.Text,
+        // If the client was disposed before the request, this exception is the outermost one. Otherwise it is wrapped in another.
+        NotSent = exception is ObjectDisposedException || IsNotSent(Innermost(exception)),
+        RecommendedAction = action,
+    };
+
+    private static KvConnectionException CertificateWanted(Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => Unavailable(
+        exception,
+        endpoint,
+        sent switch
         {
             null => "the server requires a client certificate",
             { HasPrivateKey: false } => $"the client certificate ({sent.Subject}) has no private key",
             _ when sent.NotAfter < DateTime.Now => $"the client certificate ({sent.Subject}) has expired",
             _ => $"the server closed the connection, probably because it rejects the client certificate ({sent.Subject}); see its log",
         },
-        exception)
-    {
-        Code = KvStatusCode.Unavailable,
-        Endpoint = endpoint.Text,
-        NotSent = IsNotSent(Innermost(exception)),
-        RecommendedAction = "Specify a certificate that the server trusts with -CertificateFile and -KeyFile, or with -CertificateThumbprint.",
-    };
+        "Specify a certificate that the server trusts with -CertificateFile and -KeyFile, or with -CertificateThumbprint.");
 
     /// <summary>True if the server asks for a client certificate. With TLS 1.3, it rejects a client only after the client has
     /// completed the handshake, which looks like a lost connection.</summary>
