@@ -12,8 +12,7 @@ export function previewRemoval({ id, isLearner }) {
     return { effect: 'A learner does not vote, so the quorum stays the same.', warning: null };
   }
 
-  const { count, quorum, absent } = votersWithout(id);
-  const spare = count - absent.length - quorum;
+  const { count, quorum, absent, spare } = countVoters(cluster.view, id);
   return count === 0 ? { effect: '', warning: 'This is the only voting member.' } : {
     effect: `The quorum is then ${quorum} of ${count}${spare < 0 ? '' : spare === 0 ? ', and the cluster cannot tolerate another failure'
       : `, and the cluster can tolerate ${spare} more ${spare === 1 ? 'failure' : 'failures'}`}.`,
@@ -26,7 +25,7 @@ export async function changeMember(action, request, removed = null) {
   await readCluster();
   // The request would time out, and might still take effect when the quorum returns.
   if (cluster.isCurrent && cluster.view.outage === 'quorum') {
-    throw new Error(`Nothing was changed: membership changes need a quorum, and ${showAbsent(votersWithout(null).absent)}. `
+    throw new Error(`Nothing was changed: membership changes need a quorum, and ${showAbsent(countVoters(cluster.view).absent)}. `
       + 'If the members are lost for good, follow “Lost quorum” in the disaster recovery guide.');
   }
 
@@ -40,7 +39,7 @@ export async function changeMember(action, request, removed = null) {
 
 function explainRefusal({ code, message }, removed) {
   if (/unhealthy cluster|not enough started members/.test(message)) {
-    const { count, absent } = votersWithout(removed);
+    const { count, absent } = countVoters(cluster.view, removed);
     return count === 0 ? 'Refused: a cluster needs at least one voting member. Add another one first.'
       : absent.length > 0 ? `Refused to protect the quorum: ${showAbsent(absent)}. Start or remove ${list.format(absent)} first.`
       : 'Refused to protect the quorum: too few members have been connected to the leader for 5 seconds. Try again shortly.';
@@ -51,14 +50,12 @@ function explainRefusal({ code, message }, removed) {
     : null;
 }
 
-/** Returns the number of the other voters, their quorum, and the names of those that do not respond. */
-function votersWithout(id) {
-  const voters = cluster.view.members.filter(member => !member.isLearner && member.id !== id);
-  return {
-    count: voters.length,
-    quorum: Math.floor(voters.length / 2) + 1,
-    absent: voters.filter(member => !isResponsive(member)).map(member => member.name || member.id),
-  };
+/** Returns the number of voters, their quorum, the names of those that do not respond, and how many more may fail. */
+export function countVoters({ members }, exceptId = null) {
+  const voters = members.filter(member => !member.isLearner && member.id !== exceptId);
+  const quorum = Math.floor(voters.length / 2) + 1;
+  const absent = voters.filter(member => !isResponsive(member)).map(member => member.name || member.id);
+  return { count: voters.length, quorum, absent, spare: voters.length - absent.length - quorum };
 }
 
 function showAbsent(names) {

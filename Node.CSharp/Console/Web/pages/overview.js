@@ -4,7 +4,8 @@ import { cluster, ownName, readCluster } from '../cluster.js';
 import { Chart } from '../chart.js';
 import { kvctl } from '../commands.js';
 import { copyButton, fill, make, setText, showBytes, showSeconds, table, updateTable } from '../dom.js';
-import { currentFigures, health, isResponsive, statusCells, statusHeadings } from '../health.js';
+import { currentFigures, health, statusCells, statusHeadings } from '../health.js';
+import { countVoters } from '../quorum.js';
 
 export const title = 'Overview';
 
@@ -98,15 +99,14 @@ function keep(view, history) {
 
 function draw(parts, view) {
   const names = new Map(view.members.map(member => [member.id, member.name || member.id]));
-  const voters = view.members.filter(member => !member.isLearner);
-  const spare = voters.filter(isResponsive).length - Math.floor(voters.length / 2) - 1;
+  const { count: voters, spare } = countVoters(view);
   const leader = view.outage !== 'quorum' && view.leader && names.get(view.leader);
   const { text: headline, grade } = health(view);
   const story = readStory(view, names);
   const summary = leader ? `${leader} has been the leader since ${clock.format(view.leaderSince)}.` : 'Writes wait until a majority of the members elects a leader.';
   redraw(parts.state, [headline, grade, summary, story.line, spare], () => make('div', { class: `headline card ${grade}` },
     make('strong', null, headline),
-    make('span', null, summary, ' ', voters.length === 1 || !leader ? '' : spare > 0 ? `The cluster can tolerate ${spare} more ${spare > 1 ? 'failures' : 'failure'}.` : 'The cluster cannot tolerate another failure.'),
+    make('span', null, summary, ' ', voters === 1 || !leader ? '' : spare > 0 ? `The cluster can tolerate ${spare} more ${spare > 1 ? 'failures' : 'failure'}.` : 'The cluster cannot tolerate another failure.'),
     story.line && make('details', null, make('summary', null, leader ? story.line : 'Earlier elections'), make('ol', { class: 'story' },
       story.lines.map(line => make('li', null, make('time', null, clock.format(line.time)), ` ${line.text}`))))));
   const attention = findAttention(view, names);
