@@ -119,7 +119,7 @@ internal sealed class KvHttp : IDisposable
             && (exception is OperationCanceledException || TransportError.Is(exception)))
         {
             endpoint.Proven = false;
-            throw await TransportError.ExplainAsync(exception, endpoint, _options, elapsed.Elapsed).ConfigureAwait(false);
+            throw await TransportError.ExplainAsync(exception, endpoint, _options, elapsed.Elapsed, stop).ConfigureAwait(false);
         }
     }
 

@@ -18,19 +18,23 @@ namespace Kv.PowerShell.Client;
 internal static class TransportError
 {
     /// <summary>Returns the exception for a request that failed after this time.</summary>
-    public static async Task<KvException> ExplainAsync(Exception exception, KvEndpoint endpoint, KvClientOptions options, TimeSpan elapsed)
+    public static async Task<KvException> ExplainAsync(
+        Exception exception, KvEndpoint endpoint, KvClientOptions options, TimeSpan elapsed, CancellationToken stop)
     {
         if (!endpoint.HasAnswered && options.Proxy is null && IsLost(Innermost(exception)))
         {
-            if (endpoint.Uri.Scheme == "https" && await AsksForCertificateAsync(endpoint.Uri, options).ConfigureAwait(false))
+            using var limit = new KvDeadline(options.ConnectTimeout, stop).Slice(1);
+            if (endpoint.Uri.Scheme == "https" && await AsksForCertificateAsync(endpoint.Uri, options.SslProtocols, limit.Token).ConfigureAwait(false))
             {
                 return CertificateWanted(exception, endpoint, options.ClientCertificate);
             }
 
-            if (await AnswersOtherSchemeAsync(endpoint.Uri, options.ConnectTimeout).ConfigureAwait(false))
+            if (await AnswersOtherSchemeAsync(endpoint.Uri, limit.Token).ConfigureAwait(false))
             {
                 return WrongScheme(endpoint, exception);
             }
+
+            stop.ThrowIfCancellationRequested();
         }
 
         return exception is OperationCanceledException
@@ -88,12 +92,11 @@ internal static class TransportError
 
     /// <summary>True if the server asks for a client certificate. With TLS 1.3, it rejects a client only after the client has
     /// completed the handshake, which looks like a lost connection.</summary>
-    private static async Task<bool> AsksForCertificateAsync(Uri uri, KvClientOptions options)
+    private static async Task<bool> AsksForCertificateAsync(Uri uri, SslProtocols protocols, CancellationToken limit)
     {
         var selections = 0;
         using var client = KvHttp.NewTcpClient();
-        using var limit = new CancellationTokenSource(options.ConnectTimeout);
-        using var closing = limit.Token.Register(client.Dispose);
+        using var closing = limit.Register(client.Dispose);
         try
         {
             await client.ConnectAsync(uri.DnsSafeHost, uri.Port).ConfigureAwait(false);
@@ -102,7 +105,7 @@ internal static class TransportError
                 selections++;
                 return null;
             });
-            await tls.AuthenticateAsClientAsync(uri.DnsSafeHost, null, options.SslProtocols, false).ConfigureAwait(false);
+            await tls.AuthenticateAsClientAsync(uri.DnsSafeHost, null, protocols, false).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is AuthenticationException or InvalidOperationException || Is(exception))
         {
@@ -117,7 +120,7 @@ internal static class TransportError
 
     /// <summary>True if a server responds to https instead of http at this address, or vice versa. Without this check, a wrong
     /// scheme looks like a lost connection.</summary>
-    private static async Task<bool> AnswersOtherSchemeAsync(Uri uri, TimeSpan limit)
+    private static async Task<bool> AnswersOtherSchemeAsync(Uri uri, CancellationToken limit)
     {
         var hasCertificate = false;
         using var handler = new HttpClientHandler
@@ -127,10 +130,10 @@ internal static class TransportError
             // The probe sends nothing secret, and a server that requests a client certificate has already sent its own.
             ServerCertificateCustomValidationCallback = (_, _, _, _) => hasCertificate = true,
         };
-        using var client = new HttpClient(handler) { Timeout = limit };
+        using var client = new HttpClient(handler);
         try
         {
-            using var response = await client.GetAsync(new Uri(OtherScheme(uri), "/version")).ConfigureAwait(false);
+            using var response = await client.GetAsync(new Uri(OtherScheme(uri), "/version"), limit).ConfigureAwait(false);
             return true;
         }
         catch (Exception exception) when (exception is OperationCanceledException || Is(exception))

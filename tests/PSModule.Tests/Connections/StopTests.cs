@@ -77,6 +77,26 @@ public sealed class StopTests
         }
     }
 
+    /// <summary>The first two connections are the connection check and the request. The next two probe the certificate and the scheme.</summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Diagnosing_a_lost_connection_is_given_up(int connectionsToClose)
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        using var shell = new Shell();
+        await Stops(shell, $"Connect-KvCluster https://{server.LocalEndpoint} -ConnectionTimeoutSeconds {Day} -OperationTimeoutSeconds {Day}", () =>
+        {
+            for (; connectionsToClose > 0 && server.Pending(); connectionsToClose--)
+            {
+                server.AcceptSocket().Dispose();
+            }
+
+            return connectionsToClose == 0 && server.Pending();
+        });
+    }
+
     [Fact]
     public async Task Waiting_for_a_node_is_given_up()
     {
