@@ -2,7 +2,6 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
-using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
@@ -22,17 +21,7 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
     public SwitchParameter Serializable { get; set; }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord()
-    {
-        // Without -Key, any key counts. A variable that is not set must not have that meaning.
-        if (ParameterSetName == ByKey && Key is null && MyInvocation.BoundParameters.ContainsKey(nameof(Key)))
-        {
-            Report(new KvRequestException(ErrorCategory.InvalidArgument, "The key is null. To test for any key, use Test-KvKey *."), null);
-            return;
-        }
-
-        ForEach(Ranges(), range => WriteObject(Exists(range)));
-    }
+    protected override void ProcessRecord() => ForEach(Ranges(), range => WriteObject(Exists(range)));
 
     private bool Exists(KeyRange range)
     {
