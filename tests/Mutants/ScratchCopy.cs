@@ -5,7 +5,8 @@ namespace Kv.PlantedBugs;
 /// <summary>The copy of the sources that contains all bugs.</summary>
 public static class ScratchCopy
 {
-    private static readonly string[] Projects = ["Core.FSharp", "Node.CSharp", "tests/Core.Simulation", "tests/Simulation", "tests/Mutants"];
+    private static readonly string[] Projects =
+        ["Core.FSharp", "Node.CSharp", "Protocol.CSharp", "Shared.CSharp", "tests/Core.Simulation", "tests/Simulation", "tests/Mutants"];
 
     private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt"];
 

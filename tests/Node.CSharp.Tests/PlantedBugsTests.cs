@@ -22,6 +22,7 @@ public sealed partial class PlantedBugsTests
     [InlineData("Node.CSharp")]
     [InlineData("Ctl.CSharp")]
     [InlineData("PSModule")]
+    [InlineData("Shared.CSharp")]
     public void Product_code_has_no_variants_for_tests(string project) => Assert.Empty(
         from name in ScratchCopy.Sources(DocsPage.Repository, project)
         where Path.GetExtension(name) is ".cs" or ".fs"

@@ -12,7 +12,7 @@ internal static class OutboundTls
     /// <param name="certificateFile">The client certificate, in PEM.</param>
     /// <param name="keyFile">The private key of the client certificate; by default in the certificate's file.</param>
     /// <param name="isUnchecked">True to accept any server certificate.</param>
-    /// <exception cref="Exception">A file has invalid content (<see cref="KeyErrors.IsKeyError"/>).</exception>
+    /// <exception cref="Exception">A file has invalid content.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static void Configure(
         SslClientAuthenticationOptions options, string authorityFile, string certificateFile, string keyFile, bool isUnchecked)
