@@ -3,6 +3,8 @@ using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Peers;
 
 namespace Kv.Node.Console;

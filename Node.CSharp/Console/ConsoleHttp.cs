@@ -5,7 +5,7 @@ using Grpc.Core;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Microsoft.Net.Http.Headers;

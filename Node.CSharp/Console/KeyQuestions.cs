@@ -12,6 +12,8 @@ using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Locks;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Values;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Times;
 

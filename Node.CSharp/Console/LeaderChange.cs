@@ -1,4 +1,6 @@
 using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 

@@ -1,6 +1,8 @@
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

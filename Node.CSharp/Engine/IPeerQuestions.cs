@@ -1,6 +1,10 @@
 using System.Text.Json.Serialization;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine;

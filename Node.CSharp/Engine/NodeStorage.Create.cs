@@ -2,6 +2,8 @@
 // log is created, so that a directory with a log always has a state to start from.
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;

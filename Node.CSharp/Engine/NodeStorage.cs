@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Recording;

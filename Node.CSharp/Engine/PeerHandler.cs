@@ -1,5 +1,10 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
+using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Startup;
 
 namespace Kv.Node.Engine;
 

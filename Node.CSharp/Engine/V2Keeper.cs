@@ -1,6 +1,8 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Core.V2;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 

@@ -13,6 +13,8 @@ using Kv.Node.Api.Maintenance;
 using Kv.Node.Api.Watch;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;

@@ -1,7 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Kv.Core.Apply;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Options;
 using Kv.Node.Peers.Discovery;
 using Kv.Node.Platform;

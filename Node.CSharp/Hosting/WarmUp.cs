@@ -4,6 +4,8 @@ using Google.Protobuf;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;

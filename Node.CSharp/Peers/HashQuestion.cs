@@ -1,5 +1,5 @@
 using System.Net;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Peers.Etcd;
 
 namespace Kv.Node.Peers;

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 
 namespace Kv.Node.Peers;
 

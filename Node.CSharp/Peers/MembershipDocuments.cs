@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Grpc.Core;
 using Kv.Core.Apply;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Peers;

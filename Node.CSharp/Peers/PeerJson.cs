@@ -1,6 +1,9 @@
 using System.Text.Json.Serialization;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Protocol;
 

@@ -3,6 +3,10 @@ using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Protocol;
 

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Kv.Node.Engine;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Peers;

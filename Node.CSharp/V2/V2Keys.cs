@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.V2.Auth;
 

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using Kv.Core.Apply;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using Kv.Core.Apply;
 using Kv.Node.Api.Http;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.V2.Auth;
 
 namespace Kv.Node.V2;

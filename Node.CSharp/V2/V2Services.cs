@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.V2.Auth;
 
 namespace Kv.Node.V2;

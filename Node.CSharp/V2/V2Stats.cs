@@ -3,6 +3,7 @@ using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Kv.Core.V2;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
 
 namespace Kv.Node.V2;
 

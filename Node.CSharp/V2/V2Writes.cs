@@ -1,6 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.V2;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.V2;

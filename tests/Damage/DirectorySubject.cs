@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Kv.Core.Apply;
-using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;

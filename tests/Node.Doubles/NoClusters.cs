@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Microsoft.Extensions.Logging;
 

@@ -5,6 +5,8 @@ using Kv.Core.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Net;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

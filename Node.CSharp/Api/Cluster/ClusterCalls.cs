@@ -2,6 +2,8 @@ using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

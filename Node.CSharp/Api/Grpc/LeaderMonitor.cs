@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 
 namespace Kv.Node.Api.Grpc;

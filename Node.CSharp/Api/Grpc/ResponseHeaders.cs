@@ -1,4 +1,5 @@
 using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Grpc;

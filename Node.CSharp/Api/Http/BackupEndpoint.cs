@@ -2,8 +2,8 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Replication;
 
 namespace Kv.Node.Api.Http;
 

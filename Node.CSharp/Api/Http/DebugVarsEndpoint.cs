@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 
 namespace Kv.Node.Api.Http;

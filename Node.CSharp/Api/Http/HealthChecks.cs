@@ -3,6 +3,8 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Http;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 

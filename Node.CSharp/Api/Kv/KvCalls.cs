@@ -7,6 +7,8 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Values;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;

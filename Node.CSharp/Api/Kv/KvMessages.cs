@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Kv.Core.Mvcc;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Mvcc = Kv.Core.Mvcc;

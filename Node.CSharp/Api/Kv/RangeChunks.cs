@@ -1,5 +1,5 @@
 using Kv.Core.Mvcc;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protos;
 

@@ -9,6 +9,8 @@ using Kv.Node.Api.Lease;
 using Kv.Node.Api.Watch;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Leases;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Protos.Elections;

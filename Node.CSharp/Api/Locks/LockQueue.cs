@@ -2,7 +2,7 @@ using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Watch;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Api.Auth;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Kv.Node.Storage.EtcdFile;

@@ -4,7 +4,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;

@@ -1,5 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;

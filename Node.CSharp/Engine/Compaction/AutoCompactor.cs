@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;

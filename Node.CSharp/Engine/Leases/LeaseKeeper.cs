@@ -2,6 +2,8 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;

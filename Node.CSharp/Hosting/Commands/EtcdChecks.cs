@@ -1,5 +1,6 @@
 using System.Text;
-using Kv.Node.Engine;
+using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;

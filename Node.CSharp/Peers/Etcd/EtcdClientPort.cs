@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Grpc.Net.Client;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Net;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;

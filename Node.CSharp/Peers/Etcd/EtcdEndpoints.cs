@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Google.Protobuf;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Microsoft.AspNetCore.Http;

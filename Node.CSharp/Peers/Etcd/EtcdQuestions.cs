@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using Google.Protobuf;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 

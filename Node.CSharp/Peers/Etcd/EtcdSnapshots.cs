@@ -3,7 +3,7 @@ using Google.Protobuf;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
-using Kv.Node.Engine;
+using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Platform;
 using Kv.Node.Protos.Raft;
 using Kv.Node.Storage.EtcdFile;

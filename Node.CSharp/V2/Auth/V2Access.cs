@@ -2,7 +2,7 @@ using System.Text;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 
 namespace Kv.Node.V2.Auth;
 

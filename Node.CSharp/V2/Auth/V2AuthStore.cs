@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Kv.Core.V2;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.V2.Auth;

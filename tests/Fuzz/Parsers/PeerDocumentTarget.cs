@@ -2,6 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Kv.Core.Apply;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 

@@ -1,6 +1,6 @@
 // Tests the first start: the ids of a new cluster are computed, and those of an existing one are requested.
 using Kv.Core.Apply;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Storage;
@@ -140,7 +140,7 @@ public sealed class BootstrapTests
             "--name=new", "--initial-cluster-state=existing", $"--accept-etcd-release={accepted}",
             "--initial-cluster=e1=http://e1:2380,e2=http://e2:2380,new=http://localhost:2380");
 
-        var problem = await Record.ExceptionAsync(() => Kv.Node.Engine.Bootstrap.IdentifyAsync(options, new OneCluster(cluster), default));
+        var problem = await Record.ExceptionAsync(() => Kv.Node.Engine.Startup.Bootstrap.IdentifyAsync(options, new OneCluster(cluster), default));
 
         Assert.StartsWith(expected ?? "", (problem as OptionsException)?.Message ?? "", StringComparison.Ordinal);
         Assert.Equal(expected is null, problem is null);
@@ -154,7 +154,7 @@ public sealed class BootstrapTests
     private static async Task<ClusterIdentity> IdentifyAsync(NodeOptions options)
     {
         using var search = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0 });
-        return await Kv.Node.Engine.Bootstrap.IdentifyAsync(options, search, CancellationToken.None);
+        return await Kv.Node.Engine.Startup.Bootstrap.IdentifyAsync(options, search, CancellationToken.None);
     }
 
     private static NodeOptions Load(params string[] arguments) =>

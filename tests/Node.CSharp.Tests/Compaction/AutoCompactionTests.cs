@@ -1,4 +1,3 @@
-using Kv.Node.Engine;
 using Kv.Node.Options;
 using Kv.Node.Tests.Leases;
 using Xunit;

@@ -1,4 +1,5 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Tests.Watch;

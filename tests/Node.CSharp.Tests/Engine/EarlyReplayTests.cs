@@ -2,7 +2,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Doubles;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Storage.Snapshots;

@@ -1,5 +1,7 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 using Kv.Node.Tests.Storage.Snapshots;

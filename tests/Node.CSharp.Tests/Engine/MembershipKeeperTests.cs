@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Protocol;
 using Kv.Node.Tests.Leases;
 using Xunit;

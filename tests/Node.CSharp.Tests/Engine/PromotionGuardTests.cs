@@ -1,5 +1,5 @@
 using Kv.Core.Raft;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
 using Xunit;
 
 namespace Kv.Node.Tests.Engine;

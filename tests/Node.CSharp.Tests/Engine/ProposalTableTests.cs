@@ -1,7 +1,7 @@
 // Each caller must receive the result of its own proposal exactly once.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Tests.Leases;

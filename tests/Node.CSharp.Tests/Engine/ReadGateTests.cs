@@ -2,7 +2,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Tests.Leases;

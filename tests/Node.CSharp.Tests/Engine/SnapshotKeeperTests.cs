@@ -1,7 +1,8 @@
 // Tests when a snapshot is created: after a number of entries, or of bytes for large entries, but never more often than is
 // worthwhile.
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;

@@ -1,4 +1,5 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Xunit;

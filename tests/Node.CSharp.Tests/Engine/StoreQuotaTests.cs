@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Replication;
 using Xunit;
 
 namespace Kv.Node.Tests.Engine;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Protocol;
 using Kv.Node.Tests.Leases;
 using Xunit;

@@ -1,7 +1,9 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;

@@ -1,7 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Doubles;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Values;
 using Xunit;

@@ -2,7 +2,6 @@ using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
-using Kv.Node.Engine;
 using Kv.Node.Hosting;
 using Kv.Node.Options;
 using Kv.Node.Platform;

@@ -6,7 +6,7 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Watch;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform;
 using Kv.Node.Protos;
 using Kv.Node.Protos.Elections;

@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Peers;
 using Kv.Node.Peers.Etcd;
 using Xunit;

@@ -3,6 +3,8 @@ using System.Net;
 using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Quotas;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 using Xunit;

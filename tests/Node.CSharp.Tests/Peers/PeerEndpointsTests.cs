@@ -8,6 +8,7 @@ using System.Text;
 using System.Text.Json;
 using Kv.Core.Apply;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Peers;
 using Xunit;

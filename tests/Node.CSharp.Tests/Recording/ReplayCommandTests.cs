@@ -1,6 +1,5 @@
 // Tests kvnode replay with the recordings of an election by three engines: its output, filters, formats and exit codes.
 using System.Text.Json;
-using Kv.Node.Engine;
 using Kv.Node.Hosting.Commands;
 using Kv.Node.Options;
 using Kv.Node.Platform;

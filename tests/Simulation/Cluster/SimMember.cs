@@ -2,6 +2,7 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;

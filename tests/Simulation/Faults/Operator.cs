@@ -1,4 +1,4 @@
-using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Options;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;

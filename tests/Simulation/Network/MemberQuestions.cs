@@ -1,6 +1,11 @@
 using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Kv.Simulation.Cluster;

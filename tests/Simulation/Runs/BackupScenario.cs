@@ -1,6 +1,6 @@
 using System.Text;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Options;
 using Kv.Node.Storage.Backups;
 using Kv.Simulation.Checkers;

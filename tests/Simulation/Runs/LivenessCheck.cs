@@ -1,7 +1,7 @@
 // The second phase, without faults: within a limit, the cluster must have a leader, writes through every member must
 // succeed, and all members must reach the same state. Otherwise it is stuck. A cluster with etcd members must do so
 // twice: with them, and after their removal.
-using Kv.Node.Engine;
+using Kv.Node.Engine.EtcdInterop;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Faults;
 using Kv.Simulation.Time;

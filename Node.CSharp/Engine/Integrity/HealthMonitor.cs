@@ -1,0 +1,124 @@
+using System.Globalization;
+using Kv.Core.Apply;
+using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
+using Kv.Node.Recording;
+
+namespace Kv.Node.Engine.Integrity;
+
+/// <summary>Detects and logs when this member's disk is full or its data is damaged, and when it recovers. In both
+/// states it hands leadership to another member. Also reports stalls, for which Raft itself hands over.</summary>
+/// <remarks>When the disk has no room for the next log segment, client writes are refused. The current segment still
+/// accepts essential records (terms, votes, and entries from other members), and reads continue.</remarks>
+#pragma warning disable CA1001 // The token source holds no resources, and calls may outlive the node.
+internal sealed class HealthMonitor(NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, LeadershipTransfer transfer)
+#pragma warning restore CA1001
+{
+    /// <summary>On a slow disk, every sync is a stall.</summary>
+    private static readonly TimeSpan StallWarningInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>One slow sync must not take a member out of a load balancer.</summary>
+    private static readonly TimeSpan UnhealthyAfter = TimeSpan.FromSeconds(3);
+
+    private readonly BackgroundTask _handingOver = new(node.OnFault);
+    private volatile CancellationTokenSource _fence = new();
+    private DiskFailureException? _shortage;
+    private long _stallLoggedAt;
+    private bool _isStallLogged;
+
+    /// <summary>True if this member's data is damaged and must not be served.</summary>
+    public bool IsFenced => store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt);
+
+    /// <summary>Why the log cannot grow, so that this member rejects writes; null if it can.</summary>
+    public string? DiskProblem => log.Shortage?.Message;
+
+    public CancellationToken Fence => _fence.Token;
+
+    /// <summary>Describes a stall that makes this member unhealthy; null if there is none.</summary>
+    public string? DescribeStall() => DescribeStall(UnhealthyAfter);
+
+    /// <summary>Describes the part of this member that has been stalled for at least this time; null if there is none.</summary>
+    public string? DescribeStall(TimeSpan minimum)
+    {
+        var raft = loop.State;
+        var stalledFor = raft.StalledTicks * node.Options.HeartbeatInterval;
+        // The loop counts the ticks, so it cannot detect its own stall.
+        var (part, time) = node.Heartbeats.SinceLast is var silence && silence >= node.RequestTimeout ? ("the Raft loop", silence)
+            : raft.Stall == Stall.Log ? ("writing the log to disk", stalledFor)
+            : raft.Stall == Stall.Store ? ("applying the log", stalledFor)
+            : (null, default);
+        return part is null || time < minimum
+            ? null
+            : string.Create(CultureInfo.InvariantCulture, $"{part} has made no progress for {time.TotalSeconds:F1} s");
+    }
+
+    /// <summary>Called several times per second.</summary>
+    public void Check()
+    {
+        CheckDisk();
+        CheckData();
+        CheckProgress();
+        if ((_shortage is not null || IsFenced) && loop.State.Status is { Role: Role.Leader, Followers.Length: > 1 })
+        {
+            _handingOver.Start(transfer.HandOverAsync);
+        }
+    }
+
+    private void CheckDisk()
+    {
+        var shortage = log.Shortage;
+        if (shortage is not null && _shortage is null)
+        {
+            Action<string> report = shortage.IsForWantOfRoom ? node.Logger.DiskShort : node.Logger.LogNotExtended;
+            report(shortage.Message);
+            node.Recorder?.Note(NoteKind.DiskShort, shortage.Message);
+        }
+        else if (shortage is null && _shortage is not null)
+        {
+            Action report = _shortage.IsForWantOfRoom ? node.Logger.DiskEnough : node.Logger.LogExtended;
+            report();
+            node.Recorder?.Note(NoteKind.DiskEnough);
+        }
+
+        _shortage = shortage;
+        if (shortage is not null || log.NeedsRetry)
+        {
+            // Retry the writes that did not fit on the disk.
+            log.Signal.Set();
+        }
+    }
+
+    private void CheckProgress()
+    {
+        var stall = DescribeStall(TimeSpan.Zero);
+        if (stall is not null && (_stallLoggedAt == 0 || node.Clock.GetElapsedTime(_stallLoggedAt) >= StallWarningInterval))
+        {
+            (_isStallLogged, _stallLoggedAt) = (true, node.Clock.GetTimestamp());
+            node.Logger.Stalled(stall);
+        }
+        else if (stall is null && _isStallLogged)
+        {
+            _isStallLogged = false;
+            node.Logger.StallEnded();
+        }
+    }
+
+    private void CheckData()
+    {
+        if (IsFenced && !_fence.IsCancellationRequested)
+        {
+            node.Logger.MemberFenced(node.MemberId.ToString("x", CultureInfo.InvariantCulture));
+            node.Recorder?.Note(NoteKind.Fenced);
+            _fence.Cancel();
+        }
+        else if (!IsFenced && _fence.IsCancellationRequested)
+        {
+            _fence = new CancellationTokenSource();
+        }
+    }
+}

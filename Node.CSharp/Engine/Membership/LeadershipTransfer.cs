@@ -1,0 +1,98 @@
+using Kv.Core.Raft;
+using Kv.Node.Engine.Leases;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Protocol;
+
+namespace Kv.Node.Engine.Membership;
+
+/// <summary>Transfers leadership to another member: on a client's request, when this member stops, or when it is
+/// unfit to lead.</summary>
+internal sealed class LeadershipTransfer(
+    NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox, LeaseKeeper leases)
+{
+    /// <summary>Transfers leadership to a voter and waits until it is the leader.</summary>
+    /// <param name="target">The voter's member id. Nothing changes if it is this member.</param>
+    /// <param name="token">Cancels the wait; the transfer may still happen.</param>
+    /// <exception cref="EtcdException">This member is not the leader, the target is not a voter, or it did not become
+    /// the leader within the request timeout.</exception>
+    public async Task MoveToAsync(ulong target, CancellationToken token)
+    {
+        if (!leadership.IsHere)
+        {
+            throw EtcdErrors.NotLeader;
+        }
+
+        if (!store.State.Members.Any(member => member.Id == target && !member.IsLearner))
+        {
+            throw EtcdErrors.BadLeaderTransferee;
+        }
+
+        if (target != node.MemberId)
+        {
+            await StoreLeasesAsync();
+        }
+
+        var started = node.Clock.GetTimestamp();
+        while (leadership.Leader != target)
+        {
+            if (store.IsStopped)
+            {
+                throw EtcdErrors.Stopped;
+            }
+
+            if (node.Clock.GetElapsedTime(started) >= node.RequestTimeout)
+            {
+                throw EtcdErrors.TimeoutLeaderTransfer;
+            }
+
+            if (leadership.IsHere)
+            {
+                // Raft abandons a transfer after an election timeout. Repeating the request has no effect while a
+                // transfer is in progress.
+                mailbox.Post(Input.NewTransferRequested(target));
+            }
+
+            await node.PauseAsync(token);
+        }
+    }
+
+    /// <summary>If this member is the leader, transfers leadership to the follower with the most complete log. Gives
+    /// up after two election timeouts.</summary>
+    public Task HandOverAsync() => HandOverAsync(_ => true);
+
+    /// <summary>Like <see cref="HandOverAsync()"/>, but only to a follower that satisfies the predicate.</summary>
+    public async Task HandOverAsync(Func<FollowerStatus, bool> mayLead)
+    {
+        var status = loop.State.Status;
+        var successor = status.Followers
+            .Where(f => f.Node != node.MemberId && !f.IsLearner && f.IsRecentlyActive && mayLead(f))
+            .OrderByDescending(f => f.Match)
+            .Select(f => f.Node)
+            .FirstOrDefault();
+        if (status.Role != Role.Leader)
+        {
+            return;
+        }
+
+        await StoreLeasesAsync();
+        if (successor == 0)
+        {
+            return;
+        }
+
+        mailbox.Post(Input.NewTransferRequested(successor));
+        var started = node.Clock.GetTimestamp();
+        while ((leadership.IsHere || leadership.Leader == 0) && node.Clock.GetElapsedTime(started) < node.Options.ElectionTimeout * 2)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(10), node.Clock);
+        }
+    }
+
+    /// <summary>Stores the remaining time of leases for the next leader, within at most one election timeout.</summary>
+    private async Task StoreLeasesAsync()
+    {
+        using var limit = new CancellationTokenSource(node.Options.ElectionTimeout, node.Clock);
+        await leases.StoreAllAsync(limit.Token);
+    }
+}

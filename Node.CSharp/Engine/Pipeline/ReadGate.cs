@@ -1,0 +1,228 @@
+using Kv.Core.Apply;
+using Kv.Core.Raft;
+using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
+
+namespace Kv.Node.Engine.Pipeline;
+
+/// <summary>Implements linearizable reads (Raft's ReadIndex). Reads that arrive during a quorum check share the next
+/// one. They complete once the confirmed index has been applied.</summary>
+/// <remarks>Readers can join from any thread. <see cref="TryStartRound"/>, <see cref="Release"/>,
+/// <see cref="Refuse"/> and <see cref="Tick"/> may only be called on the Raft loop.</remarks>
+internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan timeout, TimeSpan slowAfter)
+{
+    private readonly TimeProvider _clock = host.Clock;
+    private readonly Lock _lock = new();
+    private readonly List<(Round Round, ulong Index)> _waitingToApply = [];
+    private volatile Round _collecting = new();
+    private Round? _inFlight;
+
+    // Contexts must not repeat after a restart, or a late response to the old process could release a new reader at
+    // an old index. Start at a random number, because the clock may go backwards.
+    private ulong _context = (ulong)host.Random.NextInt64();
+    private bool _refused;
+    private long _failed;
+    private long _slow;
+
+    /// <summary>Number of rounds that timed out since startup.</summary>
+    public long Failed => Volatile.Read(ref _failed);
+
+    /// <summary>Number of rounds that were not confirmed within the expected time.</summary>
+    public long Slow => Volatile.Read(ref _slow);
+
+    /// <summary>Joins the next round.</summary>
+    public Task<StoreState> JoinAsync() => Join().Task;
+
+    /// <summary>Joins the next round for a reader that needs only a part of the state.</summary>
+    /// <param name="isCurrent">Called once the quorum has responded. Returns true if no unapplied entry affects that part.</param>
+    public async Task ConfirmAsync(Func<bool> isCurrent)
+    {
+        var round = Join();
+        if (!await round.Confirmed.Task || !isCurrent())
+        {
+            await round.Task;
+        }
+    }
+
+    /// <summary>Starts a round if readers are waiting and none is in progress.</summary>
+    /// <returns>The round's context, or 0.</returns>
+    public ulong TryStartRound()
+    {
+        if (_inFlight is not null || !_collecting.IsWanted)
+        {
+            return 0;
+        }
+
+        _inFlight = _collecting;
+        _collecting = new Round();
+        return Ask();
+    }
+
+    /// <summary>Called when a quorum has confirmed the round: everything up to <paramref name="index"/> must be visible to
+    /// its readers.</summary>
+    public void Release(ulong context, ulong index, Applier applier)
+    {
+        if (_inFlight is not { } round || context != _context)
+        {
+            return;
+        }
+
+        _inFlight = null;
+        lock (_lock)
+        {
+            _waitingToApply.Add((round, index));
+        }
+
+        // Read the state only now: the applier may have reached the index just before and does not check again.
+        Advance(applier.State);
+        round.Confirmed.TrySetResult(true);
+    }
+
+    /// <summary>Called when the round was refused. The next tick retries it.</summary>
+    public void Refuse(ulong context)
+    {
+        if (_inFlight is not null && context == _context)
+        {
+            _refused = true;
+        }
+    }
+
+    /// <summary>Fails an overdue round, or repeats one that was refused. Raft itself repeats lost messages; a new request
+    /// would discard the response that is on its way.</summary>
+    /// <returns>The context of the repeated request, or 0.</returns>
+    public ulong Tick()
+    {
+        FailOverdueWaiters();
+        if (_inFlight is not { } round)
+        {
+            return 0;
+        }
+
+        if (_clock.GetElapsedTime(round.WantedAt) >= timeout)
+        {
+            _inFlight = null;
+            Interlocked.Increment(ref _failed);
+            round.Fail(EtcdErrors.Timeout);
+            return 0;
+        }
+
+        if (!round.IsSlow && _clock.GetElapsedTime(round.WantedAt) >= slowAfter)
+        {
+            round.IsSlow = true;
+            Interlocked.Increment(ref _slow);
+        }
+
+        return _refused ? Ask() : 0;
+    }
+
+    /// <summary>Completes all rounds whose index has been applied.</summary>
+    public void Advance(StoreState state)
+    {
+        List<Round>? done = null;
+        lock (_lock)
+        {
+            for (var i = _waitingToApply.Count - 1; i >= 0; i--)
+            {
+                var isApplied = _waitingToApply[i].Index <= state.AppliedIndex;
+                if (isApplied)
+                {
+                    (done ??= []).Add(_waitingToApply[i].Round);
+                    _waitingToApply.RemoveAt(i);
+                }
+            }
+        }
+
+        foreach (var round in done ?? [])
+        {
+            round.Complete(state);
+        }
+    }
+
+    /// <summary>Fails all readers because the node is stopping.</summary>
+    public void FailAll(EtcdException error)
+    {
+        _collecting.Fail(error);
+        _inFlight?.Fail(error);
+        lock (_lock)
+        {
+            foreach (var (round, _) in _waitingToApply)
+            {
+                round.Fail(error);
+            }
+
+            _waitingToApply.Clear();
+        }
+    }
+
+    private Round Join()
+    {
+        var round = _collecting;
+        if (round.MarkWanted(_clock.GetTimestamp()))
+        {
+            mailbox.WakeForReads();
+        }
+
+        return round;
+    }
+
+    private void FailOverdueWaiters()
+    {
+        lock (_lock)
+        {
+            for (var i = _waitingToApply.Count - 1; i >= 0; i--)
+            {
+                if (_clock.GetElapsedTime(_waitingToApply[i].Round.WantedAt) >= timeout)
+                {
+                    _waitingToApply[i].Round.Fail(EtcdErrors.TimeoutWaitAppliedIndex);
+                    _waitingToApply.RemoveAt(i);
+                }
+            }
+        }
+    }
+
+    private ulong Ask()
+    {
+        // Use a new context for each request, so that a late response to an earlier one cannot release newer readers.
+        _refused = false;
+        return ++_context;
+    }
+
+    /// <summary>A quorum check shared by several readers.</summary>
+    private sealed class Round
+    {
+        private readonly TaskCompletionSource<StoreState> _done = Promise.New<StoreState>();
+        private int _wanted;
+
+        public Task<StoreState> Task => _done.Task;
+
+        /// <summary>Completes with true when the quorum has responded, or with false if the round has failed.</summary>
+        public TaskCompletionSource<bool> Confirmed { get; } = Promise.New<bool>();
+
+        public bool IsWanted => Volatile.Read(ref _wanted) != 0;
+
+        public long WantedAt { get; private set; }
+
+        public bool IsSlow { get; set; }
+
+        /// <summary>Returns true for the first reader of the round.</summary>
+        public bool MarkWanted(long now)
+        {
+            if (IsWanted)
+            {
+                return false;
+            }
+
+            WantedAt = now;
+            return Interlocked.Exchange(ref _wanted, 1) == 0;
+        }
+
+        public void Complete(StoreState state) => _done.TrySetResult(state);
+
+        public void Fail(EtcdException error)
+        {
+            _done.TrySetException(error);
+            Confirmed.TrySetResult(false);
+        }
+    }
+}

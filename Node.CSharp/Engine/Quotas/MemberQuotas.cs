@@ -1,0 +1,83 @@
+// A member whose quota is smaller than the data raises the NOSPACE alarm at the first write it receives, which blocks writes
+// on all members. Such a learner is therefore not promoted. An etcd leader does not check this and promotes it anyway. While
+// the cluster has etcd members, this node therefore does not enforce its own quota (see StoreQuota) and relies on theirs. Its
+// quota applies again after the last etcd member is gone, and that transition waits until all quotas are large enough.
+using System.Text.Json.Serialization;
+using Kv.Core.Apply;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Protocol;
+
+namespace Kv.Node.Engine.Quotas;
+
+/// <summary>Finds members whose quota (--quota-backend-bytes) is smaller than the data.</summary>
+internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, StoreQuota quota, IPeerNetwork network, PeerCalls calls)
+{
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
+
+    private long? _warned;
+
+    /// <summary>Checks that a learner's quota allows its promotion.</summary>
+    /// <exception cref="EtcdException">The quota is smaller than the data.</exception>
+    public async Task RequireRoomAsync(ulong learnerId, CancellationToken token)
+    {
+        var state = store.State;
+        if (state.Alarms.All(alarm => alarm.Item2 != AlarmKind.NoSpace)
+            && state.Members.FirstOrDefault(member => member.Id == learnerId) is { IsLearner: true } learner
+            && await RoomOfAsync(learner, token) is { IsExceeded: true })
+        {
+            throw EtcdErrors.LearnerQuotaTooSmall;
+        }
+    }
+
+    /// <summary>Returns the names of the members whose quota is too small. Members that do not respond are omitted.</summary>
+    public async Task<string[]> FindExceededAsync(CancellationToken token)
+    {
+        var rooms = await Task.WhenAll(store.State.Members.Select(async member => (member.Name, Room: await RoomOfAsync(member, token))));
+        return [.. rooms.Where(member => member.Room is { IsExceeded: true }).Select(member => member.Name)];
+    }
+
+    /// <summary>Warns if this member's quota is too small and no alarm would report it. Called several times per
+    /// second.</summary>
+    public void Check()
+    {
+        var state = store.State;
+        var isLearner = state.Members.Any(member => member.Id == node.MemberId && member.IsLearner);
+        if ((isLearner || state.Etcd is not null)
+            && quota.RoomOf(state) is { IsExceeded: true } room
+            && (_warned is not { } last || node.Clock.GetElapsedTime(last) >= WarningInterval))
+        {
+            _warned = node.Clock.GetTimestamp();
+            if (room.Quota < quota.Bytes)
+            {
+                node.Logger.MemoryTooSmall(state.MemoryBytes, quota.MemoryBytes);
+            }
+            else if (isLearner)
+            {
+                node.Logger.LearnerQuotaTooSmall(room.Size, room.Quota);
+            }
+            else
+            {
+                node.Logger.QuotaNotApplied(room.Size, room.Quota);
+            }
+        }
+    }
+
+    private async Task<StoreRoom?> RoomOfAsync(Member member, CancellationToken token) =>
+        member.Id == node.MemberId ? quota.RoomOf(store.State)
+        : network.IsOfEtcd(member.Id) is true ? null
+        : await calls.AskAsync(member, (peers, address, limit) => peers.RoomAsync(address, limit), token);
+}
+
+/// <summary>The size, the quota and the revision of a member's store.</summary>
+/// <param name="Size">Bytes used.</param>
+/// <param name="Quota">Maximum bytes; 0 for no limit.</param>
+/// <param name="Revision">0 if the member runs an older release.</param>
+internal sealed record StoreRoom(
+    [property: JsonPropertyName("size")] long Size,
+    [property: JsonPropertyName("quota")] long Quota,
+    [property: JsonPropertyName("revision")] long Revision = 0)
+{
+    [JsonIgnore]
+    public bool IsExceeded => Quota != 0 && Size >= Quota;
+}

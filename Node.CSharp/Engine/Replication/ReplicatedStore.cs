@@ -1,0 +1,273 @@
+using System.Diagnostics;
+using Kv.Core.Apply;
+using Kv.Core.Mvcc;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Values;
+using Kv.Node.Platform;
+using Kv.Node.Protocol;
+using Caller = Kv.Core.Auth.Caller;
+
+namespace Kv.Node.Engine.Replication;
+
+/// <summary>Provides the applied state, proposals and linearizable reads to services and engine components.
+/// Thread-safe.</summary>
+internal sealed class ReplicatedStore(
+    NodeContext node, StoreQuota quota, Mailbox mailbox, ProposalTable proposals, ReadGate reads, Applier applier, ValueMover values,
+    LogWriter log, RaftLoop loop)
+{
+    /// <summary>If fewer callers than this are waiting, a proposal is appended on the caller's thread.</summary>
+    private const int FewCallers = 4;
+
+    private volatile bool _isStopped;
+
+    /// <summary>The latest applied state. Reading it costs one volatile read.</summary>
+    public StoreState State => applier.State;
+
+    /// <summary>Index of the last log entry recovered at startup.</summary>
+    public ulong RecoveredIndex => applier.RecoveredIndex;
+
+    /// <summary>Raised when a write is refused because it would exceed the quota.</summary>
+    public event Action? QuotaExceeded;
+
+    /// <summary>True if the node is stopping and accepts no proposals or reads.</summary>
+    public bool IsStopped => _isStopped;
+
+    /// <summary>True if this member is the only voter and its state is current, so no quorum check is needed.</summary>
+    public bool IsSole => !_isStopped && loop.State.MayReadAlone(State.AppliedIndex);
+
+    /// <summary>True if the process was suspended and may still be reading requests that arrived during that time.</summary>
+    public bool IsResuming => node.Heartbeats.SuspendedFor > TimeSpan.Zero;
+
+    /// <summary>Returns a token with a timeout for a request that was just read. If the caller may have given up
+    /// while the process was suspended, the timeout starts at the suspension.</summary>
+    public CallToken TokenWithin(TimeSpan timeout, CallToken caller) =>
+        caller.Within(timeout - node.Heartbeats.SuspendedSince(caller.HeardAt), node.Clock);
+
+    /// <summary>Returns the token of a caller that disconnects when it gives up. After a suspension, requests are
+    /// read before disconnects are detected, so this waits briefly for them.</summary>
+    /// <exception cref="OperationCanceledException">The caller has disconnected.</exception>
+    public async ValueTask<CallToken> HearCallerAsync(CancellationToken gone)
+    {
+        if (IsResuming)
+        {
+            await node.PauseAsync(gone);
+        }
+
+        return new CallToken(gone) { HeardAt = node.Clock.GetTimestamp() };
+    }
+
+    /// <inheritdoc cref="ProposeAsync(Command, Caller, long, CallToken)"/>
+    public ValueTask<Outcome> ProposeAsync(Command command, Caller caller, CallToken token) =>
+        ProposeAsync(command, caller, cost: 0, token);
+
+    /// <summary>Proposes a command and waits until it is applied on this member, so that <see cref="State"/> contains it. If the
+    /// caller gives up before a leader has appended the command, it is never applied. After that, it may still be.</summary>
+    /// <param name="caller">Permissions are checked when the command is applied. If they are already known to be
+    /// missing, nothing is proposed.</param>
+    /// <param name="cost">Bytes that the command may add to the store; 0 to ignore the quota.</param>
+    /// <exception cref="EtcdException">The command was refused, cancelled or timed out, or the node is stopping.</exception>
+    public ValueTask<Outcome> ProposeAsync(Command command, Caller caller, long cost, CallToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        return State.Auth.IsEnabled || MayHaveLeft(token)
+            ? ProposeIfAllowedAsync(command, caller, cost, token)
+            : ProposeNow(command, caller, cost, token);
+    }
+
+    /// <summary>Proposes a command on behalf of this member.</summary>
+    /// <exception cref="EtcdException">See <see cref="ProposeAsync(Command, Caller, long, CallToken)"/>.</exception>
+    public ValueTask<Outcome> ProposeOwnAsync(Command command, CallToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        return MayHaveLeft(token)
+            ? ProposeIfAllowedAsync(command, Caller.Node, cost: 0, token)
+            : ProposeNow(command, Caller.Node, cost: 0, token);
+    }
+
+    /// <summary>Proposes a command that only the leader of this term may append.</summary>
+    /// <exception cref="EtcdException">This member is no longer the leader in that term, or see
+    /// <see cref="ProposeAsync(Command, Caller, long, CallToken)"/>.</exception>
+    public ValueTask<Outcome> ProposeAsLeaderAsync(Command command, ulong leaderTerm, CallToken token = default) =>
+        Propose(command, Caller.Node, leaderTerm, runInline: false, token);
+
+    /// <summary>Like <see cref="ProposeAsLeaderAsync"/>, but does not wait for the outcome.</summary>
+    public void PostAsLeader(Command command, ulong leaderTerm)
+    {
+        if (Encode(0, command, Caller.Node) is { } payload)
+        {
+            mailbox.Propose(new LoopProposal(payload, leaderTerm), runInline: false);
+        }
+    }
+
+    /// <summary>Throws if a condition does not hold. This member may lag behind and not know of a recently granted
+    /// permission, so it checks the latest state before refusing.</summary>
+    /// <exception cref="EtcdException">The condition does not hold.</exception>
+    public async ValueTask DemandAsync(Func<StoreState, StoreError> check, CancellationToken token)
+    {
+        var error = check(State);
+        if (error is StoreError.None)
+        {
+            return;
+        }
+
+        try
+        {
+            error = check(await ReadAsync(token));
+        }
+        catch (EtcdException)
+        {
+            // No newer state is available, so the local result counts.
+        }
+
+        StoreErrors.ThrowIfAny(error);
+    }
+
+    /// <summary>Returns a state that includes every write acknowledged before this call (ReadIndex).</summary>
+    /// <exception cref="EtcdException">There is no leader, the read timed out, or the node is stopping.</exception>
+    public ValueTask<StoreState> ReadAsync(CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        if (_isStopped)
+        {
+            throw EtcdErrors.Stopped;
+        }
+
+        if (State is var present && loop.State.MayReadAlone(present.AppliedIndex))
+        {
+            return new ValueTask<StoreState>(present);
+        }
+
+        var part = Tracing.StartPart("read index");
+        var state = new ValueTask<StoreState>(reads.JoinAsync());
+        return part is null ? state : TracedAsync(part, state);
+    }
+
+    /// <summary>Like <see cref="ReadAsync"/>, but only the set of leases is then current. It does not wait until writes of keys
+    /// are applied. Only for a leader that has applied an entry of its term.</summary>
+    public Task ConfirmLeasesAsync() =>
+        _isStopped ? throw EtcdErrors.Stopped
+        : IsSole ? Task.CompletedTask
+        : reads.ConfirmAsync(() => State.AppliedIndex >= loop.LastLeaseChange);
+
+    /// <summary>Completes when no compacted rows are left in this member's memory.</summary>
+    public Task WhenSweptAsync(CancellationToken token) => applier.WhenSweptAsync().WaitAsync(token);
+
+    /// <summary>Stops accepting proposals and reads.</summary>
+    public void Stop() => _isStopped = true;
+
+    /// <summary>Fails all waiting callers.</summary>
+    public void FailAll()
+    {
+        proposals.FailAll(EtcdErrors.Stopped);
+        reads.FailAll(EtcdErrors.Stopped);
+    }
+
+    private static async ValueTask<T> TracedAsync<T>(Activity part, ValueTask<T> work)
+    {
+        try
+        {
+            return await work;
+        }
+        finally
+        {
+            Tracing.End(part);
+        }
+    }
+
+    /// <summary>True if the caller may have disconnected while the process was suspended. Requests are read before
+    /// disconnects are detected, so the proposal waits briefly for them.</summary>
+    private bool MayHaveLeft(CallToken token) =>
+        token.Gone.CanBeCanceled && node.Heartbeats.SuspendedSince(token.HeardAt) > TimeSpan.Zero;
+
+    private async ValueTask<Outcome> ProposeIfAllowedAsync(Command command, Caller caller, long cost, CallToken token)
+    {
+        if (MayHaveLeft(token))
+        {
+            token = token.Within(node.RequestTimeout - node.Heartbeats.SuspendedSince(token.HeardAt), node.Clock);
+            await node.PauseAsync(token);
+        }
+
+        try
+        {
+            await DemandAsync(state => state.Check(caller, command), token);
+        }
+        catch (EtcdException) when (IsTooLarge(Encode(0, command, caller)))
+        {
+            // etcd checks the size first.
+            throw EtcdErrors.RequestTooLarge;
+        }
+
+        return await ProposeNow(command, caller, cost, token);
+    }
+
+    private bool IsTooLarge(ReadOnlyMemory<byte> payload) => payload.Length > node.Options.MaxRequestBytes;
+
+    /// <summary>Encodes a command for the log. Returns null if the cluster has etcd members and etcd has no equivalent.</summary>
+    /// <param name="requestId">The id that the outcome will carry; 0 if no caller is waiting.</param>
+    private byte[]? Encode(ulong requestId, Command command, Caller caller) =>
+        State is { Etcd: not null } state
+            ? EtcdEntry.Encode(EtcdCompatibility.WritingRules(state), requestId, command, caller)
+            : CommandCodec.Encode(requestId, command, caller);
+
+    private ValueTask<Outcome> ProposeNow(Command command, Caller caller, long cost, CallToken token)
+    {
+        // While the cluster has etcd members, their quotas apply instead (MemberQuotas).
+        if (cost > 0 && quota.Bytes != 0 && State is { Etcd: null } state && state.SizeBytes + cost >= quota.LimitFor(state))
+        {
+            QuotaExceeded?.Invoke();
+            throw EtcdErrors.NoSpace;
+        }
+
+        if (log.Shortage is { } shortage && !command.IsMemberPublish)
+        {
+            throw shortage.IsForWantOfRoom ? EtcdErrors.NoSpace : EtcdErrors.Unhealthy;
+        }
+
+        if (cost > DiskValue.LargeBytes && values.IsBehind)
+        {
+            throw EtcdErrors.TooManyRequests;
+        }
+
+        var part = Tracing.StartPart("propose");
+        var outcome = Propose(command, caller, leaderTerm: 0, runInline: proposals.Count < FewCallers, token);
+        return part is null ? outcome : TracedAsync(part, outcome);
+    }
+
+    private ValueTask<Outcome> Propose(Command command, Caller caller, ulong leaderTerm, bool runInline, CallToken token)
+    {
+        if (_isStopped)
+        {
+            throw EtcdErrors.Stopped;
+        }
+
+        if (applier.IsBehind)
+        {
+            throw EtcdErrors.TooManyRequests;
+        }
+
+        var pending = proposals.Open(token, out var id);
+        var task = pending.Task;
+        if (Encode(id, command, caller) is not { } payload)
+        {
+            proposals.Fail(id, EtcdErrors.NotCapable);
+            return task;
+        }
+
+        if (IsTooLarge(payload))
+        {
+            proposals.Fail(id, EtcdErrors.RequestTooLarge);
+            return task;
+        }
+
+        // An entry that cannot be decoded would stop every member. A put has no field that could cause this.
+        if (!command.IsPut && !CommandCodec.TryDecode(payload, out _, out _, out _))
+        {
+            proposals.Fail(id, new EtcdException(Grpc.Core.StatusCode.InvalidArgument, "etcdserver: the request contains an unsupported value"));
+            return task;
+        }
+
+        mailbox.Propose(new LoopProposal(payload, leaderTerm), runInline);
+        return task;
+    }
+}

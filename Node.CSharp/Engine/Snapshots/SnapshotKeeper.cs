@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using Kv.Core.Apply;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Platform;
+using Kv.Node.Recording;
+using Kv.Node.Storage.Snapshots;
+
+namespace Kv.Node.Engine.Snapshots;
+
+/// <summary>Takes snapshots in the background, one at a time, and truncates the log after each. A snapshot is due when the
+/// log since the last one has outgrown the state, which keeps disk writes within a small factor of client writes. In a large store, it is
+/// also due when a start would need long to apply the log.</summary>
+internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogWriter log, ulong lastIndex, long lastBytes)
+{
+    /// <summary>Number of snapshots kept, together with the log that follows the oldest one.</summary>
+    private const int KeptCount = 2;
+
+    /// <summary>Large values can fill the log with few entries, so its size also triggers a snapshot. A start reads up to twice as much.</summary>
+    private const long LogBytesMax = 128L << 20;
+
+    /// <summary>Approximate ratio of a state's size in memory to its size in the log.</summary>
+    private const int MemoryFactor = 2;
+
+    /// <summary>Snapshots that only shorten the start: after how many changes one is due, and the largest share of the time that they
+    /// may take. A start needs 2 to 10 s to apply a million changes to a large store.</summary>
+    private static readonly (long Changes, double TimeShare) Relaxed = (300_000, 0.05), Urgent = (800_000, 0.25);
+
+    /// <summary>Approximate speed of a snapshot.</summary>
+    private const double BytesPerSecond = 200e6;
+
+    /// <summary>Pause after a failed snapshot. The log keeps all data until the next one succeeds.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
+
+    /// <summary>Reduces the index up to which the log may be deleted, if something else still needs the log.</summary>
+    public Func<ulong, ulong> LimitRelease { get; set; } = index => index;
+
+    private readonly Lock _lock = new();
+    private volatile bool _isRequested;
+    private ulong _oldestIndex;
+    private long _failedAt;
+    private ulong _lastIndex = lastIndex;
+    private long _lastBytes = lastBytes;
+
+    /// <summary>Start and duration of the last snapshot; an estimate until one was taken.</summary>
+    private (long At, TimeSpan Took) _last = (node.Clock.GetTimestamp(), TimeSpan.FromSeconds(lastBytes / BytesPerSecond));
+
+    /// <summary>Index of the last applied entry. A state with another index was received as a snapshot.</summary>
+    private ulong _appliedIndex;
+
+    /// <summary>Size of the entries, and number of changed keys, since startup.</summary>
+    private (long Bytes, long Changes) _applied;
+
+    /// <summary>The same when the last snapshot was started.</summary>
+    private (long Bytes, long Changes) _saved;
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>Index of the oldest snapshot on disk; 0 until one was taken.</summary>
+    public ulong OldestIndex => Volatile.Read(ref _oldestIndex);
+
+    /// <inheritdoc cref="SnapshotStore.FileBytes"/>
+    public long FileBytes => store.FileBytes;
+
+    /// <summary>Takes a snapshot as soon as there is an entry after the last one.</summary>
+    public void Request() => _isRequested = true;
+
+    /// <summary>Called by the applier after each batch.</summary>
+    /// <param name="bytes">Size of its entries.</param>
+    public void OnApplied(AppliedBatch batch, long bytes)
+    {
+        lock (_lock)
+        {
+            _applied = (_applied.Bytes + bytes, _applied.Changes + batch.After.RowCount - batch.Before.RowCount);
+            _appliedIndex = batch.After.AppliedIndex;
+        }
+
+        Consider(batch.After);
+    }
+
+    /// <summary>Takes a snapshot of the latest state if one is due, which can also happen after the last write.</summary>
+    public void Consider(StoreState state)
+    {
+        lock (_lock)
+        {
+            if (_running.IsCompleted && IsDue(state))
+            {
+                var saved = _applied;
+                _isRequested = false;
+                _running = node.RunInBackground(() => Run(state, saved));
+            }
+        }
+    }
+
+    /// <summary>Waits for the snapshot in progress.</summary>
+    public Task FinishAsync() => _running;
+
+    private bool IsDue(StoreState state)
+    {
+        var logBytes = _applied.Bytes - _saved.Bytes;
+        var isLong = state.AppliedIndex - _lastIndex >= node.Options.SnapshotCount || logBytes >= LogBytesMax;
+        return state.AppliedIndex == _appliedIndex
+            && state.AppliedIndex > _lastIndex
+            && ((isLong && logBytes >= _lastBytes / MemoryFactor) || ShortensStart(Relaxed) || ShortensStart(Urgent) || _isRequested)
+            && (_failedAt == 0 || node.Clock.GetElapsedTime(_failedAt) >= RetryPause);
+    }
+
+    private bool ShortensStart((long Changes, double TimeShare) rule) =>
+        _applied.Changes - _saved.Changes >= rule.Changes && rule.TimeShare * node.Clock.GetElapsedTime(_last.At) >= _last.Took;
+
+    private void Run(StoreState state, (long Bytes, long Changes) saved)
+    {
+        try
+        {
+            var started = node.Clock.GetTimestamp();
+            Take(state);
+            (_saved, _last, _failedAt) = (saved, (started, node.Clock.GetElapsedTime(started)), 0);
+        }
+        catch (SnapshotNotWrittenException failure)
+        {
+            _failedAt = node.Clock.GetTimestamp();
+            node.Logger.SnapshotFailed(failure.Message);
+        }
+    }
+
+    private void Take(StoreState state)
+    {
+        var started = Stopwatch.GetTimestamp();
+        var info = store.Save(state);
+        node.Metrics.SnapshotSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
+        node.Metrics.SnapshotFsyncDuration.Observe(info.SyncTime.TotalSeconds);
+        (_lastIndex, _lastBytes) = (state.AppliedIndex, store.CurrentBytes);
+        Volatile.Write(ref _oldestIndex, store.Prune(KeptCount));
+        log.Enqueue(state.Mark, LimitRelease(_oldestIndex));
+        node.Logger.SnapshotTaken(state.AppliedIndex, info.SizeBytes);
+        node.Recorder?.Note(NoteKind.SnapshotTaken, numbers: [state.AppliedIndex, (ulong)info.SizeBytes]);
+    }
+}

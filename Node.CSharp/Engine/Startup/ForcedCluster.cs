@@ -1,0 +1,74 @@
+using Kv.Core.Apply;
+using Kv.Core.Raft;
+using Kv.Node.Diagnostics;
+using Kv.Node.Storage;
+using Kv.Node.Storage.Log;
+using Microsoft.FSharp.Core;
+
+namespace Kv.Node.Engine.Startup;
+
+/// <summary>Implements --force-new-cluster: creates a single-member cluster from one member's data. Ordinary log
+/// entries remove the other members, so later code needs no special case.</summary>
+internal static class ForcedCluster
+{
+    /// <summary>Commits the whole log, appends entries that remove all other members, and makes the result durable.
+    /// Entries not known to be committed are kept, because the lost members may have formed a quorum that
+    /// acknowledged them, and a follower learns of commits later than the leader. Callers of unacknowledged writes
+    /// received an unknown outcome, so keeping those writes is correct.</summary>
+    /// <returns>The resulting hard state and log entries.</returns>
+    /// <exception cref="DataDirectoryException">This member was removed from its cluster or never joined it.</exception>
+    public static (HardState HardState, Entry[] Entries) Make(
+        WalIdentity identity, StoreState state, HardState hardState, Entry[] entries, WriteAheadLog log, ILogger logger)
+    {
+        var self = identity.MemberId;
+        var last = entries.Length == 0 ? state.Mark.Index : entries[^1].Index;
+        var all = new HardState(hardState.Term, hardState.Vote, last);
+        var raft = RaftMachine.Restore(new RaftOptions(self, 10, 1, 0), all, state.Mark, entries).Status;
+        var members = StoreMachine.Apply(state, entries, []).Members;
+        if (members.FirstOrDefault(member => member.Id == self) is not { } own || raft.Configuration.Voters.Length == 0)
+        {
+            throw new DataDirectoryException(
+                $"--force-new-cluster: by its data, this member {self:x} is not part of cluster {identity.ClusterId:x}: it was "
+                + "removed, or has not received the cluster's data yet; use the directory of another member, or a snapshot");
+        }
+
+        var others = members.Where(member => member.Id != self).ToArray();
+        var term = Math.Max(raft.Term, 1);
+        var added = Changes(own, others)
+            .Select((change, i) => new Entry(last + (ulong)i + 1, term, change.Kind, change.Data))
+            .ToArray();
+        // Write in two steps, because the commit index must never cover entries that are not durable.
+        Write(log, new HardState(term, hardState.Vote, last), added);
+        var after = new HardState(term, hardState.Vote, last + (ulong)added.Length);
+        Write(log, after, []);
+        logger.NewClusterForced(
+            identity.ClusterId.ToString("x"), self.ToString("x"),
+            others.Length == 0 ? "none" : string.Join(", ", others.Select(member => $"{member.Name} {member.Id:x}".Trim())),
+            last - Math.Min(last, hardState.Commit));
+        return (after, [.. entries, .. added]);
+    }
+
+    /// <summary>Changes one member at a time, so that each configuration follows from the previous one.</summary>
+    private static IEnumerable<(EntryKind Kind, byte[] Data)> Changes(Member own, IEnumerable<Member> others)
+    {
+        if (own.IsLearner)
+        {
+            yield return Change(Command.NewMemberPromote(own.Id));
+        }
+
+        foreach (var other in others)
+        {
+            yield return Change(Command.NewMemberRemove(other.Id));
+        }
+    }
+
+    private static (EntryKind Kind, byte[] Data) Change(Command command) =>
+        (EntryKind.Configuration, ConfigurationCodec.Encode(CommandCodec.EncodeChange(0, command)));
+
+    private static void Write(WriteAheadLog log, HardState hardState, Entry[] entries)
+    {
+        log.Append(new PersistBatch(
+            0, FSharpValueOption<HardState>.NewValueSome(hardState), entries, null, true, []));
+        log.Flush(sync: true);
+    }
+}
