@@ -3,7 +3,7 @@ using Kv.Core.Apply;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
-using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Protocol;
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Kv.Node.Engine.Membership;
 using Microsoft.AspNetCore.Http;
 
 namespace Kv.Node.Peers;

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 
 namespace Kv.Node.Peers;
 

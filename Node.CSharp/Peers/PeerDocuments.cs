@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Kv.Node.Engine.Requests;
 
 namespace Kv.Node.Peers;
 
@@ -16,9 +17,6 @@ internal static class PeerDocuments
     public static async Task<T?> ReadAsync<T>(Stream body, JsonTypeInfo<T> type, CancellationToken token) =>
         Checked(await JsonSerializer.DeserializeAsync(body, type, token));
 
-    /// <summary>Returns true if neither the array nor any element is null. The serializer does not check elements.</summary>
-    public static bool HasNoNull(string[]? texts) => texts is not null && Array.TrueForAll(texts, text => text is not null);
-
     private static T? Checked<T>(T? document)
     {
         var isSound = document switch
@@ -29,13 +27,6 @@ internal static class PeerDocuments
         };
         return isSound ? document : throw new JsonException("missing or invalid fields");
     }
-}
-
-/// <summary>A JSON document from another member that must be validated after parsing.</summary>
-internal interface IPeerDocument
-{
-    /// <summary>Whether all required fields are present and all numbers are in range.</summary>
-    bool IsValid { get; }
 }
 
 /// <summary>The version information of any member, whether Kv or etcd.</summary>

@@ -2,7 +2,6 @@
 // on all members. Such a learner is therefore not promoted. An etcd leader does not check this and promotes it anyway. While
 // the cluster has etcd members, this node therefore does not enforce its own quota (see StoreQuota) and relies on theirs. Its
 // quota applies again after the last etcd member is gone, and that transition waits until all quotas are large enough.
-using System.Text.Json.Serialization;
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Replication;
@@ -67,17 +66,4 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
         member.Id == node.MemberId ? quota.RoomOf(store.State)
         : network.IsOfEtcd(member.Id) is true ? null
         : await calls.AskAsync(member, (peers, address, limit) => peers.RoomAsync(address, limit), token);
-}
-
-/// <summary>The size, the quota and the revision of a member's store.</summary>
-/// <param name="Size">Bytes used.</param>
-/// <param name="Quota">Maximum bytes; 0 for no limit.</param>
-/// <param name="Revision">0 if the member runs an older release.</param>
-internal sealed record StoreRoom(
-    [property: JsonPropertyName("size")] long Size,
-    [property: JsonPropertyName("quota")] long Quota,
-    [property: JsonPropertyName("revision")] long Revision = 0)
-{
-    [JsonIgnore]
-    public bool IsExceeded => Quota != 0 && Size >= Quota;
 }

@@ -1,9 +1,9 @@
 // Two limits bound a store: the quota for all keys, values and history, and a share of the memory for what does not move to
 // disk. All members hold the same data, so they would run out of memory simultaneously, and again after each restart.
 // Deleting and compacting lowers both sizes immediately, without defragmentation.
+using System.Text.Json.Serialization;
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Quotas;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 
@@ -69,4 +69,17 @@ internal sealed class StoreQuota
         state.MemoryBytes == 0 ? Bytes : (long)Math.Min(Bytes, (double)state.SizeBytes / state.MemoryBytes * MemoryBytes);
 
     public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, LimitFor(state), state.Revision);
+}
+
+/// <summary>The size, the quota and the revision of a member's store.</summary>
+/// <param name="Size">Bytes used.</param>
+/// <param name="Quota">Maximum bytes; 0 for no limit.</param>
+/// <param name="Revision">0 if the member runs an older release.</param>
+internal sealed record StoreRoom(
+    [property: JsonPropertyName("size")] long Size,
+    [property: JsonPropertyName("quota")] long Quota,
+    [property: JsonPropertyName("revision")] long Revision = 0)
+{
+    [JsonIgnore]
+    public bool IsExceeded => Quota != 0 && Size >= Quota;
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using Google.Protobuf;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -256,17 +256,3 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
         return null;
     }
 }
-
-/// <summary>etcd's response to a hash request. etcd members omit some fields, and Kv members omit the header.</summary>
-internal sealed record EtcdHashAnswer(
-    [property: JsonPropertyName("header")] EtcdAnswerHeader? Header = null,
-    [property: JsonPropertyName("hash")] uint Hash = 0,
-    [property: JsonPropertyName("compact_revision")] long CompactRevision = 0,
-    [property: JsonPropertyName("hash_revision")] long Revision = 0);
-
-/// <summary>The header of etcd's responses, which describes the responding member.</summary>
-internal sealed record EtcdAnswerHeader(
-    [property: JsonPropertyName("cluster_id")] ulong ClusterId = 0,
-    [property: JsonPropertyName("member_id")] ulong MemberId = 0,
-    [property: JsonPropertyName("revision")] long Revision = 0,
-    [property: JsonPropertyName("raft_term")] ulong Term = 0);

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Kv.Core.Apply;
+using Kv.Node.Engine.Requests;
 
 namespace Kv.Node.Peers.Etcd;
 
@@ -180,5 +181,5 @@ internal sealed record EtcdMemberText : IPeerDocument
     public string[]? ClientUrls { get; init; }
 
     [JsonIgnore]
-    public bool IsValid => PeerDocuments.HasNoNull(PeerUrls ?? []) && PeerDocuments.HasNoNull(ClientUrls ?? []);
+    public bool IsValid => IPeerDocument.HasNoNull(PeerUrls ?? []) && IPeerDocument.HasNoNull(ClientUrls ?? []);
 }

@@ -4,7 +4,7 @@ using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
-using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 using Xunit;

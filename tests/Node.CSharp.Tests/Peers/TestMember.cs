@@ -8,7 +8,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
-using Kv.Node.Engine.Quotas;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;

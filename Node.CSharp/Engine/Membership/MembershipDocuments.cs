@@ -1,10 +1,10 @@
 using System.Text.Json.Serialization;
 using Grpc.Core;
 using Kv.Core.Apply;
-using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 
-namespace Kv.Node.Peers;
+namespace Kv.Node.Engine.Membership;
 
 /// <summary>A member in the JSON of /members, which joining members and tools read. As in etcd, ids are decimal
 /// numbers, and false or empty fields are omitted.</summary>
@@ -29,7 +29,7 @@ internal sealed record MemberDocument : IPeerDocument
     public string[]? ClientUrls { get; init; }
 
     [JsonIgnore]
-    public bool IsValid => PeerDocuments.HasNoNull(PeerUrls) && PeerDocuments.HasNoNull(ClientUrls ?? []);
+    public bool IsValid => IPeerDocument.HasNoNull(PeerUrls) && IPeerDocument.HasNoNull(ClientUrls ?? []);
 
     public static MemberDocument Of(Member member) => new()
     {
@@ -68,7 +68,7 @@ internal sealed record MembershipRequestDocument : IPeerDocument
     public string User { get; init; } = "";
 
     [JsonIgnore]
-    public bool IsValid => Enum.IsDefined(Action) && PeerDocuments.HasNoNull(PeerUrls) && Deadline < DeadlineMax;
+    public bool IsValid => Enum.IsDefined(Action) && IPeerDocument.HasNoNull(PeerUrls) && Deadline < DeadlineMax;
 
     public static MembershipRequestDocument Of(MembershipRequest request) => new()
     {

@@ -1,8 +1,7 @@
 using System.Net;
-using Kv.Node.Engine.Integrity;
-using Kv.Node.Peers.Etcd;
+using System.Text.Json.Serialization;
 
-namespace Kv.Node.Peers;
+namespace Kv.Node.Engine.Integrity;
 
 /// <summary>Requests the hash of a member's keys at a revision, or at the member's latest revision if that is lower.
 /// Both Kv and etcd members reject revisions that they do not have.</summary>
@@ -52,3 +51,17 @@ internal sealed record HashAnswer(EtcdHashAnswer? Content, bool IsFuture)
     /// <summary>The revision is passed in, because etcd releases before 3.6 do not include it in their response.</summary>
     public KeySpaceHash? At(long revision) => Content is null ? null : new KeySpaceHash(Content.Hash, Content.CompactRevision, revision);
 }
+
+/// <summary>etcd's response to a hash request. etcd members omit some fields, and Kv members omit the header.</summary>
+internal sealed record EtcdHashAnswer(
+    [property: JsonPropertyName("header")] EtcdAnswerHeader? Header = null,
+    [property: JsonPropertyName("hash")] uint Hash = 0,
+    [property: JsonPropertyName("compact_revision")] long CompactRevision = 0,
+    [property: JsonPropertyName("hash_revision")] long Revision = 0);
+
+/// <summary>The header of etcd's responses, which describes the responding member.</summary>
+internal sealed record EtcdAnswerHeader(
+    [property: JsonPropertyName("cluster_id")] ulong ClusterId = 0,
+    [property: JsonPropertyName("member_id")] ulong MemberId = 0,
+    [property: JsonPropertyName("revision")] long Revision = 0,
+    [property: JsonPropertyName("raft_term")] ulong Term = 0);
