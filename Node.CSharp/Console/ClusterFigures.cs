@@ -99,7 +99,7 @@ internal sealed class ClusterFigures(
     {
         try
         {
-            if (await peers.FiguresAsync(PeerAddress.Of(member), known.Rows.Last, CancellationToken.None) is { } figures)
+            if (await peers.AskAsync(PeerAddress.Of(member), FiguresQuery.Request, new(known.Rows.Last), CancellationToken.None) is { Value: { } figures })
             {
                 known.Rows.Add(figures.Rows);
                 known.Figures = figures;

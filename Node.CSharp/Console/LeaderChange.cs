@@ -1,6 +1,7 @@
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 
@@ -20,6 +21,15 @@ internal sealed class LeaderChange(ReplicatedStore store, Leadership leadership,
         }
 
         var leader = store.State.Members.FirstOrDefault(member => member.Id == leadership.Leader) ?? throw EtcdErrors.NoLeader;
-        return peers.MoveLeaderAsync(PeerAddress.Of(leader), target, token);
+        return ForwardAsync(PeerAddress.Of(leader), target, token);
+    }
+
+    private async Task ForwardAsync(PeerAddress leader, ulong target, CancellationToken token)
+    {
+        var reply = await peers.AskAsync(leader, PeerCatalog.MoveLeader, new(target), token);
+        if (reply.Outcome != PeerOutcome.Answered)
+        {
+            throw reply.Outcome == PeerOutcome.Failed ? new EtcdException(Grpc.Core.StatusCode.FailedPrecondition, reply.Reason) : EtcdErrors.NotLeader;
+        }
     }
 }

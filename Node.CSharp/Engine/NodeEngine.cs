@@ -11,6 +11,7 @@ using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Engine.Values;
 using Kv.Node.Options;
@@ -98,7 +99,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         Quota = new StoreQuota(options, logger);
         Store = new ReplicatedStore(Context, Quota, _mailbox, _proposals, _reads, _applier, _values, _log, Raft);
         var calls = new PeerCalls(Context, Store, Leadership, peers);
-        Values = new ValueRepair(Context, Store, calls);
+        Values = new ValueRepair(Context, _applier, peers);
         storage.Values.FindElsewhere = Values.Find;
         storage.Values.OnRead = took => metrics.ValueReadDuration.Observe(took.TotalSeconds);
         _scrubber = new ValueScrubber(Context, storage.Disk, DataDirectory.Scrub(options));
@@ -106,7 +107,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         Transfer = new LeadershipTransfer(Context, Store, Leadership, Raft, _mailbox, Leases);
         Health = new HealthMonitor(Context, Store, _log, Raft, Transfer);
         _members = new MemberList(Context, storage.Entries, network);
-        var quotas = new MemberQuotas(Context, Store, Quota, network, calls);
+        var quotas = new MemberQuotas(Context, Store, Quota, calls);
         UnansweredChanges = new UnansweredChanges(Context, Store, _members, network, calls);
         Membership = new MembershipKeeper(
             Context, Store, Leadership, Raft, _mailbox, _proposals, network, calls, Transfer, quotas, UnansweredChanges);
@@ -121,7 +122,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
         storage.Forget();
         _revisions = new RevisionRecorder(storage.RevisionTimes, clock, logger);
-        Roster = new RosterKeeper(Context, new RosterFile(storage.Disk, options), storage.Roster, Store, Raft, _log, network, peers);
+        Roster = new RosterKeeper(Context, new RosterFile(storage.Disk, options), storage.Roster, Store, Raft, _log, peers);
         PeerHandler = new PeerHandler(Context, Store, _mailbox, _members, upgrades, _log, guard, Roster);
 
         if (storage.Backup is { } destination)

@@ -6,6 +6,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
@@ -151,13 +152,13 @@ internal static class WarmUp
         };
         var questions = new QuestionEndpoints(context, new PeerGate(context, NullLogger.Instance));
         using var connection = new HttpClient(new LocalPeer(
-            http => http.Request.Path == PeerPaths.LeaseRenew ? questions.RenewLeasesAsync(http) : questions.ChangeMembershipAsync(http)));
+            http => questions.ServeAsync(http, PeerCatalog.All.First(request => http.Request.Path == request.Path))));
         using var client = new PeerClient(other, connection);
         var address = new PeerAddress(engine.Context.MemberId, Nowhere);
-        var renewed = await client.RenewLeasesAsync(address, [1], CancellationToken.None);
-        var changed = await client.ChangeMembershipAsync(
-            address, MembershipRequest.Update(engine.Context.MemberId, [Nowhere[0].OriginalString]), CancellationToken.None);
-        if (renewed is null || changed is null)
+        var change = MembershipRequestDocument.Of(MembershipRequest.Update(engine.Context.MemberId, [Nowhere[0].OriginalString]));
+        var renewed = await client.AskAsync(address, PeerCatalog.RenewLeases, new([1]), CancellationToken.None);
+        var changed = await client.AskAsync(address, PeerCatalog.ChangeMembership, change, CancellationToken.None);
+        if (renewed.Value is null || changed.Value?.ToResult() is null)
         {
             throw new InvalidOperationException("the engine did not respond to the warm-up");
         }

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Kv.Node.Peers;
 
-/// <summary>Serves the public endpoints of the peer port: members, version, store size and probes.</summary>
+/// <summary>Serves the public endpoints of the peer port: members, version and probes.</summary>
 internal sealed class InfoEndpoints(PeerServerContext context)
 {
     /// <summary>GET /members.</summary>
@@ -21,10 +21,6 @@ internal sealed class InfoEndpoints(PeerServerContext context)
     /// <summary>GET /version.</summary>
     public Task VersionAsync(HttpContext http) =>
         WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(context.Version(), PeerJson.Default.VersionReport));
-
-    /// <summary>GET /members/room.</summary>
-    public Task RoomAsync(HttpContext http) =>
-        WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(context.Room(), PeerJson.Default.StoreRoom));
 
     /// <summary>GET /raft/probing.</summary>
     public static Task ProbeAsync(HttpContext http)

@@ -51,7 +51,12 @@ internal sealed record MemberFigures : IPeerDocument
 
 /// <summary>A request for a member's data.</summary>
 /// <param name="Since">Only return rows after this second.</param>
-internal sealed record FiguresQuery(long Since);
+internal sealed record FiguresQuery(long Since)
+{
+    /// <summary>The console serves this request, so it is not in the engine's catalog.</summary>
+    public static readonly PeerRequest<FiguresQuery, MemberFigures> Request =
+        new(HttpMethod.Get, "/members/figures", handle: null) { Json = FiguresJson.Default };
+}
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

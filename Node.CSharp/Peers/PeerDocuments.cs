@@ -17,6 +17,10 @@ internal static class PeerDocuments
     public static async Task<T?> ReadAsync<T>(Stream body, JsonTypeInfo<T> type, CancellationToken token) =>
         Checked(await JsonSerializer.DeserializeAsync(body, type, token));
 
+    /// <exception cref="JsonException">The document is invalid or null.</exception>
+    public static async Task<object> RequireAsync(Stream body, JsonTypeInfo type, CancellationToken token) =>
+        Checked(await JsonSerializer.DeserializeAsync(body, type, token)) ?? throw new JsonException("the document is null");
+
     private static T? Checked<T>(T? document)
     {
         var isSound = document switch

@@ -1,3 +1,4 @@
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers.Etcd;
 
 namespace Kv.Node.Peers;
@@ -21,26 +22,19 @@ internal static class PeerEndpoints
         endpoints.MapPost(PeerPaths.Snapshot, gate.Upload(new SnapshotReceiver(context, logger, stopping).HandleAsync));
         endpoints.MapPost(PeerPaths.EtcdPromotion + "{id}", etcd.PromoteAsync);
         endpoints.MapGet(PeerPaths.DowngradeEnabled, etcd.DowngradeEnabledAsync);
-        endpoints.MapPost(PeerPaths.LeaseRenew, http => etcd.IsLeaseQuestion(http) ? etcd.RenewLeaseAsync(http) : questions.RenewLeasesAsync(http));
-        endpoints.MapPost(
-            PeerPaths.LeaseTimeToLive,
-            http => etcd.IsLeaseQuestion(http) ? etcd.LeaseTimeToLiveAsync(http) : questions.LeaseTimeToLiveAsync(http));
-        endpoints.MapPost(PeerPaths.MembershipChange, questions.ChangeMembershipAsync);
-        endpoints.MapPost(PeerPaths.LeaderTransfer, questions.MoveLeaderAsync);
-        endpoints.MapPost(PeerPaths.MembershipClaim, questions.ClaimChangeAsync);
-        endpoints.MapGet(PeerPaths.Position, questions.PositionAsync);
-        endpoints.MapGet(PeerPaths.Roster, gate.ExchangeRostersAsync);
-        endpoints.MapGet(PeerPaths.Value, questions.ValueAsync);
-        endpoints.MapGet(PeerPaths.Backup, questions.BackupAsync);
-        endpoints.MapGet(PeerPaths.HashKv, http => etcd.IsOpenQuestion(http) ? etcd.HashAsync(http) : questions.HashAsync(http));
+        foreach (var request in PeerCatalog.All)
+        {
+            endpoints.MapMethods(request.Path, [request.Method.Method], http => etcd.TryServe(http, request) ?? questions.ServeAsync(http, request));
+        }
+
         if (context.Figures is { } figures)
         {
-            endpoints.MapGet(PeerPaths.Figures, http => questions.FiguresAsync(http, figures));
+            endpoints.MapGet(FiguresQuery.Request.Path, http => questions.ServeAsync(
+                http, FiguresQuery.Request, query => Task.FromResult<object?>(figures(((FiguresQuery)query).Since))));
         }
 
         endpoints.MapGet(PeerPaths.Members, info.MembersAsync);
         endpoints.MapGet(PeerPaths.Version, info.VersionAsync);
-        endpoints.MapGet(PeerPaths.Room, info.RoomAsync);
         endpoints.MapGet(PeerPaths.Probing, InfoEndpoints.ProbeAsync);
     }
 }

@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
@@ -38,30 +39,29 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         return 0;
     }
 
-    /// <summary>GET /members/roster. Also responds to rejected peers, so that they reach their own verdict.</summary>
-    public Task ExchangeRostersAsync(HttpContext http)
+    /// <summary>Returns false if the request was rejected and the response has been sent.</summary>
+    public async Task<bool> AdmitAsync(HttpContext http, PeerAccess access)
     {
-        var sender = PeerHeaders.ReadId(http.Request.Headers, PeerHeaders.From);
-        if (CheckIds(http.Request.Headers, sender, isOfEtcd: false) is var (status, reason))
+        var headers = http.Request.Headers;
+        var sender = PeerHeaders.ReadId(headers, PeerHeaders.From);
+        var refusal = access switch
         {
-            return RefuseAsync(http, status, reason);
+            PeerAccess.Anyone => null,
+            PeerAccess.AnyHistory => CheckIds(headers, sender, isOfEtcd: false),
+            _ => CheckIds(headers, sender, isOfEtcd: false) ?? CheckHistory(headers, sender) ?? CheckMembership(sender),
+        };
+        if (refusal is var (status, reason))
+        {
+            await RefuseAsync(http, status, reason);
+            return false;
         }
 
-        CompareRosters(http.Request.Headers, sender);
-        return http.Response.WriteAsJsonAsync(context.Handler.Roster.Text, PeerJson.Default.String, cancellationToken: http.RequestAborted);
-    }
-
-    /// <summary>Like <see cref="AdmitAsync"/>, but accepts only current members.</summary>
-    public async Task<ulong> AdmitMemberAsync(HttpContext http)
-    {
-        var sender = await AdmitAsync(http);
-        if (sender == 0 || context.Members().Any(member => member.Id == sender))
+        if (access == PeerAccess.AnyHistory)
         {
-            return sender;
+            CompareRosters(headers, sender);
         }
 
-        await RefuseAsync(http, StatusCodes.Status403Forbidden, $"{PeerHeaders.Hex(sender)} is not a member of this cluster");
-        return 0;
+        return true;
     }
 
     /// <summary>Responds with an error and logs it.</summary>
@@ -124,4 +124,8 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
 
     private static string Mismatch(string what, ulong own, ulong given) =>
         $"{what} ID mismatch: this is {what} {PeerHeaders.Hex(own)}, the request is for {PeerHeaders.Hex(given)}";
+
+    private (int Status, string Reason)? CheckMembership(ulong sender) => context.Members().Any(member => member.Id == sender)
+        ? null
+        : (StatusCodes.Status403Forbidden, $"{PeerHeaders.Hex(sender)} is not a member of this cluster");
 }

@@ -2,11 +2,7 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
-using Kv.Node.Engine.Backups;
-using Kv.Node.Engine.Integrity;
-using Kv.Node.Engine.Membership;
-using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Protocol;
 
@@ -31,39 +27,11 @@ internal sealed record PeerServerContext
     /// (<see cref="EtcdCompatibility.ReportedRelease"/>).</summary>
     public required Func<VersionReport> Version { get; init; }
 
-    /// <summary>Renews leases if this member is the leader. Returns the granted seconds of each lease, 0 if it does
-    /// not exist, or null if another member is the leader. Must not forward the request.</summary>
-    public required Func<long[], CancellationToken, Task<long[]?>> RenewLeases { get; init; }
-
-    /// <summary>Returns the remaining time of a lease if this member is the leader; otherwise null. Must not forward
-    /// the request.</summary>
-    public required Func<long, CancellationToken, Task<LeaseTime?>> LeaseTimeToLive { get; init; }
-
-    /// <summary>Changes the membership if this member is the leader; otherwise returns null. Must not forward the
-    /// request.</summary>
-    public required Func<MembershipRequest, CancellationToken, Task<MembershipResult?>> ChangeMembership { get; init; }
-
-    /// <inheritdoc cref="LeadershipTransfer.MoveToAsync"/>
-    public required Func<ulong, CancellationToken, Task> MoveLeader { get; init; }
-
-    /// <inheritdoc cref="UnansweredChanges.ClaimAsync"/>
-    public required Func<MembershipRequest, CancellationToken, Task<MembershipResult?>> ClaimChange { get; init; }
+    /// <inheritdoc cref="PeerRequest.HandleAsync"/>
+    public required Func<PeerRequest, object, CancellationToken, Task<object?>> Handle { get; init; }
 
     /// <summary>Returns the latest state of the cluster, confirmed by a quorum.</summary>
     public required Func<CancellationToken, ValueTask<StoreState>> ReadState { get; init; }
-
-    public required Func<StoreRoom> Room { get; init; }
-
-    public required Func<LogPosition> Position { get; init; }
-
-    /// <summary>Returns the hash of this member's key space at a revision.</summary>
-    public required Func<long, CancellationToken, ValueTask<KeySpaceHash>> Hash { get; init; }
-
-    /// <inheritdoc cref="ValueRepair.Read"/>
-    public required Func<long, long, Task<byte[]?>> Value { get; init; }
-
-    /// <inheritdoc cref="BackupKeeper.ReportTo"/>
-    public required Func<ulong, BackupReport?> Backup { get; init; }
 
     /// <summary>Returns the data that the web console shows for this member; null if it has no console.</summary>
     public Func<long, MemberFigures>? Figures { get; init; }
@@ -87,19 +55,16 @@ internal sealed record PeerServerContext
         {
             Server = EtcdCompatibility.ReportedRelease(engine.Store.State, EtcdVersion.Reported),
         },
-        RenewLeases = engine.Leases.RenewHereAsync,
-        LeaseTimeToLive = engine.Leases.TimeToLiveHereAsync,
-        ChangeMembership = (request, token) => engine.Membership.ChangeHereAsync(request, token),
-        MoveLeader = engine.Transfer.MoveToAsync,
-        ClaimChange = engine.UnansweredChanges.ClaimAsync,
+        Handle = (request, query, token) => request.HandleAsync(engine, query, token),
         ReadState = engine.Store.ReadAsync,
-        Room = () => engine.Quota.RoomOf(engine.Store.State),
-        Position = engine.ReadPosition,
-        Hash = engine.Hashes.AtAsync,
-        Value = (revision, subRevision) => engine.Context.Host.Threads.ReadAsync(() => engine.Values.Read(revision, subRevision)),
-        Backup = after => engine.Backups?.ReportTo(after),
         PeerSeen = network.PeerSeen,
         ToEtcd = network.ToEtcd,
         Metrics = metrics,
     };
+
+    /// <inheritdoc cref="PeerRequest.HandleAsync"/>
+    public async Task<TAnswer?> HandleAsync<TQuery, TAnswer>(PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
+        where TQuery : class
+        where TAnswer : class =>
+        (TAnswer?)await Handle(request, query, token);
 }

@@ -4,6 +4,7 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Storage.Values;
 using Prometheus;
@@ -40,7 +41,7 @@ internal sealed class SnapshotSender(
                 var known = options.Etcd.Contains(peer.Id) ? null : await ValuesOfAsync(questions, peer, either.Token);
                 problem = await SendToAsync(installSnapshot, state, known, peer, url, peerMetrics, either.Token);
                 if (problem.Length > 0 && known is not null
-                    && await questions.PositionAsync(peer, either.Token) is { IsBusy: false, Received: null })
+                    && await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, either.Token) is { Value: { IsBusy: false, Received: null } })
                 {
                     // The peer has kept nothing, so it may lack one of the omitted values.
                     problem = await SendToAsync(installSnapshot, state, known: null, peer, url, peerMetrics, either.Token);
@@ -77,8 +78,8 @@ internal sealed class SnapshotSender(
 
     /// <summary>Returns the values that a peer has; null if it runs an older release or does not respond.</summary>
     private static async Task<KnownValues?> ValuesOfAsync(PeerClient questions, PeerAddress peer, CancellationToken token) =>
-        await questions.RoomAsync(peer, token) is { Revision: > 0 } room
-            ? new(room.Revision, (await questions.PositionAsync(peer, token))?.Received)
+        await questions.AskAsync(peer, PeerCatalog.Room, NoQuery.Value, token) is { Value: { Revision: > 0 } room }
+            ? new(room.Revision, (await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
             : null;
 
     // Returns the reason for a failure; empty if the peer has installed the snapshot.

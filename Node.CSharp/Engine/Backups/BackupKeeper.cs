@@ -2,6 +2,7 @@ using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -324,18 +325,11 @@ internal sealed class BackupKeeper
         return new EntryTimes(_times.After(index), others);
     }
 
-    private async Task<BackupReport?> AskAsync(Member member, ulong after)
-    {
-        if (_network.IsOfEtcd(member.Id) is true)
-        {
-            return null;
-        }
-
-        return await LimitAsync(token => _calls.AskAsync(member, (peers, address, limit) => peers.BackupAsync(address, after, limit), token));
-    }
+    private Task<BackupReport?> AskAsync(Member member, ulong after) =>
+        LimitAsync(async token => (await _calls.AskAsync(member, PeerCatalog.Backup, new(after), token)).Value);
 
     private Task<KeySpaceHash?> HashOfAsync(Member member, long revision) =>
-        LimitAsync(limit => _calls.AskAsync(member, (peers, address, both) => peers.HashKvAsync(address, revision, both), limit), HashTime);
+        LimitAsync(limit => HashQuestion.AskAsync(_node, _calls, member, revision, limit), HashTime);
 
     /// <summary>Returns null if another member does not respond in time.</summary>
     private async Task<T?> LimitAsync<T>(Func<CancellationToken, Task<T?>> ask, TimeSpan? time = null)

@@ -185,9 +185,7 @@ internal sealed class CorruptionMonitor(
     }
 
     private Task<(ulong Id, KeySpaceHash? Hash)[]> AskAsync(Member[] others, long revision, CancellationToken token) =>
-        Task.WhenAll(others.Select(
-            async member => (member.Id, Hash: await calls.AskAsync(
-                member, (peers, address, limit) => peers.HashKvAsync(address, revision, limit), token))));
+        Task.WhenAll(others.Select(async member => (member.Id, Hash: await HashQuestion.AskAsync(node, calls, member, revision, token))));
 }
 
 /// <summary>Compares hashes of the same history.</summary>

@@ -1,5 +1,7 @@
-using System.Net;
 using System.Text.Json.Serialization;
+using Kv.Core.Apply;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 
 namespace Kv.Node.Engine.Integrity;
 
@@ -12,9 +14,18 @@ internal static class HashQuestion
 
     private static readonly TimeSpan CatchUpPause = TimeSpan.FromMilliseconds(100);
 
+    /// <returns>The hash with its revision; null if the member did not respond or has compacted the revision.</returns>
+    public static Task<KeySpaceHash?> AskAsync(NodeContext node, PeerCalls calls, Member member, long revision, CancellationToken token) => AskAsync(
+        async asked =>
+        {
+            var reply = await calls.AskAsync(member, PeerCatalog.Hash, new(asked), token);
+            return new HashAnswer(reply.Value, HashAnswer.NamesFuture(reply.Reason));
+        },
+        revision, node.Clock, token);
+
     /// <param name="ask">Sends one request for the hash at a revision; 0 means the latest one.</param>
     /// <returns>The hash with its revision; null if the member did not respond.</returns>
-    public static async Task<KeySpaceHash?> AskAsync(Func<long, Task<HashAnswer>> ask, long revision, CancellationToken token)
+    public static async Task<KeySpaceHash?> AskAsync(Func<long, Task<HashAnswer>> ask, long revision, TimeProvider clock, CancellationToken token)
     {
         for (var i = 0; i < CatchUpTries; i++)
         {
@@ -24,7 +35,7 @@ internal static class HashQuestion
                 return answer.At(revision);
             }
 
-            await Task.Delay(CatchUpPause, token);
+            await Task.Delay(CatchUpPause, clock, token);
         }
 
         // For a request without a revision, etcd members may return the hash of an old compaction. Use only the
@@ -45,8 +56,7 @@ internal static class HashQuestion
 internal sealed record HashAnswer(EtcdHashAnswer? Content, bool IsFuture)
 {
     /// <summary>Returns whether an error means that the member does not have the revision yet.</summary>
-    public static bool NamesFuture(HttpStatusCode status, string reason) =>
-        status == HttpStatusCode.BadRequest && reason.Contains("future revision", StringComparison.Ordinal);
+    public static bool NamesFuture(string reason) => reason.Contains("future revision", StringComparison.Ordinal);
 
     /// <summary>The revision is passed in, because etcd releases before 3.6 do not include it in their response.</summary>
     public KeySpaceHash? At(long revision) => Content is null ? null : new KeySpaceHash(Content.Hash, Content.CompactRevision, revision);
@@ -54,10 +64,13 @@ internal sealed record HashAnswer(EtcdHashAnswer? Content, bool IsFuture)
 
 /// <summary>etcd's response to a hash request. etcd members omit some fields, and Kv members omit the header.</summary>
 internal sealed record EtcdHashAnswer(
-    [property: JsonPropertyName("header")] EtcdAnswerHeader? Header = null,
+    [property: JsonPropertyName("header"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] EtcdAnswerHeader? Header = null,
     [property: JsonPropertyName("hash")] uint Hash = 0,
     [property: JsonPropertyName("compact_revision")] long CompactRevision = 0,
-    [property: JsonPropertyName("hash_revision")] long Revision = 0);
+    [property: JsonPropertyName("hash_revision")] long Revision = 0)
+{
+    public static EtcdHashAnswer Of(KeySpaceHash hash) => new(null, hash.Hash, hash.CompactRevision, hash.Revision);
+}
 
 /// <summary>The header of etcd's responses, which describes the responding member.</summary>
 internal sealed record EtcdAnswerHeader(

@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 
@@ -8,10 +7,7 @@ namespace Kv.Node.Engine.Integrity;
 /// <param name="Hash">etcd's hash of the rows.</param>
 /// <param name="CompactRevision">The compact revision at which the history begins; -1 if it was never compacted.</param>
 /// <param name="Revision">The revision at which the history ends; 0 if an older etcd release does not report it.</param>
-internal sealed record KeySpaceHash(
-    [property: JsonPropertyName("hash")] uint Hash,
-    [property: JsonPropertyName("compact_revision")] long CompactRevision,
-    [property: JsonPropertyName("hash_revision")] long Revision = 0);
+internal sealed record KeySpaceHash(uint Hash, long CompactRevision, long Revision = 0);
 
 internal sealed class KeySpaceHashes(ReplicatedStore store, CompactionHashes compactions)
 {

@@ -2,6 +2,7 @@
 // deposed leader could promise time that its successor does not know about.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
@@ -139,7 +140,8 @@ internal sealed partial class LeaseKeeper
         await RenewHereAsync(ids, CancellationToken.None)
         ?? await _calls.AskLeaderAsync(
             token => RenewHereAsync(ids, token),
-            (peers, leader, token) => peers.RenewLeasesAsync(leader, ids, token),
+            async (peers, leader, token) =>
+                (await peers.AskAsync(leader, PeerCatalog.RenewLeases, new(ids), token)).Value?.Ttls is { } ttls && ttls.Length == ids.Length ? ttls : null,
             CancellationToken.None);
 
     /// <summary>Clears the checkpoints of leases that were renewed to their full TTL.</summary>

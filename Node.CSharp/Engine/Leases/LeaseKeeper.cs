@@ -4,6 +4,7 @@ using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -49,7 +50,7 @@ internal sealed partial class LeaseKeeper
     {
         var time = await _calls.AskLeaderAsync(
             t => TimeToLiveHereAsync(id, t),
-            (peers, leader, t) => peers.LeaseTimeToLiveAsync(leader, id, t),
+            async (peers, leader, t) => (await peers.AskAsync(leader, PeerCatalog.LeaseTimeToLive, new(id), t)).Value,
             token);
         return (time.Remaining, time.Granted);
     }

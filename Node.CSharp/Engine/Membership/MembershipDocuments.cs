@@ -67,6 +67,10 @@ internal sealed record MembershipRequestDocument : IPeerDocument
     [JsonPropertyName("user")]
     public string User { get; init; } = "";
 
+    /// <inheritdoc cref="MembershipRequest.Token"/>
+    [JsonIgnore]
+    public string Token { get; private init; } = "";
+
     [JsonIgnore]
     public bool IsValid => Enum.IsDefined(Action) && IPeerDocument.HasNoNull(PeerUrls) && Deadline < DeadlineMax;
 
@@ -78,6 +82,7 @@ internal sealed record MembershipRequestDocument : IPeerDocument
         IsLearner = request.IsLearner,
         Deadline = request.Deadline,
         User = request.User,
+        Token = request.Token,
     };
 
     public MembershipRequest ToRequest() => new(Action, Id, PeerUrls, IsLearner) { Deadline = Deadline, User = User };
@@ -110,7 +115,18 @@ internal sealed record MembershipResultDocument : IPeerDocument
         AddedId = result.AddedId,
     };
 
-    public static MembershipResultDocument Of(EtcdException error) => new() { Code = (int)error.Code, Error = error.Message };
+    /// <summary>Makes a change and returns its result or its error; null if this is not the leader.</summary>
+    public static async ValueTask<MembershipResultDocument?> OfAsync(Func<Task<MembershipResult?>> change)
+    {
+        try
+        {
+            return await change() is { } result ? Of(result) : null;
+        }
+        catch (EtcdException error)
+        {
+            return new() { Code = (int)error.Code, Error = error.Message };
+        }
+    }
 
     /// <exception cref="EtcdException">The leader refused the change.</exception>
     public MembershipResult ToResult() => Code == 0

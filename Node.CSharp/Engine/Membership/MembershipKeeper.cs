@@ -4,6 +4,7 @@ using Kv.Core.Raft;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -143,7 +144,7 @@ internal sealed class MembershipKeeper(
 
         var result = await calls.AskOtherLeaderAsync(
             (peers, leader, limit) => _deadlines.ToClockOf(leader.Id, token) is { } deadline
-                ? peers.ChangeMembershipAsync(leader, request with { Deadline = deadline }, limit)
+                ? ForwardAsync(peers, leader, request with { Deadline = deadline }, limit)
                 : Task.FromResult<MembershipResult?>(null),
             token);
         if (result is not null)
@@ -152,6 +153,12 @@ internal sealed class MembershipKeeper(
         }
 
         return result;
+    }
+
+    private static async Task<MembershipResult?> ForwardAsync(IPeerQuestions peers, PeerAddress leader, MembershipRequest request, CancellationToken token)
+    {
+        var reply = await peers.AskAsync(leader, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(request), token);
+        return reply.Outcome == PeerOutcome.NoResponse ? throw EtcdErrors.TimeoutDueToConnectionLost : reply.Value?.ToResult();
     }
 
     /// <summary>Waits until a change made by the leader is visible on this member, so that the next request to this

@@ -2,6 +2,7 @@ using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
@@ -11,8 +12,7 @@ namespace Kv.Node.Engine.Membership;
 /// <summary>Keeps members with different histories apart: stores this member's <see cref="Roster"/>, exchanges it with the
 /// peers, and acts on the core's verdicts. Thread-safe.</summary>
 internal sealed class RosterKeeper(
-    NodeContext node, RosterFile file, Roster stored, ReplicatedStore store, RaftLoop raft, LogWriter log, IPeerNetwork network,
-    IPeerQuestions peers)
+    NodeContext node, RosterFile file, Roster stored, ReplicatedStore store, RaftLoop raft, LogWriter log, IPeerQuestions peers)
 {
     /// <summary>Interval at which failed writes and exchanges are repeated.</summary>
     public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
@@ -92,8 +92,7 @@ internal sealed class RosterKeeper(
 
             foreach (var member in store.State.Members)
             {
-                if (member.Id != node.MemberId && !_informed.Contains(member.Id) && network.IsOfEtcd(member.Id) is not true
-                    && _exchanging.Add(member.Id))
+                if (member.Id != node.MemberId && !_informed.Contains(member.Id) && _exchanging.Add(member.Id))
                 {
                     _ = node.RunInBackground(() => ExchangeAsync(PeerAddress.Of(member)));
                 }
@@ -187,7 +186,8 @@ internal sealed class RosterKeeper(
     private async Task ExchangeAsync(PeerAddress peer)
     {
         var sent = _current;
-        var theirs = await peers.ExchangeRostersAsync(peer, sent, node.Stopping);
+        var reply = await peers.AskAsync(peer, PeerCatalog.Roster, NoQuery.Value, node.Stopping);
+        var theirs = reply.Value is { } text ? Roster.Parse(text) : null;
         lock (_lock)
         {
             _exchanging.Remove(peer.Id);

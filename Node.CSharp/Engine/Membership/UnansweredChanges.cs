@@ -5,6 +5,7 @@
 using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Membership;
@@ -119,9 +120,9 @@ internal sealed class UnansweredChanges(
             }
 
             var answers = await Task.WhenAll(store.State.Members
-                .Where(member => member.Id != node.MemberId && network.IsOfEtcd(member.Id) is false)
-                .Select(member => calls.AskAsync(member, (peers, address, stop) => peers.ClaimChangeAsync(address, retry, stop), limit.Token)));
-            return Array.Find(answers, answer => answer is not null);
+                .Where(member => member.Id != node.MemberId && network.ConnectedFor(member.Id) is not null)
+                .Select(member => calls.AskAsync(member, PeerCatalog.ClaimChange, MembershipRequestDocument.Of(retry), limit.Token)));
+            return Array.Find(answers, answer => answer.Value is not null).Value?.ToResult();
         }
         catch (Exception error) when (error is EtcdException or OperationCanceledException)
         {

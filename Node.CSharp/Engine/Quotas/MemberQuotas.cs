@@ -5,12 +5,13 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Quotas;
 
 /// <summary>Finds members whose quota (--quota-backend-bytes) is smaller than the data.</summary>
-internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, StoreQuota quota, IPeerNetwork network, PeerCalls calls)
+internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, StoreQuota quota, PeerCalls calls)
 {
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
@@ -63,7 +64,5 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
     }
 
     private async Task<StoreRoom?> RoomOfAsync(Member member, CancellationToken token) =>
-        member.Id == node.MemberId ? quota.RoomOf(store.State)
-        : network.IsOfEtcd(member.Id) is true ? null
-        : await calls.AskAsync(member, (peers, address, limit) => peers.RoomAsync(address, limit), token);
+        member.Id == node.MemberId ? quota.RoomOf(store.State) : (await calls.AskAsync(member, PeerCatalog.Room, NoQuery.Value, token)).Value;
 }

@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Replication;
@@ -80,7 +81,8 @@ internal sealed class PeerCalls(NodeContext node, ReplicatedStore store, Leaders
         return await answer;
     }
 
-    public Task<T> AskAsync<T>(
-        Member member, Func<IPeerQuestions, PeerAddress, CancellationToken, Task<T>> question, CancellationToken token) =>
-        question(peers, PeerAddress.Of(member), token);
+    public Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(Member member, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
+        where TQuery : class
+        where TAnswer : class =>
+        peers.AskAsync(PeerAddress.Of(member), request, query, token);
 }

@@ -6,6 +6,7 @@ using System.Text.Json.Serialization;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 
@@ -83,7 +84,8 @@ internal sealed class LogSender(
     {
         using var cursor = new LogCursor(open());
         var isLogged = false;
-        while (await WaitForResponseAsync(transfer) && await peers.PositionAsync(transfer.Peer, node.Stopping) is { } position)
+        while (await WaitForResponseAsync(transfer)
+            && await peers.AskAsync(transfer.Peer, PeerCatalog.Position, NoQuery.Value, node.Stopping) is { Value: { } position })
         {
             transfer.Index = position.Index;
             if (position.IsBusy)

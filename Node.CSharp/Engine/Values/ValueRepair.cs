@@ -1,12 +1,13 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Values;
 
 /// <summary>Gets the values that are damaged on this member from the others, and gives them those that they have lost.</summary>
-internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerCalls calls)
+internal sealed class ValueRepair(NodeContext node, Applier applier, IPeerQuestions peers)
 {
     /// <summary>The member that returned the last value, which gets the next request first.</summary>
     private ulong _source;
@@ -15,14 +16,13 @@ internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerC
     /// seconds to time out, so the next one gets the request after a heartbeat interval.</summary>
     public byte[]? Find(DamagedValue damaged)
     {
-        var left = new Queue<Member>(store.State.Members.Where(member => member.Id != node.MemberId).OrderBy(member => member.Id != _source));
-        var pending = new List<(Member Member, Task<byte[]?> Response)>();
+        var left = new Queue<Member>(applier.State.Members.Where(member => member.Id != node.MemberId).OrderBy(member => member.Id != _source));
+        var pending = new List<(Member Member, Task<PeerReply<byte[]>> Response)>();
         while (left.Count + pending.Count > 0)
         {
             if (left.TryDequeue(out var next))
             {
-                pending.Add((next, calls.AskAsync(
-                    next, (peers, address, token) => peers.ValueAsync(address, damaged.Revision, damaged.SubRevision, token), node.Stopping)));
+                pending.Add((next, peers.AskAsync(PeerAddress.Of(next), PeerCatalog.Value, new(damaged.Revision, damaged.SubRevision), node.Stopping)));
             }
 
             var done = Task.WaitAny([.. pending.Select(request => request.Response)], node.Options.HeartbeatInterval);
@@ -33,7 +33,7 @@ internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerC
 
             var (member, response) = pending[done];
             pending.RemoveAt(done);
-            if (response.GetAwaiter().GetResult() is { } value && damaged.Matches(value))
+            if (response.GetAwaiter().GetResult().Value is { } value && damaged.Matches(value))
             {
                 _source = member.Id;
                 node.Logger.ValueRestored(damaged.Revision, damaged.File, damaged.Offset, member.Name);
@@ -47,7 +47,7 @@ internal sealed class ValueRepair(NodeContext node, ReplicatedStore store, PeerC
     /// <summary>Reads the value of a row for another member. Returns null if this member does not have it, or only a damaged copy.</summary>
     public byte[]? Read(long revision, long subRevision)
     {
-        if (store.State.FindRow(revision, subRevision) is not { } row)
+        if (applier.State.FindRow(revision, subRevision) is not { } row)
         {
             return null;
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 
@@ -64,7 +65,7 @@ internal static class EtcdChecks
     /// have.</summary>
     private static async Task<(KeySpaceHash? Theirs, KeySpaceHash? Ours)> HashesAsync(HttpClient client, Uri other, Uri own, long revision)
     {
-        var theirs = await HashQuestion.AskAsync(asked => AskAsync(client, other, asked), revision, default);
+        var theirs = await HashQuestion.AskAsync(asked => AskAsync(client, other, asked), revision, TimeProvider.System, default);
         return (theirs, theirs is null ? null : (await AskAsync(client, own, theirs.Revision)).At(theirs.Revision));
     }
 
@@ -72,7 +73,7 @@ internal static class EtcdChecks
     /// authentication.</summary>
     private static async Task<HashAnswer> AskAsync(HttpClient client, Uri url, long revision)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, PeerSocket.Address(url, PeerPaths.HashKv))
+        using var request = new HttpRequestMessage(HttpMethod.Get, PeerSocket.Address(url, PeerCatalog.Hash.Path))
         {
             Content = new StringContent($$"""{"revision":{{revision}}}""", Encoding.UTF8, "application/json"),
         };
@@ -82,8 +83,8 @@ internal static class EtcdChecks
             using var answer = await client.SendAsync(request, limit.Token);
             var body = await answer.Content.ReadAsByteArrayAsync(limit.Token);
             return answer.IsSuccessStatusCode
-                ? new HashAnswer(PeerDocuments.Read(body, PeerJson.Default.EtcdHashAnswer), IsFuture: false)
-                : new HashAnswer(null, HashAnswer.NamesFuture(answer.StatusCode, Encoding.UTF8.GetString(body)));
+                ? new HashAnswer(PeerDocuments.Read(body, CatalogJson.Default.EtcdHashAnswer), IsFuture: false)
+                : new HashAnswer(null, HashAnswer.NamesFuture(Encoding.UTF8.GetString(body)));
         }
         catch (Exception problem) when (
             problem is HttpRequestException or IOException or OperationCanceledException or System.Text.Json.JsonException)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;
@@ -38,7 +39,7 @@ internal static class QuotaCheck
         using var limit = new CancellationTokenSource(NodeChecks.PeerPatience);
         try
         {
-            if (await ReadAsync(PeerPaths.Room, PeerJson.Default.StoreRoom) is { } room)
+            if (await ReadAsync(PeerCatalog.Room.Path, CatalogJson.Default.StoreRoom) is { } room)
             {
                 return room.Size;
             }

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using Google.Protobuf;
-using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Microsoft.AspNetCore.Http;
@@ -22,10 +22,10 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
     /// <summary>Whether this cluster has etcd members, whose requests do not identify the sender.</summary>
     private bool HasEtcd => context.Handler.State.Etcd is not null;
 
-    public bool IsLeaseQuestion(HttpContext http) => HasEtcd && http.Request.ContentType == Protobuf;
+    private bool IsLeaseQuestion(HttpContext http) => HasEtcd && http.Request.ContentType == Protobuf;
 
     /// <summary>Returns true for a request without a sender id, if the cluster has etcd members.</summary>
-    public bool IsOpenQuestion(HttpContext http) => HasEtcd && !http.Request.Headers.ContainsKey(PeerHeaders.From);
+    private bool IsOpenQuestion(HttpContext http) => HasEtcd && !http.Request.Headers.ContainsKey(PeerHeaders.From);
 
     /// <summary>GET /raft/stream/msgapp/… and /raft/stream/message/…: sends messages until the connection ends.</summary>
     public async Task StreamAsync(HttpContext http)
@@ -77,10 +77,17 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
         }
     }
 
+    /// <summary>Serves a request that arrived in etcd's own format; returns null for any other.</summary>
+    public Task? TryServe(HttpContext http, PeerRequest request) =>
+        request == PeerCatalog.RenewLeases && IsLeaseQuestion(http) ? RenewLeaseAsync(http)
+        : request == PeerCatalog.LeaseTimeToLive && IsLeaseQuestion(http) ? LeaseTimeToLiveAsync(http)
+        : request == PeerCatalog.Hash && IsOpenQuestion(http) ? HashAsync(http)
+        : null;
+
     /// <summary>POST /leases.</summary>
-    public Task RenewLeaseAsync(HttpContext http) => AnswerAsync(
+    private Task RenewLeaseAsync(HttpContext http) => AnswerAsync(
         http, LeaseKeepAliveRequest.Parser,
-        async (request, token) => await context.RenewLeases([request.ID], token) switch
+        async (request, token) => (await context.HandleAsync(PeerCatalog.RenewLeases, new([request.ID]), token))?.Ttls switch
         {
             null => (StatusCodes.Status500InternalServerError, null),
             [0] => (StatusCodes.Status404NotFound, null),
@@ -88,12 +95,12 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
         });
 
     /// <summary>POST /leases/internal.</summary>
-    public Task LeaseTimeToLiveAsync(HttpContext http) => AnswerAsync(
+    private Task LeaseTimeToLiveAsync(HttpContext http) => AnswerAsync(
         http, LeaseInternalRequest.Parser,
         async (request, token) =>
         {
             var asked = request.LeaseTimeToLiveRequest ?? new LeaseTimeToLiveRequest();
-            return await context.LeaseTimeToLive(asked.ID, token) switch
+            return await context.HandleAsync(PeerCatalog.LeaseTimeToLive, new(asked.ID), token) switch
             {
                 null => (StatusCodes.Status500InternalServerError, null),
                 { Remaining: < 0 } => (StatusCodes.Status404NotFound, null),
@@ -112,18 +119,16 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
         });
 
     /// <summary>GET /members/hashkv. As in etcd, operators can also use it.</summary>
-    public async Task HashAsync(HttpContext http)
+    private async Task HashAsync(HttpContext http)
     {
         try
         {
-            var query = await PeerDocuments.ReadAsync(http.Request.Body, PeerJson.Default.HashQuery, http.RequestAborted);
-            var hash = await context.Hash(query?.Revision ?? 0, http.RequestAborted);
+            var query = await PeerDocuments.ReadAsync(http.Request.Body, CatalogJson.Default.HashQuery, http.RequestAborted);
+            var hash = await context.HandleAsync(PeerCatalog.Hash, query ?? new(0), http.RequestAborted);
             var state = context.Handler.State;
-            var answer = new EtcdHashAnswer(
-                new EtcdAnswerHeader(context.Options.ClusterId, context.Options.MemberId, state.Revision, state.AppliedTerm),
-                hash.Hash, hash.CompactRevision, hash.Revision);
+            var answer = hash! with { Header = new(context.Options.ClusterId, context.Options.MemberId, state.Revision, state.AppliedTerm) };
             http.Response.ContentType = "application/json";
-            await JsonSerializer.SerializeAsync(http.Response.Body, answer, PeerJson.Default.EtcdHashAnswer, http.RequestAborted);
+            await JsonSerializer.SerializeAsync(http.Response.Body, answer, CatalogJson.Default.EtcdHashAnswer, http.RequestAborted);
         }
         catch (JsonException)
         {
@@ -167,7 +172,8 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
 
         try
         {
-            if (await context.ChangeMembership(MembershipRequest.Promote(id), http.RequestAborted) is { } result)
+            var promotion = MembershipRequestDocument.Of(MembershipRequest.Promote(id));
+            if ((await context.HandleAsync(PeerCatalog.ChangeMembership, promotion, http.RequestAborted))?.ToResult() is { } result)
             {
                 http.Response.ContentType = "application/json";
                 await JsonSerializer.SerializeAsync(

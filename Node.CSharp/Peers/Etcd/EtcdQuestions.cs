@@ -4,6 +4,7 @@ using System.Net.Http.Headers;
 using Google.Protobuf;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 
@@ -20,18 +21,69 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
 
     private readonly HttpClient _client = PeerHttp.CreateClient(options, ConnectionsMax);
 
-    /// <inheritdoc cref="IPeerQuestions.RenewLeasesAsync"/>
-    public async Task<long[]?> RenewLeasesAsync(Uri url, ulong leader, long[] ids, CancellationToken token)
+    public Task<PeerReply<T>> AskAsync<T>(PeerAddress leader, PeerRequest request, object query, CancellationToken token)
+        where T : class => query switch
+        {
+            LeaseRenewalRequest renewal => TryUrlsAsync<T>(leader, (url, limit) => RenewLeasesAsync(url, leader.Id, renewal.Ids, limit), token),
+            LeaseQuery lease => TryUrlsAsync<T>(leader, (url, limit) => LeaseTimeToLiveAsync(url, leader.Id, lease.Id, limit), token),
+
+            // Other changes are forwarded through the log.
+            MembershipRequestDocument { Action: MembershipAction.Promote } change when request == PeerCatalog.ChangeMembership =>
+                change.Token is { Length: > 0 }
+                    ? PromoteForUserAsync<T>(leader, change, token)
+                    : TryUrlsAsync<T>(
+                        leader, async (url, limit) => await MembershipResultDocument.OfAsync(() => PromoteAsync(url, leader.Id, change.Id, limit)), token),
+            _ => Task.FromResult(new PeerReply<T>(PeerOutcome.Unsupported)),
+        };
+
+    public void Dispose() => _client.Dispose();
+
+    /// <summary>All of these requests can be repeated, so a lost response counts as a request that did not arrive.</summary>
+    private async Task<PeerReply<T>> TryUrlsAsync<T>(PeerAddress leader, Func<Uri, CancellationToken, Task<object?>> ask, CancellationToken token)
+        where T : class
     {
-        var answers = await Task.WhenAll(ids.Select(id => RenewLeaseAsync(url, leader, id, token)));
-        return answers.Contains(null) ? null : Array.ConvertAll(answers, answer => answer!.Value);
+        foreach (var url in leader.Urls)
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+            limit.CancelAfter(options.WriteTimeout);
+            try
+            {
+                return PeerReply<T>.Of(await ask(url, limit.Token));
+            }
+            catch (Exception problem) when (PeerClient.IsNoAnswer(problem, token) || problem is InvalidProtocolBufferException)
+            {
+                // Try the next URL.
+            }
+        }
+
+        return new(PeerOutcome.Unreachable);
     }
 
-    /// <inheritdoc cref="IPeerQuestions.LeaseTimeToLiveAsync"/>
-    public async Task<LeaseTime?> LeaseTimeToLiveAsync(Uri url, ulong leader, long id, CancellationToken token)
+    private async Task<PeerReply<T>> PromoteForUserAsync<T>(PeerAddress leader, MembershipRequestDocument change, CancellationToken token)
+        where T : class
+    {
+        foreach (var url in leader.ClientUrls)
+        {
+            using var port = new EtcdClientPort(new Uri(url), options.ClientTls);
+            if (await MembershipResultDocument.OfAsync(() => port.PromoteAsync(change.Id, change.Token, token)) is { } result)
+            {
+                return PeerReply<T>.Of(result);
+            }
+        }
+
+        return new(PeerOutcome.Unreachable);
+    }
+
+    private async Task<object?> RenewLeasesAsync(Uri url, ulong leader, long[] ids, CancellationToken token)
+    {
+        var answers = await Task.WhenAll(ids.Select(id => RenewLeaseAsync(url, leader, id, token)));
+        return answers.Contains(null) ? null : new LeaseRenewalResponse(Array.ConvertAll(answers, answer => answer!.Value));
+    }
+
+    private async Task<object?> LeaseTimeToLiveAsync(Uri url, ulong leader, long id, CancellationToken token)
     {
         var question = new LeaseInternalRequest { LeaseTimeToLiveRequest = new LeaseTimeToLiveRequest { ID = id } };
-        var (status, body) = await PostAsync(url, PeerPaths.LeaseTimeToLive, leader, question, token);
+        var (status, body) = await PostAsync(url, PeerCatalog.LeaseTimeToLive.Path, leader, question, token);
         return status switch
         {
             HttpStatusCode.OK when LeaseInternalResponse.Parser.ParseFrom(body).LeaseTimeToLiveResponse is { } time =>
@@ -42,7 +94,7 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
     }
 
     /// <exception cref="EtcdException">The leader refused the promotion.</exception>
-    public async Task<MembershipResult?> PromoteAsync(Uri url, ulong leader, ulong id, CancellationToken token)
+    private async Task<MembershipResult?> PromoteAsync(Uri url, ulong leader, ulong id, CancellationToken token)
     {
         var path = PeerPaths.EtcdPromotion + id.ToString(CultureInfo.InvariantCulture);
         var (status, body) = await PostAsync(url, path, leader, question: null, token);
@@ -56,11 +108,9 @@ internal sealed class EtcdQuestions(PeerOptions options) : IDisposable
         };
     }
 
-    public void Dispose() => _client.Dispose();
-
     private async Task<long?> RenewLeaseAsync(Uri url, ulong leader, long id, CancellationToken token)
     {
-        var (status, body) = await PostAsync(url, PeerPaths.LeaseRenew, leader, new LeaseKeepAliveRequest { ID = id }, token);
+        var (status, body) = await PostAsync(url, PeerCatalog.RenewLeases.Path, leader, new LeaseKeepAliveRequest { ID = id }, token);
         return status switch
         {
             HttpStatusCode.OK => LeaseKeepAliveResponse.Parser.ParseFrom(body).TTL,

@@ -1,9 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Kv.Core.Apply;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 
@@ -16,17 +16,17 @@ internal sealed class PeerDocumentTarget() : Target("peer-document")
 
     private static readonly (byte[] Valid, Func<byte[], string> Use)[] Documents =
     [
-        Document(PeerJson.Default.MembershipRequestDocument, MembershipRequestDocument.Of(MembershipRequest.Add(["http://127.0.0.1:9"], true)),
+        Document(CatalogJson.Default.MembershipRequestDocument, MembershipRequestDocument.Of(MembershipRequest.Add(["http://127.0.0.1:9"], true)),
             call => call.ToRequest() is { PeerUrls: var urls } request ? $"{request.Action} {string.Join(',', urls.Select(url => url.Length))}" : ""),
-        Document(PeerJson.Default.LeaseRenewalRequest, new LeaseRenewalRequest([1, -2]), call => $"{call.Ids.Length}"),
-        Document(PeerJson.Default.LeaseQuery, new LeaseQuery(7), call => $"{call.Id == 0}"),
-        Document(PeerJson.Default.HashQuery, new HashQuery(5), question => $"{question.Revision > 0}"),
+        Document(CatalogJson.Default.LeaseRenewalRequest, new LeaseRenewalRequest([1, -2]), call => $"{call.Ids.Length}"),
+        Document(CatalogJson.Default.LeaseQuery, new LeaseQuery(7), call => $"{call.Id == 0}"),
+        Document(CatalogJson.Default.HashQuery, new HashQuery(5), question => $"{question.Revision > 0}"),
         Document(PeerJson.Default.MemberDocumentArray, [MemberDocument.Of(Sample)],
             documents => string.Join(',', documents.Select(document => Show(document.ToMember())))),
-        Document(PeerJson.Default.MembershipResultDocument, MembershipResultDocument.Of(new MembershipResult([Sample], 9)), Show),
-        Document(PeerJson.Default.LeaseRenewalResponse, new LeaseRenewalResponse([5, -1]), renewal => $"{renewal.Ttls.Length}"),
-        Document(PeerJson.Default.LeaseTime, new LeaseTime(5, 4), time => $"{time}"),
-        Document(PeerJson.Default.KeySpaceHash, new KeySpaceHash(1, 2, 3), hash => $"{hash}"),
+        Document(CatalogJson.Default.MembershipResultDocument, MembershipResultDocument.Of(new MembershipResult([Sample], 9)), Show),
+        Document(CatalogJson.Default.LeaseRenewalResponse, new LeaseRenewalResponse([5, -1]), renewal => $"{renewal.Ttls.Length}"),
+        Document(CatalogJson.Default.LeaseTime, new LeaseTime(5, 4), time => $"{time}"),
+        Document(CatalogJson.Default.EtcdHashAnswer, new EtcdHashAnswer(null, 1, 2, 3), hash => $"{hash}"),
     ];
 
     public override int QuickInputs => 3_000;

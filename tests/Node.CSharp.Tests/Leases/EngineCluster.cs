@@ -4,14 +4,11 @@ using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
-using Kv.Node.Engine.Backups;
-using Kv.Node.Engine.Integrity;
-using Kv.Node.Engine.Membership;
-using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
+using Kv.Node.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -207,44 +204,32 @@ internal sealed class EngineCluster : IAsyncDisposable
 /// <summary>Requests to disconnected members are never answered.</summary>
 internal sealed class Questions(EngineCluster cluster) : IPeerQuestions
 {
-    public Task<long[]?> RenewLeasesAsync(PeerAddress leader, long[] ids, CancellationToken token) =>
-        AskAsync(leader, engine => engine.Leases.RenewHereAsync(ids, token), token);
-
-    public Task<LeaseTime?> LeaseTimeToLiveAsync(PeerAddress leader, long id, CancellationToken token) =>
-        AskAsync(leader, engine => engine.Leases.TimeToLiveHereAsync(id, token), token);
-
-    public Task<KeySpaceHash?> HashKvAsync(PeerAddress member, long revision, CancellationToken token) =>
-        AskAsync(member, engine => engine.Hashes.AtAsync(Math.Min(revision, engine.Store.State.Revision), token).AsTask()!, token);
-
-    public Task<MembershipResult?> ChangeMembershipAsync(PeerAddress leader, MembershipRequest change, CancellationToken token) =>
-        AskAsync(leader, engine => engine.Membership.ChangeHereAsync(change, token), token);
-
-    public Task<MembershipResult?> ClaimChangeAsync(PeerAddress member, MembershipRequest change, CancellationToken token) =>
-        AskAsync(member, engine => engine.UnansweredChanges.ClaimAsync(change, token), token);
-
-    public Task<StoreRoom?> RoomAsync(PeerAddress member, CancellationToken token) =>
-        AskAsync(member, engine => Task.FromResult<StoreRoom?>(engine.Quota.RoomOf(engine.Store.State)), token);
-
-    public Task<Roster?> ExchangeRostersAsync(PeerAddress member, Roster own, CancellationToken token) => Task.FromResult<Roster?>(null);
-
-    public Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token) =>
-        AskAsync(member, engine => Task.FromResult<LogPosition?>(engine.ReadPosition()), token);
-
-    public Task<byte[]?> ValueAsync(PeerAddress member, long revision, long subRevision, CancellationToken token) =>
-        AskAsync(member, engine => Task.FromResult(engine.Values.Read(revision, subRevision)), token);
-
-    public Task<BackupReport?> BackupAsync(PeerAddress member, ulong after, CancellationToken token) =>
-        AskAsync(member, engine => Task.FromResult(engine.Backups?.ReportTo(after)), token);
-
-    private async Task<T?> AskAsync<T>(PeerAddress peer, Func<NodeEngine, Task<T?>> question, CancellationToken token)
-        where T : class
+    public async Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
+        PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
+        where TQuery : class
+        where TAnswer : class
     {
+        // Rosters travel in headers, which this transport does not have.
+        if (ReferenceEquals(request, PeerCatalog.Roster))
+        {
+            return new(PeerOutcome.Unsupported);
+        }
+
         if (cluster.Cut.Contains(peer.Id))
         {
             await Task.Delay(Timeout.Infinite, token);
         }
 
-        return Array.Find(cluster.Engines, engine => engine?.Context.MemberId == peer.Id) is { } engine ? await question(engine) : null;
+        try
+        {
+            return Array.Find(cluster.Engines, engine => engine?.Context.MemberId == peer.Id) is { } engine
+                ? PeerReply<TAnswer>.Of(await request.HandleAsync(engine, query, token))
+                : new(PeerOutcome.Unreachable);
+        }
+        catch (EtcdException error)
+        {
+            return new(PeerOutcome.Failed, Reason: error.Message);
+        }
     }
 }
 

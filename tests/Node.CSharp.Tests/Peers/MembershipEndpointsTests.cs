@@ -5,6 +5,7 @@ using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
 using Xunit;
@@ -27,8 +28,8 @@ public sealed class MembershipEndpointsTests
         };
         using var client = new PeerClient(Asking);
 
-        var result = await client.ChangeMembershipAsync(
-            leader.Address, MembershipRequest.Add(["http://a:1"], isLearner: true), CancellationToken.None);
+        var result = (await client.AskAsync(
+            leader.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Add(["http://a:1"], isLearner: true)), default)).Value?.ToResult();
 
         Assert.Equal((MembershipAction.Add, 0UL, true), (seen!.Action, seen.Id, seen.IsLearner));
         Assert.Equal(["http://a:1"], seen.PeerUrls);
@@ -49,9 +50,9 @@ public sealed class MembershipEndpointsTests
         using var client = new PeerClient(Asking);
         var retry = MembershipRequest.Add(["http://a:1"], isLearner: true) with { User = "root" };
 
-        Assert.Equal(5UL, (await client.ClaimChangeAsync(member.Address, retry, CancellationToken.None))?.AddedId);
+        Assert.Equal(5UL, ((await client.AskAsync(member.Address, PeerCatalog.ClaimChange, MembershipRequestDocument.Of(retry), default)).Value?.ToResult())?.AddedId);
         Assert.Equal((MembershipAction.Add, "http://a:1", true), (seen!.Action, Assert.Single(seen.PeerUrls), seen.IsLearner));
-        Assert.Null(await client.ClaimChangeAsync(member.Address, retry with { User = "" }, CancellationToken.None));
+        Assert.Equal(PeerOutcome.Declined, (await client.AskAsync(member.Address, PeerCatalog.ClaimChange, MembershipRequestDocument.Of(retry with { User = "" }), default)).Outcome);
     }
 
     [Fact]
@@ -60,7 +61,7 @@ public sealed class MembershipEndpointsTests
         await using var member = await TestMember.StartAsync(2);
         using var client = new PeerClient(Asking);
 
-        Assert.Equal(new StoreRoom(3, 2), await client.RoomAsync(member.Address, CancellationToken.None));
+        Assert.Equal(new StoreRoom(3, 2), (await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default)).Value);
     }
 
     [Fact]
@@ -70,11 +71,11 @@ public sealed class MembershipEndpointsTests
         using var client = new PeerClient(Asking);
         using var stranger = new PeerClient(Asking with { ClusterId = Asking.ClusterId + 1 });
 
-        var position = await client.PositionAsync(member.Address, CancellationToken.None);
+        var position = (await client.AskAsync(member.Address, PeerCatalog.Position, NoQuery.Value, default)).Value;
 
         Assert.Equal((7UL, 2UL, 5L, 1_024), (position!.Index, position.Term, position.Received!.Revision, position.Received.LengthMin));
         Assert.Equal([0, 255], position.Received.LastKey);
-        Assert.Null(await stranger.PositionAsync(member.Address, CancellationToken.None));
+        Assert.Equal(PeerOutcome.Unreachable, (await stranger.AskAsync(member.Address, PeerCatalog.Position, NoQuery.Value, default)).Outcome);
     }
 
     [Fact]
@@ -84,8 +85,8 @@ public sealed class MembershipEndpointsTests
         leader.ChangeMembership = _ => throw EtcdErrors.MemberNotEnoughStarted;
         using var client = new PeerClient(Asking);
 
-        var refusal = await Assert.ThrowsAsync<EtcdException>(() => client.ChangeMembershipAsync(
-            leader.Address, MembershipRequest.Remove(7), CancellationToken.None));
+        var refusal = await Assert.ThrowsAsync<EtcdException>(async () => (await client.AskAsync(
+            leader.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Value?.ToResult());
 
         Assert.Equal(
             (StatusCode.Unknown, EtcdErrors.MemberNotEnoughStarted.Message), (refusal.Code, refusal.Message));
@@ -97,10 +98,29 @@ public sealed class MembershipEndpointsTests
         await using var follower = await TestMember.StartAsync(2);
         using var client = new PeerClient(Asking);
 
-        Assert.Null(await client.ChangeMembershipAsync(
-            follower.Address, MembershipRequest.Remove(7), CancellationToken.None));
-        Assert.Null(await client.ChangeMembershipAsync(
-            new PeerAddress(3, [TestMember.DeadUrl()]), MembershipRequest.Remove(7), CancellationToken.None));
+        Assert.Equal(PeerOutcome.Declined, (await client.AskAsync(
+            follower.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Outcome);
+        Assert.Equal(PeerOutcome.Unreachable, (await client.AskAsync(
+            new PeerAddress(3, [TestMember.DeadUrl()]), PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Outcome);
+    }
+
+    [Fact]
+    public async Task An_unknown_request_is_reported_as_unsupported()
+    {
+        await using var member = await TestMember.StartAsync(2);
+        using var client = new PeerClient(Asking);
+
+        var reply = await client.AskAsync(member.Address, new PeerRequest<NoQuery, string>(HttpMethod.Get, "/members/new", null), NoQuery.Value, default);
+
+        Assert.Equal(PeerOutcome.Unsupported, reply.Outcome);
+    }
+
+    [Fact]
+    public void Every_request_has_its_own_path_and_serializable_types()
+    {
+        Assert.Distinct(PeerCatalog.All.Select(request => request.Path));
+        Assert.All(PeerCatalog.All, request => Assert.Equal(
+            request.GetType().GenericTypeArguments, new[] { request.QueryType?.Type ?? typeof(NoQuery), request.AnswerType.Type }));
     }
 
     [Fact]
@@ -110,8 +130,8 @@ public sealed class MembershipEndpointsTests
         leader.ChangeMembership = _ => throw new InvalidOperationException("must not be called");
         using var stranger = new PeerClient(Asking with { ClusterId = 0xc2 });
 
-        Assert.Null(await stranger.ChangeMembershipAsync(
-            leader.Address, MembershipRequest.Remove(7), CancellationToken.None));
+        Assert.Equal(PeerOutcome.Unreachable, (await stranger.AskAsync(
+            leader.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Outcome);
     }
 
     [Fact]

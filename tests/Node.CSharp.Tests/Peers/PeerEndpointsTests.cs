@@ -7,9 +7,9 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Kv.Core.Apply;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Leases;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Xunit;
 
@@ -31,7 +31,7 @@ public sealed class PeerEndpointsTests
         b.IsRemoved = id => id == 9;
         using var client = new HttpClient();
 
-        foreach (var path in new[] { PeerPaths.Stream, PeerPaths.Snapshot, PeerPaths.LeaseRenew, PeerPaths.LeaseTimeToLive })
+        foreach (var path in new[] { PeerPaths.Stream, PeerPaths.Snapshot, PeerCatalog.RenewLeases.Path, PeerCatalog.LeaseTimeToLive.Path })
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(b.Url, path)) { Content = new ByteArrayContent([]) };
             request.Headers.TryAddWithoutValidation(PeerHeaders.From, from);
@@ -53,8 +53,8 @@ public sealed class PeerEndpointsTests
         using var client = new HttpClient();
         foreach (var (method, path) in new[]
         {
-            (HttpMethod.Post, PeerPaths.LeaseRenew), (HttpMethod.Post, PeerPaths.LeaseTimeToLive),
-            (HttpMethod.Post, PeerPaths.MembershipChange), (HttpMethod.Get, PeerPaths.HashKv),
+            (HttpMethod.Post, PeerCatalog.RenewLeases.Path), (HttpMethod.Post, PeerCatalog.LeaseTimeToLive.Path),
+            (HttpMethod.Post, PeerCatalog.ChangeMembership.Path), (HttpMethod.Get, PeerCatalog.Hash.Path),
         })
         {
             using var request = PeerHttp.CreateRequest(method, b.Url, path, new PeerOptions { MemberId = 77, ClusterId = 0xc1 }, 2);
@@ -257,8 +257,8 @@ public sealed class PeerEndpointsTests
         using var client = new PeerClient(new PeerOptions { MemberId = 1, ClusterId = 0xc1 });
         using var stranger = new HttpClient();
 
-        Assert.Equal(new KeySpaceHash(7, -1, 5), await client.HashKvAsync(b.Address, 5, CancellationToken.None));
-        using var refused = await stranger.GetAsync(new Uri(b.Url, PeerPaths.HashKv));
+        Assert.Equal(new EtcdHashAnswer(null, 7, -1, 5), (await client.AskAsync(b.Address, PeerCatalog.Hash, new(5), default)).Value);
+        using var refused = await stranger.GetAsync(new Uri(b.Url, PeerCatalog.Hash.Path));
         Assert.Equal(HttpStatusCode.BadRequest, refused.StatusCode);
     }
 
@@ -283,18 +283,18 @@ public sealed class PeerEndpointsTests
         using var client = new PeerClient(new PeerOptions { MemberId = 1, ClusterId = 0xc1 });
         var token = CancellationToken.None;
 
-        Assert.Null(await client.RenewLeasesAsync(b.Address, [5], token));
-        Assert.Null(await client.LeaseTimeToLiveAsync(b.Address, 5, token));
+        Assert.Equal(PeerOutcome.Declined, (await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new([5]), token)).Outcome);
+        Assert.Equal(PeerOutcome.Declined, (await client.AskAsync(b.Address, PeerCatalog.LeaseTimeToLive, new(5), token)).Outcome);
         b.RenewLeases = ids => [.. ids.Select(id => id == long.MaxValue ? 60L : 0)];
         b.LeaseTimeToLive = id => id == long.MaxValue ? new LeaseTime(12, 60) : new LeaseTime(-1, 0);
 
-        var renewed = await client.RenewLeasesAsync(b.Address, [5, long.MaxValue], token);
+        var renewed = (await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new([5, long.MaxValue]), token)).Value?.Ttls;
         Assert.Equal(new long[] { 0, 60 }, renewed!);
         var most = Enumerable.Repeat(long.MaxValue, RenewalBatches.LeasesMax).ToArray();
-        Assert.Equal(most.Length, (await client.RenewLeasesAsync(b.Address, most, token))?.Length);
-        Assert.Equal(new LeaseTime(12, 60), await client.LeaseTimeToLiveAsync(b.Address, long.MaxValue, token));
-        Assert.Equal(new LeaseTime(-1, 0), await client.LeaseTimeToLiveAsync(b.Address, 5, token));
-        Assert.Null(await client.RenewLeasesAsync(new(2, [TestMember.DeadUrl()]), [5], token));
+        Assert.Equal(most.Length, ((await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new(most), token)).Value?.Ttls)?.Length);
+        Assert.Equal(new LeaseTime(12, 60), (await client.AskAsync(b.Address, PeerCatalog.LeaseTimeToLive, new(long.MaxValue), token)).Value);
+        Assert.Equal(new LeaseTime(-1, 0), (await client.AskAsync(b.Address, PeerCatalog.LeaseTimeToLive, new(5), token)).Value);
+        Assert.Equal(PeerOutcome.Unreachable, (await client.AskAsync(new(2, [TestMember.DeadUrl()]), PeerCatalog.RenewLeases, new([5]), token)).Outcome);
     }
 
     [Theory]
@@ -307,7 +307,7 @@ public sealed class PeerEndpointsTests
         await using var b = await TestMember.StartAsync(2);
         using var client = new HttpClient();
         using var request = PeerHttp.CreateRequest(
-            HttpMethod.Post, b.Url, PeerPaths.LeaseRenew, new PeerOptions { MemberId = 1, ClusterId = 0xc1 }, 2);
+            HttpMethod.Post, b.Url, PeerCatalog.RenewLeases.Path, new PeerOptions { MemberId = 1, ClusterId = 0xc1 }, 2);
         request.Content = new StringContent(body);
 
         using var response = await client.SendAsync(request);

@@ -6,6 +6,7 @@ using System.Text;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Xunit;
 
@@ -221,7 +222,7 @@ public sealed class PeerTransportTests
         await Eventually.Holds(() => a.Transport.ClockOf(2) is not null, "the first probe is answered");
         using var client = new PeerClient(a.Options, a.Transport.Probes);
 
-        var renewed = await client.RenewLeasesAsync(b.Address, [1], CancellationToken.None);
+        var renewed = (await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new([1]), default)).Value?.Ttls;
 
         Assert.Equal(60, Assert.Single(renewed!));
     }

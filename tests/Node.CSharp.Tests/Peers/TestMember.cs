@@ -9,6 +9,7 @@ using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
@@ -175,20 +176,22 @@ internal sealed class TestMember : IAsyncDisposable
         Options = Options,
         Handler = Handler,
         ReceiveSnapshot = Handler.ReceivedSnapshotAsync,
-        Hash = (revision, _) => new(new KeySpaceHash(7, -1, revision)),
-        Backup = _ => null,
         IsRemoved = id => IsRemoved(id),
         Members = () => Members,
         Version = () => new VersionReport("3.6.0", "3.6.0", "3.6.0", "0.1.0"),
-        RenewLeases = (ids, _) => Task.FromResult(RenewLeases(ids)),
-        LeaseTimeToLive = (id, _) => Task.FromResult(LeaseTimeToLive(id)),
-        ChangeMembership = (request, _) => Task.FromResult(ChangeMembership(request)),
         ReadState = _ => ValueTask.FromResult(Handler.State),
-        MoveLeader = (_, _) => Task.CompletedTask,
-        ClaimChange = (request, _) => Task.FromResult(ClaimChange(request)),
-        Room = () => Room,
-        Position = () => Position,
-        Value = (_, _) => Task.FromResult<byte[]?>(null),
+        Handle = async (request, query, _) => query switch
+        {
+            HashQuery hash => new EtcdHashAnswer(null, 7, -1, hash.Revision),
+            LeaseRenewalRequest renewal => RenewLeases(renewal.Ids) is { } ttls ? new LeaseRenewalResponse(ttls) : null,
+            LeaseQuery lease => LeaseTimeToLive(lease.Id),
+            MembershipRequestDocument change => await MembershipResultDocument.OfAsync(
+                () => Task.FromResult((request == PeerCatalog.ClaimChange ? ClaimChange : ChangeMembership)(change.ToRequest()))),
+            _ when request == PeerCatalog.Room => Room,
+            _ when request == PeerCatalog.Position => Position,
+            _ when request == PeerCatalog.Roster => Handler.Roster.Text,
+            _ => (object?)null,
+        },
         PeerSeen = (id, urls) =>
         {
             StreamsOpened++;

@@ -1,10 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Node.Engine;
-using Kv.Node.Engine.Backups;
-using Kv.Node.Engine.Integrity;
-using Kv.Node.Engine.Membership;
-using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
@@ -17,70 +13,63 @@ namespace Kv.Simulation.Network;
 /// <summary>The requests of a process to other members, as over HTTP.</summary>
 internal sealed class MemberQuestions(World world, SimMember self, SimProcess process) : IPeerQuestions, IClusterSearch
 {
+    private static readonly PeerRequest[] KnownToEtcd =
+        [PeerCatalog.RenewLeases, PeerCatalog.LeaseTimeToLive, PeerCatalog.ChangeMembership, PeerCatalog.Hash];
+
     private long Patience => Math.Max(5 * VirtualTime.Second, world.Swarm.ElectionMs * VirtualTime.Millisecond);
 
-    public async Task<long[]?> RenewLeasesAsync(PeerAddress leader, long[] ids, CancellationToken token) =>
-        (await AskAsync(leader, engine => engine.Leases.RenewHereAsync(ids, CancellationToken.None))).Value;
-
-    public async Task<LeaseTime?> LeaseTimeToLiveAsync(PeerAddress leader, long id, CancellationToken token) =>
-        (await AskAsync(leader, engine => engine.Leases.TimeToLiveHereAsync(id, CancellationToken.None))).Value;
-
-    public async Task<KeySpaceHash?> HashKvAsync(PeerAddress member, long revision, CancellationToken token) =>
-        (await AskAsync(member, engine => engine.Hashes.AtAsync(Math.Min(revision, engine.Store.State.Revision), CancellationToken.None).AsTask())).Value;
-
-    public async Task<MembershipResult?> ChangeMembershipAsync(
-        PeerAddress leader, MembershipRequest change, CancellationToken token)
+    public async Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
+        PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
+        where TQuery : class
+        where TAnswer : class
     {
-        var answer = await AskAsync(leader, engine => engine.Membership.ChangeHereAsync(change, CancellationToken.None));
-        return answer.Kind switch
+        if (query is ValueQuery value)
         {
-            AnswerKind.Silence => throw EtcdErrors.TimeoutDueToConnectionLost,
-            AnswerKind.Error => throw answer.Error!,
-            _ => answer.Value,
-        };
-    }
+            return PeerReply<TAnswer>.Of(ReadValue(peer, value));
+        }
 
-    public async Task<MembershipResult?> ClaimChangeAsync(PeerAddress member, MembershipRequest change, CancellationToken token) =>
-        (await AskAsync(member, engine => engine.UnansweredChanges.ClaimAsync(change, CancellationToken.None))).Value;
-
-    public async Task<StoreRoom?> RoomAsync(PeerAddress member, CancellationToken token) =>
-        (await AskAsync(member, engine => Task.FromResult(engine.Quota.RoomOf(engine.Store.State)))).Value;
-
-    public async Task<LogPosition?> PositionAsync(PeerAddress member, CancellationToken token)
-    {
-        world.Observers.Statistics.Count("positions requested");
-        return (await AskAsync(member, engine => Task.FromResult(engine.ReadPosition()))).Value;
-    }
-
-    public async Task<Roster?> ExchangeRostersAsync(PeerAddress member, Roster own, CancellationToken token)
-    {
-        var sender = self.Engine!.Context.MemberId;
-        return (await AskAsync(member, engine =>
+        if ((self.IsOfEtcd || world.Find(peer.Urls[0]) is { IsOfEtcd: true }) && !KnownToEtcd.Contains(request))
         {
-            if (engine.Roster.Compare(sender, own) == RosterVerdict.OtherHistory)
+            return new(PeerOutcome.Unsupported);
+        }
+
+        if (ReferenceEquals(request, PeerCatalog.Position))
+        {
+            world.Observers.Statistics.Count("positions requested");
+        }
+
+        var sender = self.Engine;
+        var roster = request.Access == PeerAccess.AnyHistory ? sender!.Roster.Current : null;
+        var answer = await AskAsync(peer, engine =>
+        {
+            if (roster is not null && engine.Roster.Compare(sender!.Context.MemberId, roster) == RosterVerdict.OtherHistory)
             {
                 world.Observers.Break(new Violation("history", $"{self.Name} is rejected as a member of another history"));
             }
 
-            return Task.FromResult(engine.Roster.Current);
-        })).Value;
+            return request.HandleAsync(engine, query, CancellationToken.None);
+        });
+        return answer.Kind switch
+        {
+            AnswerKind.Value => PeerReply<TAnswer>.Of(answer.Value),
+            AnswerKind.Error when answer.Error is EtcdException error => new(PeerOutcome.Failed, Reason: error.Message),
+            AnswerKind.Refused => new(PeerOutcome.Unreachable),
+            _ => new(PeerOutcome.NoResponse),
+        };
     }
 
     /// <summary>Answers at once, because the caller blocks until then.</summary>
-    public Task<byte[]?> ValueAsync(PeerAddress member, long revision, long subRevision, CancellationToken token)
+    private byte[]? ReadValue(PeerAddress member, ValueQuery query)
     {
         if (self.Disk.Misreads == 0)
         {
-            world.Observers.Break(new Violation("values", $"{self.Name}: the value written at revision {revision} is damaged"));
+            world.Observers.Break(new Violation("values", $"{self.Name}: the value written at revision {query.Revision} is damaged"));
         }
 
         var peer = world.Find(member.Urls[0]);
         var isReached = peer?.Engine is not null && world.Links.ConnectionDelay(self.Number, peer.Number) >= 0;
-        return Task.FromResult(isReached ? peer!.Engine!.Values.Read(revision, subRevision) : null);
+        return isReached ? peer!.Engine!.Values.Read(query.Revision, query.SubRevision) : null;
     }
-
-    public async Task<BackupReport?> BackupAsync(PeerAddress member, ulong after, CancellationToken token) =>
-        (await AskAsync(member, engine => Task.FromResult(engine.Backups?.ReportTo(after)))).Value;
 
     public Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token) => Task.FromResult(node);
 

@@ -1,0 +1,129 @@
+using System.Text.Json.Serialization;
+using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Snapshots;
+
+namespace Kv.Node.Engine.Requests;
+
+/// <summary>The short requests between members, each with its path, types and handler. A request for the leader is never
+/// forwarded, so that two members with outdated information cannot send it back and forth.</summary>
+internal static class PeerCatalog
+{
+    private static readonly List<PeerRequest> Rows = [];
+
+    public static readonly PeerRequest<LeaseRenewalRequest, LeaseRenewalResponse> RenewLeases = Add<LeaseRenewalRequest, LeaseRenewalResponse>(new(
+        HttpMethod.Post, "/leases",
+        static async (engine, query, token) => await engine.Leases.RenewHereAsync(query.Ids, token) is { } ttls ? new(ttls) : null));
+
+    public static readonly PeerRequest<LeaseQuery, LeaseTime> LeaseTimeToLive = Add<LeaseQuery, LeaseTime>(new(
+        HttpMethod.Post, "/leases/internal", static (engine, query, token) => new(engine.Leases.TimeToLiveHereAsync(query.Id, token))));
+
+    /// <summary>Only the caller's deadline limits it.</summary>
+    public static readonly PeerRequest<MembershipRequestDocument, MembershipResultDocument> ChangeMembership =
+        Add<MembershipRequestDocument, MembershipResultDocument>(new(
+            HttpMethod.Post, "/members/change",
+            static (engine, query, token) => MembershipResultDocument.OfAsync(() => engine.Membership.ChangeHereAsync(query.ToRequest(), token)))
+        { IsIdempotent = false, Timeout = Timeout.InfiniteTimeSpan });
+
+    /// <summary>The result of a change whose response was lost, from the member that received the client's request.</summary>
+    public static readonly PeerRequest<MembershipRequestDocument, MembershipResultDocument> ClaimChange =
+        Add<MembershipRequestDocument, MembershipResultDocument>(new(
+            HttpMethod.Post, "/members/change/claim",
+            static async (engine, query, token) =>
+                await engine.UnansweredChanges.ClaimAsync(query.ToRequest(), token) is { } result ? MembershipResultDocument.Of(result) : null));
+
+    /// <summary>Returns the query once the member in it is the leader.</summary>
+    public static readonly PeerRequest<LeaderTransferRequest, LeaderTransferRequest> MoveLeader = Add<LeaderTransferRequest, LeaderTransferRequest>(new(
+        HttpMethod.Post, "/members/leader",
+        static async (engine, query, token) =>
+        {
+            await engine.Transfer.MoveToAsync(query.Id, token);
+            return query;
+        })
+    { Timeout = TimeSpan.FromSeconds(30) });
+
+    /// <summary>Reads all keys, so it takes long.</summary>
+    public static readonly PeerRequest<HashQuery, EtcdHashAnswer> Hash = Add<HashQuery, EtcdHashAnswer>(new(
+        HttpMethod.Get, "/members/hashkv", static async (engine, query, token) => EtcdHashAnswer.Of(await engine.Hashes.AtAsync(query.Revision, token)))
+    { Timeout = TimeSpan.FromSeconds(30) });
+
+    /// <summary>Public, because <c>kvnode check</c> needs it before the node is a member.</summary>
+    public static readonly PeerRequest<NoQuery, StoreRoom> Room = Add<NoQuery, StoreRoom>(new(
+        HttpMethod.Get, "/members/room", static (engine, _, _) => new(engine.Quota.RoomOf(engine.Store.State)))
+    { Access = PeerAccess.Anyone });
+
+    public static readonly PeerRequest<NoQuery, LogPosition> Position = Add<NoQuery, LogPosition>(new(
+        HttpMethod.Get, "/members/position", static (engine, _, _) => new(engine.ReadPosition())));
+
+    /// <summary>Every request carries the sender's roster in a header. Rejected peers get a response too, so that they reach
+    /// their own verdict.</summary>
+    public static readonly PeerRequest<NoQuery, string> Roster = Add<NoQuery, string>(new(
+        HttpMethod.Get, "/members/roster", static (engine, _, _) => new(engine.Roster.Current.Text))
+    { Access = PeerAccess.AnyHistory });
+
+    /// <summary>Declined by a member that has no intact copy.</summary>
+    public static readonly PeerRequest<ValueQuery, byte[]> Value = Add<ValueQuery, byte[]>(new(
+        HttpMethod.Get, "/members/value",
+        static (engine, query, _) => new(engine.Context.Host.Threads.ReadAsync(() => engine.Values.Read(query.Revision, query.SubRevision)))));
+
+    /// <summary>Declined by a member that makes no backups.</summary>
+    public static readonly PeerRequest<BackupQuery, BackupReport> Backup = Add<BackupQuery, BackupReport>(new(
+        HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.After))));
+
+    public static IReadOnlyList<PeerRequest> All => Rows;
+
+    private static PeerRequest<TQuery, TAnswer> Add<TQuery, TAnswer>(PeerRequest<TQuery, TAnswer> row)
+        where TQuery : class
+        where TAnswer : class
+    {
+        Rows.Add(row);
+        return row;
+    }
+}
+
+[JsonSourceGenerationOptions(RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(LeaseRenewalRequest))]
+[JsonSerializable(typeof(LeaseRenewalResponse))]
+[JsonSerializable(typeof(LeaseQuery))]
+[JsonSerializable(typeof(LeaseTime))]
+[JsonSerializable(typeof(MembershipRequestDocument))]
+[JsonSerializable(typeof(MembershipResultDocument))]
+[JsonSerializable(typeof(LeaderTransferRequest))]
+[JsonSerializable(typeof(HashQuery))]
+[JsonSerializable(typeof(EtcdHashAnswer))]
+[JsonSerializable(typeof(StoreRoom))]
+[JsonSerializable(typeof(LogPosition))]
+[JsonSerializable(typeof(ValueQuery))]
+[JsonSerializable(typeof(byte[]))]
+[JsonSerializable(typeof(BackupQuery))]
+[JsonSerializable(typeof(BackupReport))]
+internal sealed partial class CatalogJson : JsonSerializerContext;
+
+/// <summary>A request for the hash at a revision, with etcd's field name.</summary>
+internal sealed record HashQuery([property: JsonPropertyName("revision")] long Revision);
+
+/// <summary>A request for the value of a row.</summary>
+internal sealed record ValueQuery(
+    [property: JsonPropertyName("revision")] long Revision, [property: JsonPropertyName("sub")] long SubRevision);
+
+/// <param name="After">The index after which the times of entries are needed.</param>
+internal sealed record BackupQuery([property: JsonPropertyName("after")] ulong After);
+
+/// <summary>A request to make a member the leader.</summary>
+internal sealed record LeaderTransferRequest([property: JsonPropertyName("id")] ulong Id);
+
+/// <summary>A request for a lease's remaining time.</summary>
+internal sealed record LeaseQuery([property: JsonPropertyName("id")] long Id);
+
+internal sealed record LeaseRenewalRequest([property: JsonPropertyName("ids")] long[] Ids);
+
+/// <param name="Ttls">Granted seconds of each lease, in the order of the request; 0 if the lease does not exist.</param>
+internal sealed record LeaseRenewalResponse([property: JsonPropertyName("ttls")] long[] Ttls);
+
+/// <summary>The time of a lease in seconds.</summary>
+/// <param name="Remaining">Seconds left; -1 if the lease does not exist.</param>
+internal sealed record LeaseTime(
+    [property: JsonPropertyName("remaining")] long Remaining,
+    [property: JsonPropertyName("granted")] long Granted);
