@@ -1,5 +1,6 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Recording;
@@ -14,6 +15,8 @@ internal sealed record NodeContext(
     CancellationToken Stopping)
 {
     public TimeProvider Clock => Host.Clock;
+
+    public IClusterPolicy Policy { get; } = new ClusterPolicy();
 
     public DateTimeOffset StartedAt { get; } = Host.Clock.GetUtcNow();
 

@@ -41,7 +41,7 @@ internal sealed class V2Keeper(NodeContext node, ReplicatedStore store)
             return;
         }
 
-        if (state is { V2.Index: 0, Etcd: null })
+        if (state.V2.Index == 0 && node.Policy.For(state).MaintainsStore)
         {
             foreach (var write in V2Reserved.FirstWrites([.. state.Members.Select(member => member.Id)], NowNs))
             {
@@ -55,8 +55,8 @@ internal sealed class V2Keeper(NodeContext node, ReplicatedStore store)
     {
         var term = Volatile.Read(ref _leaderTerm);
         var now = NowNs;
-        // etcd leaders expire nodes themselves.
-        if (term != 0 && store.State is { Etcd: null } state && state.V2.NextEndNs <= now)
+        var state = store.State;
+        if (term != 0 && node.Policy.For(state).MaintainsStore && state.V2.NextEndNs <= now)
         {
             _expiring.Start(() => ExpireAsync(now, term));
         }

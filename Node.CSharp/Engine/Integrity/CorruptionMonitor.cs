@@ -47,7 +47,7 @@ internal sealed class CorruptionMonitor(
     public void CheckCompaction()
     {
         var revision = store.State.CompactRevision;
-        if (revision > Volatile.Read(ref _checkedCompaction) && store.State is { Etcd: null, Members.Count: > 1 })
+        if (revision > Volatile.Read(ref _checkedCompaction) && store.State.Members.Count > 1 && node.Policy.For(store.State).VotesOnHashes)
         {
             Begin(async token =>
             {
@@ -65,7 +65,7 @@ internal sealed class CorruptionMonitor(
     public async Task RequireSoundAsync(CancellationToken token)
     {
         var state = store.State;
-        if (node.Options.InitialCorruptCheck is false || state.Etcd is not null || state.Members.Count == 1
+        if (node.Options.InitialCorruptCheck is false || !node.Policy.For(state).VotesOnHashes || state.Members.Count == 1
             || state.HasAlarm(node.MemberId, AlarmKind.Corrupt))
         {
             return;

@@ -63,10 +63,8 @@ internal sealed partial class LeaseKeeper
 
     private async Task<bool> StoreAsync(IReadOnlyCollection<LeaseTimer> leases, CancellationToken token)
     {
-        if (_store.State.Etcd is not null)
+        if (!_policy.For(_store.State).CheckpointsLeases)
         {
-            // etcd members that do not store checkpoints themselves never clear them. As leaders, they would renew a
-            // lease only for its stored remaining time.
             return false;
         }
 

@@ -9,9 +9,6 @@ namespace Kv.Node.Engine.Leases;
 
 internal sealed partial class LeaseKeeper
 {
-    /// <summary>Maximum number of leases revoked by one log entry.</summary>
-    private const int ExpireLeasesMax = 500;
-
     /// <summary>A log entry takes no more leases once they hold this many keys, because other writes wait while it is
     /// applied.</summary>
     private const int ExpireKeysMax = 2_000;
@@ -82,8 +79,7 @@ internal sealed partial class LeaseKeeper
         {
             var state = _store.State;
             var keys = 0;
-            // etcd revokes leases one by one.
-            var leasesMax = state.Etcd is null ? ExpireLeasesMax : 1;
+            var leasesMax = _policy.For(state).LeasesPerExpiry;
             while (_isTiming
                 && leases.Count < leasesMax
                 && keys < ExpireKeysMax

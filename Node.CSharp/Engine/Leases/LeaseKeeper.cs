@@ -20,6 +20,7 @@ internal sealed partial class LeaseKeeper
 {
     private readonly ReplicatedStore _store;
     private readonly PeerCalls _calls;
+    private readonly IClusterPolicy _policy;
     private readonly BackgroundTask _expiring;
     private readonly BackgroundTask _storing;
     private readonly NodeMetrics _metrics;
@@ -35,9 +36,9 @@ internal sealed partial class LeaseKeeper
     public LeaseKeeper(NodeContext node, ReplicatedStore store, PeerCalls calls)
     {
         (_store, _calls, _metrics, _time) = (store, calls, node.Metrics, node.Clock);
-        (_heartbeats, _electionTimeout) = (node.Heartbeats, node.Options.ElectionTimeout);
+        (_heartbeats, _electionTimeout, _policy) = (node.Heartbeats, node.Options.ElectionTimeout, node.Policy);
         (_expiring, _storing) = (new BackgroundTask(node.OnFault), new BackgroundTask(node.OnFault));
-        _renewals = new RenewalBatches(node.Host.Threads, RenewManyAsync, () => store.State.Etcd is not null);
+        _renewals = new RenewalBatches(node.Host.Threads, RenewManyAsync, () => _policy.For(store.State).LeasesPerRenewal);
         MinimumTtl = (long)Math.Ceiling(_electionTimeout.TotalSeconds * 1.5);
     }
 

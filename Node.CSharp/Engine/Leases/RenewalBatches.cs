@@ -6,15 +6,9 @@ namespace Kv.Node.Engine.Leases;
 /// <summary>Groups lease renewals. The first is sent immediately; those that arrive while it runs form the next batch.
 /// A leader then needs one quorum check, and a follower one request, for any number of leases. Thread-safe.</summary>
 /// <param name="renew">Returns the granted seconds of each lease, 0 if the lease does not exist.</param>
-/// <param name="hasEtcd">Whether the cluster has etcd members.</param>
-internal sealed class RenewalBatches(IThreads threads, Func<long[], Task<long[]>> renew, Func<bool> hasEtcd)
+/// <param name="leasesMax">Returns the maximum size of a batch.</param>
+internal sealed class RenewalBatches(IThreads threads, Func<long[], Task<long[]>> renew, Func<int> leasesMax)
 {
-    /// <summary>Maximum number of leases in a batch.</summary>
-    public const int LeasesMax = 1_000;
-
-    /// <summary>An etcd leader needs a request for each lease, so on a slow link a full batch would always time out.</summary>
-    private const int LeasesMaxWithEtcd = 128;
-
     /// <summary>Maximum number of waiting renewals. Further callers receive "too many requests".</summary>
     private const int WaitingMax = 100_000;
 
@@ -88,7 +82,7 @@ internal sealed class RenewalBatches(IThreads threads, Func<long[], Task<long[]>
     {
         lock (_lock)
         {
-            var countMax = hasEtcd() ? LeasesMaxWithEtcd : LeasesMax;
+            var countMax = leasesMax();
             var batch = new List<(long, TaskCompletionSource<long>)>(Math.Min(_waiting.Count, countMax));
             while (batch.Count < countMax && _waiting.TryDequeue(out var renewal))
             {

@@ -43,7 +43,7 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
     {
         var state = store.State;
         var isLearner = state.Members.Any(member => member.Id == node.MemberId && member.IsLearner);
-        if ((isLearner || state.Etcd is not null)
+        if ((isLearner || !node.Policy.For(state).EnforcesQuota)
             && quota.RoomOf(state) is { IsExceeded: true } room
             && (_warned is not { } last || node.Clock.GetElapsedTime(last) >= WarningInterval))
         {

@@ -203,9 +203,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         var state = _applier.State;
         if (ReferenceEquals(state.Members, proposal.Checked) && (_leadership.IsHere || proposal.MayPass))
         {
-            Step(Input.NewConfigurationProposed(state.Etcd is null
-                ? CommandCodec.EncodeChange(proposal.Id, proposal.Change)
-                : EtcdEntry.EncodeChange(proposal.Id, proposal.Change)));
+            Step(Input.NewConfigurationProposed(_node.Policy.EncodeChange(state, proposal.Id, proposal.Change)));
         }
         else
         {

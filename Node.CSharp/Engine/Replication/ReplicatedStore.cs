@@ -203,17 +203,12 @@ internal sealed class ReplicatedStore(
 
     private bool IsTooLarge(ReadOnlyMemory<byte> payload) => payload.Length > node.Options.MaxRequestBytes;
 
-    /// <summary>Encodes a command for the log. Returns null if the cluster has etcd members and etcd has no equivalent.</summary>
-    /// <param name="requestId">The id that the outcome will carry; 0 if no caller is waiting.</param>
-    private byte[]? Encode(ulong requestId, Command command, Caller caller) =>
-        State is { Etcd: not null } state
-            ? EtcdEntry.Encode(EtcdCompatibility.WritingRules(state), requestId, command, caller)
-            : CommandCodec.Encode(requestId, command, caller);
+    private byte[]? Encode(ulong requestId, Command command, Caller caller) => node.Policy.Encode(State, requestId, command, caller);
 
     private ValueTask<Outcome> ProposeNow(Command command, Caller caller, long cost, CallToken token)
     {
-        // While the cluster has etcd members, their quotas apply instead (MemberQuotas).
-        if (cost > 0 && quota.Bytes != 0 && State is { Etcd: null } state && state.SizeBytes + cost >= quota.LimitFor(state))
+        var state = State;
+        if (cost > 0 && quota.Bytes != 0 && state.SizeBytes + cost >= quota.LimitFor(state) && node.Policy.For(state).EnforcesQuota)
         {
             QuotaExceeded?.Invoke();
             throw EtcdErrors.NoSpace;

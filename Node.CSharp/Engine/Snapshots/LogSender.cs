@@ -29,8 +29,8 @@ internal sealed class LogSender(
     /// <summary>The newest transfer for each follower.</summary>
     private readonly ConcurrentDictionary<ulong, Transfer> _transfers = new();
 
-    /// <summary>True if the store is so large that the log is cheaper than a snapshot. etcd members cannot read every entry.</summary>
-    public bool Suits(StoreState state) => state.Etcd is null && state.SizeBytes >= options.CatchUpStoreBytes;
+    /// <summary>True if the store is so large that the log is cheaper than a snapshot.</summary>
+    public bool Suits(StoreState state) => node.Policy.For(state).SendsStoredLog && state.SizeBytes >= options.CatchUpStoreBytes;
 
     /// <summary>Starts to keep the log for a follower, until <see cref="End"/>. An earlier transfer to it stops.</summary>
     /// <param name="term">The term in which Raft has requested a snapshot.</param>

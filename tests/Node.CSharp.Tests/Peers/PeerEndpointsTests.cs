@@ -7,8 +7,8 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Kv.Core.Apply;
+using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;
-using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Xunit;
@@ -290,7 +290,7 @@ public sealed class PeerEndpointsTests
 
         var renewed = (await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new([5, long.MaxValue]), token)).Value?.Ttls;
         Assert.Equal(new long[] { 0, 60 }, renewed!);
-        var most = Enumerable.Repeat(long.MaxValue, RenewalBatches.LeasesMax).ToArray();
+        var most = Enumerable.Repeat(long.MaxValue, new Capabilities().LeasesPerRenewal).ToArray();
         Assert.Equal(most.Length, ((await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new(most), token)).Value?.Ttls)?.Length);
         Assert.Equal(new LeaseTime(12, 60), (await client.AskAsync(b.Address, PeerCatalog.LeaseTimeToLive, new(long.MaxValue), token)).Value);
         Assert.Equal(new LeaseTime(-1, 0), (await client.AskAsync(b.Address, PeerCatalog.LeaseTimeToLive, new(5), token)).Value);

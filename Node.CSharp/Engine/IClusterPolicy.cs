@@ -1,0 +1,37 @@
+using Kv.Core.Apply;
+using Caller = Kv.Core.Auth.Caller;
+
+namespace Kv.Node.Engine;
+
+/// <summary>What this member may write and do, given the other members of its cluster. It hides from the subsystems whether
+/// some of those run etcd.</summary>
+internal interface IClusterPolicy
+{
+    /// <summary>Encodes a command for the log. Returns null if some members have no equivalent.</summary>
+    /// <param name="requestId">The id that the outcome will carry; 0 if no caller is waiting.</param>
+    byte[]? Encode(StoreState state, ulong requestId, Command command, Caller caller);
+
+    byte[] EncodeChange(StoreState state, ulong requestId, Command change);
+
+    Capabilities For(StoreState state);
+}
+
+/// <summary>The duties of a member. The defaults are those in a cluster of Kv members.</summary>
+internal sealed record Capabilities
+{
+    public bool EnforcesQuota { get; init; } = true;
+
+    /// <summary>Whether a leader initializes the v2 store, expires its nodes and sets the first cluster version.</summary>
+    public bool MaintainsStore { get; init; } = true;
+
+    public bool VotesOnHashes { get; init; } = true;
+
+    /// <summary>Whether a lagging follower may get the log from the leader's disk.</summary>
+    public bool SendsStoredLog { get; init; } = true;
+
+    public bool CheckpointsLeases { get; init; } = true;
+
+    public int LeasesPerExpiry { get; init; } = 500;
+
+    public int LeasesPerRenewal { get; init; } = 1_000;
+}
