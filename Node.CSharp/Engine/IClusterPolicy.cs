@@ -29,6 +29,9 @@ internal sealed record Capabilities
     /// <summary>Whether a lagging follower may get the log from the leader's disk.</summary>
     public bool SendsStoredLog { get; init; } = true;
 
+    /// <inheritdoc cref="Core.Raft.RaftOptions.LogNamesMembers"/>
+    public bool LogNamesMembers { get; init; }
+
     public bool CheckpointsLeases { get; init; } = true;
 
     public int LeasesPerExpiry { get; init; } = 500;

@@ -23,6 +23,8 @@ internal sealed record NodeContext(
     /// <summary>Maximum duration of a request: 5 s plus two election timeouts, as in etcd.</summary>
     public TimeSpan RequestTimeout { get; } = TimeSpan.FromSeconds(5) + (Options.ElectionTimeout * 2);
 
+    public EngineTimers Timers { get; } = new(Host.Clock, Options.HeartbeatInterval, OnFault);
+
     public HeartbeatWatch Heartbeats { get; } = new(Host.Clock, Options.HeartbeatInterval);
 
     /// <summary>Records the inputs of the Raft loop; null if recording is disabled.</summary>

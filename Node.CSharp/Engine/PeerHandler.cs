@@ -4,19 +4,17 @@ using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Startup;
 
 namespace Kv.Node.Engine;
 
 /// <summary>Passes the messages of other members to the components of the engine.</summary>
 internal sealed class PeerHandler(
-    NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdUpgrades upgrades,
+    NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdSubsystem etcd,
     LogWriter log, PromotionGuard guard, RosterKeeper roster) : IPeerHandler
 {
     public StoreState State => store.State;
 
-    public EtcdRules? RulesForEtcdState =>
-        State is { Etcd: not null } state ? EtcdRules.Of(upgrades.ReleaseFor(state), state.Etcd.LeaseTtlMin) : null;
+    public EtcdRules? RulesForEtcdState => etcd.Rules;
 
     /// <summary>A member publishes its client URLs only after its log has begun
     /// (<see cref="NodeEngine.PublishAsync"/>), so a new member is never known as started.</summary>
@@ -28,7 +26,7 @@ internal sealed class PeerHandler(
             return true;
         }
 
-        node.OnFault(Bootstrap.DataLost(node.Options, node.MemberId));
+        node.OnFault(RosterKeeper.DataLost(node.Options, node.MemberId));
         return false;
     }
 

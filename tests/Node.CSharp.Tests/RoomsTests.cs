@@ -13,6 +13,12 @@ public sealed partial class RoomsTests
         "Protocol", "Platform", "Options", "Diagnostics", "Net", "Storage", "Recording", "Engine", "Peers", "Api", "V2", "Console", "Hosting",
     ];
 
+    private static readonly string[] Subsystems =
+    [
+        "Pipeline", "Snapshots", "Values", "Replication", "Leases", "Compaction", "Quotas", "Membership", "Integrity", "EtcdInterop", "Backups",
+        "Startup",
+    ];
+
     private static readonly string Root = Path.Combine(DocsPage.Repository, "Node.CSharp");
 
     private static IEnumerable<string> Sources =>
@@ -25,6 +31,20 @@ public sealed partial class RoomsTests
         from Match use in OwnNamespace().Matches(Comment().Replace(File.ReadAllText(file), ""))
         where Array.IndexOf(Rooms, use.Groups[1].Value) > room
         select $"{Path.GetRelativePath(Root, file)} is in {Rooms[room]} and uses {use.Value}, which comes after it");
+
+    [Fact]
+    public void A_subsystem_of_the_engine_uses_only_those_before_it() => RequireNone(
+        from subsystem in Subsystems.Index()
+        from file in Directory.EnumerateFiles(Path.Combine(Root, "Engine", subsystem.Item), "*.cs", SearchOption.AllDirectories)
+        let code = Comment().Replace(File.ReadAllText(file), "")
+        from later in Subsystems.Skip(subsystem.Index + 1).Select(name => $"Engine.{name}").Append("NodeEngine")
+        where code.Contains(later, StringComparison.Ordinal)
+        select $"{Path.GetRelativePath(Root, file)} uses {later}, which comes after {subsystem.Item}");
+
+    [Fact]
+    public void Every_folder_of_the_engine_is_a_subsystem_except_the_request_catalog() => Assert.Equal(
+        Subsystems.Append("Requests").Order(StringComparer.Ordinal),
+        Directory.GetDirectories(Path.Combine(Root, "Engine")).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
     [Fact]
     public void A_namespace_is_the_folder_it_stands_in() => RequireNone(

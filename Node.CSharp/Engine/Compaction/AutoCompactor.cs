@@ -20,6 +20,14 @@ internal sealed class AutoCompactor(
     /// <summary>Interval at which to call <see cref="CompactIfDue"/>.</summary>
     public TimeSpan Interval => schedule.Interval;
 
+    public static void Schedule(NodeContext node, ReplicatedStore store, Leadership leadership)
+    {
+        if (Create(node, store, leadership) is { } compactor)
+        {
+            node.Timers.Housekeeping.Every(compactor.Interval, compactor.CompactIfDue);
+        }
+    }
+
     /// <summary>Returns null if automatic compaction is disabled.</summary>
     public static AutoCompactor? Create(NodeContext node, ReplicatedStore store, Leadership leadership)
     {

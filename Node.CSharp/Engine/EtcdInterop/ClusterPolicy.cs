@@ -10,6 +10,8 @@ internal sealed class ClusterPolicy : IClusterPolicy
 
     private static readonly Capabilities Mixed = new()
     {
+        LogNamesMembers = true,
+
         // An etcd leader promotes a learner whatever its quota, so only the quotas of the etcd members apply.
         EnforcesQuota = false,
 

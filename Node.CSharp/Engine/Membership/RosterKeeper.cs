@@ -3,7 +3,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
-using Kv.Node.Engine.Startup;
+using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 
@@ -67,7 +67,7 @@ internal sealed class RosterKeeper(
                     Reject(peerId, theirs);
                     break;
                 case RosterVerdict.OwnDataLost:
-                    node.OnFault(Bootstrap.DataLost(node.Options, node.MemberId));
+                    node.OnFault(DataLost(node.Options, node.MemberId));
                     break;
             }
 
@@ -207,4 +207,9 @@ internal sealed class RosterKeeper(
             }
         }
     }
+
+    /// <summary>The error for an empty data directory of a member that the cluster knows as started.</summary>
+    public static OptionsException DataLost(NodeOptions options, ulong memberId) => new(
+        $"member {memberId:x} has already been bootstrapped, and {options.DataDir} does not hold its data: use "
+        + "its original --data-dir, or remove the member from the cluster and add it again");
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Options;
 using Kv.Node.Storage;
 
@@ -109,12 +110,7 @@ internal static class Bootstrap
         if (answers.Any(answer => answer.Members.Any(
             member => member.Id == memberId && member.ClientUrls.Length > 0)))
         {
-            throw DataLost(options, memberId);
+            throw RosterKeeper.DataLost(options, memberId);
         }
     }
-
-    /// <summary>The error for an empty data directory of a member that the cluster knows as started.</summary>
-    public static OptionsException DataLost(NodeOptions options, ulong memberId) => new(
-        $"member {memberId:x} has already been bootstrapped, and {options.DataDir} does not hold its data: use "
-        + "its original --data-dir, or remove the member from the cluster and add it again");
 }

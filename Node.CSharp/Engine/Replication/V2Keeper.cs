@@ -2,11 +2,10 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Core.V2;
 using Kv.Node.Engine.Pipeline;
-using Kv.Node.Engine.Replication;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 
-namespace Kv.Node.Engine;
+namespace Kv.Node.Engine.Replication;
 
 /// <summary>The leader's duties for the v2 store: initializes an empty store and deletes expired nodes.</summary>
 internal sealed class V2Keeper(NodeContext node, ReplicatedStore store)

@@ -1,0 +1,24 @@
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Storage;
+
+namespace Kv.Node.Engine.Backups;
+
+/// <summary>Uploads the continuous backup, if one is configured.</summary>
+internal sealed class BackupSubsystem
+{
+    public BackupSubsystem(NodeContext node, NodeStorage storage, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication)
+    {
+        if (storage.Backup is not { } destination)
+        {
+            return;
+        }
+
+        var log = pipeline.OpenLog();
+        var own = new BackupIdentity(node.ClusterId, storage.Disk, DataDirectory.Backup(node.Options), log);
+        Keeper = new BackupKeeper(node, replication.Store, replication.Leadership, replication.Calls, network, destination, log, own);
+        node.Timers.DiskWork.Every(BackupKeeper.CheckInterval, Keeper.Check);
+    }
+
+    public BackupKeeper? Keeper { get; }
+}

@@ -1,0 +1,34 @@
+using Kv.Core.Raft;
+using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Requests;
+
+namespace Kv.Node.Engine.Snapshots;
+
+/// <summary>Takes snapshots, and brings lagging followers up to date.</summary>
+internal sealed class SnapshotSubsystem
+{
+    public SnapshotSubsystem(
+        NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, Func<RaftState> raft)
+    {
+        Keeper = new SnapshotKeeper(node, storage.Snapshots, pipeline.Log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
+        if (storage.IsStateAfterSnapshot)
+        {
+            Keeper.Request();
+        }
+
+        Sender = new LogSender(node, storage.Log.Options, pipeline.OpenLog, Keeper, network, peers, raft);
+        Exchange = new SnapshotExchange(node, storage.Snapshots, network, pipeline.Mailbox, pipeline.Applier, Sender, () => raft().Stall != Stall.None);
+
+        pipeline.Applier.Completed += Keeper.OnApplied;
+        node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Keeper.Consider(pipeline.Applier.State));
+        node.Timers.DiskWork.Every(EngineTimers.DiskInterval, Exchange.Expire);
+    }
+
+    public SnapshotKeeper Keeper { get; }
+
+    public LogSender Sender { get; }
+
+    public SnapshotExchange Exchange { get; }
+
+    public Task FinishAsync() => Keeper.FinishAsync();
+}
