@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Raft;
 using Caller = Kv.Core.Auth.Caller;
 
 namespace Kv.Node.Engine;
@@ -11,7 +12,7 @@ internal interface IClusterPolicy
     /// <param name="requestId">The id that the outcome will carry; 0 if no caller is waiting.</param>
     byte[]? Encode(StoreState state, ulong requestId, Command command, Caller caller);
 
-    byte[] EncodeChange(StoreState state, ulong requestId, Command change);
+    ConfigurationChange EncodeChange(StoreState state, ulong requestId, Command change);
 
     Capabilities For(StoreState state);
 }

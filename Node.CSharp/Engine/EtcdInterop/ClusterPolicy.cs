@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Raft;
 using Caller = Kv.Core.Auth.Caller;
 
 namespace Kv.Node.Engine.EtcdInterop;
@@ -39,7 +40,7 @@ internal sealed class ClusterPolicy : IClusterPolicy
         ? CommandCodec.Encode(requestId, command, caller)
         : EtcdEntry.Encode(EtcdCompatibility.WritingRules(state), requestId, command, caller);
 
-    public byte[] EncodeChange(StoreState state, ulong requestId, Command change) =>
+    public ConfigurationChange EncodeChange(StoreState state, ulong requestId, Command change) =>
         state.Etcd is null ? CommandCodec.EncodeChange(requestId, change) : EtcdEntry.EncodeChange(requestId, change);
 
     public Capabilities For(StoreState state) => state.Etcd is null ? Native : Mixed;
