@@ -29,8 +29,8 @@ internal static class PeerEndpoints
 
         if (context.Figures is { } figures)
         {
-            endpoints.MapGet(FiguresQuery.Request.Path, http => questions.ServeAsync(
-                http, FiguresQuery.Request, query => Task.FromResult<object?>(figures(((FiguresQuery)query).Since))));
+            Task<object?> Read(object query) => Task.FromResult<object?>(figures(((FiguresQuery)query).Since));
+            endpoints.MapGet(FiguresQuery.Request.Path, http => questions.ServeAsync(http, FiguresQuery.Request, Read));
         }
 
         endpoints.MapGet(PeerPaths.Members, info.MembersAsync);
