@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
@@ -8,6 +7,8 @@ using Kv.Core.Auth;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
+using Microsoft.IdentityModel.JsonWebTokens;
+using Microsoft.IdentityModel.Tokens;
 
 namespace Kv.Node.Api.Auth;
 
@@ -24,6 +25,18 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
     /// <summary>Verified tokens by digest: verifying a signature is too expensive for every call.</summary>
     private readonly ConcurrentDictionary<string, Claims> _verified = new(StringComparer.Ordinal);
 
+    private readonly JsonWebTokenHandler _handler = new() { SetDefaultTimesOnTokenCreation = false };
+
+    /// <summary>etcd's tokens have no issuer or audience. The lifetime is checked at each call, because the result is cached.</summary>
+    private readonly TokenValidationParameters _rules = new()
+    {
+        IssuerSigningKey = new JwtSecurityKey(key, options.Method),
+        ValidAlgorithms = [options.Method],
+        ValidateIssuer = false,
+        ValidateAudience = false,
+        ValidateLifetime = false,
+    };
+
     public bool CarryRevision => true;
 
     public Task<string> IssueAsync(string user, ulong revision, CallToken token)
@@ -33,28 +46,25 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
             throw EtcdErrors.TokensOnlyVerified;
         }
 
-        var header = JsonSerializer.SerializeToUtf8Bytes(new Header(options.Method, "JWT"), Json.Default.Header);
         var expiry = clock.GetUtcNow() + options.Ttl;
-        var claims = JsonSerializer.SerializeToUtf8Bytes(
-            new Claims(user, revision, expiry.ToUnixTimeSeconds()), Json.Default.Claims);
-        var signed = $"{Base64Url.EncodeToString(header)}.{Base64Url.EncodeToString(claims)}";
-        return Task.FromResult($"{signed}.{Base64Url.EncodeToString(key.Sign(Encoding.ASCII.GetBytes(signed)))}");
+        var claims = JsonSerializer.Serialize(new Claims(user, revision, expiry.ToUnixTimeSeconds()), Json.Default.Claims);
+        return Task.FromResult(_handler.CreateToken(claims, new SigningCredentials(_rules.IssuerSigningKey, options.Method)));
     }
 
-    public ValueTask<Caller?> FindAsync(string text, CancellationToken token)
+    public async ValueTask<Caller?> FindAsync(string text, CancellationToken token)
     {
         if (text.Length > LengthMax)
         {
-            return new((Caller?)null);
+            return null;
         }
 
         var digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
         if (!_verified.TryGetValue(digest, out var claims))
         {
-            claims = Check(text);
+            claims = await VerifyAsync(text);
             if (claims is null)
             {
-                return new((Caller?)null);
+                return null;
             }
 
             if (_verified.Count >= CachedMax)
@@ -65,41 +75,32 @@ internal sealed partial class JwtTokens(JwtOptions options, JwtKey key, TimeProv
             _verified.TryAdd(digest, claims);
         }
 
-        return new(claims.Expiry > clock.GetUtcNow().ToUnixTimeSeconds() ? Caller.User(claims.UserName, claims.Revision) : null);
+        var now = clock.GetUtcNow().ToUnixTimeSeconds();
+        return claims.NotBefore <= now && now < claims.Expiry ? Caller.User(claims.UserName, claims.Revision) : null;
     }
 
     /// <summary>Returns the claims of a token; null if it is malformed or its signature is invalid.</summary>
-    private Claims? Check(string text)
+    private async Task<Claims?> VerifyAsync(string text)
     {
-        var parts = text.Split('.');
         try
         {
-            if (parts.Length != 3
-                || JsonSerializer.Deserialize(Base64Url.DecodeFromChars(parts[0]), Json.Default.Header)?.Method != options.Method
-                || !key.IsSignature(
-                    Encoding.ASCII.GetBytes($"{parts[0]}.{parts[1]}"), Base64Url.DecodeFromChars(parts[2])))
-            {
-                return null;
-            }
-
-            return JsonSerializer.Deserialize(Base64Url.DecodeFromChars(parts[1]), Json.Default.Claims)
-                is { UserName.Length: > 0 } claims ? claims : null;
+            return await _handler.ValidateTokenAsync(text, _rules) is { IsValid: true, SecurityToken: JsonWebToken { IsEncrypted: false } verified }
+                && JsonSerializer.Deserialize(Base64UrlEncoder.DecodeBytes(verified.EncodedPayload), Json.Default.Claims) is { UserName.Length: > 0 } claims
+                ? claims
+                : null;
         }
-        catch (Exception e) when (e is FormatException or JsonException or CryptographicException)
+        catch (JsonException)
         {
             return null;
         }
     }
 
-    internal sealed record Header(
-        [property: JsonPropertyName("alg")] string Method, [property: JsonPropertyName("typ")] string Type);
-
     internal sealed record Claims(
         [property: JsonPropertyName("username")] string UserName,
         [property: JsonPropertyName("revision")] ulong Revision,
-        [property: JsonPropertyName("exp")] long Expiry);
+        [property: JsonPropertyName("exp")] long Expiry,
+        [property: JsonPropertyName("nbf"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] double NotBefore = 0);
 
-    [JsonSerializable(typeof(Header))]
     [JsonSerializable(typeof(Claims))]
     private sealed partial class Json : JsonSerializerContext;
 }

@@ -56,6 +56,25 @@ public sealed class JwtTests : IDisposable
         Assert.Null(await own.FindAsync(token, default));
     }
 
+    [Theory]
+    [InlineData("""{"alg":"HS256"}""", 0, true)]
+    [InlineData("""{"alg":"HS256","typ":"JWT","kid":"2026"}""", -60, true)]
+    [InlineData("""{"alg":"HS256"}""", 60, false)]
+    [InlineData("""{"alg":"HS512"}""", 0, false)]
+    public async Task A_token_from_another_issuer_with_the_same_key_is_valid_within_its_lifetime(string header, int startsIn, bool isValid)
+    {
+        var clock = new SettableClock();
+        var (tokens, options) = Make("HS256", clock);
+        var start = clock.Now.ToUnixTimeSeconds() + startsIn;
+        var claims = $$"""{"username":"änn","revision":7,"iss":"login","aud":"kv","nbf":{{start}},"exp":{{start + 300}}}""";
+        var signed = $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(header))}.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims))}";
+        var signature = HMACSHA256.HashData(File.ReadAllBytes(options.PrivateKeyFile), Encoding.ASCII.GetBytes(signed));
+
+        var caller = await tokens.FindAsync($"{signed}.{Base64Url.EncodeToString(signature)}", default);
+
+        Assert.Equal(isValid ? "änn" : null, caller?.Name);
+    }
+
     [Fact]
     public async Task A_token_of_another_key_or_method_is_refused()
     {
