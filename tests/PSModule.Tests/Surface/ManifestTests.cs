@@ -2,6 +2,7 @@
 
 using System.Collections;
 using System.Management.Automation;
+using System.Management.Automation.Runspaces;
 using System.Reflection;
 using PSModule.Tests.Hosting;
 
@@ -18,6 +19,16 @@ public sealed class ManifestTests
         Assert.Equal(Commands.Types.Keys, Commands.Imported.Keys);
         Assert.All(["FunctionsToExport", "VariablesToExport"], static key => Assert.Empty(List(key)));
         Assert.Equal(["kvctl", "etcdctl"], List("AliasesToExport"));
+    }
+
+    [Fact]
+    public void The_module_imports_in_a_host_that_has_only_the_core_commands()
+    {
+        using var shell = PowerShell.Create(InitialSessionState.CreateDefault2());
+
+        shell.AddCommand("Import-Module").AddArgument(TestPaths.Manifest).Invoke();
+
+        Assert.Empty(shell.Streams.Error);
     }
 
     [Fact]
