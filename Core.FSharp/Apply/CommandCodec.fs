@@ -397,14 +397,6 @@ type CommandCodec private () =
         | CommandTag.Etcd -> EtcdRequest.isCompaction (bytes.Slice IdTagBytes)
         | _ -> false
 
-    /// The comparisons of a transaction in Kv's own format, without those of nested ones; none for other commands.
-    static member internal ComparesOf(bytes: ReadOnlyMemory<byte>) : Compare[] =
-        if tagOf bytes = CommandTag.Txn then
-            let mutable reader = FieldReader(bytes.Slice IdTagBytes)
-            RequestCodec.readCompares &reader
-        else
-            Array.Empty()
-
     /// True if the bytes contain a put. The cost of a put does not depend on the size of the state.
     static member IsPut(bytes: ReadOnlyMemory<byte>) : bool =
         match tagOf bytes with

@@ -17,13 +17,15 @@ type ReceivedPart(revision: Revision, lastKey: byte[], lengthMin: int) =
 
 /// The values of a receiver whose state has this revision. `part` can be null.
 [<Sealed; AllowNullLiteral>]
-type KnownValues(revision: Revision, part: ReceivedPart) =
-    /// Smaller values are sent even if the receiver has them.
-    [<Literal>]
-    static let LengthMin = 32
+type KnownValues private (revision: Revision, part: ReceivedPart, lengthMin: int) =
+    /// Values of less than 32 bytes are sent even if the receiver has them.
+    new(revision, part) = KnownValues(revision, part, 32)
+
+    /// Replaces every value by its checksum.
+    static member internal All = KnownValues(Int64.MaxValue, null, 0)
 
     member internal _.Has(row: Row) : bool =
-        row.ValueLength >= LengthMin
+        row.ValueLength >= lengthMin
         && (row.ModRevision <= revision
             || (not (isNull part)
                 && row.ModRevision <= part.Revision

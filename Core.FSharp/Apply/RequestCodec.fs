@@ -148,8 +148,7 @@ module internal RequestCodec =
         writeOperations writer request.Success
         writeOperations writer request.Failure
 
-    /// Reads the beginning of a transaction.
-    let readCompares (reader: byref<FieldReader>) : Compare[] =
+    let private readCompares (reader: byref<FieldReader>) : Compare[] =
         // Two enums, three lengths and a number: a compare takes at least six bytes.
         let guards = Array.zeroCreate<Compare>(reader.Count 6)
 

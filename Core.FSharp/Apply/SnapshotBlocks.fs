@@ -26,10 +26,6 @@ module internal SnapshotFormat =
     [<Literal>]
     let BlockBytes = 65_536
 
-    /// The values of this many rows after the next block are requested from the disk.
-    [<Literal>]
-    let AheadRows = 64
-
     [<Literal>]
     let Position = 1uy
 
@@ -99,6 +95,7 @@ type private RowBlockVisitor =
     val Writer: FieldWriter
     val Files: Dictionary<IValueFile, int64>
     val Known: KnownValues
+    val Gaps: List<struct (Row * int)>
     val Compacted: Revision
     /// Holds some versions of the current key.
     val Buffer: List<RowRef>
@@ -110,11 +107,12 @@ type private RowBlockVisitor =
     /// Index of the next version of that key.
     val mutable NextVersion: int
 
-    new(writer, files, known, compacted, buffer, first) =
+    new(writer, files, known, gaps, compacted, buffer, first) =
         {
             Writer = writer
             Files = files
             Known = known
+            Gaps = gaps
             Compacted = compacted
             Buffer = buffer
             First = first
@@ -168,8 +166,11 @@ type private RowBlockVisitor =
 
             if isKnown then
                 this.Refer(0L, 0L, row.AppendValue 0u)
+            elif isNull row.Place then
+                writer.Raw row.ValueInMemory.Span
             elif isNull place then
-                row.CopyValueTo(writer.Extend row.ValueLength)
+                this.Gaps.Add(struct (row, writer.Length))
+                writer.Extend(row.ValueLength).Clear()
             else
                 this.Refer(place.File.Number, place.Offset, place.Crc)
                 this.Count(place, row.ValueLength)
@@ -264,9 +265,7 @@ type internal SnapshotBlocks
     let mutable leases = 0L
     let mutable rows = 0L
     let mutable lastRows = 0L
-    let ahead = ReadAhead()
-    // The number of rows whose values have been requested from the disk.
-    let mutable aheadRows = 0L
+    let gaps = List<struct (Row * int)>()
     let mutable v2 = Unchecked.defaultof<V2BlockWriter>
     let mutable auth: IEnumerator<FieldWriter -> unit> = null
 
@@ -415,30 +414,26 @@ type internal SnapshotBlocks
         | SnapshotStage.Etcd -> writeEtcd writer
         | _ -> writeEnd writer
 
-    /// Prepares about as many rows as the last block had, and the values in files of some more.
+    /// Prepares about as many rows as the last block had.
     let prefetch () =
-        let readsFiles = isNull files && data.Space.Pages.DiskBytes > 0L
-        let count = int lastRows + (if readsFiles then SnapshotFormat.AheadRows else 0)
         buffer.Clear()
-        let mutable prefetcher = RowPrefetcher(buffer, count, nextVersion)
+        let mutable prefetcher = RowPrefetcher(buffer, int lastRows, nextVersion)
         data.Space.Keys.ScanFrom(KeySlice nextKey, false, &prefetcher) |> ignore
         prefetcher.Touch() |> ignore
-
-        if readsFiles then
-            for i in int (max 0L (aheadRows - rows)) .. buffer.Count - 1 do
-                if not (isNull buffer[i].Page.File) then
-                    let row = buffer[i].Read()
-
-                    if isNull known || not (known.Has row) then
-                        ahead.Add row
-
-            aheadRows <- max aheadRows (rows + int64 buffer.Count)
 
     let writeRows (writer: FieldWriter) =
         start writer SnapshotFormat.Rows
 
         let mutable visitor =
-            RowBlockVisitor(writer, files, known, data.Space.CompactRevision, buffer, nextVersion)
+            RowBlockVisitor(
+                writer,
+                files,
+                known,
+                gaps,
+                data.Space.CompactRevision,
+                buffer,
+                nextVersion
+            )
 
         if isNull nextKey then
             data.Space.Keys.ScanAll(false, &visitor) |> ignore
@@ -459,8 +454,13 @@ type internal SnapshotBlocks
             number <- number - 1UL
             writeAfterRows writer
 
+    /// The rows of the last block whose values are in files, with the offsets that are left free for them.
+    member _.Gaps = gaps
+
     /// Writes the next block into the emptied writer; returns false when all have been written.
     member _.Next(writer: FieldWriter) : bool =
+        gaps.Clear()
+
         match stage with
         | SnapshotStage.Position -> writePosition writer
         | SnapshotStage.Cluster -> writeCluster writer

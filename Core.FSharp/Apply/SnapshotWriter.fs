@@ -18,9 +18,11 @@ type SnapshotWriter(state: StoreState, files: Dictionary<IValueFile, int64>, kno
     new(state) = SnapshotWriter(state, null, null)
 
     /// Writes the next block. Returns false, and writes nothing, when all have been written. Only its last
-    /// row can make a block larger than 64 KiB.
-    member _.WriteBlock(buffer: IBufferWriter<byte>) : bool =
+    /// row can make a block larger than 64 KiB. `gaps` receives the rows whose values the host has to copy from
+    /// files into the block, with their offsets.
+    member _.WriteBlock(buffer: IBufferWriter<byte>, gaps: List<struct (Row * int)>) : bool =
         let isBlock = blocks.Next writer
+        gaps.AddRange blocks.Gaps
 
         if isBlock then
             buffer.Write(writer.Written)

@@ -7,19 +7,20 @@ open System.Buffers.Binary
 open System.Numerics
 open Kv.Core
 
-[<RequireQualifiedAccess>]
-module internal StateHash =
+/// Hashes the blocks of a `SnapshotWriter`.
+[<Sealed>]
+type BlockHash() =
     // Odd constants with evenly spread bits (from the golden ratio and the square root of 2).
     [<Literal>]
-    let private Spread = 0x9E3779B97F4A7C15UL
+    static let Spread = 0x9E3779B97F4A7C15UL
 
     [<Literal>]
-    let private Stir = 0xB504F333F9DE6485UL
+    static let Stir = 0xB504F333F9DE6485UL
 
-    let private mix (hash: uint64) (word: uint64) : uint64 =
+    static let mix (hash: uint64) (word: uint64) : uint64 =
         BitOperations.RotateLeft(hash ^^^ (word * Spread), 29) * Stir + Spread
 
-    let private append (hash: uint64) (bytes: ReadOnlySpan<byte>) : uint64 =
+    static let append (hash: uint64) (bytes: ReadOnlySpan<byte>) : uint64 =
         let mutable result = mix hash (uint64 bytes.Length)
         let mutable at = 0
 
@@ -34,18 +35,28 @@ module internal StateHash =
 
         mix result tail
 
-    let private finish (hash: uint64) : uint64 =
+    let mutable hash = 0UL
+    let mutable isFirst = true
+
+    member _.Add(block: ReadOnlySpan<byte>) : unit =
+        // The first block contains only the applied index and term.
+        if isFirst then
+            isFirst <- false
+        else
+            hash <- append hash block
+
+    member _.Value: uint64 =
         let folded = (hash ^^^ (hash >>> 32)) * Stir
         folded ^^^ (folded >>> 29)
 
+[<RequireQualifiedAccess>]
+module internal StateHash =
     let compute (data: StoreData) : uint64 =
-        let blocks = SnapshotBlocks(data, null, null)
+        let blocks = SnapshotBlocks(data, null, KnownValues.All)
         let writer = FieldWriter(SnapshotFormat.BlockBytes + 4_096)
-        let mutable hash = 0UL
-        // The first block contains only the applied index and term.
-        blocks.Next writer |> ignore
+        let hash = BlockHash()
 
         while blocks.Next writer do
-            hash <- append hash writer.Written
+            hash.Add writer.Written
 
-        finish hash
+        hash.Value

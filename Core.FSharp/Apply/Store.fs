@@ -124,9 +124,19 @@ type StoreState internal (data: StoreData) =
     member _.Folder(request: FolderRequest) : struct (StoreError * FolderReply) =
         FolderRead.read (KeyspaceView space) request
 
-    /// Evaluates a transaction without writes.
-    member _.ReadTxn(request: TxnRequest) : struct (StoreError * TxnReply) =
-        TxnRead.evaluate (KeyspaceView space) request
+    /// The values in files that a transaction compares in this state; null if it cannot need any.
+    member this.ValuesComparedBy(request: TxnRequest) : ComparedValues =
+        if this.DiskBytes > 0L && request.ComparesValues then
+            let values = ComparedValues space
+            values.Add request
+            values
+        else
+            null
+
+    /// Evaluates a transaction without writes, after its `ValuesComparedBy` have been provided. Raises
+    /// `MissingValueException`.
+    member _.ReadTxn(request: TxnRequest, values: ComparedValues) : struct (StoreError * TxnReply) =
+        TxnRead.evaluate (KeyspaceView space) values request
 
     /// The row of a key at a revision (0: current); null if the key did not exist then or the row is
     /// compacted.
@@ -174,7 +184,7 @@ type StoreState internal (data: StoreData) =
         HashKv.compute space revision
 
     /// A hash of all replicated data except the applied index and term. Members at the same applied index
-    /// have the same hash. Costs about as much as writing a snapshot.
+    /// have the same hash. It covers values by their checksums, and costs about as much as writing a snapshot.
     member _.StateHash() : uint64 = StateHash.compute data
 
     member _.LeaseCount: int = data.Leases.Weight

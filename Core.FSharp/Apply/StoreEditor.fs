@@ -12,10 +12,10 @@ open Kv.Core.Auth
 /// A working copy of the replicated state. Use it for one batch, on one thread. With `mayDefer`, it writes
 /// consecutive puts in key order (`DeferredPuts`), with the same result.
 [<Sealed>]
-type internal StoreEditor(start: StoreData, mayDefer: bool) =
+type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bool) =
     let token = EditToken()
     let space = KeyspaceEditor(start.Space, token)
-    let plan = TxnPlan()
+    let plan = TxnPlan values
     let mutable leases = start.Leases
     let mutable cluster = start.Cluster
     let mutable v2: V2Editor = null

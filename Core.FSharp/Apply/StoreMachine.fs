@@ -19,9 +19,32 @@ type UnknownCommandException(index: LogIndex) =
             + " newest release in the cluster, and keep the data directory"
         )
 
+/// Entries that can be applied to a state once the host has provided the values that they compare.
+[<Sealed; AllowNullLiteral>]
+type PreparedBatch
+    internal
+    (
+        state: StoreState,
+        entries: Entry[],
+        values: ComparedValues,
+        decoded: Dictionary<LogIndex, struct (uint64 * Command * Caller)>
+    ) =
+    member _.State = state
+    member _.Entries = entries
+    /// Null if the entries cannot need a value from a file.
+    member _.Values = values
+    /// The transactions that `Values` refers to; null without those.
+    member internal _.Decoded = decoded
+
 [<Sealed>]
-type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool) =
-    let editor = StoreEditor(start, mayDefer)
+type private ApplyRun(start: StoreData, batch: PreparedBatch, outcomes: List<Outcome>) =
+    /// Sorting the puts of a smaller batch would not pay.
+    [<Literal>]
+    static let DeferredEntriesMin = 4
+
+    let editor =
+        StoreEditor(start, batch.Values, batch.Entries.Length >= DeferredEntriesMin)
+
     let mutable configuration = start.Configuration
     let mutable index = start.AppliedIndex
     let mutable term = start.AppliedTerm
@@ -70,7 +93,7 @@ type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool)
             else
                 report 0UL StoreError.None (EmptyReply editor.Revision)
 
-    member _.Take(entry: Entry) : unit =
+    member private _.Take(entry: Entry) : unit =
         check "store.gap" (entry.Index = index + 1UL<index>) "an entry is missing or out of order"
         index <- entry.Index
         term <- entry.Term
@@ -78,46 +101,77 @@ type private ApplyRun(start: StoreData, outcomes: List<Outcome>, mayDefer: bool)
         match entry.Kind with
         | EntryKind.Configuration -> configure entry.Data
         | _ ->
-            if entry.Data.Length > 0 then
+            if not (isNull batch.Decoded) && batch.Decoded.ContainsKey index then
+                let struct (requestId, command, caller) = batch.Decoded[index]
+                let struct (error, reply) = editor.Apply(command, caller)
+                report requestId error reply
+            elif entry.Data.Length > 0 then
                 perform entry.Data false
 
-    member _.Seal() : StoreData = {
-        editor.Seal() with
-            AppliedIndex = index
-            AppliedTerm = term
-            Configuration = configuration
-    }
+    member this.Run() : StoreState =
+        for entry in batch.Entries do
+            this.Take entry
+
+        StoreState {
+            editor.Seal() with
+                AppliedIndex = index
+                AppliedTerm = term
+                Configuration = configuration
+        }
 
 [<AbstractClass; Sealed>]
 type StoreMachine private () =
-    /// Sorting the puts of a smaller batch would not pay.
-    [<Literal>]
-    static let DeferredEntriesMin = 4
+    /// Finds the values in files that the entries compare. The batch may have fewer entries, but at least the first:
+    /// it ends before a comparison with the values of an interval, whose keys depend on the earlier entries.
+    static member Prepare(state: StoreState, entries: Entry[]) : PreparedBatch =
+        let isOfInterval (guard: Compare) =
+            guard.Target = CompareTarget.Value && not guard.RangeEnd.IsEmpty
 
-    /// Lets the disk read the values that the entries compare in parallel, instead of one after the other.
-    static let readAhead (space: Keyspace) (entries: Entry[]) =
-        let ahead = ReadAhead()
+        let mutable values: ComparedValues = null
+        let mutable decoded: Dictionary<LogIndex, struct (uint64 * Command * Caller)> = null
+        let mutable taken = entries
+        let mutable i = 0
 
-        for entry in entries do
-            if entry.Kind = EntryKind.Normal then
-                for guard in CommandCodec.ComparesOf entry.Data do
-                    CompareEval.prepare (KeyspaceView space) ahead guard
+        while state.DiskBytes > 0L && i < taken.Length do
+            let entry = taken[i]
+            let mutable requestId = 0UL
+            let mutable command = Unchecked.defaultof<Command>
+            let mutable caller = Unchecked.defaultof<Caller>
+
+            if
+                entry.Kind = EntryKind.Normal
+                && not (CommandCodec.IsPut entry.Data)
+                && CommandCodec.TryDecode(entry.Data, &requestId, &command, &caller)
+            then
+                match command with
+                | Command.Txn request when request.ComparesValues ->
+                    if i > 0 && request.HasCompare isOfInterval then
+                        taken <- Array.sub entries 0 i
+                    else
+                        if isNull values then
+                            values <- ComparedValues state.Data.Space
+                            decoded <- Dictionary()
+
+                        values.Add request
+                        decoded[entry.Index] <- struct (requestId, command, caller)
+                | _ -> ()
+
+            i <- i + 1
+
+        PreparedBatch(state, taken, values, decoded)
 
     /// Applies entries, which must follow `AppliedIndex` without a gap. Adds one outcome to `outcomes` for
-    /// each Normal entry with data and for each Configuration entry. Raises `UnknownCommandException`.
-    static member Apply(state: StoreState, entries: Entry[], outcomes: List<Outcome>) : StoreState =
-        if entries.Length = 0 then
-            state
+    /// each Normal entry with data and for each Configuration entry. Raises `UnknownCommandException` and
+    /// `MissingValueException`.
+    static member Apply(batch: PreparedBatch, outcomes: List<Outcome>) : StoreState =
+        if batch.Entries.Length = 0 then
+            batch.State
         else
-            if state.DiskBytes > 0L then
-                readAhead state.Data.Space entries
+            ApplyRun(batch.State.Data, batch, outcomes).Run()
 
-            let run = ApplyRun(state.Data, outcomes, entries.Length >= DeferredEntriesMin)
-
-            for entry in entries do
-                run.Take entry
-
-            StoreState(run.Seal())
+    /// Applies entries that compare no values in files.
+    static member Apply(state: StoreState, entries: Entry[], outcomes: List<Outcome>) : StoreState =
+        StoreMachine.Apply(PreparedBatch(state, entries, null, null), outcomes)
 
     /// The error with which the leader must refuse a membership change. It holds until the members change.
     static member CheckChange
@@ -129,12 +183,25 @@ type StoreMachine private () =
     /// refuse an entry for different reasons, which does not affect the data. `outcomes` are the results of
     /// `Apply`.
     static member FirstDifference
-        (state: StoreState, entries: Entry[], outcomes: IReadOnlyList<Outcome>, release: string)
+        (batch: PreparedBatch, outcomes: IReadOnlyList<Outcome>, release: string)
         : LogIndex =
         let others = List<Outcome>(outcomes.Count)
-        let cluster = ClusterState.followEtcd state.Data.Cluster release
-        let other = StoreState { state.Data with Cluster = cluster }
-        StoreMachine.Apply(other, entries, others) |> ignore
+        let cluster = ClusterState.followEtcd batch.State.Data.Cluster release
+
+        try
+            ApplyRun(
+                {
+                    batch.State.Data with
+                        Cluster = cluster
+                },
+                batch,
+                others
+            )
+                .Run()
+            |> ignore
+        with :? MissingValueException ->
+            // `Apply` did not need this value, so the outcomes up to here contain the difference.
+            ()
 
         Seq.zip outcomes others
         |> Seq.tryFind (fun (outcome, other) ->

@@ -9,12 +9,12 @@ open Kv.Core.Mvcc
 
 /// The selected branches of a transaction and its nested transactions, in execution order. Reusable.
 [<Sealed>]
-type internal TxnPlan() =
+type internal TxnPlan(values: ComparedValues) =
     let branches = List<bool>()
     let mutable at = 0
 
     let rec choose (view: KeyspaceView) (request: TxnRequest) : unit =
-        let succeeded = CompareEval.allHold view request.Compares
+        let succeeded = CompareEval.allHold view values request.Compares
         branches.Add succeeded
 
         for operation in (if succeeded then request.Success else request.Failure) do
@@ -174,8 +174,12 @@ module internal TxnRead =
         TxnReply(view.Revision, succeeded, replies)
 
     /// Evaluates a transaction without writes. On an error, the reply is null.
-    let evaluate (view: KeyspaceView) (request: TxnRequest) : struct (StoreError * TxnReply) =
-        let plan = TxnPlan()
+    let evaluate
+        (view: KeyspaceView)
+        (values: ComparedValues)
+        (request: TxnRequest)
+        : struct (StoreError * TxnReply) =
+        let plan = TxnPlan values
         plan.Decide(view, request)
         let error = TxnCheck.ranges view plan request
 

@@ -6,13 +6,6 @@ open Kv.Core
 
 [<RequireQualifiedAccess>]
 module private Comparison =
-    let isMet (result: CompareResult) (order: int) : bool =
-        match result with
-        | CompareResult.Equal -> order = 0
-        | CompareResult.Greater -> order > 0
-        | CompareResult.Less -> order < 0
-        | _ -> order <> 0
-
     let private number (target: CompareTarget) (row: Row) : int64 =
         match target with
         | CompareTarget.Version -> row.Version
@@ -20,34 +13,38 @@ module private Comparison =
         | CompareTarget.Mod -> row.ModRevision
         | _ -> row.Lease
 
-    /// True if the result of a comparison of values is known without reading the row's.
-    let isDecided (guard: Compare) (row: Row) : bool =
-        (guard.Result = CompareResult.Equal || guard.Result = CompareResult.NotEqual)
-        && row.IsSurelyNot guard.Value.Span
-
-    let private valueHolds (guard: Compare) (row: Row) : bool =
-        if isDecided guard row then
+    let private valueHolds (values: ComparedValues) (guard: Compare) (row: Row) : bool =
+        if ValueComparison.isDecided guard row then
             guard.Result = CompareResult.NotEqual
+        elif isNull row.Place then
+            ValueComparison.holds guard row.ValueInMemory.Span
+        elif isNull values then
+            raise (MissingValueException row)
         else
-            isMet
-                guard.Result
-                (MemoryExtensions.SequenceCompareTo(row.Value.Span, guard.Value.Span))
+            values.Holds(guard, row)
 
     /// True if the row of one key meets the comparison. Null means that the key does not exist: it has no
     /// value, and all its numbers are 0.
-    let holds (guard: Compare) (row: Row) : bool =
+    let holds (values: ComparedValues) (guard: Compare) (row: Row) : bool =
         if guard.Target = CompareTarget.Value then
-            not (isNull row) && valueHolds guard row
+            not (isNull row) && valueHolds values guard row
         else
             let actual = if isNull row then 0L else number guard.Target row
-            isMet guard.Result (actual.CompareTo guard.Number)
+            ValueComparison.isMet guard.Result (actual.CompareTo guard.Number)
 
 /// Tests every key of an interval until one fails.
 [<Struct; NoEquality; NoComparison>]
 type private GuardVisitor =
+    val Values: ComparedValues
     val Guard: Compare
     val mutable Seen: bool
-    new(guard) = { Guard = guard; Seen = false }
+
+    new(values, guard) =
+        {
+            Values = values
+            Guard = guard
+            Seen = false
+        }
 
     interface ITreeVisitor<KeyEntry> with
         member this.Visit entry =
@@ -57,18 +54,18 @@ type private GuardVisitor =
                 true
             else
                 this.Seen <- true
-                Comparison.holds this.Guard (row.Read())
+                Comparison.holds this.Values this.Guard (row.Read())
 
 [<RequireQualifiedAccess>]
 module internal CompareEval =
     /// True if the comparison holds; for an interval, if it holds for every key in it.
-    let holds (view: KeyspaceView) (guard: Compare) : bool =
+    let holds (view: KeyspaceView) (values: ComparedValues) (guard: Compare) : bool =
         let range = KeyRange.Of(guard.Key, guard.RangeEnd)
 
         if range.IsSingle then
-            Comparison.holds guard (view.Newest range.Lower)
+            Comparison.holds values guard (view.Newest range.Lower)
         else
-            let mutable visitor = GuardVisitor guard
+            let mutable visitor = GuardVisitor(values, guard)
 
             let all =
                 if not range.IsBounded then
@@ -78,20 +75,15 @@ module internal CompareEval =
                 else
                     true
 
-            if visitor.Seen then all else Comparison.holds guard null
+            if visitor.Seen then
+                all
+            else
+                Comparison.holds values guard null
 
-    /// Starts to read the value that a comparison of a single key needs.
-    let prepare (view: KeyspaceView) (ahead: ReadAhead) (guard: Compare) : unit =
-        if guard.Target = CompareTarget.Value && guard.RangeEnd.IsEmpty then
-            let row = view.Newest(KeySlice.Of guard.Key)
-
-            if not (isNull row || Comparison.isDecided guard row) then
-                ahead.Add row
-
-    let allHold (view: KeyspaceView) (guards: Compare[]) : bool =
+    let allHold (view: KeyspaceView) (values: ComparedValues) (guards: Compare[]) : bool =
         let mutable i = 0
 
-        while i < guards.Length && holds view guards[i] do
+        while i < guards.Length && holds view values guards[i] do
             i <- i + 1
 
         i = guards.Length

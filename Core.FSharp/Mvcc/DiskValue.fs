@@ -2,26 +2,12 @@
 namespace Kv.Core.Mvcc
 
 open System
-open Kv.Core
 
-/// A file with values.
+/// A file with values. Only the host can read it.
 [<AllowNullLiteral>]
 type IValueFile =
     /// Identifies the file in snapshots.
     abstract Number: int64
-
-    /// Reads the value of a row, which is at an offset and has this CRC-32C. If it is damaged, the host may know
-    /// another member that has the same row. Throws if the value is lost.
-    abstract Read:
-        offset: int64 * crc: uint32 * revision: Revision * subRevision: int64 * into: Span<byte> ->
-            unit
-
-    /// Reads the bytes at an offset. Returns false if they are damaged, or, unless `waits` is true, if this would
-    /// have to wait for the disk.
-    abstract TryRead: offset: int64 * crc: uint32 * into: Span<byte> * waits: bool -> bool
-
-    /// Starts to read bytes that are needed soon, without waiting for them.
-    abstract Prefetch: offset: int64 * length: int -> unit
 
 /// The place and the checksum of a value in a file.
 [<Sealed; AllowNullLiteral>]

@@ -73,7 +73,7 @@ type internal PageWriter(start: Pages) =
             append &onDisk row.Place.File size row
         elif RowBytes.isLarge row.ValueLength then
             // The value will move to a file, which must free its memory.
-            let page = RowPage(Array.zeroCreate size, null, RowBytes.retained row.Value)
+            let page = RowPage(Array.zeroCreate size, null, RowBytes.retained row.ValueInMemory)
             write page (page.TryClaim size) size row
         else
             append &inMemory null size row

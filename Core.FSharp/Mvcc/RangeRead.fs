@@ -110,38 +110,6 @@ module internal RangeRead =
         else
             view.Keys.ScanFrom(range.Lower, isNewest, &visitor) |> ignore
 
-    /// Memory for the beginnings of values while rows are sorted by them.
-    [<Literal>]
-    let private SortBytesMax = 67_108_864
-
-    /// Values that the disk reads in parallel for sorting.
-    [<Literal>]
-    let private SortAheadRows = 256
-
-    /// Compares values by their beginnings, and reads them again only if those are equal. All values together
-    /// may not fit in memory.
-    let private compareValues (rows: Row[]) : Comparison<int> =
-        let headBytes = max 16 (SortBytesMax / max 1 rows.Length)
-
-        let headOf (row: Row) =
-            if isNull row.Place || row.ValueLength <= headBytes then
-                row.Value.Slice(0, min headBytes row.ValueLength)
-            else
-                ReadOnlyMemory<byte>(row.Value.Slice(0, headBytes).ToArray())
-
-        let heads =
-            rows
-            |> Array.chunkBySize SortAheadRows
-            |> Array.collect (fun chunk ->
-                ReadAhead.Of chunk
-                Array.map headOf chunk)
-
-        Comparison<int>(fun a b ->
-            match MemoryExtensions.SequenceCompareTo(heads[a].Span, heads[b].Span) with
-            | 0 when heads[a].Length = headBytes ->
-                MemoryExtensions.SequenceCompareTo(rows[a].Value.Span, rows[b].Value.Span)
-            | order -> order)
-
     /// Sorts rows that are in key order. Those with equal sort values stay so, which makes the result the same
     /// on all members.
     let private sorted (rows: Row[]) (target: SortTarget) (isDescending: bool) : Row[] =
@@ -153,7 +121,12 @@ module internal RangeRead =
             | SortTarget.Version -> by _.Version
             | SortTarget.Create -> by _.CreateRevision
             | SortTarget.Mod -> by _.ModRevision
-            | SortTarget.Value -> compareValues rows
+            | SortTarget.Value ->
+                Comparison<int>(fun a b ->
+                    MemoryExtensions.SequenceCompareTo(
+                        rows[a].ValueInMemory.Span,
+                        rows[b].ValueInMemory.Span
+                    ))
             | _ -> Comparison<int>(fun a b -> a - b)
 
         let order = Array.init rows.Length id
@@ -174,13 +147,6 @@ module internal RangeRead =
             Int32.MaxValue
         else
             int limit + 1
-
-    /// Limits the number of rows; returns true if it removed any.
-    let private cut (rows: Row[]) (limit: int64) : struct (Row[] * bool) =
-        if limit > 0L && rows.LongLength > limit then
-            struct (Array.sub rows 0 (int limit), true)
-        else
-            struct (rows, false)
 
     let private trimmed (visitor: RangeVisitor) : Row[] =
         if visitor.Length = visitor.Rows.Length then
@@ -213,16 +179,26 @@ module internal RangeRead =
 
         scan view range isBackward &visitor
 
-        // If the request has a sort target but no order, sort the rows left by the limit.
-        let rows =
-            if isByKey then
-                trimmed visitor
-            else
-                sorted (trimmed visitor) request.SortTarget (request.SortOrder = SortOrder.Descend)
-
         let count = if isNewest then int64 known else visitor.Count
-        let struct (rows, more) = cut rows request.Limit
-        RangeReply(view.Revision, rows, count, more)
+        let found = trimmed visitor
+        let more = request.Limit > 0L && found.LongLength > request.Limit
+        let length = if more then int request.Limit else found.Length
+        let isDescending = request.SortOrder = SortOrder.Descend
+
+        // If the request has a sort target but no order, sort the rows left by the limit.
+        if
+            request.SortTarget = SortTarget.Value
+            && found |> Array.exists (fun row -> not (isNull row.Place))
+        then
+            RangeReply(view.Revision, null, count, more, ValueSort(found, isDescending, length))
+        else
+            let rows =
+                if isByKey then
+                    found
+                else
+                    sorted found request.SortTarget isDescending
+
+            RangeReply(view.Revision, (if more then Array.sub rows 0 length else rows), count, more)
 
     let private readCount
         (view: KeyspaceView)
@@ -280,6 +256,7 @@ module internal RangeRead =
                 else
                     readRows view request range at
 
+            reply.KeysOnly <- request.KeysOnly
             struct (StoreError.None, reply)
 
     /// The newest rows of the live keys in an interval, in key order.

@@ -47,26 +47,10 @@ type StoreError =
     /// The learner does not have enough of the log to be promoted.
     | LearnerNotReady = 33
 
-[<RequireQualifiedAccess>]
-module private ReplyRows =
-    let diskBytes (row: Row) : int64 =
-        if isNull row || isNull row.Place then
-            0L
-        else
-            int64 row.ValueLength
-
 [<AbstractClass; AllowNullLiteral>]
 type Reply(revision: Revision) =
     /// The store's revision after the operation. Within a transaction: after this operation.
     member _.Revision = revision
-
-    /// Size of the values that have to be read from files.
-    abstract DiskBytes: int64
-    default _.DiskBytes = 0L
-
-    /// This reply with each row replaced.
-    abstract Map: replace: Func<Row, Row> -> Reply
-    default this.Map _ = this
 
 /// A reply with only the revision.
 [<Sealed; AllowNullLiteral>]
@@ -74,30 +58,26 @@ type EmptyReply(revision: Revision) =
     inherit Reply(revision)
 
 [<Sealed; AllowNullLiteral>]
-type RangeReply(revision: Revision, rows: Row[], count: int64, more: bool) =
+type RangeReply(revision: Revision, rows: Row[], count: int64, more: bool, sort: ValueSort) =
     inherit Reply(revision)
-    member _.Rows = rows
+    new(revision, rows, count, more) = RangeReply(revision, rows, count, more, null)
+
+    /// If not null, the host has to complete this sort before it reads `Rows`.
+    member _.Sort = sort
+
+    member _.Rows = if isNull sort then rows else sort.Result
+    /// True if the response omits the values.
+    member val KeysOnly = false with get, set
     /// Number of keys in the interval at that revision, regardless of the limit and the revision filters.
     member _.Count = count
     /// True if the limit removed rows.
     member _.More = more
-    override _.DiskBytes = Array.sumBy ReplyRows.diskBytes rows
-
-    override _.Map replace =
-        RangeReply(revision, Array.map replace.Invoke rows, count, more)
 
 [<Sealed; AllowNullLiteral>]
 type PutReply(revision: Revision, previous: Row) =
     inherit Reply(revision)
     /// The replaced row if requested; null if there was none.
     member _.Previous = previous
-    override _.DiskBytes = ReplyRows.diskBytes previous
-
-    override this.Map replace =
-        if isNull previous then
-            this
-        else
-            PutReply(revision, replace.Invoke previous)
 
 [<Sealed; AllowNullLiteral>]
 type DeleteReply(revision: Revision, deleted: int64, previous: Row[]) =
@@ -105,10 +85,6 @@ type DeleteReply(revision: Revision, deleted: int64, previous: Row[]) =
     member _.Deleted = deleted
     /// The deleted rows in key order if requested; otherwise empty.
     member _.Previous = previous
-    override _.DiskBytes = Array.sumBy ReplyRows.diskBytes previous
-
-    override _.Map replace =
-        DeleteReply(revision, deleted, Array.map replace.Invoke previous)
 
 [<Sealed; AllowNullLiteral>]
 type TxnReply(revision: Revision, succeeded: bool, replies: Reply[]) =
@@ -116,10 +92,6 @@ type TxnReply(revision: Revision, succeeded: bool, replies: Reply[]) =
     member _.Succeeded = succeeded
     /// The replies of the selected branch's operations, in order.
     member _.Replies = replies
-    override _.DiskBytes = Array.sumBy (fun (reply: Reply) -> reply.DiskBytes) replies
-
-    override _.Map replace =
-        TxnReply(revision, succeeded, Array.map (fun (reply: Reply) -> reply.Map replace) replies)
 
 /// The result of ending leases.
 [<Sealed; AllowNullLiteral>]

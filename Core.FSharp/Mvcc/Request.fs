@@ -116,30 +116,21 @@ and [<Sealed; AllowNullLiteral>] TxnRequest
     /// Runs otherwise.
     member _.Failure = failure
 
-    /// True if the transaction may compare values or sort by them.
-    member _.NeedsValues: bool =
-        let needs operation =
+    /// True if a comparison matches, including those of nested transactions in both branches.
+    member internal _.HasCompare(matches: Compare -> bool) : bool =
+        let has operation =
             match operation with
-            | Operation.Range range -> range.SortTarget = SortTarget.Value
-            | Operation.Txn nested -> nested.NeedsValues
+            | Operation.Txn nested -> nested.HasCompare matches
+            | Operation.Range _
             | Operation.Put _
             | Operation.Delete _ -> false
 
-        compares |> Array.exists (fun guard -> guard.Target = CompareTarget.Value)
-        || Array.exists needs success
-        || Array.exists needs failure
+        Array.exists matches compares
+        || Array.exists has success
+        || Array.exists has failure
 
-    /// A transaction without writes that reads the same values.
-    member _.ValueReads: TxnRequest =
-        let keep operation =
-            match operation with
-            | Operation.Range range when range.SortTarget = SortTarget.Value -> Some operation
-            | Operation.Txn nested -> Some(Operation.Txn nested.ValueReads)
-            | Operation.Range _
-            | Operation.Put _
-            | Operation.Delete _ -> None
-
-        TxnRequest(compares, Array.choose keep success, Array.choose keep failure)
+    member this.ComparesValues: bool =
+        this.HasCompare(fun guard -> guard.Target = CompareTarget.Value)
 
     /// An etcd member proposed this transaction. The other members may execute it without its reads.
     member val IsOfEtcd = false with get, set

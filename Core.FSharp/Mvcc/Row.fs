@@ -142,35 +142,27 @@ type Row =
             lease
         )
 
-    member private this.With(value: obj) : Row =
-        Row(
-            this.key,
-            value,
-            0,
-            this.valueLength,
-            this.createRevision,
-            this.modRevision,
-            this.subRevision,
-            this.version,
-            this.lease
-        )
-
     member internal this.KeyBytes = this.key
 
     member this.Key: ReadOnlyMemory<byte> =
         ReadOnlyMemory<byte>(this.key.Array, this.key.Offset, this.key.Length)
 
-    member private this.Read(place: DiskValue, into: Span<byte>) : unit =
-        place.File.Read(place.Offset, place.Crc, this.modRevision, this.subRevision, into)
-
-    /// The value. If it is in a file, every call reads it again (see `Load`).
-    member this.Value: ReadOnlyMemory<byte> =
+    /// Returns false if the value is in a file, from which the host has to load it.
+    member this.TryGetValue([<Out>] value: byref<ReadOnlyMemory<byte>>) : bool =
         match this.value with
-        | :? DiskValue as place ->
-            let bytes = GC.AllocateUninitializedArray<byte> this.valueLength
-            this.Read(place, Span<byte> bytes)
-            ReadOnlyMemory<byte> bytes
-        | bytes -> ReadOnlyMemory<byte>(Unsafe.As<byte[]> bytes, this.valueOffset, this.valueLength)
+        | :? DiskValue ->
+            value <- ReadOnlyMemory<byte>.Empty
+            false
+        | bytes ->
+            value <- ReadOnlyMemory(Unsafe.As<byte[]> bytes, this.valueOffset, this.valueLength)
+            true
+
+    /// The value of a row that has no `Place`.
+    member internal this.ValueInMemory: ReadOnlyMemory<byte> =
+        let mutable value = ReadOnlyMemory<byte>.Empty
+        let isInMemory = this.TryGetValue(&value)
+        check "row.value" isInMemory "the value is in a file"
+        value
 
     /// Length of the value in bytes.
     member this.ValueLength = this.valueLength
@@ -193,35 +185,20 @@ type Row =
         | _ -> null
 
     /// This row with another copy of its value.
-    member this.MovedTo(place: DiskValue) : Row = this.With place
+    member this.MovedTo(place: DiskValue) : Row =
+        Row(
+            this.key,
+            place,
+            0,
+            this.valueLength,
+            this.createRevision,
+            this.modRevision,
+            this.subRevision,
+            this.version,
+            this.lease
+        )
 
-    /// This row with its value in memory. If `waits` is false, returns null instead of waiting for the disk.
-    member this.Load(waits: bool) : Row =
-        let place = this.Place
-
-        if isNull place then
-            this
-        else
-            let bytes = GC.AllocateUninitializedArray<byte> this.valueLength
-
-            let isRead =
-                if waits then
-                    this.Read(place, Span<byte> bytes)
-                    true
-                else
-                    place.File.TryRead(place.Offset, place.Crc, Span<byte> bytes, false)
-
-            if isRead then this.With bytes else null
-
-    /// Copies the value into a span of exactly its length.
-    member this.CopyValueTo(into: Span<byte>) : unit =
-        match this.value with
-        | :? DiskValue as place -> this.Read(place, into)
-        | bytes ->
-            ReadOnlySpan<byte>(Unsafe.As<byte[]> bytes, this.valueOffset, this.valueLength).CopyTo
-                into
-
-    /// Extends the CRC-32C by the value. Does not read it if it is in a file.
+    /// Extends the CRC-32C by the value.
     member internal this.AppendValue(crc: uint32) : uint32 =
         match this.value with
         | :? DiskValue as place -> Crc32C.Combine(crc, place.Crc, this.valueLength)

@@ -139,7 +139,7 @@ type internal RowRef =
             let at = RowFields.write bytes at row.Place.Offset
             BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan at, row.Place.Crc)
         elif page.Value.IsEmpty then
-            row.CopyValueTo(bytes.AsSpan(at, row.ValueLength))
+            row.ValueInMemory.Span.CopyTo(bytes.AsSpan(at, row.ValueLength))
 
         RowRef(page, keyOffset, key.Length)
 

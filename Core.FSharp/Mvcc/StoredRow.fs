@@ -64,7 +64,7 @@ type StoredRow private () =
     static let putLease (into: Span<byte>) (at: int) (row: Row) : int =
         putField into at 0x30uy row.Lease
 
-    static member internal ScratchBytes = ScratchBytesMax
+    static member ScratchBytes = ScratchBytesMax
 
     /// Length of the revision key: 17, or 18 for a deletion.
     static member KeyLength(row: Row) : int =
@@ -94,7 +94,7 @@ type StoredRow private () =
             + fieldLength row.Lease
 
     /// Writes the KeyValue message into a span of exactly its length.
-    static member WriteValue(row: Row, into: Span<byte>) : unit =
+    static member WriteValue(row: Row, value: ReadOnlySpan<byte>, into: Span<byte>) : unit =
         if row.KeyBytes.Length > 0 then
             let at = putUserKeyHead into 0 row
             row.KeyBytes.Span.CopyTo(into.Slice at)
@@ -102,11 +102,11 @@ type StoredRow private () =
 
             if not row.IsTombstone then
                 let at = putNumbers into at row
-                row.CopyValueTo(into.Slice(at, row.ValueLength))
+                value.CopyTo(into.Slice(at, row.ValueLength))
                 putLease into (at + row.ValueLength) row |> ignore
 
-    /// Extends the CRC-32C by the row's key and value, without copying them.
-    static member internal Append(crc: uint32, scratch: byte[], row: Row) : uint32 =
+    /// Extends the CRC-32C by the row's key and value, without copying them or needing a value in a file.
+    static member Append(crc: uint32, scratch: byte[], row: Row) : uint32 =
         StoredRow.WriteKey(row, Span<byte> scratch)
 
         let crc =

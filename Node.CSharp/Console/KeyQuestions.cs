@@ -11,18 +11,20 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Locks;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Values;
+using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Times;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Console;
 
 /// <summary>Serves the console's requests for keys that the API could only answer slowly: the folders among a million keys, a
 /// search inside keys and values, the changes between two revisions, and the queues of locks. Responses contain only keys that
 /// the caller may read. They use this member's own state, like serializable reads.</summary>
-internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revisions, RpcGate gate, NodeContext node)
+internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revisions, RpcGate gate, ResponseLoader loader, NodeContext node)
 {
     /// <summary>Maximum number of folder items per response.</summary>
     private const int ItemsMax = 10_000;
@@ -58,9 +60,9 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     public Task? TryServe(HttpContext context, string path) => path switch
     {
         "api/folder" => ServeAsync(context, KeyQuestionsJson.Default.FolderQuestion, Folder, KeyQuestionsJson.Default.FolderAnswer),
-        "api/search" => ServeAsync(context, KeyQuestionsJson.Default.SearchQuestion, Search, KeyQuestionsJson.Default.FolderAnswer),
+        "api/search" => ServeAsync(context, KeyQuestionsJson.Default.SearchQuestion, SearchAsync, KeyQuestionsJson.Default.FolderAnswer),
         "api/changes" => ServeAsync(context, KeyQuestionsJson.Default.ChangesQuestion, Changes, KeyQuestionsJson.Default.ChangesAnswer),
-        "api/queues" => ServeAsync(context, KeyQuestionsJson.Default.QueuesQuestion, Queues, KeyQuestionsJson.Default.QueuesAnswer),
+        "api/queues" => ServeAsync(context, KeyQuestionsJson.Default.QueuesQuestion, QueuesAsync, KeyQuestionsJson.Default.QueuesAnswer),
         "api/times" => ServeTimesAsync(context),
         _ => null,
     };
@@ -134,8 +136,9 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     }
 
     /// <summary>Finds the keys that contain a text, ignoring the case of ASCII letters.</summary>
-    private FolderAnswer Search(SearchQuestion question, Caller caller)
+    private async ValueTask<FolderAnswer> SearchAsync(SearchQuestion question, Caller caller, CallToken token)
     {
+        using var memory = question.InValues ? await loader.BeginStreamAsync(ResponseLoader.ScanBytes, recipient: null, token) : null;
         var state = store.State;
         var limit = Math.Clamp(question.Limit, 1, ItemsMax);
         var text = new TextSearch(question.Text);
@@ -158,7 +161,7 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
                 {
                     keys++;
                     bytes += question.InValues ? item.Row.ValueLength : 0;
-                    if (text.IsIn(item.Row.Key.Span) || (question.InValues && text.IsIn(item.Row.Value.Span)))
+                    if (text.IsIn(item.Row.Key.Span) || (question.InValues && text.IsIn((await store.Values.ReadAsync(item.Row, token)).Span)))
                     {
                         items.Add(item);
                     }
@@ -211,7 +214,25 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
 
     /// <summary>Finds locks and elections by the format of their keys: a name, a slash and the ID of the key's own
     /// lease.</summary>
-    private QueuesAnswer Queues(QueuesQuestion question, Caller caller)
+    private async ValueTask<QueuesAnswer> QueuesAsync(QueuesQuestion question, Caller caller, CallToken token)
+    {
+        var delivery = await loader.BeginStreamAsync(
+            ResponseLoader.ScanBytes + (Math.Min(store.State.LeaseCount, LeasesMax) * ValueMax), token.Recipient, token);
+        try
+        {
+            var answer = await FindQueuesAsync(question, caller, token);
+            delivery.IsSending = true;
+            token.Recipient!.KeepUntilSent(delivery);
+            return answer;
+        }
+        catch
+        {
+            delivery.Dispose();
+            throw;
+        }
+    }
+
+    private async ValueTask<QueuesAnswer> FindQueuesAsync(QueuesQuestion question, Caller caller, CancellationToken token)
     {
         var state = store.State;
         List<Contender> contenders = [];
@@ -219,10 +240,10 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
         var now = node.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var lease in state.Leases.Take(LeasesMax))
         {
-            var end = new QueueKeys(ByteString.Empty).KeyOf(lease.Id).Span;
+            var end = new QueueKeys(ByteString.Empty).KeyOf(lease.Id);
             foreach (var key in state.LeaseKeys(lease.Id))
             {
-                if (key.Span.EndsWith(end) && IsWithin(key.Span, question.Key, question.RangeEnd) && MayRead(state, caller, key) && state.Get(key, 0) is { } row)
+                if (key.Span.EndsWith(end.Span) && IsWithin(key.Span, question.Key, question.RangeEnd) && MayRead(state, caller, key) && state.Get(key, 0) is { } row)
                 {
                     var name = ByteString.CopyFrom(key.Span[..^end.Length]);
                     if (!oldest.TryGetValue(name, out var first))
@@ -231,8 +252,9 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
                     }
 
                     var (age, isExact) = revisions.AgeOf(row.CreateRevision, now);
+                    var value = await store.Values.ReadAsync(row, token);
                     contenders.Add(new Contender(
-                        key.ToArray(), RowFacts.Of(row)!, row.CreateRevision, row.Value[..Math.Min(row.Value.Length, ValueMax)].ToArray(),
+                        key.ToArray(), RowFacts.Of(row)!, row.CreateRevision, value[..Math.Min(value.Length, ValueMax)].ToArray(),
                         IsHolder: row.CreateRevision == first, age / 1_000, isExact));
                 }
             }
@@ -264,14 +286,20 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     private static bool IsWithin(ReadOnlySpan<byte> key, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         key.SequenceCompareTo(start) >= 0 && (end is [0] || key.SequenceCompareTo(end) < 0);
 
+    private Task ServeAsync<TQuestion, TAnswer>(
+        HttpContext context, JsonTypeInfo<TQuestion> questions, Func<TQuestion, Caller, TAnswer> answer, JsonTypeInfo<TAnswer> answers)
+        where TQuestion : KeyQuestion =>
+        ServeAsync(context, questions, (question, caller, _) => new ValueTask<TAnswer>(answer(question, caller)), answers);
+
     private async Task ServeAsync<TQuestion, TAnswer>(
         HttpContext context,
         JsonTypeInfo<TQuestion> questions,
-        Func<TQuestion, Caller, TAnswer> answer,
+        Func<TQuestion, Caller, CallToken, ValueTask<TAnswer>> answer,
         JsonTypeInfo<TAnswer> answers)
         where TQuestion : KeyQuestion
     {
         context.Response.Headers.CacheControl = "no-store";
+        using var recipient = new HttpRecipient(context);
         try
         {
             var question = HttpMethods.IsPost(context.Request.Method)
@@ -287,7 +315,7 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
             var found = await gate.ServeAsync(
                 CallOrigin.OfGateway(context),
                 AccessRule.Content,
-                caller => node.Host.Threads.EvaluateAsync(store.State, () => answer(question, caller)),
+                caller => answer(question, caller, new CallToken(context.RequestAborted) { Recipient = recipient }),
                 context.RequestAborted);
             context.Response.ContentType = JsonErrors.ContentType;
             await JsonSerializer.SerializeAsync(context.Response.Body, found, answers, context.RequestAborted);
@@ -295,6 +323,10 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
         catch (JsonException e)
         {
             await JsonErrors.WriteAsync(context.Response, StatusCode.InvalidArgument, e.Message);
+        }
+        catch (DamagedValueException e)
+        {
+            await JsonErrors.WriteAsync(context.Response, StatusCode.DataLoss, e.Message);
         }
         catch (EtcdException e)
         {

@@ -57,6 +57,14 @@ internal sealed partial class NodeMetrics
 
     public ICounter WatchEvents { get; } = factory.CreateCounter("etcd_debugging_mvcc_events_total", "Events sent to watchers.");
 
+    public IGauge ResponseBytes { get; } = factory.CreateGauge(
+        "kv_response_memory_bytes", "Memory reserved for responses that are being loaded or sent, in bytes.");
+
+    public IGauge ResponsesWaiting { get; } = factory.CreateGauge("kv_responses_waiting", "Responses that wait for memory.");
+
+    public ICounter ResponsesAborted { get; } = factory.CreateCounter(
+        "kv_responses_aborted_total", "Calls ended because their client read too slowly while others waited for memory.");
+
     /// <summary>Enables a histogram of durations for each method (--metrics extensive), which creates many time series.</summary>
     public void TimeCalls() => CallDuration = Metrics.WithCustomRegistry(registry).CreateHistogram(
         "grpc_server_handling_seconds",

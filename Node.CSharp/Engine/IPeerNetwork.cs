@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
 
@@ -48,7 +49,7 @@ internal interface ISnapshotSender
 {
     /// <param name="state">The state, read while sending.</param>
     /// <returns>True when the peer has installed the snapshot; false on any failure.</returns>
-    Task<bool> SendAsync(Message installSnapshot, StoreState state, CancellationToken token);
+    Task<bool> SendAsync(Message installSnapshot, StoreState state, ValueReader values, CancellationToken token);
 }
 
 /// <summary>The addresses of another member.</summary>

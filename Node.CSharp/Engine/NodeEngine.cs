@@ -55,9 +55,10 @@ internal sealed class NodeEngine : IAsyncDisposable
                 : null,
         };
 
-        _pipeline = new(Context, storage, network, () => _etcd!.IsUnproven());
+        var repair = new ValueRepair(Context, storage.Values, peers, () => Applier.State);
+        _pipeline = new(Context, storage, network, repair, () => _etcd!.IsUnproven());
         _snapshots = new(Context, storage, network, peers, _pipeline, () => Raft.State);
-        _values = new(Context, storage, peers, Applier, _snapshots.Keeper, () => _ = _membership!.TryPublishAsync(Context.Stopping));
+        _values = new(Context, storage, repair, Applier, _snapshots.Keeper, () => _ = _membership!.TryPublishAsync(Context.Stopping));
         _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values);
         Leases = new LeaseSubsystem(Context, _pipeline, _replication).Keeper;
         AutoCompactor.Schedule(Context, Store, Leadership);

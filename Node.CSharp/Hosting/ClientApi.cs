@@ -10,6 +10,7 @@ using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
+using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
@@ -54,6 +55,7 @@ internal static class ClientApi
             .AddSingleton(engine.EtcdComparison)
             .AddSingleton(engine.RevisionTimes)
             .AddSingleton(WatchSettings.Of(options))
+            .AddSingleton(ResponseLoader.Of(engine.Context, engine.Store, TimeProvider.System))
             .AddSingleton<WatchHub>(NewHub)
             .AddSingleton<ResponseHeaders>()
             .AddSingleton(_ => new Passwords(options.BcryptCost))
@@ -194,7 +196,9 @@ internal static class ClientApi
     private static WatchHub NewHub(IServiceProvider services)
     {
         var (applier, node) = (services.GetRequiredService<Applier>(), services.GetRequiredService<NodeContext>());
-        var hub = new WatchHub(() => applier.State, services.GetRequiredService<WatchSettings>(), HostServices.OfProcess, node.Metrics, node.OnFault);
+        var hub = new WatchHub(
+            () => applier.State, services.GetRequiredService<WatchSettings>(), services.GetRequiredService<ResponseLoader>(),
+            HostServices.OfProcess, node.Metrics, node.OnFault);
         hub.Start();
         applier.Published += batch => hub.Publish(batch.After);
         return hub;

@@ -6,6 +6,8 @@ internal static partial class FlagTable
 {
     private static IEnumerable<OptionFlag> TuningRows() =>
     [
+        Size("response-memory-bytes", Advanced, "Memory for responses that are being sent; 0: 40 % of what the keys leave.", 0, 1L << 40,
+            (o, v) => o with { ResponseMemoryBytes = v }, o => o.ResponseMemoryBytes),
         Size("wal-segment-bytes", Advanced, "Size of a file of the write-ahead log.", 2 << 20, 1 << 30,
             (o, v) => o with { Tuning = o.Tuning with { SegmentBytes = v } }, o => o.Tuning.SegmentBytes),
         Size("wal-replay-bytes", Advanced, "Maximum size of the committed log that a start loads at once.", 256 << 10, 1 << 30,

@@ -95,6 +95,9 @@ internal sealed record NodeOptions
     /// <summary>Interval of progress notifications for idle watches; 0 or less for the default.</summary>
     public TimeSpan WatchProgressNotifyInterval { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>0 to derive the budget for responses from the available memory.</summary>
+    public long ResponseMemoryBytes { get; init; }
+
     public int MaxTxnOps { get; init; } = 128;
 
     public int MaxRequestBytes { get; init; } = 1_572_864;

@@ -3,6 +3,7 @@ using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Peers.Etcd;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Peers;
 
@@ -35,7 +36,7 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
     /// <param name="writeSnapshot">Writes the frames of a state to a stream, without the values that the receiver has.</param>
     public PeerTransport(
         PeerOptions options,
-        Func<StoreState, KnownValues?, Stream, CancellationToken, Task> writeSnapshot,
+        Func<StoreState, KnownValues?, ValueReader, Stream, CancellationToken, Task> writeSnapshot,
         NodeMetrics metrics,
         ILogger<PeerTransport> logger)
     {

@@ -6,6 +6,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Peers.Etcd;
+using Kv.Node.Protocol;
 using Kv.Node.Storage.Values;
 using Prometheus;
 
@@ -15,12 +16,13 @@ namespace Kv.Node.Peers;
 /// <param name="addressOf">Returns the address of a peer; null if it is unknown.</param>
 /// <param name="writeState">Writes the frames of a state to a stream, without the values that the receiver has.</param>
 internal sealed class SnapshotSender(
-    PeerOptions options, Func<ulong, PeerAddress?> addressOf, Func<StoreState, KnownValues?, Stream, CancellationToken, Task> writeState,
+    PeerOptions options, Func<ulong, PeerAddress?> addressOf,
+    Func<StoreState, KnownValues?, ValueReader, Stream, CancellationToken, Task> writeState,
     NodeMetrics metrics, ILogger logger, CancellationToken stopping) : ISnapshotSender, IDisposable
 {
     private readonly HttpClient _client = PeerHttp.CreateClient(options);
 
-    public async Task<bool> SendAsync(Message installSnapshot, StoreState state, CancellationToken token)
+    public async Task<bool> SendAsync(Message installSnapshot, StoreState state, ValueReader values, CancellationToken token)
     {
         if (addressOf(installSnapshot.To) is not { } peer)
         {
@@ -39,19 +41,19 @@ internal sealed class SnapshotSender(
             try
             {
                 var known = options.Etcd.Contains(peer.Id) ? null : await ValuesOfAsync(questions, peer, either.Token);
-                problem = await SendToAsync(installSnapshot, state, known, peer, url, peerMetrics, either.Token);
+                problem = await SendToAsync(installSnapshot, state, values, known, peer, url, peerMetrics, either.Token);
                 if (problem.Length > 0 && known is not null
                     && await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, either.Token) is { Value: { IsBusy: false, Received: null } })
                 {
                     // The peer has kept nothing, so it may lack one of the omitted values.
-                    problem = await SendToAsync(installSnapshot, state, known: null, peer, url, peerMetrics, either.Token);
+                    problem = await SendToAsync(installSnapshot, state, values, known: null, peer, url, peerMetrics, either.Token);
                 }
             }
             catch (OperationCanceledException)
             {
                 problem = "timeout without progress";
             }
-            catch (DamagedValueException lost)
+            catch (Exception lost) when (lost is DamagedValueException or EtcdException)
             {
                 problem = lost.Message;
             }
@@ -84,7 +86,8 @@ internal sealed class SnapshotSender(
 
     // Returns the reason for a failure; empty if the peer has installed the snapshot.
     private async Task<string> SendToAsync(
-        Message message, StoreState state, KnownValues? known, PeerAddress peer, Uri url, PeerMetrics peerMetrics, CancellationToken token)
+        Message message, StoreState state, ValueReader values, KnownValues? known, PeerAddress peer, Uri url, PeerMetrics peerMetrics,
+        CancellationToken token)
     {
         var hex = PeerHeaders.Hex(peer.Id);
         var index = ((MessageBody.InstallSnapshot)message.Body).Mark.Index;
@@ -98,8 +101,8 @@ internal sealed class SnapshotSender(
         {
             var guarded = new DeadlineStream(stream, exchange, options.SnapshotStallTimeout);
             await (isOfEtcd
-                ? EtcdSnapshots.WriteAsync(message, state, guarded, exchange.Token)
-                : WriteAsync(message, state, known, guarded, exchange.Token));
+                ? EtcdSnapshots.WriteAsync(message, state, values, guarded, exchange.Token)
+                : WriteAsync(message, state, values, known, guarded, exchange.Token));
             bytes = guarded.Transferred;
             peerMetrics.SentBytes.Inc(bytes);
             exchange.CancelAfter(options.SnapshotInstallTimeout);
@@ -131,7 +134,7 @@ internal sealed class SnapshotSender(
     }
 
     // Writes what SnapshotReceiver reads.
-    private async Task WriteAsync(Message message, StoreState state, KnownValues? known, Stream stream, CancellationToken token)
+    private async Task WriteAsync(Message message, StoreState state, ValueReader values, KnownValues? known, Stream stream, CancellationToken token)
     {
         var frame = new FrameBuffer();
         if (frame.Add(message, options.FrameBytesMax) is var size && size > options.FrameBytesMax)
@@ -140,7 +143,7 @@ internal sealed class SnapshotSender(
         }
 
         await stream.WriteAsync(frame.Written, token);
-        await writeState(state, known, stream, token);
+        await writeState(state, known, values, stream, token);
         await stream.FlushAsync(token);
     }
 }

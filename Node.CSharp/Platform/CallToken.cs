@@ -10,6 +10,9 @@ internal readonly record struct CallToken(CancellationToken Gone, long Deadline 
     /// the process has been suspended since, the caller may have given up.</summary>
     public long HeardAt { get; init; }
 
+    /// <summary>Null for a caller in this process.</summary>
+    public IRecipient? Recipient { get; init; }
+
     public static implicit operator CallToken(CancellationToken token) => new(token);
 
     public static implicit operator CancellationToken(CallToken token) => token.Gone;

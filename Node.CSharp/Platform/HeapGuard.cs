@@ -57,10 +57,6 @@ internal static class HeapGuard
     /// <summary>Starts a collection of the whole heap in the background.</summary>
     public static void Collect() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
 
-    /// <summary>True if a response of this size fits into the free memory twice: it may be copied when it is encoded.</summary>
-    public static bool HasRoomFor(long bytes) =>
-        2 * bytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes - GC.GetTotalMemory(forceFullCollection: false);
-
     /// <summary>True if a start can afford to wait for a collection of the whole heap.</summary>
     /// <param name="liveBytes">Approximate size of what remains.</param>
     public static bool IsQuickToCollect(long liveBytes) => liveBytes < 2 * LargeBytes;

@@ -58,6 +58,10 @@ internal static class EtcdErrors
         StatusCode.ResourceExhausted,
         "etcdserver: not enough memory for the response; request fewer values at once (any writes in the request were applied)");
 
+    public static EtcdException ClientTooSlow => new(
+        StatusCode.Unavailable,
+        "etcdserver: the client reads too slowly while other requests wait for memory (any writes in the request were applied)");
+
     /// <summary>etcd declares this as ResourceExhausted, but its server sends Unknown.</summary>
     public static EtcdException TooManyRequests => new(StatusCode.Unknown, "etcdserver: too many requests");
 

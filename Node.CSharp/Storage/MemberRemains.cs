@@ -37,7 +37,7 @@ internal sealed record MemberRemains(StoreState State, ulong MemberId, bool IsWh
             {
                 var state = SnapshotStore.Load(disk, path, term, index, clusterId: null, values).State;
                 return new MemberRemains(
-                    run is null ? state : StoreMachine.Apply(state, run.EntriesAfter(index, term), []),
+                    run is null ? state : ValueReader.Apply(state, run.EntriesAfter(index, term)),
                     log.Identity?.MemberId ?? 0,
                     log.HasEnd && run is not null && run == runs[^1],
                     ReadWhole(disk, options)?.Covers(index, term) is true,

@@ -5,6 +5,7 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 
 namespace Damage;
 
@@ -45,13 +46,13 @@ internal sealed partial class DirectorySubject : Subject
                 Fingerprint.Of(content.HardState, oldest, [.. content.Entries], newestSnapshot)));
         }
 
-        _states.Add((oldest.AppliedIndex, oldest.AppliedTerm), oldest.StateHash());
+        _states.Add((oldest.AppliedIndex, oldest.AppliedTerm), ValueReader.Hash(oldest));
         for (var count = 1; count <= _log.Records.Count; count++)
         {
             if (_log.ContentAfter(count, oldest.AppliedIndex).Entries is [.., var last] entries
                 && !_states.ContainsKey((last.Index, last.Term)))
             {
-                _states.Add((last.Index, last.Term), StoreMachine.Apply(oldest, [.. entries], []).StateHash());
+                _states.Add((last.Index, last.Term), ValueReader.Hash(StoreMachine.Apply(oldest, [.. entries], [])));
             }
         }
     }
@@ -145,7 +146,7 @@ internal sealed partial class DirectorySubject : Subject
         }
 
         var state = remains.State;
-        return !_states.TryGetValue((state.AppliedIndex, state.AppliedTerm), out var hash) || hash != state.StateHash()
+        return !_states.TryGetValue((state.AppliedIndex, state.AppliedTerm), out var hash) || hash != ValueReader.Hash(state)
                 ? $"salvages a state at index {state.AppliedIndex} that never existed"
             : remains.IsWhole && state.AppliedIndex != Whole.Last ? $"salvages only index {state.AppliedIndex} of {Whole.Last}, but reports that nothing is missing"
             : remains.CanStart ? "reports no damage during the salvage"

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
+using Kv.Node.Storage.Values;
 
 namespace Damage;
 
@@ -32,7 +33,7 @@ internal sealed record Fingerprint(string HardState, ulong Last, ulong LastTerm,
         }
 
         return new Fingerprint(
-            $"{hard.Term}.{hard.Vote}.{hard.Commit}", state.AppliedIndex, state.AppliedTerm, state.StateHash(),
+            $"{hard.Term}.{hard.Vote}.{hard.Commit}", state.AppliedIndex, state.AppliedTerm, ValueReader.Hash(state),
             Convert.ToHexString(digest.GetHashAndReset()));
     }
 }

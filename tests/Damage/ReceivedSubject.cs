@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 
 namespace Damage;
 
@@ -9,7 +10,7 @@ internal sealed class ReceivedSubject(StoreState state) : Subject("snapshot from
     private const string Directory = "/data/received";
 
     private readonly byte[] _frames = Encode(state);
-    private readonly ulong _hash = state.StateHash();
+    private readonly ulong _hash = ValueReader.Hash(state);
 
     public override IEnumerable<Case> Cases() => Shapes.Of("/stream", _frames, []);
 
@@ -22,7 +23,7 @@ internal sealed class ReceivedSubject(StoreState state) : Subject("snapshot from
         {
             var (received, _) = new SnapshotStore(disk, Directory, state.ClusterId)
                 .ReceiveAsync(stream, known: null, state.Mark, CancellationToken.None).GetAwaiter().GetResult();
-            return received.StateHash() == _hash && received.AppliedIndex == state.AppliedIndex
+            return ValueReader.Hash(received) == _hash && received.AppliedIndex == state.AppliedIndex
                 ? new Verdict(Outcome.Exact)
                 : Verdict.Wrong("a different state was received");
         }
@@ -39,7 +40,7 @@ internal sealed class ReceivedSubject(StoreState state) : Subject("snapshot from
     private static byte[] Encode(StoreState state)
     {
         using var frames = new MemoryStream();
-        SnapshotEncoder.WriteAsync(state, known: null, frames, CancellationToken.None).GetAwaiter().GetResult();
+        SnapshotEncoder.WriteAsync(state, known: null, ValueReader.Local, frames, CancellationToken.None).GetAwaiter().GetResult();
         return frames.ToArray();
     }
 }

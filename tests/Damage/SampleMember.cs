@@ -6,6 +6,7 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Microsoft.Extensions.Logging;
 using Microsoft.FSharp.Core;
 
@@ -134,7 +135,7 @@ internal sealed class SampleMember
             new Entry((ulong)i + 1, 1, EntryKind.Normal, CommandCodec.Encode(1, command, Caller.Node))).ToArray();
         var state = StoreMachine.Apply(_first, entries, []);
         using var frames = new MemoryStream();
-        SnapshotEncoder.WriteAsync(state, known: null, frames, CancellationToken.None).GetAwaiter().GetResult();
+        SnapshotEncoder.WriteAsync(state, known: null, ValueReader.Local, frames, CancellationToken.None).GetAwaiter().GetResult();
         frames.Position = 0;
         _storage.Snapshots.ReceiveAsync(frames, known: null, state.Mark, CancellationToken.None).GetAwaiter().GetResult();
         var hard = FSharpValueOption<HardState>.NewValueSome(new HardState(2, 0, state.AppliedIndex));

@@ -35,7 +35,7 @@ internal sealed class ValuesSubject : Subject
         var state = StoreMachine.Apply(first, [.. entries], []);
         var disk = new MemoryDisk();
         using var frames = new MemoryStream();
-        SnapshotEncoder.WriteAsync(state, known: null, frames, CancellationToken.None).GetAwaiter().GetResult();
+        SnapshotEncoder.WriteAsync(state, known: null, ValueReader.Local, frames, CancellationToken.None).GetAwaiter().GetResult();
         frames.Position = 0;
         var store = new SnapshotStore(disk, Snapshots, state.ClusterId, new ValueDirectory(disk, Values, Options));
         var (_, snapshot) = store.ReceiveAsync(frames, known: null, state.Mark, CancellationToken.None).GetAwaiter().GetResult();
@@ -84,7 +84,7 @@ internal sealed class ValuesSubject : Subject
         {
             try
             {
-                if (!row.Value.Span.SequenceEqual(right.Value.Span))
+                if (!ValueReader.Read(row).Span.SequenceEqual(ValueReader.Read(right).Span))
                 {
                     return Verdict.Wrong($"another value at revision {row.ModRevision}");
                 }

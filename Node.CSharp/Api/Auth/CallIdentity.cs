@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Core.Auth;
+using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Auth;
@@ -21,6 +22,9 @@ internal sealed class CallIdentity
 
     /// <summary>This member, for calls whose caller has already been checked.</summary>
     public static CallIdentity Node { get; } = new();
+
+    /// <inheritdoc cref="CallToken.Recipient"/>
+    public IRecipient? Recipient => _origin.Recipient;
 
     /// <summary>Returns the caller, which is anonymous while authentication is disabled.</summary>
     /// <exception cref="EtcdException">The credentials are invalid.</exception>

@@ -35,6 +35,9 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
     /// <summary>Receives the caller's name for the logs; null if the call is not logged.</summary>
     public CallerName? Caller { get; init; }
 
+    /// <inheritdoc cref="CallToken.Recipient"/>
+    public IRecipient? Recipient { get; init; }
+
     /// <summary>True if the call must fail while the cluster has no leader.</summary>
     public bool RequiresLeader =>
         Metadata.Find(RequireLeaderKey) == "true" || (IsGateway && Metadata.Find(GatewayPrefix + RequireLeaderKey) == "true");

@@ -8,6 +8,7 @@ using Grpc.Core;
 using Kv.Node.Api.Http2;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
@@ -120,7 +121,7 @@ internal sealed class GrpcRoutes
 
 /// <summary>A gRPC call on an HTTP/2 stream: its deadline, and its response of messages and a status.</summary>
 #pragma warning disable CA1001 // The timer is disposed with the response, and the token source holds no resources.
-internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable streams) : Http2Stream(id, headers, streams)
+internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable streams) : Http2Stream(id, headers, streams), IRecipient
 #pragma warning restore CA1001
 {
     /// <summary>Maximum size of the frame with the response headers, and of the one with the trailers.</summary>
@@ -142,6 +143,7 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
     private IMessage? _message;
     private ReadOnlyMemory<byte> _compressed;
     private LargeMessage? _pieces;
+    private IDisposable? _memory;
 
     /// <summary>The error for a call whose deadline has passed.</summary>
     public static RpcException DeadlineExceeded => GrpcMessage.Error(StatusCode.DeadlineExceeded, "context deadline exceeded");
@@ -171,6 +173,27 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
     {
         ForgetMessage();
         _deadline?.Dispose();
+        _memory?.Dispose();
+        _memory = null;
+    }
+
+    public void KeepUntilSent(IDisposable memory)
+    {
+        lock (Writer.Gate)
+        {
+            _memory?.Dispose();
+            _memory = memory;
+            if (IsLost)
+            {
+                DropResponse();
+            }
+        }
+    }
+
+    public void Abort()
+    {
+        End(RpcErrors.TryTranslate(EtcdErrors.ClientTooSlow));
+        Cancel();
     }
 
     public sealed override bool SendNext()
@@ -225,6 +248,7 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
         {
             if (IsLost)
             {
+                DropResponse();
                 return;
             }
 

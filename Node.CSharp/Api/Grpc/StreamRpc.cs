@@ -127,7 +127,7 @@ internal sealed class StreamCall(int id, GrpcHeaders headers, StreamTable stream
             }
 
             _sent = Promise.New();
-            return _sent.Task.WaitAsync(token);
+            return WaitUntilSentAsync(_sent.Task, token);
         }
     }
 
@@ -151,6 +151,24 @@ internal sealed class StreamCall(int id, GrpcHeaders headers, StreamTable stream
         ForgetMessage();
         _sent?.SetResult();
         _sent = null;
+    }
+
+    private async Task WaitUntilSentAsync(Task sent, CancellationToken token)
+    {
+        try
+        {
+            await sent.WaitAsync(token);
+        }
+        catch (OperationCanceledException)
+        {
+            // From now on, other responses may use the memory of the message.
+            lock (Writer.Gate)
+            {
+                ForgetMessage();
+            }
+
+            throw;
+        }
     }
 
     /// <summary>Queues all complete messages.</summary>
@@ -178,7 +196,7 @@ internal sealed class StreamCall(int id, GrpcHeaders headers, StreamTable stream
         Exception? error = null;
         try
         {
-            await rpc.ServeAsync(this, new CallOrigin(Metadata, IsGateway: false), Gone);
+            await rpc.ServeAsync(this, new CallOrigin(Metadata, IsGateway: false) { Recipient = this }, Gone);
         }
         // Report every error to the client, so that it does not wait forever.
         catch (Exception e)

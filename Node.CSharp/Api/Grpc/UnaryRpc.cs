@@ -205,7 +205,7 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
     {
         var request = new TRequest();
         fill(request);
-        return await InvokeAsync(request, origin, await _gate.HearCallerAsync(token));
+        return await InvokeAsync(request, origin, await _gate.HearCallerAsync(token) with { Recipient = origin.Recipient });
     }
 
     /// <summary>Serves a request from gRPC or the JSON gateway.</summary>
@@ -258,7 +258,7 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
         try
         {
             response = await InvokeAsync(
-                request, new CallOrigin(call.Metadata, IsGateway: false), new CallToken(call.Gone) { HeardAt = call.HeardAt });
+                request, new CallOrigin(call.Metadata, IsGateway: false), new CallToken(call.Gone) { HeardAt = call.HeardAt, Recipient = call });
         }
         // Report every error to the client, so that it does not wait forever.
         catch (Exception e)

@@ -147,6 +147,7 @@ internal sealed class FrameWriter(PipeWriter output, FloodGuard guard, Action<lo
     {
         _window -= bytes;
         stream.Window -= bytes;
+        stream.SentBytes += bytes;
         guard.OnSent();
     }
 

@@ -30,6 +30,9 @@ internal abstract class Http2Stream(int id, RequestHeaders headers, StreamTable 
     /// window.</summary>
     public long Window { get; set; }
 
+    /// <summary>Total size of the data frames that have been written.</summary>
+    public long SentBytes { get; set; }
+
     /// <summary>True if there is data left to send.</summary>
     public abstract bool HasMore { get; }
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text.Json;
 using Grpc.Core;
 
 namespace Kv.Node.Api.Json;
@@ -12,19 +11,15 @@ internal sealed class HttpExchange(HttpContext context, int valueBytesMax) : IJs
 
     public JsonFrames Requests { get; } = new(context.Request.BodyReader, valueBytesMax);
 
-    public async Task WriteAsync(Action<Utf8JsonWriter> write, CancellationToken token)
+    public async Task WriteAsync(ReadOnlyMemory<byte> piece, bool isLast, CancellationToken token)
     {
         if (!_response.HasStarted)
         {
             _response.ContentType = JsonErrors.ContentType;
         }
 
-        using (var json = ProtoJsonWriter.Create(_response.BodyWriter))
-        {
-            write(json);
-        }
-
-        _response.BodyWriter.Write("\n"u8);
+        _response.BodyWriter.Write(piece.Span);
+        _response.BodyWriter.Write(isLast ? "\n"u8 : []);
         var flushed = await _response.BodyWriter.FlushAsync(token);
         if (flushed.IsCompleted)
         {
@@ -39,6 +34,6 @@ internal sealed class HttpExchange(HttpContext context, int valueBytesMax) : IJs
             _response.StatusCode = JsonErrors.HttpStatus(code);
         }
 
-        return WriteAsync(json => JsonErrors.WriteStreamError(json, code, message), CancellationToken.None);
+        return WriteAsync(ProtoJsonWriter.ToBytes(json => JsonErrors.WriteStreamError(json, code, message)), isLast: true, CancellationToken.None);
     }
 }

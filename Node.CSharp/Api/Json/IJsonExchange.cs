@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Grpc.Core;
 
 namespace Kv.Node.Api.Json;
@@ -9,9 +8,9 @@ internal interface IJsonExchange
     /// <summary>The client's values, in the order received.</summary>
     JsonFrames Requests { get; }
 
-    /// <summary>Sends one value immediately.</summary>
+    /// <summary>Sends a value, or a piece of it, immediately.</summary>
     /// <exception cref="IOException">The client has disconnected.</exception>
-    Task WriteAsync(Action<Utf8JsonWriter> write, CancellationToken token);
+    Task WriteAsync(ReadOnlyMemory<byte> piece, bool isLast, CancellationToken token);
 
     /// <summary>Ends the stream with an error.</summary>
     Task WriteErrorAsync(StatusCode code, string message);

@@ -36,7 +36,7 @@ internal sealed partial class JsonGateway(
 
     /// <summary>Serves the requests of one stream or WebSocket.</summary>
     /// <exception cref="RpcException">The stream ended with an error.</exception>
-    private delegate Task Exchange(IJsonExchange exchange, CallOrigin origin, CancellationToken token);
+    private delegate Task Exchange(IJsonExchange exchange, JsonMessages messages, CallOrigin origin, CancellationToken token);
 
     /// <param name="path">The path, in which <c>/v3beta/</c> has been rewritten.</param>
     public Task ServeAsync(HttpContext context, string path)
@@ -69,14 +69,15 @@ internal sealed partial class JsonGateway(
 
     private async Task ServeUnaryAsync(HttpContext context, UnaryRpc rpc)
     {
+        using var recipient = new HttpRecipient(context);
         try
         {
             // An error between reading and parsing the body would leave the read open, which closes the connection.
-            var origin = OriginOf(context);
+            var origin = OriginOf(context, recipient);
             var reader = context.Request.BodyReader;
             var body = await ReadBodyAsync(reader, context.RequestAborted);
             var response = await rpc.InvokeAsync(request => Fill(request, reader, body), origin, context.RequestAborted);
-            await WriteAsync(context, response);
+            await WriteAsync(context, response, recipient);
         }
         catch (RpcException e)
         {
@@ -99,9 +100,9 @@ internal sealed partial class JsonGateway(
     }
 
     /// <exception cref="RpcException">The timeout is malformed, or had already expired when the request arrived.</exception>
-    private static CallOrigin OriginOf(HttpContext context)
+    private static CallOrigin OriginOf(HttpContext context, HttpRecipient recipient)
     {
-        var origin = CallOrigin.OfGateway(context);
+        var origin = CallOrigin.OfGateway(context) with { Recipient = recipient };
         return origin.Metadata.Timeout switch
         {
             { Fault: not null } => throw new RpcException(
@@ -121,13 +122,20 @@ internal sealed partial class JsonGateway(
     private async Task ServeStreamAsync(
         HttpContext context, Exchange serve, IJsonExchange exchange, CancellationToken token)
     {
+        using var recipient = new HttpRecipient(context);
+        var messages = new JsonMessages(exchange, recipient);
         try
         {
-            await serve(exchange, OriginOf(context), token);
+            await serve(exchange, messages, OriginOf(context, recipient), token);
         }
         catch (Exception) when (token.IsCancellationRequested)
         {
             // The client has disconnected.
+        }
+        catch (Exception e) when (messages.IsIncomplete && e is RpcException or IOException)
+        {
+            // No error can follow half a value.
+            context.Abort();
         }
         catch (RpcException e)
         {
@@ -144,11 +152,11 @@ internal sealed partial class JsonGateway(
     /// handles these errors.</summary>
     private static bool IsClientsFault(Exception e) => e is BadHttpRequestException or ConnectionResetException;
 
-    private static Exchange Many(StreamRpc rpc) => (exchange, origin, token) => rpc.ServeAsync(new JsonMessages(exchange), origin, token);
+    private static Exchange Many(StreamRpc rpc) => (_, messages, origin, token) => rpc.ServeAsync(messages, origin, token);
 
     /// <summary>Serves a unary RPC over a WebSocket. The first value is the request; the response is the same as over
     /// HTTP.</summary>
-    private static Exchange Once(UnaryRpc rpc) => async (exchange, origin, token) =>
+    private static Exchange Once(UnaryRpc rpc) => async (exchange, messages, origin, token) =>
     {
         byte[] body = [];
         try
@@ -156,16 +164,16 @@ internal sealed partial class JsonGateway(
             await exchange.Requests.ReadAsync(value => body = value.ToArray(), token);
             var response = await rpc.InvokeAsync(
                 request => ProtoJsonReader.Read(new ReadOnlySequence<byte>(body), request), origin, token);
-            await exchange.WriteAsync(json => ProtoJsonWriter.Write(json, response), token);
+            await messages.WriteAsync(response, name: null, token);
         }
         catch (ProtoJsonException e)
         {
             await exchange.WriteAsync(
-                json => JsonErrors.WriteError(json, StatusCode.InvalidArgument, e.Message), token);
+                ProtoJsonWriter.ToBytes(json => JsonErrors.WriteError(json, StatusCode.InvalidArgument, e.Message)), isLast: true, token);
         }
         catch (RpcException e)
         {
-            await exchange.WriteAsync(json => JsonErrors.WriteError(json, e.StatusCode, e.Status.Detail), token);
+            await exchange.WriteAsync(ProtoJsonWriter.ToBytes(json => JsonErrors.WriteError(json, e.StatusCode, e.Status.Detail)), isLast: true, token);
         }
     };
 
@@ -215,11 +223,11 @@ internal sealed partial class JsonGateway(
     private static RpcException TooLarge(string sizes = "") =>
         new(new Status(StatusCode.ResourceExhausted, "grpc: received message larger than max" + sizes));
 
-    private Task WriteAsync(HttpContext context, IMessage message)
+    private Task WriteAsync(HttpContext context, IMessage message, HttpRecipient recipient)
     {
         context.Response.ContentType = JsonErrors.ContentType;
         var size = message.CalculateSize();
-        return size < LargeBytes ? WriteWholeAsync(context.Response, message, size) : WriteLargeAsync(context, message);
+        return size < LargeBytes ? WriteWholeAsync(context.Response, message, size) : WriteLargeAsync(context, message, recipient);
     }
 
     private static async Task WriteWholeAsync(HttpResponse response, IMessage message, int size)
@@ -236,7 +244,7 @@ internal sealed partial class JsonGateway(
     }
 
     /// <summary>Writes the response in pieces, each after the client has received the previous one.</summary>
-    private async Task WriteLargeAsync(HttpContext context, IMessage message)
+    private async Task WriteLargeAsync(HttpContext context, IMessage message, HttpRecipient recipient)
     {
         var piece = new ArrayBufferWriter<byte>(2 * PieceBytes);
         using var json = ProtoJsonWriter.Create(piece);
@@ -246,6 +254,7 @@ internal sealed partial class JsonGateway(
         {
             hasMore = await large.RunAsync(WritePiece, context.RequestAborted);
             await context.Response.BodyWriter.WriteAsync(piece.WrittenMemory, context.RequestAborted);
+            recipient.SentBytes += piece.WrittenCount;
             piece.ResetWrittenCount();
         }
         while (hasMore);

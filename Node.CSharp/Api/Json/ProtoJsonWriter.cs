@@ -28,6 +28,15 @@ internal static class ProtoJsonWriter
     /// <summary>Creates a writer with the gateway's options.</summary>
     public static Utf8JsonWriter Create(IBufferWriter<byte> output) => new(output, Options);
 
+    public static ReadOnlyMemory<byte> ToBytes(Action<Utf8JsonWriter> write)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using var json = Create(bytes);
+        write(json);
+        json.Flush();
+        return bytes.WrittenMemory;
+    }
+
     /// <param name="withDefaults">Also write the message's own fields that have default values.</param>
     public static void Write(Utf8JsonWriter json, IMessage message, bool withDefaults = false)
     {

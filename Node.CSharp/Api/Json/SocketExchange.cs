@@ -1,13 +1,11 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.WebSockets;
-using System.Text.Json;
 using Grpc.Core;
 
 namespace Kv.Node.Api.Json;
 
 /// <summary>Exchanges JSON values over a WebSocket, for browsers. Incoming frames form one sequence of values, like an HTTP body;
-/// each response is a text frame. Disposal closes the socket.</summary>
+/// each response is a text message. Disposal closes the socket.</summary>
 internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
 {
     private const int ReadBytes = 4 << 10;
@@ -56,21 +54,15 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
         return new SocketExchange(socket, valueBytesMax, context.RequestAborted, stopping);
     }
 
-    public async Task WriteAsync(Action<Utf8JsonWriter> write, CancellationToken token)
+    public async Task WriteAsync(ReadOnlyMemory<byte> piece, bool isLast, CancellationToken token)
     {
-        var body = new ArrayBufferWriter<byte>();
-        using (var json = ProtoJsonWriter.Create(body))
-        {
-            write(json);
-        }
-
         token.ThrowIfCancellationRequested();
         // Cancelling a send resets the connection, so allow a short time for it to complete.
         using var patience = new CancellationTokenSource();
         await using var ending = Shorten(patience, token);
         try
         {
-            await _socket.SendAsync(body.WrittenMemory, WebSocketMessageType.Text, endOfMessage: true, patience.Token);
+            await _socket.SendAsync(piece, WebSocketMessageType.Text, isLast, patience.Token);
         }
         catch (WebSocketException e)
         {
@@ -79,7 +71,7 @@ internal sealed class SocketExchange : IJsonExchange, IAsyncDisposable
     }
 
     public Task WriteErrorAsync(StatusCode code, string message) =>
-        WriteAsync(json => JsonErrors.WriteStreamError(json, code, message), Gone);
+        WriteAsync(ProtoJsonWriter.ToBytes(json => JsonErrors.WriteStreamError(json, code, message)), isLast: true, Gone);
 
     public async ValueTask DisposeAsync()
     {

@@ -5,10 +5,10 @@ using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Values;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -22,7 +22,7 @@ namespace Kv.Node.Api.Kv;
 
 /// <summary>Handles the KV service for gRPC and JSON. Methods throw <see cref="EtcdException"/>. Reads of local data complete
 /// synchronously.</summary>
-internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseHeaders headers, NodeOptions options)
+internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseHeaders headers, ResponseLoader loader, NodeOptions options)
 {
     private readonly NodeMetrics _metrics = node.Metrics;
 
@@ -33,13 +33,13 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
         var started = Stopwatch.GetTimestamp();
         if (request.Serializable)
         {
-            return RangeAsync(store.State, range, caller, started);
+            return RangeAsync(store.State, range, caller, started, token);
         }
 
         var read = store.ReadAsync(token);
         return read.IsCompletedSuccessfully
-            ? RangeAsync(read.Result, range, caller, started)
-            : RangeAsync(read, range, caller, started);
+            ? RangeAsync(read.Result, range, caller, started, token)
+            : RangeAsync(read, range, caller, started, token);
     }
 
     /// <summary>Like <see cref="RangeAsync(RangeRequest, Caller, CallToken)"/>, but splits the result into several
@@ -54,20 +54,31 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
         var range = KvMessages.ToCore(request);
         KvMessages.RequireStreamable(range);
         _metrics.CountRange();
-        var state = request.Serializable ? store.State : await store.ReadAsync(token);
+        if (!request.Serializable)
+        {
+            await store.ReadAsync(token);
+        }
+
+        var (_, counted) = store.State.Range(new(range.Key, range.RangeEnd) { Revision = range.Revision, CountOnly = true });
+        var rows = range.CountOnly ? 0 : counted?.Count ?? 0;
+        using var delivery = await loader.BeginStreamAsync(
+            ResponseLoader.ScanBytes + (ResponseSize.RowBytes * (range.Limit > 0 ? Math.Min(rows, range.Limit) : rows)), identity.Recipient, token);
+        RangeChunks chunks = null!;
         await identity.DemandAsync(
             caller =>
             {
-                StoreErrors.ThrowIfAny(state.Auth.CheckRead(caller, range.Key, range.RangeEnd));
-                return ValueTask.CompletedTask;
+                var reply = Read(store.State, range, caller);
+                chunks = new RangeChunks(reply);
+                return reply.Sort is { } sort ? loader.Reader.SortAsync(sort, token) : ValueTask.CompletedTask;
             },
             token);
-        var (error, reply) = state.Range(range);
-        StoreErrors.ThrowIfAny(error);
-        var chunks = new RangeChunks(reply, headers.At(reply.Revision), range.KeysOnly, node.Host.Threads);
-        while (await chunks.TryTakeAsync() is { } chunk)
+        while (!chunks.IsDone)
         {
-            await responses.WriteAsync(new RangeStreamResponse { RangeResponse = chunk }, token);
+            var part = chunks.Take();
+            using var values = new ResponseValues(ResponseSize.Of(part).DiskBytes, isPooled: identity.Recipient is not null);
+            var response = KvMessages.ToProto(part, chunks.IsDone ? headers.At(part.Revision) : null, values);
+            await values.LoadAsync(loader.Reader, token);
+            await delivery.WaitAsync(responses.WriteAsync(new RangeStreamResponse { RangeResponse = response }, token));
         }
     }
 
@@ -75,30 +86,36 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     {
         var command = Command.NewPut(KvMessages.ToCore(request));
         var outcome = await store.ProposeAsync(command, caller, KvMessages.CostOf(request), token);
-        var reply = await node.Host.Threads.LoadAsync(outcome.ReplyOrThrow<PutReply>());
-        return KvMessages.ToProto(reply, headers.At(reply.Revision));
+        return await RespondAsync(outcome.ReplyOrThrow<PutReply>(), KvMessages.ToProto, token);
     }
 
     public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, Caller caller, CallToken token)
     {
         var outcome = await store.ProposeAsync(Command.NewDeleteRange(KvMessages.ToCore(request)), caller, token);
-        var reply = await node.Host.Threads.LoadAsync(outcome.ReplyOrThrow<DeleteReply>());
-        return KvMessages.ToProto(reply, headers.At(reply.Revision));
+        return await RespondAsync(outcome.ReplyOrThrow<DeleteReply>(), KvMessages.ToProto, token);
     }
 
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, Caller caller, CallToken token)
     {
         var txn = TxnMessages.ToCore(request, options.MaxTxnOps);
-        var isReadOnly = TxnMessages.IsReadOnly(request);
-        if (!isReadOnly && store.State is { DiskBytes: > 0 } state && txn.NeedsValues && state.CheckTxn(caller, txn) == StoreError.None)
+        if (TxnMessages.IsReadOnly(request))
         {
-            await RequireValuesAsync(txn, state);
+            if (!TxnMessages.IsSerializable(request))
+            {
+                await store.ReadAsync(token);
+            }
+
+            return await RespondAsync(await ReadAsync(txn, caller, isAdmitted: false, token), txn, caller, token);
         }
 
-        var reply = isReadOnly
-            ? await ReadAsync(txn, TxnMessages.IsSerializable(request) ? store.State : await store.ReadAsync(token), caller)
-            : (await store.ProposeAsync(Command.NewTxn(txn), caller, TxnMessages.CostOf(request), token)).ReplyOrThrow<TxnReply>();
-        return TxnMessages.ToProto(await node.Host.Threads.LoadAsync(reply), request, headers.At(reply.Revision));
+        // Keep a transaction that needs a lost value out of the log, where it would stop the node at every start.
+        if (store.State.ValuesComparedBy(txn) is { } compared && store.State.CheckTxn(caller, txn) == StoreError.None)
+        {
+            await loader.ProvideAsync(compared, token);
+        }
+
+        var outcome = await store.ProposeAsync(Command.NewTxn(txn), caller, TxnMessages.CostOf(request), token);
+        return await RespondAsync(outcome.ReplyOrThrow<TxnReply>(), TxnMessages.ToProto, token);
     }
 
     /// <summary>A compaction takes effect immediately, but its rows are removed gradually. <c>physical</c> waits until this
@@ -116,12 +133,14 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
     }
 
     private async ValueTask<RangeResponse> RangeAsync(
-        ValueTask<StoreState> read, Mvcc.RangeRequest range, Caller caller, long started)
+        ValueTask<StoreState> read, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
     {
         StoreState state;
         try
         {
             state = await read;
+            // The task would keep the state alive while the response waits for memory.
+            read = default;
         }
         catch (EtcdException)
         {
@@ -129,47 +148,71 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
             throw;
         }
 
-        return await RangeAsync(state, range, caller, started);
+        return await RangeAsync(state, range, caller, started, token);
+    }
+
+    private ValueTask<RangeResponse> RangeAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
+    {
+        RangeReply? reply = null;
+        try
+        {
+            reply = Read(state, range, caller);
+        }
+        finally
+        {
+            _metrics.TimeRange(started, isSuccess: reply is not null);
+        }
+
+        return ResponseSize.Of(reply).IsTrivial
+            ? new(KvMessages.ToProto(reply, headers.At(reply.Revision), ResponseValues.None))
+            : LoadAsync(reply, range, caller, token);
     }
 
     /// <summary>Checks permissions against the users in the same state that is read.</summary>
-    private ValueTask<RangeResponse> RangeAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started)
+    private static RangeReply Read(StoreState state, Mvcc.RangeRequest range, Caller caller)
     {
-        if (state.Auth.CheckRead(caller, range.Key, range.RangeEnd) is var refusal and not StoreError.None)
-        {
-            _metrics.TimeRange(started, isSuccess: false);
-            throw StoreErrors.ToException(refusal);
-        }
-
-        return range.SortTarget == SortTarget.Value ? SortByValueAsync(state, range, started) : RespondAsync(state.Range(range), range, started);
-    }
-
-    private async ValueTask<RangeResponse> SortByValueAsync(StoreState state, Mvcc.RangeRequest range, long started) =>
-        await RespondAsync(await node.Host.Threads.EvaluateAsync(state, () => state.Range(range)), range, started);
-
-    private ValueTask<RangeResponse> RespondAsync((StoreError, RangeReply) result, Mvcc.RangeRequest range, long started)
-    {
-        var (error, reply) = result;
-        _metrics.TimeRange(started, error == StoreError.None);
+        StoreErrors.ThrowIfAny(state.Auth.CheckRead(caller, range.Key, range.RangeEnd));
+        var (error, reply) = state.Range(range);
         StoreErrors.ThrowIfAny(error);
-        return range.KeysOnly || reply.DiskBytes == 0
-            ? new(KvMessages.ToProto(reply, headers.At(reply.Revision), range.KeysOnly))
-            : LoadAsync(reply);
-    }
-
-    private async ValueTask<RangeResponse> LoadAsync(RangeReply reply) =>
-        KvMessages.ToProto(await node.Host.Threads.LoadAsync(reply), headers.At(reply.Revision), keysOnly: false);
-
-    /// <summary>Keeps a transaction that needs a lost value out of the log, where it would stop the node at every start.</summary>
-    private async ValueTask RequireValuesAsync(Mvcc.TxnRequest txn, StoreState state) =>
-        await node.Host.Threads.EvaluateAsync(state, () => state.ReadTxn(txn.ValueReads));
-
-    private async ValueTask<TxnReply> ReadAsync(Mvcc.TxnRequest txn, StoreState state, Caller caller)
-    {
-        StoreErrors.ThrowIfAny(state.CheckTxn(caller, txn));
-        var (error, reply) = txn.NeedsValues ? await node.Host.Threads.EvaluateAsync(state, () => state.ReadTxn(txn)) : state.ReadTxn(txn);
-        StoreErrors.ThrowIfAny(error);
-        _metrics.CountOperations(AppliedOperations.Of(reply));
         return reply;
     }
+
+    /// <param name="isAdmitted">True if the call already has its part of the budget.</param>
+    private async ValueTask<TxnReply> ReadAsync(Mvcc.TxnRequest txn, Caller caller, bool isAdmitted, CancellationToken token)
+    {
+        var state = store.State;
+        StoreErrors.ThrowIfAny(state.CheckTxn(caller, txn));
+        var compared = state.ValuesComparedBy(txn);
+        if (compared is not null)
+        {
+            await (isAdmitted ? loader.Reader.ProvideAsync(compared, skipsLost: false, token) : loader.ProvideAsync(compared, token));
+        }
+
+        var (error, reply) = state.ReadTxn(txn, compared);
+        StoreErrors.ThrowIfAny(error);
+        return reply;
+    }
+
+    private ValueTask<TxnResponse> RespondAsync(TxnReply reply, Mvcc.TxnRequest txn, Caller caller, CallToken token)
+    {
+        _metrics.CountOperations(AppliedOperations.Of(reply));
+        return RespondAsync(reply, TxnMessages.ToProto, token, () => ReadAsync(txn, caller, isAdmitted: true, token));
+    }
+
+    private ValueTask<T> RespondAsync<TReply, T>(
+        TReply reply, Func<TReply, ResponseHeader, ResponseValues, T> convert, CallToken token, Func<ValueTask<TReply>>? refresh = null)
+        where TReply : Reply =>
+        ResponseSize.Of(reply).IsTrivial
+            ? new(convert(reply, headers.At(reply.Revision), ResponseValues.None))
+            : LoadAsync(reply, convert, token, refresh);
+
+    // These are separate methods, because their closures would otherwise be allocated for every call.
+    private ValueTask<RangeResponse> LoadAsync(RangeReply reply, Mvcc.RangeRequest range, Caller caller, CallToken token) =>
+        LoadAsync(reply, KvMessages.ToProto, token, () => new(Read(store.State, range, caller)));
+
+    private ValueTask<T> LoadAsync<TReply, T>(
+        TReply reply, Func<TReply, ResponseHeader, ResponseValues, T> convert, CallToken token, Func<ValueTask<TReply>>? refresh)
+        where TReply : Reply =>
+        loader.RespondAsync<TReply, T>(
+            reply, new(ResponseSize.Of, (latest, values) => convert(latest, headers.At(latest.Revision), values), refresh), token);
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Kv.Core.Mvcc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -114,40 +115,32 @@ internal static class KvMessages
         return new(request.Key.Memory, request.RangeEnd.Memory) { PreviousWanted = request.PrevKv };
     }
 
-    public static RangeResponse ToProto(RangeReply reply, ResponseHeader header, bool keysOnly)
+    public static RangeResponse ToProto(RangeReply reply, ResponseHeader? header, ResponseValues values)
     {
         var response = new RangeResponse { Header = header, Count = reply.Count, More = reply.More };
-        AddRows(response.Kvs, reply.Rows, keysOnly);
+        AddRows(response.Kvs, reply.Rows, reply.KeysOnly, values);
         return response;
     }
 
-    public static PutResponse ToProto(PutReply reply, ResponseHeader header) =>
-        new() { Header = header, PrevKv = reply.Previous is null ? null : ToProto(reply.Previous) };
+    public static PutResponse ToProto(PutReply reply, ResponseHeader header, ResponseValues values) =>
+        new() { Header = header, PrevKv = reply.Previous is null ? null : ToProto(reply.Previous, values.Of(reply.Previous)) };
 
-    public static DeleteRangeResponse ToProto(DeleteReply reply, ResponseHeader header)
+    public static DeleteRangeResponse ToProto(DeleteReply reply, ResponseHeader header, ResponseValues values)
     {
         var response = new DeleteRangeResponse { Header = header, Deleted = reply.Deleted };
-        AddRows(response.PrevKvs, reply.Previous, keysOnly: false);
+        AddRows(response.PrevKvs, reply.Previous, keysOnly: false, values);
         return response;
     }
 
-    public static KeyValue ToProto(Row row, bool keysOnly = false)
+    public static KeyValue ToProto(Row row, ReadOnlyMemory<byte> value) => new()
     {
-        var pair = new KeyValue
-        {
-            Key = Bytes.Wrap(row.Key),
-            CreateRevision = row.CreateRevision,
-            ModRevision = row.ModRevision,
-            Version = row.Version,
-            Lease = row.Lease,
-        };
-        if (!keysOnly)
-        {
-            pair.Value = Bytes.Wrap(row.Value);
-        }
-
-        return pair;
-    }
+        Key = Bytes.Wrap(row.Key),
+        Value = value.IsEmpty ? ByteString.Empty : Bytes.Wrap(value),
+        CreateRevision = row.CreateRevision,
+        ModRevision = row.ModRevision,
+        Version = row.Version,
+        Lease = row.Lease,
+    };
 
     private static void RequireKey(ByteString key)
     {
@@ -157,12 +150,12 @@ internal static class KvMessages
         }
     }
 
-    private static void AddRows(RepeatedField<KeyValue> pairs, Row[] rows, bool keysOnly)
+    private static void AddRows(RepeatedField<KeyValue> pairs, Row[] rows, bool keysOnly, ResponseValues values)
     {
         pairs.Capacity = rows.Length;
         foreach (var row in rows)
         {
-            pairs.Add(ToProto(row, keysOnly));
+            pairs.Add(ToProto(row, keysOnly ? default : values.Of(row)));
         }
     }
 }

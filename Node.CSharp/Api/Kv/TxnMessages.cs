@@ -3,6 +3,7 @@ using Google.Protobuf.Collections;
 using Grpc.Core;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Mvcc = Kv.Core.Mvcc;
@@ -18,20 +19,25 @@ internal static class TxnMessages
     public static Mvcc.TxnRequest ToCore(Protos.TxnRequest request, int operationsMax)
     {
         var txn = ToCoreLevel(request, operationsMax);
-        CheckWrites(request.Success);
-        CheckWrites(request.Failure);
+        foreach (var branch in (ReadOnlySpan<RepeatedField<RequestOp>>)[request.Success, request.Failure])
+        {
+            // Most branches have a single operation, which cannot conflict.
+            if (branch is not ([] or [{ RequestTxn: null }]))
+            {
+                CheckWrites(branch);
+            }
+        }
+
         return txn;
     }
 
-    /// <summary>Converts a reply. The request determines the content of range replies.</summary>
-    public static TxnResponse ToProto(TxnReply reply, Protos.TxnRequest request, ResponseHeader header)
+    public static TxnResponse ToProto(TxnReply reply, ResponseHeader header, ResponseValues values)
     {
         var response = new TxnResponse { Header = header, Succeeded = reply.Succeeded };
-        var operations = reply.Succeeded ? request.Success : request.Failure;
         response.Responses.Capacity = reply.Replies.Length;
-        for (var i = 0; i < reply.Replies.Length; i++)
+        foreach (var inner in reply.Replies)
         {
-            response.Responses.Add(ToProto(reply.Replies[i], operations[i]));
+            response.Responses.Add(ToProto(inner, values));
         }
 
         return response;
@@ -136,19 +142,16 @@ internal static class TxnMessages
         _ => throw EtcdErrors.KeyNotFound,
     };
 
-    private static ResponseOp ToProto(Reply reply, RequestOp operation)
+    private static ResponseOp ToProto(Reply reply, ResponseValues values)
     {
         var header = ResponseHeaders.Inner(reply.Revision);
         return reply switch
         {
-            RangeReply range => new ResponseOp
-            {
-                ResponseRange = KvMessages.ToProto(range, header, operation.RequestRange.KeysOnly),
-            },
-            PutReply put => new ResponseOp { ResponsePut = KvMessages.ToProto(put, header) },
-            DeleteReply delete => new ResponseOp { ResponseDeleteRange = KvMessages.ToProto(delete, header) },
+            RangeReply range => new ResponseOp { ResponseRange = KvMessages.ToProto(range, header, values) },
+            PutReply put => new ResponseOp { ResponsePut = KvMessages.ToProto(put, header, values) },
+            DeleteReply delete => new ResponseOp { ResponseDeleteRange = KvMessages.ToProto(delete, header, values) },
             // As in etcd, the header of a nested transaction has no revision.
-            TxnReply txn => new ResponseOp { ResponseTxn = ToProto(txn, operation.RequestTxn, new ResponseHeader()) },
+            TxnReply txn => new ResponseOp { ResponseTxn = ToProto(txn, new ResponseHeader(), values) },
             _ => throw new InvalidOperationException($"no mapping for {reply.GetType().Name}"),
         };
     }

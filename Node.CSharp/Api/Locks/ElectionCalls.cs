@@ -6,11 +6,10 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
+using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
-using Kv.Node.Engine;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Protos.Elections;
@@ -20,7 +19,7 @@ namespace Kv.Node.Api.Locks;
 /// <summary>Handles the Election service. Methods throw <see cref="EtcdException"/>. The leader is the candidate with the oldest
 /// key, and the value of that key is the value it proclaims.</summary>
 internal sealed class ElectionCalls(
-    ReplicatedStore store, LockQueue queue, WatchHub hub, LeaseKeeper keeper, LeaseCalls leases, ResponseHeaders headers, NodeContext node)
+    ReplicatedStore store, LockQueue queue, WatchHub hub, LeaseKeeper keeper, LeaseCalls leases, ResponseHeaders headers, ResponseLoader loader)
 {
     /// <summary>Maximum number of changes read from the history at a time.</summary>
     private const int SliceRows = 1024;
@@ -32,7 +31,7 @@ internal sealed class ElectionCalls(
         var value = request.Value.Memory;
         var entry = await queue.EnterAsync(new QueueKeys(request.Name), session.Id, value, caller, token);
         if (entry.Found is { } found
-            && !(await node.Host.Threads.LoadAsync(found)).Value.Span.SequenceEqual(value.Span)
+            && !(found.ValueLength == value.Length && (await store.Values.ReadAsync(found, token)).Span.SequenceEqual(value.Span))
             && await queue.ReplaceAsync(entry.Key, entry.Created, value, session.Id, caller, token) is null)
         {
             throw EtcdErrors.ElectionNotLeader;
@@ -84,7 +83,7 @@ internal sealed class ElectionCalls(
         var keys = new QueueKeys(request.Name);
         var state = await ReadAsync(keys, caller, token);
         return FirstIn(state, keys) is { } first
-            ? await DescribeAsync(first, state.Revision)
+            ? await loader.RespondAsync(first, PlanAt(state.Revision), token)
             : throw EtcdErrors.ElectionNoLeader;
     }
 
@@ -97,6 +96,7 @@ internal sealed class ElectionCalls(
     {
         var keys = new QueueKeys(request.Name);
         var state = await ReadAsync(keys, await identity.IdentifyAsync(token), token);
+        var call = new CallToken(token) { Recipient = identity.Recipient };
         Row? sent = null;
         while (true)
         {
@@ -105,10 +105,10 @@ internal sealed class ElectionCalls(
                 // After a compaction, this can be the row that was sent last.
                 if ((leader.ModRevision, leader.SubRevision) != (sent?.ModRevision, sent?.SubRevision))
                 {
-                    await responses.WriteAsync(await DescribeAsync(leader, state.Revision), token);
+                    await SendAsync(leader, state.Revision, responses, call);
                 }
 
-                sent = await FollowAsync(leader, state.Revision + 1, responses, token);
+                sent = await FollowAsync(leader, state.Revision + 1, responses, call);
             }
             else
             {
@@ -137,7 +137,7 @@ internal sealed class ElectionCalls(
     /// <param name="next">The first revision that has not been read.</param>
     /// <returns>The row that was sent last.</returns>
     private async Task<Row> FollowAsync(
-        Row leader, long next, IAsyncStreamWriter<LeaderResponse> responses, CancellationToken token)
+        Row leader, long next, IAsyncStreamWriter<LeaderResponse> responses, CallToken call)
     {
         var (key, rows) = (leader.Key, new List<Row>());
         while (true)
@@ -158,17 +158,24 @@ internal sealed class ElectionCalls(
                         return leader;
                     }
 
-                    await responses.WriteAsync(await DescribeAsync(row, row.ModRevision), token);
+                    await SendAsync(row, row.ModRevision, responses, call);
                     leader = row;
                 }
             }
 
-            next = await change.Revision.WaitAsync(token);
+            next = await change.Revision.WaitAsync(call);
         }
     }
 
-    private async ValueTask<LeaderResponse> DescribeAsync(Row leader, long revision) =>
-        new() { Header = headers.At(revision), Kv = KvMessages.ToProto(await node.Host.Threads.LoadAsync(leader)) };
+    private async Task SendAsync(Row leader, long revision, IAsyncStreamWriter<LeaderResponse> responses, CallToken call)
+    {
+        var loaded = await loader.LoadAsync(leader, PlanAt(revision), call);
+        using var delivery = loader.Deliveries.Begin(call.Recipient, loaded.Claim, loaded);
+        await responses.WriteAsync(loaded.Content, call);
+    }
+
+    private ResponsePlan<Row, LeaderResponse> PlanAt(long revision) =>
+        new(ResponseSize.Of, (leader, values) => new() { Header = headers.At(revision), Kv = KvMessages.ToProto(leader, values.Of(leader)) });
 
     private static Row? FirstIn(StoreState state, QueueKeys keys)
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -11,10 +12,13 @@ namespace Kv.Node.Api.Maintenance;
 
 /// <summary>Handles Maintenance.Snapshot. Sends the store as a file in etcd's format, followed by its checksum. The state is
 /// immutable, so a slow client delays only its own stream. Each blob is created only when it can be sent.</summary>
-internal sealed class SnapshotCalls(ReplicatedStore store)
+internal sealed class SnapshotCalls(ReplicatedStore store, ResponseLoader loader)
 {
     /// <summary>Size of a blob in bytes. The last one may be shorter.</summary>
     private const int BlobBytes = 32 << 10;
+
+    /// <summary>Estimate for the parts of its state that a stream keeps in memory after the store has replaced them.</summary>
+    private const long StateBytesMax = 64 << 20;
 
     /// <summary>Sends the latest state.</summary>
     /// <exception cref="OperationCanceledException">The client has disconnected, or the node is shutting down.</exception>
@@ -25,25 +29,27 @@ internal sealed class SnapshotCalls(ReplicatedStore store)
         CancellationToken token)
     {
         var started = Stopwatch.GetTimestamp();
+        var kept = Math.Clamp(store.State.SizeBytes - store.State.DiskBytes, 0, StateBytesMax);
+        using var delivery = await loader.BeginStreamAsync(ResponseLoader.ScanBytes + kept, identity.Recipient, token);
         using var reading = MaintenanceMetrics.Reading();
         var image = EtcdFileWriter.Of(store.State, token);
         var remaining = image.Bytes;
-        foreach (var blob in SnapshotTrailer.Append(Blobs(image.Pieces())))
+        await foreach (var blob in SnapshotTrailer.AppendAsync(BlobsAsync(image.PiecesAsync(store.Values, token))))
         {
             // The checksum does not count.
             remaining = Math.Max(0, remaining - blob.Length);
-            await WriteAsync(responses, blob, remaining, token);
+            await delivery.WaitAsync(WriteAsync(responses, blob, remaining, token));
         }
 
         MaintenanceMetrics.CountSnapshot(started);
     }
 
     /// <summary>Divides a file into blobs. Each is valid until the next one is requested.</summary>
-    private static IEnumerable<ReadOnlyMemory<byte>> Blobs(IEnumerable<ReadOnlyMemory<byte>> pieces)
+    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> BlobsAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         var blob = new byte[BlobBytes];
         var length = 0;
-        foreach (var piece in pieces)
+        await foreach (var piece in pieces)
         {
             for (var rest = piece; !rest.IsEmpty;)
             {

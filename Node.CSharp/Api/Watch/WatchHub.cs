@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Node.Api.Responses;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
@@ -27,13 +28,16 @@ internal sealed class WatchHub : IAsyncDisposable
     private List<StoreState> _taken = [];
     private Task _running = Task.CompletedTask;
     private long _routed;
+    private long _queuedBytes;
     private volatile bool _isStopping;
 
     /// <param name="onFault">Called if routing fails. The node must then shut down.</param>
-    public WatchHub(Func<StoreState> newest, WatchSettings settings, HostServices host, NodeMetrics metrics, Action<Exception> onFault)
+    public WatchHub(
+        Func<StoreState> newest, WatchSettings settings, ResponseLoader loader, HostServices host, NodeMetrics metrics, Action<Exception> onFault)
     {
         (_host, Metrics, _onFault) = (host, metrics, onFault);
         _newest = newest;
+        Events = new SharedEvents(loader, newest);
         _sliceRows = settings.SliceRows;
         _routed = newest().Revision;
     }
@@ -41,6 +45,11 @@ internal sealed class WatchHub : IAsyncDisposable
     public StoreState Newest => _newest();
 
     public NodeMetrics Metrics { get; }
+
+    public SharedEvents Events { get; }
+
+    /// <summary>Size of the keys and values that all streams together have queued or are sending.</summary>
+    public long QueuedBytes => Volatile.Read(ref _queuedBytes);
 
     /// <summary>The clock and threads for the streams.</summary>
     public HostServices Host => _host;
@@ -58,6 +67,8 @@ internal sealed class WatchHub : IAsyncDisposable
             }
         }
     }
+
+    public void CountQueued(long bytes) => Interlocked.Add(ref _queuedBytes, bytes);
 
     /// <summary>Starts the loop that routes published states. Disposal ends it.</summary>
     public void Start() => _running = _host.Threads.Run(RunAsync);

@@ -32,6 +32,11 @@ internal sealed record WatchSettings
     /// memory.</summary>
     public long PendingBytesMax { get; init; } = 16 << 20;
 
+    /// <summary>While all streams together have queued more, each is limited to <see cref="CrowdedBytesMax"/>.</summary>
+    public long QueuedBytesMax { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16;
+
+    public long CrowdedBytesMax { get; init; } = 256 << 10;
+
     /// <summary>Maximum number of changes that one slice of history may queue, counted for each lagging watcher.</summary>
     public int LaggingRowsMax { get; init; } = 65_536;
 

@@ -11,7 +11,7 @@ internal sealed partial class WatchStream
     /// <summary>The ID in responses that concern no particular watcher.</summary>
     private const long NoWatcher = -1;
 
-    /// <summary>IDs of watchers cancelled by a compaction. As in etcd, they remain in use until the client cancels
+    /// <summary>IDs of watchers that this node has cancelled. As in etcd, they remain in use until the client cancels
     /// them.</summary>
     private readonly HashSet<long> _ended = [];
     private long _nextId;
@@ -143,7 +143,7 @@ internal sealed partial class WatchStream
             return;
         }
 
-        await _writer.WriteCanceledAsync(_hub.Newest.Revision, id, token);
+        await _writer.WriteCanceledAsync(_hub.Newest.Revision, id, reason: "", token);
     }
 
     private void Remove(Watcher watcher)
@@ -181,7 +181,7 @@ internal sealed partial class WatchStream
         var (revision, waiting) = TakeAll();
         foreach (var (watcher, rows) in waiting)
         {
-            await _writer.WriteEventsAsync(_hub.Newest, watcher, rows, token);
+            await SendAsync(watcher, rows, token);
         }
 
         if (revision > 0)

@@ -7,6 +7,7 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
 using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
@@ -16,6 +17,8 @@ namespace Kv.Node.Api.Watch;
 /// client uses little memory, loses no changes, and does not delay other clients.</summary>
 internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 {
+    private const string TooLargeReason = "etcdserver: not enough memory for the events of one revision; watch with fragment or without prev_kv";
+
     private readonly WatchHub _hub;
     private readonly NodeMetrics _metrics;
     private readonly WatchSettings _settings;
@@ -50,7 +53,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         _hub = hub;
         _metrics = hub.Metrics;
         _settings = settings;
-        _writer = new WatchWriter(settings, header, responses, hub.Host.Threads, hub.Metrics);
+        _writer = new WatchWriter(settings, header, responses, hub, identity.Recipient);
         _requests = Channel.CreateBounded<WatchRequest>(
             new BoundedChannelOptions(settings.RequestsMax) { SingleReader = true, SingleWriter = true });
     }
@@ -96,6 +99,8 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         }
     }
 
+    private long PendingBytesMax => _hub.QueuedBytes < _settings.QueuedBytesMax ? _settings.PendingBytesMax : _settings.CrowdedBytesMax;
+
     public void Wake() => _work.Set();
 
     public void Dispose() => _progressTimer?.Dispose();
@@ -105,7 +110,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         lock (_gate)
         {
             // Never split a revision: after its first change, accept the others even if the queue is full.
-            if ((_pendingRows >= _settings.PendingRowsMax || _pendingBytes >= _settings.PendingBytesMax)
+            if ((_pendingRows >= _settings.PendingRowsMax || _pendingBytes >= PendingBytesMax)
                 && watcher.Pending.LastRevision != row.ModRevision)
             {
                 return false;
@@ -159,7 +164,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 
         if (TryTake(out var watcher, out var rows))
         {
-            await _writer.WriteEventsAsync(_hub.Newest, watcher, rows, token);
+            await SendAsync(watcher, rows, token);
             return true;
         }
 
@@ -176,6 +181,31 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         }
 
         return false;
+    }
+
+    /// <summary>Sends changes, or cancels their watcher if that is impossible. Other errors end the stream.</summary>
+    private async ValueTask SendAsync(Watcher watcher, RowBuffer rows, CancellationToken token)
+    {
+        var bytes = rows.Bytes;
+        _hub.CountQueued(bytes);
+        try
+        {
+            await _writer.WriteEventsAsync(watcher, rows, token);
+        }
+        catch (EtcdException error) when (error.Message == EtcdErrors.Compacted.Message)
+        {
+            await EndCompactedAsync(watcher, _hub.Newest.CompactRevision, token);
+        }
+        catch (EtcdException error) when (error.Message == EtcdErrors.ResponseTooLarge.Message)
+        {
+            Remove(watcher);
+            _ended.Add(watcher.Id);
+            await _writer.WriteCanceledAsync(_hub.Newest.Revision, watcher.Id, TooLargeReason, token);
+        }
+        finally
+        {
+            _hub.CountQueued(-bytes);
+        }
     }
 
     /// <summary>Takes the queued changes of the next watcher, in complete revisions.</summary>
@@ -221,6 +251,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     {
         _pendingRows += rows;
         _pendingBytes += bytes;
+        _hub.CountQueued(bytes);
         _metrics.PendingEvents.Inc(rows);
     }
 
@@ -230,6 +261,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         _metrics.Watchers.Dec(_watchers.Count);
         _metrics.SlowWatchers.Dec(_lagging.Count + _dropped.Count);
         _metrics.PendingEvents.Dec(_pendingRows);
+        _hub.CountQueued(-_pendingBytes);
     }
 
     private WatcherIndex LaggingIndex => _laggingIndex ??= new WatcherIndex();
@@ -245,7 +277,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     private int SliceRowsOf(StoreState state)
     {
         var rowBytes = Math.Max(1, state.SizeBytes / Math.Max(1, state.RowCount));
-        var rows = Math.Min(_settings.LaggingRowsMax / _lagging.Count, _settings.PendingBytesMax / rowBytes);
+        var rows = Math.Min(_settings.LaggingRowsMax / _lagging.Count, PendingBytesMax / rowBytes);
         return (int)Math.Clamp(rows, 1, _settings.SliceRows);
     }
 
@@ -349,10 +381,15 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
             var watcher = _lagging[i];
             if (watcher.Next < state.CompactRevision)
             {
-                Remove(watcher);
-                _ended.Add(watcher.Id);
-                await _writer.WriteCompactedAsync(watcher.Id, state.CompactRevision, token);
+                await EndCompactedAsync(watcher, state.CompactRevision, token);
             }
         }
+    }
+
+    private ValueTask EndCompactedAsync(Watcher watcher, long compactRevision, CancellationToken token)
+    {
+        Remove(watcher);
+        _ended.Add(watcher.Id);
+        return _writer.WriteCompactedAsync(watcher.Id, compactRevision, token);
     }
 }

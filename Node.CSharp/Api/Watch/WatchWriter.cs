@@ -1,12 +1,6 @@
-using Google.Protobuf;
 using Grpc.Core;
-using Kv.Core.Apply;
-using Kv.Core.Mvcc;
-using Kv.Node.Api.Kv;
-using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Values;
-using Kv.Node.Platform.Threads;
-using Kv.Node.Protocol;
+using Kv.Node.Api.Responses;
+using Kv.Node.Platform;
 using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
@@ -17,8 +11,8 @@ internal sealed class WatchWriter(
     WatchSettings settings,
     Func<long, ResponseHeader> header,
     IAsyncStreamWriter<WatchResponse> responses,
-    IThreads threads,
-    NodeMetrics metrics)
+    WatchHub hub,
+    IRecipient? recipient)
 {
     public ValueTask WriteCreatedAsync(long revision, long id, CancellationToken token) =>
         WriteAsync(new WatchResponse { Header = header(revision), WatchId = id, Created = true }, token);
@@ -35,8 +29,8 @@ internal sealed class WatchWriter(
             },
             token);
 
-    public ValueTask WriteCanceledAsync(long revision, long id, CancellationToken token) =>
-        WriteAsync(new WatchResponse { Header = header(revision), WatchId = id, Canceled = true }, token);
+    public ValueTask WriteCanceledAsync(long revision, long id, string reason, CancellationToken token) =>
+        WriteAsync(new WatchResponse { Header = header(revision), WatchId = id, Canceled = true, CancelReason = reason }, token);
 
     /// <summary>Cancels a watcher whose next change was compacted. As in etcd, the response has neither a revision nor a
     /// reason.</summary>
@@ -56,99 +50,53 @@ internal sealed class WatchWriter(
 
     /// <summary>Sends changes, combining several revisions in a response while it is small. The rows must be complete revisions
     /// in order.</summary>
-    /// <param name="state">Provides the header's revision and previous values. It must be at least as recent as the rows.</param>
-    public async ValueTask WriteEventsAsync(
-        StoreState state,
-        Watcher watcher,
-        RowBuffer rows,
-        CancellationToken token)
+    public async ValueTask WriteEventsAsync(Watcher watcher, RowBuffer rows, CancellationToken token)
     {
         watcher.IsQuiet = false;
-        metrics.WatchEvents.Inc(rows.Count);
-        var index = 0;
+        hub.Metrics.WatchEvents.Inc(rows.Count);
+        var (revision, index, bytes) = (hub.Newest.Revision, 0, 0L);
         while (index < rows.Count)
         {
-            var response = new WatchResponse { Header = header(state.Revision), WatchId = watcher.Id };
-            index = await FillAsync(response, state, watcher, rows, index);
-            await (watcher.Has(WatcherFlags.Fragment) ? WriteInPartsAsync(response, token) : WriteAsync(response, token));
+            await WriteNextAsync(new WatchResponse { Header = header(revision), WatchId = watcher.Id }, watcher, rows, ref index, ref bytes, token);
         }
     }
 
-    private static int SizeOf(Row? row) => row is null ? 0 : RowBuffer.SizeOf(row);
-
-    /// <summary>Adds complete revisions until the response is large enough.</summary>
-    /// <returns>The index of the first row that was not added.</returns>
-    private async ValueTask<int> FillAsync(WatchResponse response, StoreState state, Watcher watcher, RowBuffer rows, int index)
+    /// <summary>Sends complete revisions until the response is large enough, or one fragment of them. Each call takes the previous
+    /// values from the latest state, so that a client that does not read keeps no state and no files.</summary>
+    /// <param name="index">The first row that has not been sent.</param>
+    /// <param name="bytes">Size of the keys and values in the earlier fragments of this response.</param>
+    private ValueTask WriteNextAsync(WatchResponse response, Watcher watcher, RowBuffer rows, ref int index, ref long bytes, CancellationToken token)
     {
-        var size = 0;
-        while (index < rows.Count)
+        var (state, size) = (hub.Newest, default(ResponseSize));
+        var batch = new EventBatch(rows, index, Count: 0, watcher.Has(WatcherFlags.PreviousWanted));
+        var maySplit = watcher.Has(WatcherFlags.Fragment);
+        // The flag of a fragment takes two bytes.
+        var encoded = maySplit ? response.CalculateSize() + 2L : 0;
+        for (; index < rows.Count && (bytes < settings.ResponseBytes || rows[index].ModRevision == rows[index - 1].ModRevision); index++)
         {
-            var row = rows[index];
-            if (size >= settings.ResponseBytes && row.ModRevision != rows[index - 1].ModRevision)
+            var (row, previous) = (rows[index], batch.PreviousOf(rows[index], state));
+            if (maySplit && (encoded += EventBatch.EncodedSize(row, previous)) >= settings.FragmentBytes && index > batch.Start)
             {
+                response.Fragment = true;
                 break;
             }
 
-            var previous = watcher.Has(WatcherFlags.PreviousWanted) && (row.IsTombstone || row.Version > 1)
-                ? state.Get(row.Key, row.ModRevision - 1)
-                : null;
-            response.Events.Add(ToProto(await threads.LoadAsync(row), previous is null ? null : await threads.LoadAsync(previous)));
-            size += SizeOf(row) + SizeOf(previous);
-            index++;
+            size.Add(row);
+            size.Add(previous);
+            bytes += RowBuffer.SizeOf(row) + (previous is null ? 0 : RowBuffer.SizeOf(previous));
         }
 
-        return index;
+        (batch, bytes) = (batch with { Count = index - batch.Start }, response.Fragment ? bytes : 0);
+        return size.IsTrivial ? WriteAsync(response, batch.ToProto(state, ResponseValues.None), token) : WriteSharedAsync(response, batch, token);
     }
 
-    /// <summary>Splits a large response. All parts except the last are marked as fragments.</summary>
-    private async ValueTask WriteInPartsAsync(WatchResponse whole, CancellationToken token)
+    private ValueTask WriteSharedAsync(WatchResponse response, EventBatch batch, CancellationToken token) =>
+        hub.Events.SendAsync(batch, events => WriteAsync(response, events, token), new CallToken(token) { Recipient = recipient });
+
+    private ValueTask WriteAsync(WatchResponse response, Event[] events, CancellationToken token)
     {
-        if (whole.Events.Count < 2 || whole.CalculateSize() < settings.FragmentBytes)
-        {
-            await WriteAsync(whole, token);
-            return;
-        }
-
-        var part = new WatchResponse { Header = whole.Header, WatchId = whole.WatchId, Fragment = true };
-        var overhead = part.CalculateSize();
-        var size = overhead;
-        foreach (var change in whole.Events)
-        {
-            var bytes = change.CalculateSize();
-            // One byte for the field's tag, and the rest for its length.
-            bytes += 1 + CodedOutputStream.ComputeLengthSize(bytes);
-            if (part.Events.Count > 0 && size + bytes >= settings.FragmentBytes)
-            {
-                await WriteAsync(part, token);
-                part = new WatchResponse { Header = whole.Header, WatchId = whole.WatchId, Fragment = true };
-                size = overhead;
-            }
-
-            part.Events.Add(change);
-            size += bytes;
-        }
-
-        part.Fragment = false;
-        await WriteAsync(part, token);
-    }
-
-    /// <summary>Converts a change. As in etcd, a deletion contains only the key and the revision.</summary>
-    /// <param name="previous">The previous row to include, or null.</param>
-    private static Event ToProto(Row row, Row? previous)
-    {
-        var change = row.IsTombstone
-            ? new Event
-            {
-                Type = Event.Types.EventType.Delete,
-                Kv = new KeyValue { Key = Bytes.Wrap(row.Key), ModRevision = row.ModRevision },
-            }
-            : new Event { Kv = KvMessages.ToProto(row) };
-        if (previous is not null)
-        {
-            change.PrevKv = KvMessages.ToProto(previous);
-        }
-
-        return change;
+        response.Events.AddRange(events);
+        return WriteAsync(response, token);
     }
 
     private ValueTask WriteAsync(WatchResponse response, CancellationToken token) =>

@@ -95,7 +95,7 @@ internal sealed class BackupWriter(
     public async Task UploadSnapshotAsync(StoreState state, CancellationToken token)
     {
         var name = new SnapshotName(_second, state.AppliedIndex, state.AppliedTerm, state.Revision);
-        await BackupFiles.PutSnapshotAsync(name, state, (part, content) => PutAsync(part, content, token), async parts =>
+        await BackupFiles.PutSnapshotAsync(name, state, store.Values, (part, content) => PutAsync(part, content, token), async parts =>
         {
             await CompareAsync(state);
             // The destination may have lost a part, and another cluster may claim it until it has a snapshot.

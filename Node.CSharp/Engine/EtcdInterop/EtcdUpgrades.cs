@@ -73,11 +73,11 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
 
         if (Others(before).Any(member => network.EtcdReleaseOf(member.Id) != before.Etcd.Release))
         {
-            _unchecked.Enqueue(new Batch(before, entries, [.. outcomes], node.Clock.GetTimestamp()));
+            _unchecked.Enqueue(new Batch(batch.Prepared!, [.. outcomes], node.Clock.GetTimestamp()));
             Interlocked.Add(ref _uncheckedCount, entries.Length);
             while (Volatile.Read(ref _uncheckedCount) > UncheckedMax && _unchecked.TryDequeue(out var oldest))
             {
-                Interlocked.Add(ref _uncheckedCount, -oldest.Entries.Length);
+                Interlocked.Add(ref _uncheckedCount, -oldest.Prepared.Entries.Length);
             }
         }
     }
@@ -154,11 +154,11 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
         var found = new HashSet<string>();
         while (_unchecked.TryDequeue(out var batch))
         {
-            Interlocked.Add(ref _uncheckedCount, -batch.Entries.Length);
-            var followed = batch.Before.Etcd.Release;
+            Interlocked.Add(ref _uncheckedCount, -batch.Prepared.Entries.Length);
+            var followed = batch.Prepared.State.Etcd.Release;
             foreach (var group in members.Where(group => group.Key.Length > 0 && group.Key != followed && !found.Contains(group.Key)))
             {
-                if (StoreMachine.FirstDifference(batch.Before, batch.Entries, batch.Outcomes, group.Key) is not 0 and var index
+                if (StoreMachine.FirstDifference(batch.Prepared, batch.Outcomes, group.Key) is not 0 and var index
                     // A member that started after this entry may have applied it earlier, under its previous release.
                     && group.Where(member => _starts.GetValueOrDefault(member.Id) < index).ToArray() is { Length: > 0 } different)
                 {
@@ -187,5 +187,5 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
     }
 
     /// <summary>Entries applied while an etcd member ran, or may have run, another release.</summary>
-    private sealed record Batch(StoreState Before, Entry[] Entries, Outcome[] Outcomes, long At);
+    private sealed record Batch(PreparedBatch Prepared, Outcome[] Outcomes, long At);
 }

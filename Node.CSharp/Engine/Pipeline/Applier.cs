@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Kv.Core.Apply;
+using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Pipeline;
 
@@ -26,6 +28,15 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
     private readonly List<Outcome> _outcomes = [];
     private readonly CompactionSweep _sweep = new(node);
     private StoreState _state = initial;
+
+    /// <summary>The rest of the entries that were taken from the queue last.</summary>
+    private ArraySegment<Entry> _taken;
+
+    /// <summary>A state that was taken from the queue, and follows the collected entries.</summary>
+    private StoreState? _received;
+
+    /// <summary>The batch that waits for values. Until it is applied, the state must not change.</summary>
+    private (PreparedBatch Batch, Task Loading)? _next;
     private long _collectedBytes;
     private int _waiting;
     private long _waitingBytes;
@@ -33,6 +44,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
 
     /// <summary>Index of the last entry that was in the log at the start. No caller waits for entries up to it.</summary>
     public ulong RecoveredIndex { get; init; }
+
+    public ValueReader Values { get; init; } = ValueReader.Local;
 
     public WorkSignal Signal => Copies.Signal;
 
@@ -95,25 +108,47 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
             return;
         }
 
-        while (_queue.TryDequeue(out var item))
+        while (true)
         {
-            if (item is StoreState received)
+            if (_next is null && Collect())
             {
-                ApplyCollected();
-                Publish(new AppliedBatch(_state, received, [], []));
-                Interlocked.Decrement(ref _restoring);
-                _sweep.Begin();
-                // Proposals from this member that the snapshot already contains never arrive as entries. It is
-                // unknown which ones they are, so all pending proposals fail with an unknown outcome.
-                proposals.FailAll(EtcdErrors.Timeout);
-                mailbox.Post(Input.NewApplied(received.AppliedIndex));
-                continue;
+                var prepared = StoreMachine.Prepare(_state, [.. _entries]);
+                _next = (prepared, prepared.Values is { } values ? Load(values) : Task.CompletedTask);
             }
 
-            Collect((Entry[])item);
+            if (_next is var (batch, loading))
+            {
+                if (!loading.IsCompleted || loading.IsCanceled)
+                {
+                    return;
+                }
+
+                loading.GetAwaiter().GetResult();
+                _next = null;
+                Apply(batch);
+                if (_entries.Count + _taken.Count > 0)
+                {
+                    // A long backlog must not keep its values in memory.
+                    Volatile.Write(ref _state, Heap.Defragment(Copies.Apply(_state)));
+                    continue;
+                }
+            }
+
+            if (_received is not { } received)
+            {
+                break;
+            }
+
+            _received = null;
+            Restore(received);
         }
 
-        ApplyCollected();
+        if (!_queue.IsEmpty)
+        {
+            // Their own signal is used up if these entries arrived while a batch was waiting.
+            Signal.Set();
+        }
+
         Volatile.Write(ref _state, Heap.Defragment(Copies.Apply(_sweep.RemoveSlice(_state, Signal))));
     }
 
@@ -147,52 +182,98 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         return true;
     }
 
-    /// <summary>Ends the batch before a compaction, so that the changes it removes are published to watchers first.</summary>
-    private void Collect(Entry[] entries)
+    /// <summary>Collects the entries of a batch. Ends it before a compaction, so that the changes it removes are published to watchers
+    /// first.</summary>
+    /// <returns>False if there are none.</returns>
+    private bool Collect()
     {
-        foreach (var entry in entries)
+        while (true)
         {
-            if ((entry.Index <= RecoveredIndex ? Batch.ToReplay(_state) : Batch).IsReached(_entries.Count, _collectedBytes)
-                || (entry.Kind == EntryKind.Normal && CommandCodec.IsCompaction(entry.Data)))
+            for (; _taken is [var entry, ..]; _taken = _taken.Count > 1 ? _taken[1..] : default)
             {
-                ApplyCollected();
-                // A long backlog must not keep its values in memory.
-                Volatile.Write(ref _state, Heap.Defragment(Copies.Apply(_state)));
+                if (_entries.Count > 0
+                    && ((entry.Index <= RecoveredIndex ? Batch.ToReplay(_state) : Batch).IsReached(_entries.Count, _collectedBytes)
+                        || (entry.Kind == EntryKind.Normal && CommandCodec.IsCompaction(entry.Data))))
+                {
+                    return true;
+                }
+
+                _entries.Add(entry);
+                _collectedBytes += entry.Data.Length;
             }
 
-            _entries.Add(entry);
-            _collectedBytes += entry.Data.Length;
+            if (_received is not null || !_queue.TryDequeue(out var item))
+            {
+                return _entries.Count > 0;
+            }
+
+            (_taken, _received) = (item as Entry[] ?? [], item as StoreState);
         }
     }
 
-    private void ApplyCollected()
+    /// <summary>Starts to load the values of a batch, and sets the signal when that has ended.</summary>
+    private Task Load(ComparedValues values)
     {
-        if (_entries.Count == 0)
+        var loading = LoadAsync(values);
+        if (!loading.IsCompleted)
         {
-            return;
+            loading.GetAwaiter().OnCompleted(Signal.Set);
         }
 
+        return loading;
+    }
+
+    private async Task LoadAsync(ComparedValues values)
+    {
+        while (true)
+        {
+            try
+            {
+                await Values.ProvideAsync(values, skipsLost: true, node.Stopping);
+                return;
+            }
+            catch (EtcdException)
+            {
+                // Clients have filled the queue of the disk threads.
+                await node.PauseAsync(node.Stopping);
+            }
+        }
+    }
+
+    private void Restore(StoreState received)
+    {
+        Publish(new AppliedBatch(_state, received, [], []));
+        Interlocked.Decrement(ref _restoring);
+        _sweep.Begin();
+        // Proposals from this member that the snapshot already contains never arrive as entries. It is
+        // unknown which ones they are, so all pending proposals fail with an unknown outcome.
+        proposals.FailAll(EtcdErrors.Timeout);
+        mailbox.Post(Input.NewApplied(received.AppliedIndex));
+    }
+
+    private void Apply(PreparedBatch prepared)
+    {
         var started = Stopwatch.GetTimestamp();
-        var (before, entries) = (_state, _entries.ToArray());
-        var next = StoreMachine.Apply(before, entries, _outcomes);
+        var (before, entries, bytes) = (_state, prepared.Entries, BytesOf(prepared.Entries));
+        var next = ValueReader.Apply(prepared, _outcomes);
         if (next.CompactRevision != before.CompactRevision)
         {
             _sweep.Begin();
         }
 
-        var batch = new AppliedBatch(before, next, entries, _outcomes);
+        var batch = new AppliedBatch(before, next, entries, _outcomes) { Prepared = prepared };
         Applying?.Invoke(batch);
         Publish(batch);
         var took = Stopwatch.GetElapsedTime(started);
         proposals.Complete(_outcomes);
 
         Observe(took);
-        Completed?.Invoke(batch, _collectedBytes);
+        Completed?.Invoke(batch, bytes);
         mailbox.Post(Input.NewApplied(next.AppliedIndex));
-        Interlocked.Add(ref _waiting, -_entries.Count);
-        Interlocked.Add(ref _waitingBytes, -_collectedBytes);
-        _collectedBytes = 0;
-        _entries.Clear();
+        Interlocked.Add(ref _waiting, -entries.Length);
+        Interlocked.Add(ref _waitingBytes, -bytes);
+        _collectedBytes -= bytes;
+        _entries.RemoveRange(0, entries.Length);
         _outcomes.Clear();
         if (entries.Length > Batch.Entries)
         {
@@ -222,4 +303,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
 /// <summary>Entries that were applied together.</summary>
 /// <param name="Entries">Empty for a received snapshot.</param>
 /// <param name="Outcomes">The outcome of each entry. The list is reused for the next batch.</param>
-internal readonly record struct AppliedBatch(StoreState Before, StoreState After, Entry[] Entries, IReadOnlyList<Outcome> Outcomes);
+internal readonly record struct AppliedBatch(StoreState Before, StoreState After, Entry[] Entries, IReadOnlyList<Outcome> Outcomes)
+{
+    /// <summary>Allows applying the entries again; null for a received snapshot.</summary>
+    public PreparedBatch? Prepared { get; init; }
+}

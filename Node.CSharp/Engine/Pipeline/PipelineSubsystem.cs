@@ -1,6 +1,7 @@
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Pipeline;
 
@@ -11,7 +12,7 @@ internal sealed class PipelineSubsystem
     private readonly IDisk _disk;
 
     /// <param name="isUnproven">See <see cref="PromotionGuard"/>.</param>
-    public PipelineSubsystem(NodeContext node, NodeStorage storage, IPeerNetwork network, Func<bool> isUnproven)
+    public PipelineSubsystem(NodeContext node, NodeStorage storage, IPeerNetwork network, IValueSource values, Func<bool> isUnproven)
     {
         (_node, _disk) = (node, storage.Disk);
         Proposals = new ProposalTable(node.Host, node.RequestTimeout);
@@ -19,6 +20,7 @@ internal sealed class PipelineSubsystem
         Applier = new Applier(node, storage.State, Mailbox, Proposals, Reads)
         {
             RecoveredIndex = storage.Entries is [.., var last] ? last.Index : storage.State.AppliedIndex,
+            Values = new ValueReader(node.Host.Threads, values, took => node.Metrics.ValueReadDuration.Observe(took.TotalSeconds)),
         };
         Guard = new PromotionGuard(network.Send) { IsActive = isUnproven };
         Log = new LogWriter(storage.Log, Mailbox, Guard.Send, node.Metrics);

@@ -37,7 +37,7 @@ internal sealed class ValueCopies(NodeContext node)
         {
             foreach (var slice in rows.Chunk(SliceRows).TakeWhile(_ => !node.Stopping.IsCancellationRequested))
             {
-                ReadAhead.Of(slice);
+                ValueReader.Prefetch(slice);
                 Row[] moved = [.. slice.Select(row => writer.TryAdd(ValueOf(row)) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
                 writer.Flush();
                 Enqueue(moved);
@@ -90,7 +90,7 @@ internal sealed class ValueCopies(NodeContext node)
     {
         try
         {
-            return row.Value.Span;
+            return ValueReader.Read(row).Span;
         }
         catch (DamagedValueException)
         {

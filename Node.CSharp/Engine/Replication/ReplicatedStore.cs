@@ -6,6 +6,7 @@ using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Values;
 using Caller = Kv.Core.Auth.Caller;
 
 namespace Kv.Node.Engine.Replication;
@@ -23,6 +24,9 @@ internal sealed class ReplicatedStore(
 
     /// <summary>The latest applied state. Reading it costs one volatile read.</summary>
     public StoreState State => applier.State;
+
+    /// <summary>Loads the values that states have in files.</summary>
+    public ValueReader Values => applier.Values;
 
     /// <summary>Index of the last log entry recovered at startup.</summary>
     public ulong RecoveredIndex => applier.RecoveredIndex;

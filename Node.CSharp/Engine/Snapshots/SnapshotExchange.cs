@@ -171,5 +171,6 @@ internal sealed class SnapshotExchange(
     }
 
     private Task<bool> TransferAsync(ulong peer, ulong term, StoreState state) =>
-        network.Snapshots.SendAsync(new Message(node.MemberId, peer, term, MessageBody.NewInstallSnapshot(state.Mark)), state, node.Stopping);
+        network.Snapshots.SendAsync(
+            new Message(node.MemberId, peer, term, MessageBody.NewInstallSnapshot(state.Mark)), state, applier.Values, node.Stopping);
 }

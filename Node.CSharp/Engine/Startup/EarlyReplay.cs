@@ -58,12 +58,12 @@ internal static class EarlyReplay
 
     private static StoreState Apply(StoreState before, Entry[] entries, ValueWriter writer, int largeBytes)
     {
-        var state = StoreMachine.Apply(before, entries, []);
+        var state = ValueReader.Apply(before, entries);
         Row[] moved =
         [
             .. state.RowsAfter(StateRows.EndOf(before.Revision))
                 .Where(row => row.ValueLength >= largeBytes && row.Place is null)
-                .Select(row => row.MovedTo(writer.TryAdd(row.Value.Span))),
+                .Select(row => row.MovedTo(writer.TryAdd(ValueReader.Read(row).Span))),
         ];
         writer.Flush();
         return StoreMachine.MoveValues(state, moved);

@@ -3,6 +3,7 @@ using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 using Microsoft.FSharp.Core;
 
 namespace Kv.Node.Engine.Startup;
@@ -24,7 +25,7 @@ internal static class ForcedCluster
         var last = entries.Length == 0 ? state.Mark.Index : entries[^1].Index;
         var all = new HardState(hardState.Term, hardState.Vote, last);
         var raft = RaftMachine.Restore(new RaftOptions(self, 10, 1, 0), all, state.Mark, entries).Status;
-        var members = StoreMachine.Apply(state, entries, []).Members;
+        var members = ValueReader.Apply(state, entries).Members;
         if (members.FirstOrDefault(member => member.Id == self) is not { } own || raft.Configuration.Voters.Length == 0)
         {
             throw new DataDirectoryException(

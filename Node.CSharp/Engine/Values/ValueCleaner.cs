@@ -40,6 +40,8 @@ internal sealed class ValueCleaner(
     /// <summary>The round that follows one for which the disk was too small, and the free space that it needs.</summary>
     private (long FreeBytes, bool Defragments)? _next;
 
+    public ValueReader Reader { get; init; } = ValueReader.Local;
+
     /// <summary>Requests a thorough cleaning, however little space is unused. Can be called by any thread.</summary>
     public void Defragment() => _isDefragmenting = values.Bytes > 0;
 
@@ -137,6 +139,16 @@ internal sealed class ValueCleaner(
         // Fresh values go to other files, because they will be deleted at other times.
         var writer = new ValueWriter(values) { SyncsEachFlush = true };
         var movedBefore = mover.MovedBytes;
+        foreach (var file in left.Cast<ValueFile>().Where(file => file.IsDamaged).ToList())
+        {
+            left.Remove(file);
+            if (!await TryRepairAsync(file, writer))
+            {
+                left.Clear();
+                break;
+            }
+        }
+
         Row? position = null;
         // If clients wrote faster than the files are cleaned, the disk would fill up.
         bool MustHurry() => isUrgent || _isDefragmenting || values.HasDamage || writer.ValueBytes < mover.MovedBytes - movedBefore;
@@ -152,6 +164,34 @@ internal sealed class ValueCleaner(
         // If the disk became full during this round, the next one finds out what it needs.
         _next = (copies.IsPausing ? 0 : nextFreeBytes) is { } free ? (free, defragments) : null;
         return writer.ValueBytes;
+    }
+
+    /// <returns>False if the disk is full.</returns>
+    private async Task<bool> TryRepairAsync(ValueFile file, ValueWriter writer)
+    {
+        foreach (var slice in latest().RowsAfter(null).Where(row => row.Place?.File == file).Chunk(32))
+        {
+            var loaded = new List<Row>();
+            foreach (var row in slice)
+            {
+                try
+                {
+                    var value = await Reader.ReadAsync(row, node.Stopping);
+                    loaded.Add(new(row.Key, value, row.CreateRevision, row.ModRevision, row.SubRevision, row.Version, row.Lease, isTombstone: false));
+                }
+                catch (Exception error) when (error is DamagedValueException or Protocol.EtcdException)
+                {
+                    // The row continues to refer to the damaged file.
+                }
+            }
+
+            if (!copies.TryCopy(loaded, writer))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>Copies the next values out of these files. Each slice reads the latest state: cleaning can take minutes, and an old

@@ -1,63 +1,84 @@
 using Kv.Core.Apply;
+using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Requests;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Values;
 
 /// <summary>Gets the values that are damaged on this member from the others, and gives them those that they have lost.</summary>
-internal sealed class ValueRepair(NodeContext node, Applier applier, IPeerQuestions peers)
+internal sealed class ValueRepair(NodeContext node, ValueDirectory files, IPeerQuestions peers, Func<StoreState> latest) : IValueSource
 {
     /// <summary>The member that returned the last value, which gets the next request first.</summary>
     private ulong _source;
 
-    /// <summary>Returns a damaged value from another member; null if none has it. Blocks until then. A member that is down may take
-    /// seconds to time out, so the next one gets the request after a heartbeat interval.</summary>
-    public byte[]? Find(DamagedValue damaged)
+    public StoreState State => latest();
+
+    /// <summary>Rows keep their files alive.</summary>
+    public IDisposable? Pin() => null;
+
+    public async Task<byte[]?> RepairAsync(Row row, CancellationToken token)
     {
-        var left = new Queue<Member>(applier.State.Members.Where(member => member.Id != node.MemberId).OrderBy(member => member.Id != _source));
-        var pending = new List<(Member Member, Task<PeerReply<byte[]>> Response)>();
-        while (left.Count + pending.Count > 0)
+        files.CountDamage();
+        var value = await FindAsync(ValueReader.Lost(row).Value, token);
+        if (value is not null)
         {
-            if (left.TryDequeue(out var next))
-            {
-                pending.Add((next, peers.AskAsync(PeerAddress.Of(next), PeerCatalog.Value, new(damaged.Revision, damaged.SubRevision), node.Stopping)));
-            }
-
-            var done = Task.WaitAny([.. pending.Select(request => request.Response)], node.Options.HeartbeatInterval);
-            if (done < 0)
-            {
-                continue;
-            }
-
-            var (member, response) = pending[done];
-            pending.RemoveAt(done);
-            if (response.GetAwaiter().GetResult().Value is { } value && damaged.Matches(value))
-            {
-                _source = member.Id;
-                node.Logger.ValueRestored(damaged.Revision, damaged.File, damaged.Offset, member.Name);
-                return value;
-            }
+            (((ValueFile)row.Place.File).IsDamaged, files.HasDamage) = (true, true);
         }
 
-        return null;
+        return value;
+    }
+
+    /// <summary>Returns a damaged value from another member; null if none has it. A member that is down may take seconds to time
+    /// out, so the next one gets the request after a heartbeat interval.</summary>
+    public async Task<byte[]?> FindAsync(DamagedValue damaged, CancellationToken token)
+    {
+        Member[] others = [.. State.Members.Where(member => member.Id != node.MemberId).OrderBy(member => member.Id != _source)];
+        var (found, left) = (Promise.New<byte[]?>(), others.Length);
+        foreach (var member in others.TakeWhile(_ => !found.Task.IsCompleted))
+        {
+            await AskAsync(member).WaitAsync(node.Options.HeartbeatInterval, node.Clock, token)
+                .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return others.Length == 0 ? null : await found.Task;
+
+        async Task AskAsync(Member member)
+        {
+            try
+            {
+                var reply = await peers.AskAsync(PeerAddress.Of(member), PeerCatalog.Value, new(damaged.Revision, damaged.SubRevision), token);
+                if (reply.Value is { } value && damaged.Matches(value) && found.TrySetResult(value))
+                {
+                    _source = member.Id;
+                    node.Logger.ValueRestored(damaged.Revision, damaged.File, damaged.Offset, member.Name);
+                }
+            }
+            finally
+            {
+                if (Interlocked.Decrement(ref left) == 0)
+                {
+                    found.TrySetResult(null);
+                }
+            }
+        }
     }
 
     /// <summary>Reads the value of a row for another member. Returns null if this member does not have it, or only a damaged copy.</summary>
     public byte[]? Read(long revision, long subRevision)
     {
-        if (applier.State.FindRow(revision, subRevision) is not { } row)
+        if (State.FindRow(revision, subRevision) is not { } row)
         {
             return null;
         }
 
-        if (row.Place is not { } place)
+        if (row.TryGetValue(out var inMemory))
         {
-            return row.Value.ToArray();
+            return inMemory.ToArray();
         }
 
         var value = new byte[row.ValueLength];
-        return place.File.TryRead(place.Offset, place.Crc, value, waits: true) ? value : null;
+        return ((IReadableFile)row.Place.File).TryRead(row.Place.Offset, row.Place.Crc, value, waits: true) ? value : null;
     }
 }

@@ -3,13 +3,14 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
+using Kv.Node.Protocol;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Values;
 
 /// <summary>Reads all values on disk once a week, to find damage while other members still have a good copy.</summary>
 /// <param name="path">The file that lets a round continue after a restart. Wrong content only changes where it does.</param>
-internal sealed class ValueScrubber(NodeContext node, IDisk disk, string path)
+internal sealed class ValueScrubber(NodeContext node, ValueReader values, IDisk disk, string path)
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
@@ -26,11 +27,11 @@ internal sealed class ValueScrubber(NodeContext node, IDisk disk, string path)
     {
         if (_checking.IsCompleted && state.DiskBytes > 0)
         {
-            _checking = node.RunInBackground(() =>
+            _checking = node.RunInBackground(async () =>
             {
                 try
                 {
-                    Check(state);
+                    await CheckAsync(state);
                 }
                 catch (DiskFailureException failure) when (failure.IsShortage)
                 {
@@ -43,7 +44,7 @@ internal sealed class ValueScrubber(NodeContext node, IDisk disk, string path)
     /// <summary>Waits for the check in progress.</summary>
     public Task FinishAsync() => _checking;
 
-    private void Check(StoreState state)
+    private async Task CheckAsync(StoreState state)
     {
         var (position, end) = _round ?? Load(state);
         // After a compaction, this can take seconds: it passes over the rows that have not been removed yet.
@@ -56,11 +57,15 @@ internal sealed class ValueScrubber(NodeContext node, IDisk disk, string path)
         {
             try
             {
-                row.Load(waits: true);
+                await values.ReadAsync(row, node.Stopping);
             }
             catch (DamagedValueException damage)
             {
                 node.Logger.ValueLost(damage.Message);
+            }
+            catch (EtcdException)
+            {
+                // The row has been compacted, or the disk threads are overloaded.
             }
         }
 

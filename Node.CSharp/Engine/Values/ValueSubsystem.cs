@@ -1,5 +1,4 @@
 using Kv.Node.Engine.Pipeline;
-using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Storage;
 
@@ -11,14 +10,15 @@ internal sealed class ValueSubsystem
     private readonly ValueScrubber _scrubber;
 
     /// <param name="advanceLog">Appends an entry that changes nothing.</param>
-    public ValueSubsystem(NodeContext node, NodeStorage storage, IPeerQuestions peers, Applier applier, SnapshotKeeper snapshots, Action advanceLog)
+    public ValueSubsystem(NodeContext node, NodeStorage storage, ValueRepair repair, Applier applier, SnapshotKeeper snapshots, Action advanceLog)
     {
         Mover = new ValueMover(node, storage.Values, applier.Copies, storage.ValuesMovedUpTo);
-        Cleaner = new ValueCleaner(node, storage.Values, applier.Copies, Mover, snapshots, () => applier.State, advanceLog);
-        Repair = new ValueRepair(node, applier, peers);
-        _scrubber = new ValueScrubber(node, storage.Disk, DataDirectory.Scrub(node.Options));
-        storage.Values.FindElsewhere = Repair.Find;
-        storage.Values.OnRead = took => node.Metrics.ValueReadDuration.Observe(took.TotalSeconds);
+        Cleaner = new ValueCleaner(node, storage.Values, applier.Copies, Mover, snapshots, () => applier.State, advanceLog)
+        {
+            Reader = applier.Values,
+        };
+        Repair = repair;
+        _scrubber = new ValueScrubber(node, applier.Values, storage.Disk, DataDirectory.Scrub(node.Options));
 
         applier.Published += Mover.OnApplied;
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Mover.Consider(() => applier.State));

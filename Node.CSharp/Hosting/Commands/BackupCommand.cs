@@ -7,6 +7,7 @@ using Kv.Node.Api.Kv;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Hosting.Commands;
 
@@ -130,7 +131,7 @@ internal static class BackupCommand
         json.WriteStartArray("kvs");
         foreach (var row in found.Rows)
         {
-            ProtoJsonWriter.Write(json, KvMessages.ToProto(row), withDefaults: true);
+            ProtoJsonWriter.Write(json, KvMessages.ToProto(row, ValueReader.Read(row)), withDefaults: true);
             await json.FlushAsync();
         }
 

@@ -81,7 +81,8 @@ internal sealed class BackupSource
         restored = restored with { State = adjust(restored.State) };
         await using (var file = PrivateFiles.Replace(File))
         {
-            foreach (var piece in SnapshotTrailer.Append(EtcdFileWriter.Of(restored.State, CancellationToken.None).Pieces()))
+            var pieces = EtcdFileWriter.Of(restored.State, CancellationToken.None).PiecesAsync(ValueReader.Local, CancellationToken.None);
+            foreach (var piece in SnapshotTrailer.AppendAsync(pieces).ToBlockingEnumerable())
             {
                 await file.WriteAsync(piece);
             }

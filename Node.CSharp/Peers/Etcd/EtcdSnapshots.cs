@@ -8,6 +8,7 @@ using Kv.Node.Platform;
 using Kv.Node.Protos.Raft;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Message = Kv.Core.Raft.Message;
 using Wire = Kv.Node.Protos.Raft;
 
@@ -22,7 +23,7 @@ internal static class EtcdSnapshots
     public static bool IsOne(HttpContext http) => http.Request.ContentType == ContentType;
 
     /// <summary>Writes the request body.</summary>
-    public static async Task WriteAsync(Message install, StoreState state, Stream stream, CancellationToken token)
+    public static async Task WriteAsync(Message install, StoreState state, ValueReader values, Stream stream, CancellationToken token)
     {
         var mark = ((MessageBody.InstallSnapshot)install.Body).Mark;
         var message = new Wire.Message
@@ -46,7 +47,7 @@ internal static class EtcdSnapshots
         BinaryPrimitives.WriteInt64BigEndian(length, message.CalculateSize());
         await stream.WriteAsync(length, token);
         await stream.WriteAsync(message.ToByteArray(), token);
-        foreach (var piece in EtcdFileWriter.Of(state, token, isForMember: true).Pieces())
+        await foreach (var piece in EtcdFileWriter.Of(state, token, isForMember: true).PiecesAsync(values, token))
         {
             await stream.WriteAsync(piece, token);
         }

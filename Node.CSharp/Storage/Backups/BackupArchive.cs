@@ -237,7 +237,7 @@ internal sealed class BackupArchive
             return (start, true);
         }
 
-        var state = StoreMachine.Apply(start.State, Array.ConvertAll(wanted, entry => entry.Entry), []);
+        var state = ValueReader.Apply(start.State, Array.ConvertAll(wanted, entry => entry.Entry));
         if (state.Revision > point.Revision)
         {
             return (ApplyUpTo(start, wanted, point.Revision.Value), true);
@@ -250,7 +250,7 @@ internal sealed class BackupArchive
     {
         foreach (var (entry, second) in entries)
         {
-            var next = StoreMachine.Apply(start.State, [entry], []);
+            var next = ValueReader.Apply(start.State, [entry]);
             if (next.Revision > revision)
             {
                 break;

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.Backups;
 
@@ -62,13 +63,14 @@ internal static class BackupFiles
     /// <summary>Stores a snapshot of a state. It counts as part of the backup only when this completes.</summary>
     /// <param name="put">Stores an object.</param>
     /// <param name="check">Called with the number of parts before the snapshot counts. May throw.</param>
-    public static async Task PutSnapshotAsync(SnapshotName name, StoreState state, Func<string, ReadOnlyMemory<byte>, Task> put, Func<int, Task> check)
+    public static async Task PutSnapshotAsync(
+        SnapshotName name, StoreState state, ValueReader values, Func<string, ReadOnlyMemory<byte>, Task> put, Func<int, Task> check)
     {
         var encoder = SnapshotEncoder.Of(state, packs: true);
         var part = new MemoryStream(PartBytes);
         var parts = 0;
         long length = 0;
-        while (encoder.TryNext(out var bytes))
+        await foreach (var bytes in encoder.PiecesAsync(values, CancellationToken.None))
         {
             if (part.Length > 0 && part.Length + bytes.Length > PartBytes)
             {
@@ -80,7 +82,7 @@ internal static class BackupFiles
 
         await PutPartAsync();
         await check(parts);
-        var content = new SnapshotContent(parts, length, state.StateHash().ToString("x16"));
+        var content = new SnapshotContent(parts, length, (await values.HashAsync(state)).ToString("x16"));
         await put(name.Path, JsonSerializer.SerializeToUtf8Bytes(content, BackupJson.Default.SnapshotContent));
 
         async Task PutPartAsync()
@@ -124,7 +126,7 @@ internal static class BackupFiles
 
         var state = decoder.IsComplete ? reader.Complete() : null;
         return state is not null && (state.AppliedIndex, state.AppliedTerm) == (name.Index, name.Term)
-            && state.StateHash().ToString("x16") == content.Hash
+            && ValueReader.Hash(state).ToString("x16") == content.Hash
                 ? state
                 : throw new InvalidDataException($"{name.Path} is incomplete, or its hash differs from that of the cluster");
     }

@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using Kv.Node.Storage.Values;
+
 namespace Kv.Node.Storage.EtcdFile;
 
 /// <summary>Writes the pages of a bucket bottom up, in ascending order of page numbers: leaves in key order, and each
@@ -24,7 +27,8 @@ internal sealed class BucketWriter
     public ulong Root { get; private set; }
 
     /// <summary>Returns all pages. Each piece is valid until the next one is requested.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Write(PairSource pairs)
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> WriteAsync(
+        PairSource pairs, ValueReader values, [EnumeratorCancellation] CancellationToken token)
     {
         var fill = default(LeafFill);
         while (pairs.MoveNext())
@@ -41,6 +45,7 @@ internal sealed class BucketWriter
             }
 
             fill.Add(bytes);
+            await pairs.LoadAsync(values, token);
             _leaf.Add(pairs);
         }
 

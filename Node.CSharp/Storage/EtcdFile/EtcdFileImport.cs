@@ -148,7 +148,7 @@ internal sealed class EtcdFileImport
     private void ReadRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         var row = RowReader.Read(key, value);
-        if (_values?.TryAdd(row.Value.Span) is { } place)
+        if (row.TryGetValue(out var bytes) && _values?.TryAdd(bytes.Span) is { } place)
         {
             row = row.MovedTo(place);
         }

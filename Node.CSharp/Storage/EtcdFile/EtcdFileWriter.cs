@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using Kv.Core.Apply;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.EtcdFile;
 
@@ -29,8 +31,11 @@ internal sealed class EtcdFileWriter
         return new EtcdFileWriter(buckets, [.. buckets.Select(bucket => BucketLayout.Of(bucket.Open(), token))]);
     }
 
+    /// <summary>Like <see cref="PiecesAsync"/> with <see cref="ValueReader.Local"/>.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Pieces() => PiecesAsync(ValueReader.Local, CancellationToken.None).ToBlockingEnumerable();
+
     /// <summary>Returns the file in pieces of whole pages. Each piece is valid until the next one is requested.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Pieces()
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> PiecesAsync(ValueReader values, [EnumeratorCancellation] CancellationToken token)
     {
         yield return MetaPagesOfFile();
         var leaf = new LeafPage();
@@ -39,7 +44,7 @@ internal sealed class EtcdFileWriter
         for (var i = 0; i < _buckets.Count; i++)
         {
             var writer = new BucketWriter(_layouts[i], next, leaf);
-            foreach (var piece in writer.Write(_buckets[i].Open()))
+            await foreach (var piece in writer.WriteAsync(_buckets[i].Open(), values, token))
             {
                 yield return piece;
             }

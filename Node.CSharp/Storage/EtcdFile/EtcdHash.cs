@@ -1,6 +1,7 @@
 using System.Text;
 using Kv.Core;
 using Kv.Core.Apply;
+using Kv.Core.Mvcc;
 
 namespace Kv.Node.Storage.EtcdFile;
 
@@ -23,7 +24,9 @@ internal static class EtcdHash
                     token.ThrowIfCancellationRequested();
                 }
 
-                hash = Append(hash, pairs, name == EtcdBuckets.Meta, ref buffer);
+                hash = pairs is RowPairs rows
+                    ? StoredRow.Append(hash, buffer, rows.Current)
+                    : Append(hash, pairs, name == EtcdBuckets.Meta, ref buffer);
             }
         }
 

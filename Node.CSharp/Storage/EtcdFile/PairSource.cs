@@ -1,3 +1,5 @@
+using Kv.Node.Storage.Values;
+
 namespace Kv.Node.Storage.EtcdFile;
 
 /// <summary>Enumerates the pairs of a bucket once, in key order. Lengths are available without reading the data, so
@@ -12,6 +14,9 @@ internal abstract class PairSource
 
     /// <summary>Moves to the next pair. Returns false after the last one.</summary>
     public abstract bool MoveNext();
+
+    /// <summary>Makes the current value available to <see cref="WriteValue"/>.</summary>
+    public virtual ValueTask LoadAsync(ValueReader values, CancellationToken token) => default;
 
     /// <summary>Writes the key into a span of exactly its length.</summary>
     public abstract void WriteKey(Span<byte> into);

@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.EtcdFile;
 
@@ -10,8 +11,13 @@ internal sealed class RowPairs(StoreState state) : PairSource
     private const int BatchRows = 1_024;
 
     private readonly List<Row> _rows = new(BatchRows);
+
+    /// <summary>The values from files for the current row and some after it.</summary>
+    private readonly Queue<ReadOnlyMemory<byte>> _loaded = new();
+    private byte[] _buffer = [];
     private int _at = -1;
-    private bool _isReadingAhead;
+
+    public Row Current => _rows[_at];
 
     public override int KeyLength => StoredRow.KeyLength(_rows[_at]);
 
@@ -26,22 +32,41 @@ internal sealed class RowPairs(StoreState state) : PairSource
 
         var last = _rows.Count > 0 ? _rows[^1] : null;
         _rows.Clear();
-        (_at, _isReadingAhead) = (0, false);
+        _at = 0;
         state.ReadRows(last, BatchRows, _rows);
         return _rows.Count > 0;
     }
 
     public override void WriteKey(Span<byte> into) => StoredRow.WriteKey(_rows[_at], into);
 
-    public override void WriteValue(Span<byte> into)
+    public override ValueTask LoadAsync(ValueReader values, CancellationToken token)
     {
-        // Only now, because the layout of a file is computed without the values.
-        if (!_isReadingAhead)
+        if (_loaded.Count > 0 || _rows[_at].Place is null)
         {
-            ReadAhead.Of(_rows);
-            _isReadingAhead = true;
+            return default;
         }
 
-        StoredRow.WriteValue(_rows[_at], into);
+        if (_buffer.Length < _rows[_at].ValueLength)
+        {
+            _buffer = new byte[Math.Max(ValueReader.SliceBytes, _rows[_at].ValueLength)];
+        }
+
+        var (targets, free) = (new List<ValueTarget>(), _buffer.AsMemory());
+        foreach (var row in _rows.Skip(_at).Where(row => row.Place is not null))
+        {
+            if (row.ValueLength > free.Length)
+            {
+                break;
+            }
+
+            targets.Add(new(row, free[..row.ValueLength]));
+            _loaded.Enqueue(free[..row.ValueLength]);
+            free = free[row.ValueLength..];
+        }
+
+        return values.FillAsync(targets, token);
     }
+
+    public override void WriteValue(Span<byte> into) =>
+        StoredRow.WriteValue(_rows[_at], (_rows[_at].TryGetValue(out var value) ? value : _loaded.Dequeue()).Span, into);
 }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Google.Protobuf;
 using Kv.Core.Mvcc;
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.EtcdFile;
 
@@ -94,7 +95,7 @@ internal static class RowReader
         var buffer = System.Buffers.ArrayPool<byte>.Shared.Rent(value.Length);
         try
         {
-            StoredRow.WriteValue(row, buffer);
+            StoredRow.WriteValue(row, ValueReader.Read(row).Span, buffer);
             return buffer.AsSpan(0, value.Length).SequenceEqual(value);
         }
         finally

@@ -9,10 +9,10 @@ internal static class SnapshotTrailer
     private const int ReadBytes = 1 << 20;
 
     /// <summary>Returns the pieces of a file, and then their checksum.</summary>
-    public static IEnumerable<ReadOnlyMemory<byte>> Append(IEnumerable<ReadOnlyMemory<byte>> pieces)
+    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> AppendAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> pieces)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        foreach (var piece in pieces)
+        await foreach (var piece in pieces)
         {
             hash.AppendData(piece.Span);
             yield return piece;

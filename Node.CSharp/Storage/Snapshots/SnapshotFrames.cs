@@ -1,6 +1,7 @@
 // The frames of a snapshot, in a file or on the way to another member.
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using K4os.Compression.LZ4;
 using Kv.Core;
@@ -8,6 +9,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.Snapshots;
 
@@ -24,6 +26,7 @@ internal sealed class SnapshotEncoder(
     private const int InitialBytes = 96 << 10;
 
     private readonly ArrayBufferWriter<byte> _buffer = new(InitialBytes);
+    private readonly StateBlocks? _source;
     private byte[] _packed = [];
     private uint _chain;
     private long _blocks;
@@ -31,25 +34,27 @@ internal sealed class SnapshotEncoder(
     private bool _isStarted;
     private bool _isEnded;
 
+    private SnapshotEncoder(StoreState state, StateBlocks source, bool packs, IReadOnlyDictionary<IValueFile, long>? files)
+        : this(state.ClusterId, state.Mark, source.TryWrite, packs, files) => _source = source;
+
     /// <param name="files">Receives the files with values that the snapshot refers to, with the total size of these values; null if the
     /// snapshot must contain all values.</param>
     public static SnapshotEncoder Of(StoreState state, bool packs, Dictionary<IValueFile, long>? files = null) =>
-        new(state.ClusterId, state.Mark, new SnapshotWriter(state, files, known: null).WriteBlock, packs, files);
+        new(state, new StateBlocks(new SnapshotWriter(state, files, known: null)), packs, files);
 
     /// <summary>Encodes a state for another member.</summary>
     /// <param name="known">The values to omit; null for a member of an older release.</param>
     /// <remarks>Blocks are not compressed, because a receiver of release 0.1.0 could not read them.</remarks>
     public static SnapshotEncoder For(StoreState state, KnownValues? known) => new(
-        state.ClusterId, state.Mark, new SnapshotWriter(state, files: null, known).WriteBlock, packs: false,
+        state, new StateBlocks(new SnapshotWriter(state, files: null, known)), packs: false,
         known is null ? null : new Dictionary<IValueFile, long>());
 
     /// <summary>Writes a state for another member to a stream, which may contain other data before and after it. The counterpart is
     /// <see cref="SnapshotStore.ReceiveAsync"/>.</summary>
     /// <inheritdoc cref="For"/>
-    public static async Task WriteAsync(StoreState state, KnownValues? known, Stream stream, CancellationToken token)
+    public static async Task WriteAsync(StoreState state, KnownValues? known, ValueReader values, Stream stream, CancellationToken token)
     {
-        var encoder = For(state, known);
-        while (encoder.TryNext(out var bytes))
+        await foreach (var bytes in For(state, known).PiecesAsync(values, token))
         {
             await stream.WriteAsync(bytes, token);
         }
@@ -57,7 +62,17 @@ internal sealed class SnapshotEncoder(
         await stream.FlushAsync(token);
     }
 
-    /// <summary>Returns the next piece, which is valid until the next call; false at the end.</summary>
+    /// <summary>Returns the pieces of a state. Each is valid until the next one is requested.</summary>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> PiecesAsync(ValueReader values, [EnumeratorCancellation] CancellationToken token)
+    {
+        while (TryNext(out var bytes))
+        {
+            yield return bytes;
+            await _source!.LoadAsync(values, token);
+        }
+    }
+
+    /// <summary>Returns the next piece, which is valid until the next call; false at the end. Does not repair values.</summary>
     /// <exception cref="InvalidOperationException">A block exceeds the format's size limit.</exception>
     public bool TryNext(out ReadOnlyMemory<byte> bytes)
     {

@@ -8,7 +8,7 @@ namespace Kv.Node.Storage.Values;
 /// <summary>Keeps the large values of one state on disk while a command processes it. The file has no name, so the operating
 /// system deletes it as soon as it is closed, even if the process is killed. Not thread-safe.</summary>
 /// <param name="target">The file or directory to create from the state, which needs the same space. The values are next to it.</param>
-internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, IDisposable
+internal sealed class TemporaryValues(string target) : IValueStore, IReadableFile, IDisposable
 {
     private IDiskFile? _file;
     private long _length;
@@ -17,6 +17,10 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
     private Row? _last;
 
     public long Number => 0;
+
+    public string Path => _file!.Path;
+
+    public bool IsDeleted => false;
 
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>
     public DiskValue? TryAdd(ReadOnlySpan<byte> value)
@@ -44,22 +48,13 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
         foreach (var row in state.RowsAfter(_last))
         {
             _last = row;
-            if (row.Place is null && TryAdd(row.Value.Span) is { } place)
+            if (row.TryGetValue(out var value) && TryAdd(value.Span) is { } place)
             {
                 moved.Add(row.MovedTo(place));
             }
         }
 
         return StoreMachine.MoveValues(state, moved);
-    }
-
-    /// <exception cref="DiskFailureException">The disk failed.</exception>
-    public void Read(long offset, uint crc, long revision, long subRevision, Span<byte> into)
-    {
-        if (!TryRead(offset, crc, into, waits: true))
-        {
-            throw new DiskFailureException("read", _file!.Path, new IOException("the checksum of a value is wrong; check the disk"));
-        }
     }
 
     public bool TryRead(long offset, uint crc, Span<byte> into, bool waits) =>
@@ -72,7 +67,7 @@ internal sealed class TemporaryValues(string target) : IValueStore, IValueFile, 
     private IDiskFile CreateFile()
     {
         var disk = new PhysicalDisk(syncs: false);
-        var path = Path.Combine(DiskSpace.NearestDirectory(target), $".kv-values-{Guid.NewGuid():N}");
+        var path = System.IO.Path.Combine(DiskSpace.NearestDirectory(target), $".kv-values-{Guid.NewGuid():N}");
         var file = disk.CreateTemporary(path);
         disk.Delete(path);
         return file;

@@ -53,12 +53,6 @@ internal sealed class ValueDirectory
     /// <summary>True if <see cref="DeleteUnused"/> has something to do.</summary>
     public bool HasUnused => !_unused.IsEmpty || _found.Count > 0;
 
-    /// <summary>Returns a damaged value from another member; null if none has it. May block.</summary>
-    public Func<DamagedValue, byte[]?> FindElsewhere { get; set; } = _ => null;
-
-    /// <summary>Called with the duration of each read that may wait for the disk.</summary>
-    public Action<TimeSpan> OnRead { get; set; } = _ => { };
-
     /// <summary>Opens a directory without ever changing it: new values stay in memory.</summary>
     public static ValueDirectory ForReading(IDisk disk, string directory) =>
         new(disk, directory, new ValueOptions { LargeBytes = int.MaxValue });
@@ -162,14 +156,7 @@ internal sealed class ValueDirectory
 
     internal void OnUnused(ValueFile file) => _unused.Enqueue((file.Path, file.Length));
 
-    /// <summary>Reads a damaged value from another member.</summary>
-    /// <exception cref="DamagedValueException">No other member has it.</exception>
-    internal void Restore(ValueFile file, DamagedValue value, Span<byte> into)
-    {
-        Interlocked.Increment(ref _damaged);
-        (FindElsewhere(value) ?? throw new DamagedValueException(value)).CopyTo(into);
-        (file.IsDamaged, HasDamage) = (true, true);
-    }
+    internal void CountDamage() => Interlocked.Increment(ref _damaged);
 
     private string PathOf(long number) => Path.Combine(_directory, $"{number:x16}{Suffix}");
 }

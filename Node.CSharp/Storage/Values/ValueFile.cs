@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using Kv.Core;
-using Kv.Core.Mvcc;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Storage.Values;
@@ -8,7 +6,7 @@ namespace Kv.Node.Storage.Values;
 /// <summary>A file with values. Rows keep it alive: old states and watches may still need a value that the latest state has moved
 /// or deleted, and so may the snapshots on disk (<see cref="ValueDirectory.Keep"/>). The file is deleted after the garbage collector
 /// has found no reference to it.</summary>
-internal sealed class ValueFile : IValueFile
+internal sealed class ValueFile : IReadableFile
 {
     private readonly ValueDirectory _directory;
     private readonly IDiskFile _file;
@@ -43,6 +41,8 @@ internal sealed class ValueFile : IValueFile
 
     public string Path => _file.Path;
 
+    public bool IsDeleted => false;
+
     public long Length => _appender?.Length ?? _length;
 
     /// <summary>True if a damaged value was found. All values are then moved to other files.</summary>
@@ -74,18 +74,6 @@ internal sealed class ValueFile : IValueFile
         catch (DiskFailureException failure)
         {
             throw new ValuesNotDurableException(failure);
-        }
-    }
-
-    public void Read(long offset, uint crc, long revision, long subRevision, Span<byte> into)
-    {
-        var started = Stopwatch.GetTimestamp();
-        // A second attempt helps against errors on the way from the disk.
-        var isRead = TryRead(offset, crc, into, waits: true) || TryRead(offset, crc, into, waits: true);
-        _directory.OnRead(Stopwatch.GetElapsedTime(started));
-        if (!isRead)
-        {
-            _directory.Restore(this, new DamagedValue(Path, offset, revision, subRevision, into.Length, crc), into);
         }
     }
 

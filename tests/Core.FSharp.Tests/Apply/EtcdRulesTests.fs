@@ -128,10 +128,13 @@ let ``rules change where the log says so, also for a member that reads the log a
     // Under the rules of the newer release, the first write would also have been refused.
     Assert.Equal(
         entries[0].Index,
-        StoreMachine.FirstDifference(before, entries, outcomes, "3.5.33")
+        StoreMachine.FirstDifference(StoreMachine.Prepare(before, entries), outcomes, "3.5.33")
     )
 
-    Assert.Equal(0UL<index>, StoreMachine.FirstDifference(before, entries, outcomes, "3.5.17"))
+    Assert.Equal(
+        0UL<index>,
+        StoreMachine.FirstDifference(StoreMachine.Prepare(before, entries), outcomes, "3.5.17")
+    )
 
 [<Fact>]
 let ``a cluster that has left etcd follows no release`` () =

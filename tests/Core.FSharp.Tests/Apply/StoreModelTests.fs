@@ -121,7 +121,7 @@ let private stored (row: Row) : byte list * byte list =
     let key = Array.zeroCreate<byte>(StoredRow.KeyLength row)
     let value = Array.zeroCreate<byte>(StoredRow.ValueLength row)
     StoredRow.WriteKey(row, Span<byte> key)
-    StoredRow.WriteValue(row, Span<byte> value)
+    StoredRow.WriteValue(row, row.Value.Span, Span<byte> value)
     List.ofArray key, List.ofArray value
 
 /// An export must contain the model's rows, and importing it must produce the same state.

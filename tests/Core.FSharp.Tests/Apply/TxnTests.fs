@@ -13,7 +13,7 @@ let private delete key rangeEnd =
     Operation.Delete(Ask.delete key rangeEnd)
 
 let private holds (store: TestStore) (guards: Compare list) : bool =
-    let struct (error, reply) = store.State.ReadTxn(Ask.txn guards [] [])
+    let struct (error, reply) = store.State.ReadTxn(Ask.txn guards [] [], null)
     Assert.Equal(StoreError.None, error)
     reply.Succeeded
 
@@ -180,7 +180,7 @@ let ``a transaction that only reads is answered by a state`` () =
     let request =
         Ask.txn [ Ask.value "b" CompareResult.Equal "x" ] [ range "a" "z" ] [ range "b" "" ]
 
-    let struct (error, reply) = store.State.ReadTxn request
+    let struct (error, reply) = store.State.ReadTxn(request, null)
     Assert.Equal(StoreError.None, error)
     Assert.Equal(2L, Assert.IsType<RangeReply>(reply.Replies[0]).Count)
     Assert.Equal(4L, reply.Revision)
@@ -193,7 +193,7 @@ let ``in a transaction a negative revision is compacted`` () =
         Operation.Range(RangeRequest(Text.bytes "a", Text.bytes "", Revision = revision))
 
     let error revision =
-        let struct (error, _) = store.State.ReadTxn(Ask.txn [] [ at revision ] [])
+        let struct (error, _) = store.State.ReadTxn(Ask.txn [] [ at revision ] [], null)
         error
 
     Assert.Equal(StoreError.Compacted, error -2L)

@@ -10,48 +10,6 @@ open Kv.Core.Mvcc
 open Kv.Core.Apply
 open Kv.Core.Tests.Reference
 
-/// A file in memory, which counts its reads and can pretend that a read would have to wait.
-[<Sealed>]
-type private MemoryFile() =
-    let content = List<byte>()
-    let mutable reads = 0
-    member _.Reads = reads
-    member val IsCached = true with get, set
-    member val Prefetched = List<int64>()
-    member val PrefetchedAtFirstRead = 0 with get, set
-
-    member this.Add(value: ReadOnlySpan<byte>) : DiskValue =
-        let place = DiskValue(this, int64 content.Count, Crc32C.Append(0u, value))
-        content.AddRange(value.ToArray())
-        place
-
-    interface IValueFile with
-        member _.Number = 1L
-
-        member this.Read(offset, crc, _, _, into) =
-            if reads = 0 then
-                this.PrefetchedAtFirstRead <- this.Prefetched.Count
-
-            reads <- reads + 1
-            content.GetRange(int offset, into.Length).ToArray().CopyTo into
-            Assert.Equal(crc, Crc32C.Append(0u, into))
-
-        member this.Prefetch(offset, _) = this.Prefetched.Add offset
-
-        member this.TryRead(offset, crc, into, waits) =
-            let isRead = waits || this.IsCached
-
-            if isRead then
-                (this :> IValueFile).Read(offset, crc, 0L, 0L, into)
-
-            isRead
-
-    interface IValueStore with
-        member this.TryAdd value =
-            if value.Length < 3 then null else this.Add value
-
-        member this.Find(_, offset, _, crc) = DiskValue(this, offset, crc)
-
 let private rows (state: StoreState) : Row list =
     let rows = List<Row>()
     state.ReadRows(null, Int32.MaxValue, rows)
@@ -173,6 +131,7 @@ let ``values that are too large to keep in memory are still sorted by all of the
     for i in 0..99 do
         store.Put($"k%02d{i}", start + $"%02d{i * 37 % 100}") |> ignore
 
+    moveAll (MemoryFile()) store
     let byValue = Ask.range "k" "l"
     byValue.SortTarget <- SortTarget.Value
     byValue.SortOrder <- SortOrder.Ascend
@@ -207,23 +166,6 @@ let ``large values of a snapshot go to files`` () =
     let state = reader.Complete()
     Assert.All(rows state, fun row -> Assert.Equal(row.ValueLength < 3, isNull row.Place))
     Assert.Equal(store.State.StateHash(), state.StateHash())
-
-[<Fact>]
-let ``loading a reply leaves the state as it is`` () =
-    let store = TestStore()
-    store.Put("a", "value") |> ignore
-    let file = MemoryFile(IsCached = false)
-    moveAll file store
-    let reply = store.Range(Ask.range "a" "")
-    Assert.Equal(5L, reply.DiskBytes)
-    Assert.Null(reply.Rows[0].Load false)
-
-    let loaded = reply.Map(fun row -> row.Load true) :?> RangeReply
-
-    Assert.Equal(0L, loaded.DiskBytes)
-    Assert.Equal("value", Text.ofBytes loaded.Rows[0].Value)
-    Assert.NotNull reply.Rows[0].Place
-    Assert.Equal(1, file.Reads)
 
 [<Fact>]
 let ``a receiver takes the values that it has from its own state`` () =
@@ -266,69 +208,94 @@ let ``a receiver takes the values that it has from its own state`` () =
 
     Assert.Null(read other.State blocks)
 
-[<Theory>]
-[<InlineData(1, 1)>]
-[<InlineData(37, 184)>]
-let ``a snapshot requests values ahead unless they are consecutive`` (step: int) (expected: int) =
-    let store, file = TestStore(), MemoryFile()
+[<Fact>]
+let ``sorting gives the same order for values in files, with any limit`` () =
+    for seed in 1..100 do
+        let random, store = Random seed, TestStore()
 
-    for i in 0..199 do
-        store.Put($"k{i * step % 200:D3}", String('v', 4_100)) |> ignore
+        for i in 0 .. random.Next 40 do
+            let parts = [
+                for _ in 0 .. random.Next 4 -> String("ab"[random.Next 2], 64 + random.Next 2)
+            ]
 
-    moveAll file store
+            store.Put($"k{i}", String.concat "" parts) |> ignore
 
-    Snapshot.blocks store.State |> ignore
+        let byValue = Ask.range "k" "l"
+        byValue.SortTarget <- SortTarget.Value
+        byValue.SortOrder <- enum (random.Next 3)
+        byValue.Limit <- random.Next 30
+        let expected = store.Keys byValue, (store.Range byValue).More
+        moveAll (MemoryFile()) store
+        Assert.Equal(expected, (store.Keys byValue, (store.Range byValue).More))
 
-    // The 16 values of the first block are read immediately.
-    Assert.Equal(expected, file.Prefetched.Count)
-    Assert.Distinct file.Prefetched
-
-let private withColdValues () : TestStore * MemoryFile =
-    let store, file = TestStore(), MemoryFile()
-
-    for key in [ "c"; "b"; "a" ] do
-        store.Put(key, $"{key}-value") |> ignore
-
-    moveAll file store
-    store, file
+let private entriesAfter (state: StoreState) (commands: Command list) : Raft.Entry[] = [|
+    for i, command in List.indexed commands do
+        let index = state.AppliedIndex + uint64 (i + 1) * 1UL<index>
+        let data = CommandCodec.Encode(1UL, command)
+        Raft.Entry(index, 3UL<term>, Raft.EntryKind.Normal, ReadOnlyMemory<byte> data)
+|]
 
 [<Fact>]
-let ``a batch requests the values that it compares before it reads the first`` () =
-    let store, file = withColdValues ()
+let ``a batch that writes the keys that it compares has the same result with values in files`` () =
+    for seed in 1..300 do
+        let random, store = Random seed, TestStore()
+        let key () = $"k{random.Next 5}"
+        let value () = $"v{random.Next 3}"
 
-    let guards = [
-        Ask.value "a" CompareResult.Equal "a-value"
-        // Another checksum, a missing key and a revision need no value.
-        Ask.value "b" CompareResult.Equal "x-value"
-        Ask.value "d" CompareResult.Equal "d-value"
-        Ask.number "b" CompareTarget.Mod CompareResult.Equal 3L
-        Ask.value "c" CompareResult.Greater "c"
-    ]
+        let rec txn (depth: int) : TxnRequest =
+            let rangeEnd = Text.bytes (if random.Next 4 = 0 then "l" else "")
 
-    let entries = [|
-        for i, guard in List.indexed guards do
-            let data = CommandCodec.Encode(1UL, Command.Txn(Ask.txn [ guard ] [] []))
-            let index = store.State.AppliedIndex + uint64 (i + 1) * 1UL<index>
-            Raft.Entry(index, 3UL<term>, Raft.EntryKind.Normal, ReadOnlyMemory<byte> data)
-    |]
+            let guard =
+                Compare(
+                    enum (random.Next 4),
+                    CompareTarget.Value,
+                    Text.bytes (key ()),
+                    rangeEnd,
+                    0L,
+                    Text.bytes (value ())
+                )
 
-    let outcomes = List<Outcome>()
-    StoreMachine.Apply(store.State, entries, outcomes) |> ignore
+            Ask.txn [ guard ] [ operation depth ] [ operation depth ]
 
-    Assert.Equal<bool>(
-        [ true; false; false; true; true ],
-        [ for outcome in outcomes -> (outcome.Reply :?> TxnReply).Succeeded ]
-    )
+        and operation (depth: int) : Operation =
+            match random.Next(if depth < 2 then 4 else 3) with
+            | 0 -> Operation.Put(Ask.put (key ()) (value ()))
+            | 1 ->
+                Operation.Put(
+                    PutRequest(Text.bytes (key ()), Text.bytes "", 0L, IgnoreValue = true)
+                )
+            | 2 -> Operation.Delete(Ask.delete (key ()) "")
+            | _ -> Operation.Txn(txn (depth + 1))
 
-    Assert.Equal<int64>([ 14L; 0L ], file.Prefetched)
-    Assert.Equal(2, file.PrefetchedAtFirstRead)
+        for i in 0..4 do
+            store.Put($"k{i}", value ()) |> ignore
+
+        let entries = entriesAfter store.State [ for _ in 1..8 -> Command.Txn(txn 0) ]
+        let expected = StoreMachine.Apply(store.State, entries, List())
+        moveAll (MemoryFile()) store
+
+        Assert.Equal(
+            expected.StateHash(),
+            (applyWithValues store.State entries (List())).StateHash()
+        )
 
 [<Fact>]
-let ``sorting requests the values before it reads the first`` () =
-    let store, file = withColdValues ()
-    let byValue = Ask.range "a" "d"
-    byValue.SortTarget <- SortTarget.Value
+let ``a value that is not provided stops only a batch that depends on it`` () =
+    let store = TestStore()
+    store.Put("a", "value") |> ignore
+    moveAll (MemoryFile()) store
 
-    store.State.Range byValue |> ignore
+    let guarded =
+        Command.Txn(Ask.txn [ Ask.value "a" CompareResult.Equal "value" ] [] [])
 
-    Assert.Equal(3, file.PrefetchedAtFirstRead)
+    let apply (commands: Command list) =
+        let batch = StoreMachine.Prepare(store.State, entriesAfter store.State commands)
+        Assert.Equal(2L, (Seq.exactlyOne batch.Values.Needs).Row.ModRevision)
+        StoreMachine.Apply(batch, List())
+
+    Assert.Equal(3L, (apply [ Command.Put(Ask.put "a" "new"); guarded ]).Revision)
+
+    let missing =
+        Assert.Throws<MissingValueException>(fun () -> apply [ guarded ] |> ignore)
+
+    Assert.Equal(2L, missing.Row.ModRevision)

@@ -20,6 +20,58 @@ module Text =
 
     let ofBytes (bytes: ReadOnlyMemory<byte>) : string = Encoding.Latin1.GetString bytes.Span
 
+/// A file in memory, which counts its reads.
+[<Sealed>]
+type MemoryFile() =
+    let content = List<byte>()
+    member val Reads = 0 with get, set
+
+    member this.Add(value: ReadOnlySpan<byte>) : DiskValue =
+        let place = DiskValue(this, int64 content.Count, Crc32C.Append(0u, value))
+        content.AddRange(value.ToArray())
+        place
+
+    member this.Read(row: Row) : ReadOnlyMemory<byte> =
+        this.Reads <- this.Reads + 1
+        ReadOnlyMemory(content.GetRange(int row.Place.Offset, row.ValueLength).ToArray())
+
+    interface IValueFile with
+        member _.Number = 1L
+
+    interface IValueStore with
+        member this.TryAdd value =
+            if value.Length < 3 then null else this.Add value
+
+        member this.Find(_, offset, _, crc) = DiskValue(this, offset, crc)
+
+/// The host's part in reading values.
+[<AutoOpen>]
+module Host =
+    type Row with
+        member this.Value: ReadOnlyMemory<byte> =
+            match this.TryGetValue() with
+            | true, value -> value
+            | _ -> (this.Place.File :?> MemoryFile).Read this
+
+    let rec applyWithValues
+        (state: StoreState)
+        (entries: Entry[])
+        (outcomes: List<Outcome>)
+        : StoreState =
+        if entries.Length = 0 then
+            state
+        else
+            let batch = StoreMachine.Prepare(state, entries)
+
+            if not (isNull batch.Values) then
+                for need in batch.Values.Needs do
+                    need.Provide need.Row.Value.Span
+
+            applyWithValues
+                (StoreMachine.Apply(batch, outcomes))
+                entries[batch.Entries.Length ..]
+                outcomes
+
 /// Creates requests from text. An empty end selects the single key.
 [<RequireQualifiedAccess>]
 module Ask =
@@ -68,7 +120,7 @@ type TestStore(start: StoreState) =
             Entry(state.AppliedIndex + 1UL<index>, 3UL<term>, kind, ReadOnlyMemory<byte> data)
 
         let outcomes = List<Outcome>()
-        state <- StoreMachine.Apply(state, [| entry |], outcomes)
+        state <- applyWithValues state [| entry |] outcomes
         entries.Add entry
         List.ofSeq outcomes
 
@@ -127,6 +179,11 @@ type TestStore(start: StoreState) =
     member _.Range(request: RangeRequest) : RangeReply =
         let struct (error, reply) = state.Range request
         Assert.Equal(StoreError.None, error)
+
+        while not (isNull reply.Sort || reply.Sort.IsDone) do
+            for row in reply.Sort.NextRound() do
+                reply.Sort.Provide row.Value.Span
+
         reply
 
     /// The keys of a range that must succeed, in result order.
@@ -142,10 +199,16 @@ module Snapshot =
 
         while goOn do
             let buffer = ArrayBufferWriter<byte>()
-            goOn <- writer.WriteBlock buffer
+            let gaps = List()
+            goOn <- writer.WriteBlock(buffer, gaps)
 
             if goOn then
-                result.Add(buffer.WrittenSpan.ToArray())
+                let block = buffer.WrittenSpan.ToArray()
+
+                for struct (row, offset) in gaps do
+                    row.Value.CopyTo(block.AsMemory offset)
+
+                result.Add block
             else
                 Assert.Equal(0, buffer.WrittenCount)
 

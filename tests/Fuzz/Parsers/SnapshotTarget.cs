@@ -4,6 +4,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 
 namespace Fuzz.Parsers;
 
@@ -87,7 +88,7 @@ internal sealed class SnapshotTarget() : Target("snapshot")
     private static byte[] Encode(StoreState state)
     {
         using var frames = new MemoryStream();
-        SnapshotEncoder.WriteAsync(state, known: null, frames, CancellationToken.None).GetAwaiter().GetResult();
+        SnapshotEncoder.WriteAsync(state, known: null, ValueReader.Local, frames, CancellationToken.None).GetAwaiter().GetResult();
         return frames.ToArray();
     }
 }

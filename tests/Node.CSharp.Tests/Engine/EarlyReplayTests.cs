@@ -36,7 +36,7 @@ public sealed class EarlyReplayTests
 
         var state = Apply(_empty, log, EarlyReplay.EndOf(log, Small));
 
-        Assert.Equal(StoreMachine.Apply(_empty, _puts[..applied], []).StateHash(), state.StateHash());
+        Assert.Equal(ValueReader.Hash(StoreMachine.Apply(_empty, _puts[..applied], [])), ValueReader.Hash(state));
         Assert.Equal(applied * ValueBytes, _values.Bytes);
         Assert.Empty(_logger.Messages);
     }
@@ -56,7 +56,7 @@ public sealed class EarlyReplayTests
     public void A_comparison_with_a_damaged_value_leaves_the_rest_to_the_engine()
     {
         var first = StoreMachine.Apply(_empty, _puts[..1], []).RowsAfter(StateRows.EndOf(_empty.Revision)).Single();
-        var compare = new Compare(CompareResult.Equal, CompareTarget.Value, first.Key, default, 0, first.Value);
+        var compare = new Compare(CompareResult.Equal, CompareTarget.Value, first.Key, default, 0, ValueReader.Read(first));
         _puts[4] = new Entry(5, 1, EntryKind.Normal, CommandCodec.Encode(0, Command.NewTxn(new TxnRequest([compare], [], []))));
         var log = Recover(_puts, committed: 10);
         var before = Apply(_empty, log, end: 2);

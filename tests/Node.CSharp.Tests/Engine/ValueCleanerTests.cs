@@ -138,7 +138,7 @@ public sealed class ValueCleanerTests : IDisposable
         var copies = new ValueCopies(TestNode.Context());
         copies.TryCopy(state.RowsAfter(null), writer);
         state = copies.Apply(state);
-        var (hash, before) = (state.StateHash(), values.Bytes);
+        var (hash, before) = (ValueReader.Hash(state), values.Bytes);
         var cleaner = new ValueCleaner(TestNode.Context(clock: _clock), values, copies, _mover, _snapshots, Latest, write: null!);
 
         cleaner.Check();
@@ -162,7 +162,7 @@ public sealed class ValueCleanerTests : IDisposable
 
         await cleaner.FinishAsync();
         Assert.All(Latest().RowsAfter(null), row => Assert.NotSame(writer.File, row.Place!.File));
-        Assert.Equal(hash, state.StateHash());
+        Assert.Equal(hash, ValueReader.Hash(state));
 
         StoreState Latest() => state = copies.Apply(state);
     }

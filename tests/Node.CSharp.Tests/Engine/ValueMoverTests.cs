@@ -42,13 +42,13 @@ public sealed class ValueMoverTests
     public async Task All_large_values_move_except_the_newest()
     {
         var state = State(Puts, ValueBytes);
-        var hash = state.StateHash();
+        var hash = ValueReader.Hash(state);
 
         state = await ConsiderAsync(state, 2_000);
 
         Assert.Equal(Enumerable.Range(0, Puts).Select(i => i < 15), Rows(state).Select(row => row.Place is not null));
         Assert.Equal(2, _disk.Paths().Length);
-        Assert.Equal(hash, state.StateHash());
+        Assert.Equal(hash, ValueReader.Hash(state));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class ValueMoverTests
 
         var loaded = SnapshotStore.Load(_disk, saved.Path, saved.Term, saved.Index, ClusterId, values);
 
-        Assert.Equal(state.StateHash(), loaded.State.StateHash());
+        Assert.Equal(ValueReader.Hash(state), ValueReader.Hash(loaded.State));
         Assert.Equal(15, Rows(loaded.State).Count(row => row.Place is not null));
         Assert.False(loaded.AreValuesInFiles);
     }

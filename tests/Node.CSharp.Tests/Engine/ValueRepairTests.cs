@@ -20,7 +20,10 @@ public sealed class ValueRepairTests
         var (engine, damaged) = await PutAsync(cluster);
         cluster.Cut.Add(engine.Store.State.Members.Where(member => member.Id != engine.Context.MemberId).ElementAt(silent).Id);
 
-        Assert.Equal(Value, await Task.Run(() => engine.Values.Find(damaged)).WaitAsync(Eventually.Patience));
+        var finding = engine.Values.FindAsync(damaged, default);
+        await cluster.PassUntilAsync(() => finding.IsCompleted);
+
+        Assert.Equal(Value, await finding);
     }
 
     [Fact]
@@ -29,7 +32,7 @@ public sealed class ValueRepairTests
         await using var cluster = new EngineCluster(3);
         var (engine, damaged) = await PutAsync(cluster);
 
-        Assert.Null(engine.Values.Find(damaged with { Crc = ~damaged.Crc }));
+        Assert.Null(await engine.Values.FindAsync(damaged with { Crc = ~damaged.Crc }, default));
     }
 
     private static async Task<(NodeEngine Engine, DamagedValue Value)> PutAsync(EngineCluster cluster)

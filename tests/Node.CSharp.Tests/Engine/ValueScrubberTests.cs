@@ -19,6 +19,7 @@ public sealed class ValueScrubberTests
     private readonly CapturingLogger _logger = new();
     private readonly List<Exception> _faults = [];
     private readonly FaultDisk _disk = new();
+    private readonly StubValueSource _source = new();
 
     private int Findings => _logger.Messages.Count(message => message.Contains($"revision {Values + 1}", StringComparison.Ordinal));
 
@@ -30,7 +31,7 @@ public sealed class ValueScrubberTests
     {
         _disk.Full = full;
 
-        await CheckAsync(Scrubber(), StateWithDamage(_ => null), calls: 2 * (Values + 1));
+        await CheckAsync(Scrubber(), StateWithDamage(), calls: 2 * (Values + 1));
 
         Assert.Equal(2, Findings);
         Assert.Empty(_faults);
@@ -39,7 +40,7 @@ public sealed class ValueScrubberTests
     [Fact]
     public async Task A_round_continues_after_restarts()
     {
-        var state = StateWithDamage(_ => null);
+        var state = StateWithDamage();
 
         for (var i = 0; i < 3; i++)
         {
@@ -52,7 +53,7 @@ public sealed class ValueScrubberTests
     [Fact]
     public async Task A_round_ends_although_rows_are_added_faster_than_they_are_checked()
     {
-        var (scrubber, state) = (Scrubber(), StateWithDamage(_ => null));
+        var (scrubber, state) = (Scrubber(), StateWithDamage());
 
         for (var i = 0; i < 2 * (Values + 1); i++)
         {
@@ -75,7 +76,7 @@ public sealed class ValueScrubberTests
             file.Write(Enumerable.Repeat(content, length).ToArray(), 0);
         }
 
-        await CheckAsync(Scrubber(), StateWithDamage(_ => null), calls: Values + 2);
+        await CheckAsync(Scrubber(), StateWithDamage(), calls: Values + 2);
 
         Assert.InRange(Findings, 1, 2);
         Assert.Empty(_faults);
@@ -84,7 +85,7 @@ public sealed class ValueScrubberTests
     [Fact]
     public async Task An_unreadable_position_starts_a_new_round()
     {
-        var state = StateWithDamage(_ => null);
+        var state = StateWithDamage();
         await CheckAsync(Scrubber(), state, calls: 5);
         _disk.OnRead = _ => throw new DiskFailureException("read", Position, new IOException("Input/output error"));
 
@@ -99,7 +100,9 @@ public sealed class ValueScrubberTests
     [InlineData(true, 0)]
     public async Task A_cancelled_repair_is_a_fault_unless_the_node_is_stopping(bool isStopping, int faults)
     {
-        await CheckAsync(Scrubber(isStopping), StateWithDamage(_ => throw new OperationCanceledException()), calls: Values);
+        _source.Repair = _ => throw new OperationCanceledException();
+
+        await CheckAsync(Scrubber(isStopping), StateWithDamage(), calls: Values);
 
         Assert.Equal(faults, _faults.Count);
     }
@@ -115,12 +118,12 @@ public sealed class ValueScrubberTests
     }
 
     /// <summary>Returns a state whose last value is damaged.</summary>
-    private static StoreState StateWithDamage(Func<DamagedValue, byte[]?> findElsewhere)
+    private static StoreState StateWithDamage()
     {
         var disk = new FaultDisk();
-        var writer = new ValueDirectory(disk, "values") { FindElsewhere = findElsewhere }.NewWriter();
+        var writer = new ValueDirectory(disk, "values").NewWriter();
         var state = State(Values, ValueBytes);
-        var moved = state.RowsAfter(null).Select(row => row.MovedTo(writer.TryAdd(row.Value.Span))).ToList();
+        var moved = state.RowsAfter(null).Select(row => row.MovedTo(writer.TryAdd(ValueReader.Read(row).Span))).ToList();
         writer.Flush();
         disk.Flip(disk.Paths().Single(), moved[^1].Place.Offset, mask: 1);
         return StoreMachine.MoveValues(state, moved);
@@ -136,6 +139,7 @@ public sealed class ValueScrubberTests
         }
     }
 
-    private ValueScrubber Scrubber(bool isStopping = false) =>
-        new(TestNode.Context() with { Logger = _logger, OnFault = _faults.Add, Stopping = new CancellationToken(isStopping) }, _disk, Position);
+    private ValueScrubber Scrubber(bool isStopping = false) => new(
+        TestNode.Context() with { Logger = _logger, OnFault = _faults.Add, Stopping = new CancellationToken(isStopping) },
+        _source.Reader, _disk, Position);
 }

@@ -15,6 +15,7 @@ public sealed class EtcdErrorsTests
         AuthNotEnabled 9 etcdserver: authentication is not enabled
         AuthOldRevision 3 etcdserver: revision of auth store is old
         BadLeaderTransferee 9 etcdserver: bad leader transferee
+        ClientTooSlow 14 etcdserver: the client reads too slowly while other requests wait for memory (any writes in the request were applied)
         ClusterVersionUnavailable 9 etcdserver: cluster version not found during downgrade
         CommonNameInGateway 3 etcdserver: the common name of a client certificate is not used as a user name over HTTP; log in instead
         Compacted 11 etcdserver: mvcc: required revision has been compacted

@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Kv;
+using Kv.Node.Api.Responses;
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Watch;
 using Xunit;
 using static Kv.Node.Tests.Grpc.Requests;
@@ -78,9 +80,9 @@ public sealed class MappingTests
             Version = 3,
             Lease = 9,
         };
-        Assert.Equal(whole, KvMessages.ToProto(Sample));
+        Assert.Equal(whole, KvMessages.ToProto(Sample, ValueReader.Read(Sample)));
 
-        var keyOnly = KvMessages.ToProto(Sample, keysOnly: true);
+        var keyOnly = KvMessages.ToProto(Sample, value: default);
         whole.Value = ByteString.Empty;
         Assert.Equal(whole, keyOnly);
     }
@@ -130,7 +132,7 @@ public sealed class MappingTests
             },
         };
         var reply = store.Txn(TxnMessages.ToCore(request, operationsMax: 128));
-        var response = TxnMessages.ToProto(reply, request, new ResponseHeader { Revision = reply.Revision });
+        var response = TxnMessages.ToProto(reply, new ResponseHeader { Revision = reply.Revision }, ResponseValues.None);
 
         Assert.True(response.Succeeded);
         Assert.Equal(3, response.Header.Revision);

@@ -5,6 +5,7 @@ using Kv.Core.Apply;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Locks;
+using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform;
@@ -66,7 +67,9 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
     public async Task An_observer_hears_of_a_leader_once_whatever_is_compacted_meanwhile()
     {
         var engine = _node.Engine;
-        await using var hub = new WatchHub(() => engine.Store.State, new WatchSettings(), HostServices.OfProcess, engine.Context.Metrics, engine.Context.OnFault);
+        var loader = ResponseLoader.Of(engine.Context, engine.Store, TimeProvider.System);
+        await using var hub = new WatchHub(
+            () => engine.Store.State, new WatchSettings(), loader, HostServices.OfProcess, engine.Context.Metrics, engine.Context.OnFault);
         hub.Start();
         void Publish(AppliedBatch batch) => hub.Publish(batch.After);
         engine.Applier.Published += Publish;
@@ -79,7 +82,7 @@ public sealed class ConcurrencyApiTests(NodeFixture fixture) : IClassFixture<Nod
         });
         using var ending = new CancellationTokenSource(RunningNode.Patience);
         var observing = new ElectionCalls(
-            engine.Store, null!, hub, null!, null!, new ResponseHeaders(engine.Store, engine.Context, engine.Leadership), engine.Context).ObserveAsync(
+            engine.Store, null!, hub, null!, null!, new ResponseHeaders(engine.Store, engine.Context, engine.Leadership), loader).ObserveAsync(
             new LeaderRequest { Name = Text("throne") }, observer, CallIdentity.Node, ending.Token);
         await observer.Heard.Reader.WaitToReadAsync(ending.Token);
         await _node.CallAsync<ProclaimRequest, ProclaimResponse>(

@@ -9,6 +9,7 @@ using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Values;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -196,7 +197,7 @@ internal sealed class EngineCluster : IAsyncDisposable
 
         public ISnapshotSender Snapshots => this;
 
-        public Task<bool> SendAsync(Message installSnapshot, StoreState state, CancellationToken token) =>
+        public Task<bool> SendAsync(Message installSnapshot, StoreState state, ValueReader values, CancellationToken token) =>
             Task.FromResult(false);
     }
 }

@@ -8,6 +8,7 @@ using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
+using Kv.Node.Storage.Values;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers;
@@ -189,7 +190,7 @@ public sealed class PeerTransportTests
 
         Task<bool> SendSnapshotAsync() => a.Transport.Snapshots.SendAsync(
             new Message(1, 2, 1, MessageBody.NewInstallSnapshot(new SnapshotMark(5, 1, Configuration.OfVoters([1, 2])))),
-            StoreState.Create(0xc1, []), CancellationToken.None);
+            StoreState.Create(0xc1, []), ValueReader.Local, CancellationToken.None);
     }
 
     [Theory]

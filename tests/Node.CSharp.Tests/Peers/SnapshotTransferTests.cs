@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Peers;
+using Kv.Node.Storage.Values;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers;
@@ -33,7 +34,7 @@ public sealed class SnapshotTransferTests
         };
         a.Transport.SetPeers([b.Address]);
 
-        var isInstalled = await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None);
+        var isInstalled = await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None);
 
         Assert.True(isInstalled);
         Assert.Equal(content, received.ToArray());
@@ -54,7 +55,7 @@ public sealed class SnapshotTransferTests
         a.WriteSnapshot = WriteForeverAsync;
         a.Transport.SetPeers([b.Address]);
 
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None));
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None));
         Assert.Single(b.Handler.Snapshots);
     }
 
@@ -71,7 +72,7 @@ public sealed class SnapshotTransferTests
         a.WriteSnapshot = WriteForeverAsync;
         a.Transport.SetPeers([b.Address]);
 
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None));
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None));
         Assert.Equal(omitted, a.OmittedValues);
     }
 
@@ -81,8 +82,8 @@ public sealed class SnapshotTransferTests
         await using var a = new TestMember(1);
         a.Transport.SetPeers([new PeerAddress(2, [TestMember.DeadUrl()])]);
 
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None));
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 3), null!, CancellationToken.None));
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None));
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 3), null!, ValueReader.Local, CancellationToken.None));
     }
 
     [Fact]
@@ -108,7 +109,7 @@ public sealed class SnapshotTransferTests
         };
         a.Transport.SetPeers([b.Address]);
 
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, giveUp.Token));
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, giveUp.Token));
 
         var problem = await failed.Task.WaitAsync(Eventually.Patience);
         Assert.True(problem is IOException or OperationCanceledException, problem.ToString());
@@ -123,7 +124,7 @@ public sealed class SnapshotTransferTests
         a.WriteSnapshot = StallAfterTenBytesAsync;
         a.Transport.SetPeers([b.Address]);
 
-        var sending = a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, giveUp.Token);
+        var sending = a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, giveUp.Token);
 
         // On a busy machine, the receiver may give up before it has read the start of the snapshot.
         await Eventually.Holds(() => b.Metrics.ForPeer("2", "1").SnapshotReceiveFailures.Value == 1, "the receiver gave up");
@@ -139,7 +140,7 @@ public sealed class SnapshotTransferTests
         a.WriteSnapshot = StallAfterTenBytesAsync;
         a.Transport.SetPeers([b.Address]);
 
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None)
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None)
             .WaitAsync(Eventually.Patience));
     }
 
@@ -156,7 +157,7 @@ public sealed class SnapshotTransferTests
         };
         a.Transport.SetPeers([b.Address]);
 
-        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, CancellationToken.None));
+        Assert.False(await a.Transport.Snapshots.SendAsync(InstallSnapshot(1, 2), null!, ValueReader.Local, CancellationToken.None));
         Assert.False(wasAsked);
         Assert.Empty(b.Handler.Snapshots);
     }

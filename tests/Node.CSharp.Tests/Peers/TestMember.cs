@@ -13,6 +13,7 @@ using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Peers;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Values;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -46,7 +47,7 @@ internal sealed class TestMember : IAsyncDisposable
         Transport = new PeerTransport(Options, Write, Metrics, NullLogger<PeerTransport>.Instance);
         Transport.Start(Handler);
 
-        Task Write(StoreState state, KnownValues? known, Stream stream, CancellationToken token)
+        Task Write(StoreState state, KnownValues? known, ValueReader values, Stream stream, CancellationToken token)
         {
             OmittedValues.Add(known is not null);
             return WriteSnapshot(stream, token);

@@ -41,6 +41,8 @@ internal sealed class TestStore
         return (TxnReply)_outcomes[^1].Reply;
     }
 
+    public void MoveTo(StubValueFile file) => Volatile.Write(ref _state, file.MoveFrom(_state));
+
     public void Compact(long revision) => Apply(Command.NewCompact(revision));
 
     /// <summary>Applies commands as one batch and publishes the result.</summary>

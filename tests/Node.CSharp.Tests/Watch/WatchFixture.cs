@@ -1,3 +1,4 @@
+using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
@@ -14,7 +15,9 @@ internal sealed class WatchFixture : IAsyncDisposable
     public WatchFixture(WatchSettings? settings = null, bool isRunning = true)
     {
         Settings = settings ?? new WatchSettings();
-        Hub = new WatchHub(() => Store.State, Settings, HostServices.OfProcess, new NodeMetrics(), fault => Fault = fault);
+        var metrics = new NodeMetrics();
+        var loader = new ResponseLoader(Values.Reader, new ResponseBudget(() => 1 << 30, metrics), new Deliveries(TimeProvider.System, metrics));
+        Hub = new WatchHub(() => Store.State, Settings, loader, HostServices.OfProcess, metrics, fault => Fault = fault);
         Store.Published += Hub.Publish;
         if (isRunning)
         {
@@ -23,6 +26,8 @@ internal sealed class WatchFixture : IAsyncDisposable
     }
 
     public TestStore Store { get; } = new();
+
+    public StubValueSource Values { get; } = new();
 
     public WatchSettings Settings { get; }
 

@@ -4,6 +4,7 @@ using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Watch;
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 using Xunit;
 using PutRequest = Kv.Core.Mvcc.PutRequest;
 using TxnRequest = Kv.Core.Mvcc.TxnRequest;
@@ -299,7 +300,7 @@ public sealed class WatchStreamTests
             [Event.Types.EventType.Delete, Event.Types.EventType.Put],
             response.Events.Select(change => change.Type));
         Assert.Equal(1, response.Events[1].Kv.Version);
-        Assert.Equal("new", System.Text.Encoding.UTF8.GetString(fixture.Store.State.Get(TestStore.Bytes("a"), 0).Value.Span));
+        Assert.Equal("new", System.Text.Encoding.UTF8.GetString(ValueReader.Read(fixture.Store.State.Get(TestStore.Bytes("a"), 0)).Span));
     }
 
     [Fact]

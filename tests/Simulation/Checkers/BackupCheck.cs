@@ -1,4 +1,5 @@
 using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Runs;
@@ -64,7 +65,7 @@ internal static class BackupCheck
         var expected = world.Observers.Ledger.GetAll(restored.State.Revision);
         var actual = world.Observers.Ledger.Rows.Select(row => Ledger.TextOf(row.Key)).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)
             .Select(key => restored.State.Get(System.Text.Encoding.UTF8.GetBytes(key), 0)).Where(row => row is not null).ToArray();
-        return actual.Select(row => (row.ModRevision, Ledger.TextOf(row.Value))).SequenceEqual(expected.Select(row => (row.ModRevision, Ledger.TextOf(row.Value))))
+        return actual.Select(row => (row.ModRevision, Ledger.TextOf(ValueReader.Read(row)))).SequenceEqual(expected.Select(row => (row.ModRevision, Ledger.TextOf(ValueReader.Read(row)))))
             ? restored
             : throw new Violation("backup-exact", $"revision {restored.State.Revision} has {expected.Count} keys, but its restored state has {actual.Length} or others");
     }

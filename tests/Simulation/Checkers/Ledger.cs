@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Time;
 
 namespace Kv.Simulation.Checkers;
@@ -98,7 +99,7 @@ internal sealed class Ledger(EventQueue events)
 
     /// <summary>Copies a row, because its value may move to the member's disk.</summary>
     private static Row Copy(Row row) => new(
-        row.Key, row.Value, row.CreateRevision, row.ModRevision, row.SubRevision, row.Version, row.Lease, row.IsTombstone);
+        row.Key, ValueReader.Read(row), row.CreateRevision, row.ModRevision, row.SubRevision, row.Version, row.Lease, row.IsTombstone);
 
     public static string TextOf(ReadOnlyMemory<byte> bytes) => System.Text.Encoding.UTF8.GetString(bytes.Span);
 }

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Network;
 using Kv.Simulation.Workload;
 using Row = Kv.Core.Mvcc.Row;
@@ -56,7 +57,7 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
     {
         var rows = ledger.At(revision);
         var isSo = rows.Count == puts.Length && puts.Zip(rows).All(pair =>
-            !pair.Second.IsTombstone && Is(pair.Second.Key, pair.First.Key) && Is(pair.Second.Value, pair.First.Value)
+            !pair.Second.IsTombstone && Is(pair.Second.Key, pair.First.Key) && Is(ValueReader.Read(pair.Second), pair.First.Value)
             && pair.Second.Lease == pair.First.Lease);
         if (!isSo)
         {
@@ -97,7 +98,7 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
         {
             Compare.TargetUnionOneofCase.ModRevision => (row?.ModRevision ?? 0) == compare.ModRevision,
             Compare.TargetUnionOneofCase.CreateRevision => (row?.CreateRevision ?? 0) == compare.CreateRevision,
-            _ => row is not null && Is(row.Value, compare.Value),
+            _ => row is not null && Is(ValueReader.Read(row), compare.Value),
         };
         if (holds != answer.Succeeded)
         {
@@ -185,7 +186,7 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
         var seen = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (var row in ledger.Rows.Where(row => !row.IsTombstone))
         {
-            var value = Ledger.TextOf(row.Value);
+            var value = Ledger.TextOf(ValueReader.Read(row));
             if (!byValue.TryGetValue(value, out var operation))
             {
                 throw new Violation("durability", $"revision {row.ModRevision} has {value}, which no client wrote");
@@ -236,11 +237,11 @@ internal sealed class Linearizability(Ledger ledger, IReadOnlyList<Operation> op
     private static bool Is(ReadOnlyMemory<byte> bytes, ByteString other) => bytes.Span.SequenceEqual(other.Span);
 
     private static bool Is(Row row, KeyValue pair) =>
-        Is(row.Key, pair.Key) && Is(row.Value, pair.Value) && row.ModRevision == pair.ModRevision
+        Is(row.Key, pair.Key) && Is(ValueReader.Read(row), pair.Value) && row.ModRevision == pair.ModRevision
         && row.CreateRevision == pair.CreateRevision && row.Version == pair.Version && row.Lease == pair.Lease;
 
     private static string Show(IEnumerable<Row> rows) => "[" + string.Join(", ", rows.Select(row =>
-        $"{Ledger.TextOf(row.Key)}={(row.IsTombstone ? "(gone)" : Ledger.TextOf(row.Value))}@{row.ModRevision}")) + "]";
+        $"{Ledger.TextOf(row.Key)}={(row.IsTombstone ? "(gone)" : Ledger.TextOf(ValueReader.Read(row)))}@{row.ModRevision}")) + "]";
 
     private List<Row> Rows(ByteString key, ByteString end, long revision)
     {

@@ -3,6 +3,7 @@
 // was hashed.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
 
 namespace Kv.Simulation.Checkers;
@@ -67,7 +68,7 @@ internal sealed class StateMachineSafety
             return;
         }
 
-        var seen = (Hash: state.StateHash(), member.Name);
+        var seen = (Hash: ValueReader.Hash(state), member.Name);
         if (!_hashes.TryAdd(state.AppliedIndex, seen) && _hashes[state.AppliedIndex].Hash != seen.Hash)
         {
             throw new Violation(

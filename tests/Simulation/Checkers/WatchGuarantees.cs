@@ -1,4 +1,5 @@
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Workload;
 using Event = Kv.Node.Protos.Event;
 using Row = Kv.Core.Mvcc.Row;
@@ -81,7 +82,7 @@ internal sealed class WatchGuarantees(Ledger ledger, long compactedMax)
         var isDelete = seen.Type == Event.Types.EventType.Delete;
         var isSame = isDelete == row.IsTombstone
             && (isDelete || (seen.Kv.CreateRevision == row.CreateRevision && seen.Kv.Version == row.Version
-                && seen.Kv.Lease == row.Lease && seen.Kv.Value.Span.SequenceEqual(row.Value.Span)));
+                && seen.Kv.Lease == row.Lease && seen.Kv.Value.Span.SequenceEqual(ValueReader.Read(row).Span)));
         Demand(session, isSame, "watch-content", i, $"revision {row.ModRevision} is a different change");
         var previous = ledger.Get(Ledger.TextOf(row.Key), row.ModRevision - 1);
         if (!session.Request.PrevKv || (seen.PrevKv is null && row.ModRevision - 1 <= compactedMax))
@@ -92,8 +93,8 @@ internal sealed class WatchGuarantees(Ledger ledger, long compactedMax)
 
         Demand(
             session, previous?.ModRevision == seen.PrevKv?.ModRevision
-                && (previous is null || previous.Value.Span.SequenceEqual(seen.PrevKv!.Value.Span)),
-            "watch-previous", i, $"the value before {row.ModRevision} was {(previous is null ? "missing" : Ledger.TextOf(previous.Value))}");
+                && (previous is null || ValueReader.Read(previous).Span.SequenceEqual(seen.PrevKv!.Value.Span)),
+            "watch-previous", i, $"the value before {row.ModRevision} was {(previous is null ? "missing" : Ledger.TextOf(ValueReader.Read(previous)))}");
     }
 
     private static int CheckProgress(WatchSession session, int i, Row[] expected, int place)

@@ -1,6 +1,7 @@
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
+using Kv.Node.Api.Responses;
 using Kv.Node.Api.Watch;
 using Kv.Node.Engine;
 using Kv.Node.Options;
@@ -15,10 +16,11 @@ internal sealed class NodeServices
     {
         (Member, Process, Engine) = (member, process, engine);
         Headers = new ResponseHeaders(engine.Store, engine.Context, engine.Leadership);
-        Kv = new KvCalls(engine.Store, engine.Context, Headers, options);
+        var loader = ResponseLoader.Of(engine.Context, engine.Store, host.Clock);
+        Kv = new KvCalls(engine.Store, engine.Context, Headers, loader, options);
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
         WatchSettings = WatchSettings.Of(options) with { PendingRowsMax = swarm.WatchRowsPending, SliceRows = swarm.WatchRowsRead };
-        Hub = new WatchHub(() => engine.Store.State, WatchSettings, host, engine.Context.Metrics, engine.Context.OnFault);
+        Hub = new WatchHub(() => engine.Store.State, WatchSettings, loader, host, engine.Context.Metrics, engine.Context.OnFault);
         engine.Applier.Published += batch => Hub.Publish(batch.After);
         Hub.Start();
     }

@@ -167,7 +167,7 @@ internal sealed class World
         {
             return new Answer<T>(AnswerKind.Value, await question(to.Services));
         }
-        catch (Exception error) when (error is EtcdException or OperationCanceledException)
+        catch (Exception error) when (error is EtcdException or DamagedValueException or OperationCanceledException)
         {
             return new Answer<T>(AnswerKind.Error, default, error);
         }

@@ -29,6 +29,9 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     /// <summary>Probability that a read returns a flipped bit.</summary>
     public int MisreadPermille { get; set; }
 
+    /// <summary>True if some values are misread at every attempt, so that the member has to repair them.</summary>
+    public bool HasBadValues { get; set; }
+
     /// <summary>True while a checker reads values, which must not affect the run.</summary>
     public bool IsObserved { get; set; }
 
@@ -215,9 +218,10 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
         file.Sync();
     }
 
-    internal void Misread(Span<byte> bytes, Inode file, long offset)
+    internal void Misread(Span<byte> bytes, Inode file, long offset, bool hasValues)
     {
-        if (IsObserved || !chance.Permille(MisreadPermille) || bytes.Length == 0)
+        var isStuck = hasValues && HasBadValues && offset % 5 == 0;
+        if (IsObserved || !(isStuck || chance.Permille(MisreadPermille)) || bytes.Length == 0)
         {
             return;
         }

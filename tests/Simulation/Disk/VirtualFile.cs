@@ -22,7 +22,7 @@ internal sealed class VirtualFile(VirtualDisk disk, string path, Inode file, int
     {
         disk.RequireAlive(power);
         var count = file.Read(buffer, offset);
-        disk.Misread(buffer[..count], file, offset);
+        disk.Misread(buffer[..count], file, offset, hasValues: path.EndsWith(".values", StringComparison.Ordinal));
         return count;
     }
 

@@ -27,6 +27,7 @@ internal sealed class FaultInjector(World world)
             member.Disk.IsFull = false;
             member.Disk.FailsSync = false;
             member.Disk.MisreadPermille = 0;
+            member.Disk.HasBadValues = false;
             member.Disk.CutPowerAfter(int.MaxValue, () => { });
             member.Process?.Resume();
             member.Start();
@@ -237,6 +238,7 @@ internal sealed class FaultInjector(World world)
         }
 
         member.Disk.MisreadPermille = member.Disk.MisreadPermille > 0 ? 0 : _chance.Permille(_swarm.MisreadPermille) ? 50 : 0;
+        member.Disk.HasBadValues = _swarm.MisreadPermille > 0 && member.Number == 1;
     }
 
     private void Clocks(SimMember member)

@@ -4,6 +4,7 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Time;
 
@@ -117,7 +118,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
 
     public ISnapshotSender Snapshots => this;
 
-    public Task<bool> SendAsync(Message installSnapshot, StoreState state, CancellationToken token)
+    public async Task<bool> SendAsync(Message installSnapshot, StoreState state, ValueReader values, CancellationToken token)
     {
         world.Observers.Statistics.Snapshots++;
         var done = new TaskCompletionSource<bool>();
@@ -126,14 +127,21 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         if (!_peers.TryGetValue(installSnapshot.To, out var peer)
             || world.Links.ConnectionDelay(self.Number, peer.Number) is not (>= 0 and var delay))
         {
-            return done.Task;
+            return await done.Task;
         }
 
         var bytes = new ArrayBufferWriter<byte>();
         var frames = SnapshotEncoder.For(state, peer.Engine is { } engine ? new(engine.Store.State.Revision, engine.ReadPosition().Received) : null);
-        while (frames.TryNext(out var piece))
+        try
         {
-            bytes.Write(piece.Span);
+            await foreach (var piece in frames.PiecesAsync(values, token))
+            {
+                bytes.Write(piece.Span);
+            }
+        }
+        catch (DamagedValueException) when (self.Disk.Misreads > 0)
+        {
+            return false;
         }
 
         // Some transfers are interrupted.
@@ -141,7 +149,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
             ? bytes.WrittenMemory[..world.Chance.Below(bytes.WrittenCount)]
             : bytes.WrittenMemory;
         world.Events.After(delay, () => peer.Process?.Run(() => Receive(peer, installSnapshot, arrived, End)));
-        return done.Task;
+        return await done.Task;
     }
 
     /// <summary>TCP retries until the connection breaks or the peer's process ends. Raft must tolerate such delays for

@@ -25,7 +25,7 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
     {
         if (query is ValueQuery value)
         {
-            return PeerReply<TAnswer>.Of(ReadValue(peer, value));
+            await DelayRepairAsync(value);
         }
 
         if ((self.IsOfEtcd || world.Find(peer.Urls[0]) is { IsOfEtcd: true }) && !KnownToEtcd.Contains(request))
@@ -58,17 +58,18 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
         };
     }
 
-    /// <summary>Answers at once, because the caller blocks until then.</summary>
-    private byte[]? ReadValue(PeerAddress member, ValueQuery query)
+    /// <summary>Some repairs take longer than an election timeout.</summary>
+    private Task DelayRepairAsync(ValueQuery query)
     {
         if (self.Disk.Misreads == 0)
         {
             world.Observers.Break(new Violation("values", $"{self.Name}: the value written at revision {query.Revision} is damaged"));
         }
 
-        var peer = world.Find(member.Urls[0]);
-        var isReached = peer?.Engine is not null && world.Links.ConnectionDelay(self.Number, peer.Number) >= 0;
-        return isReached ? peer!.Engine!.Values.Read(query.Revision, query.SubRevision) : null;
+        world.Observers.Statistics.Count("values requested");
+        var done = new TaskCompletionSource();
+        world.Events.After(world.Chance.Permille(200) ? world.Chance.Between(0, 3 * VirtualTime.Second) : 0, () => process.Run(done.SetResult));
+        return done.Task;
     }
 
     public Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token) => Task.FromResult(node);

@@ -1,8 +1,8 @@
 using Grpc.Core;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Watch;
-using Kv.Node.Protocol;
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;
@@ -52,7 +52,7 @@ internal sealed class WatchConnection(World world, SimMember member, Chance chan
         {
             await stream.RunAsync(this, CancellationToken.None);
         }
-        catch (EtcdException error) when (error.Code == StatusCode.DataLoss && member.Disk.Misreads > 0)
+        catch (DamagedValueException) when (member.Disk.Misreads > 0)
         {
             _isClosed = true;
         }

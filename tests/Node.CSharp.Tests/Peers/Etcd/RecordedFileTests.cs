@@ -5,6 +5,7 @@ using Kv.Node.Peers;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Platform;
 using Kv.Node.Storage.EtcdFile;
+using Kv.Node.Storage.Values;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers.Etcd;
@@ -53,7 +54,7 @@ public sealed class RecordedFileTests
         var options = new PeerOptions { MemberId = 1, ClusterId = state.ClusterId, SnapshotFile = Path.GetTempFileName() };
         using var body = new MemoryStream();
 
-        await EtcdSnapshots.WriteAsync(new Message(2, 1, 3, MessageBody.NewInstallSnapshot(state.Mark)), state, body, default);
+        await EtcdSnapshots.WriteAsync(new Message(2, 1, 3, MessageBody.NewInstallSnapshot(state.Mark)), state, ValueReader.Local, body, default);
         body.Position = 0;
         var (_, frames) = await EtcdSnapshots.ReadAsync(body, options, state.Etcd, values: null, default);
 

@@ -5,6 +5,7 @@ using Kv.Core.Raft;
 using Kv.Node.Options;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Values;
 using Xunit;
 using Caller = Kv.Core.Auth.Caller;
 
@@ -160,7 +161,7 @@ public sealed class BackupArchiveTests : IDisposable
     }
 
     private static Task PutSnapshotAsync(IBackupStore store, StoreState state, long second) => BackupFiles.PutSnapshotAsync(
-        new SnapshotName(second, state.AppliedIndex, state.AppliedTerm, state.Revision), state,
+        new SnapshotName(second, state.AppliedIndex, state.AppliedTerm, state.Revision), state, ValueReader.Local,
         (name, content) => store.PutVerifiedAsync(name, content, default), _ => Task.CompletedTask);
 
     private static async Task<List<string>> ToListAsync(IAsyncEnumerable<string> items)

@@ -55,7 +55,7 @@ public sealed class EtcdFileReaderTests
         Assert.Equal(4, file.Summary().TotalKeys);
         var state = file.Import().ToState(1, Members);
         Assert.Equal(1, state.LeaseCount);
-        Assert.Equal(2_000, state.Get("d"u8.ToArray(), 0).Value.Length);
+        Assert.Equal(2_000, state.Get("d"u8.ToArray(), 0).ValueLength);
     }
 
     [Theory]

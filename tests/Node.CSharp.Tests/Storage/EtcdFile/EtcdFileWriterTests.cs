@@ -5,6 +5,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Platform;
 using Kv.Node.Storage.EtcdFile;
+using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Watch;
 using Xunit;
 
@@ -173,7 +174,7 @@ public sealed class EtcdFileWriterTests
         plan = BucketLayout.Of(new NumberedPairs(count, size), CancellationToken.None);
         var writer = new BucketWriter(plan, 2, new LeafPage());
         var pages = new SortedDictionary<ulong, byte[]>();
-        foreach (var piece in writer.Write(new NumberedPairs(count, size)))
+        foreach (var piece in writer.WriteAsync(new NumberedPairs(count, size), ValueReader.Local, default).ToBlockingEnumerable())
         {
             pages.Add(BinaryPrimitives.ReadUInt64LittleEndian(piece.Span), piece.ToArray());
         }

@@ -3,6 +3,7 @@ using Kv.Core.Raft;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Platform;
 using Kv.Node.Tests.Storage.Snapshots;
 using Xunit;
@@ -106,7 +107,7 @@ public sealed class RealFilesTests : IDisposable
         var info = sender.Save(state);
         Assert.Equal(info.SizeBytes, new FileInfo(info.Path).Length);
         using var stream = new MemoryStream();
-        await SnapshotEncoder.WriteAsync(state, known: null, stream, CancellationToken.None);
+        await SnapshotEncoder.WriteAsync(state, known: null, ValueReader.Local, stream, CancellationToken.None);
         stream.Position = 0;
 
         var receiver = new SnapshotStore(_disk, _directory.Path("two"), SnapshotFixture.ClusterId);

@@ -126,7 +126,7 @@ public sealed class SnapshotDamageTests
     {
         var values = new ValueDirectory(disk, "/values", new ValueOptions { LargeBytes = 1, FileBytes = 600 });
         var (state, writer) = (State(30), values.NewWriter());
-        state = StoreMachine.MoveValues(state, [.. state.RowsAfter(null).Select(row => row.MovedTo(writer.TryAdd(row.Value.Span)))]);
+        state = StoreMachine.MoveValues(state, [.. state.RowsAfter(null).Select(row => row.MovedTo(writer.TryAdd(ValueReader.Read(row).Span)))]);
         writer.Flush();
         return new SnapshotStore(disk, SnapDirectory, ClusterId, values).Save(state).Path;
     }

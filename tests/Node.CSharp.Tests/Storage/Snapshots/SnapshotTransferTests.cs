@@ -36,7 +36,7 @@ public sealed class SnapshotTransferTests
         var (received, info) = await _store.ReceiveAsync(stream, known: null, state.Mark, CancellationToken.None);
 
         Assert.Equal(500UL, received.AppliedIndex);
-        Assert.Equal(state.StateHash(), received.StateHash());
+        Assert.Equal(ValueReader.Hash(state), ValueReader.Hash(received));
         Assert.Equal(1, stream.ReadByte());
         Assert.Equal(_disk.Content(info.Path).Length, info.SizeBytes);
         Assert.Equal(PathOf(500), info.Path);
@@ -53,10 +53,10 @@ public sealed class SnapshotTransferTests
         Assert.InRange(sent.Length, 500_000, 600_000);
         Assert.InRange(info.SizeBytes, 1, sent.Length / 10);
         var loaded = Store(_disk).LoadNewest(RecoverLog(_disk, Puts(1_000, 500, isRandom: false)));
-        Assert.Equal((info with { SyncTime = default }, state.StateHash()), (loaded.Info, loaded.State.StateHash()));
+        Assert.Equal((info with { SyncTime = default }, ValueReader.Hash(state)), (loaded.Info, ValueReader.Hash(loaded.State)));
         using var stream = new MemoryStream(sent);
         var (received, _) = await _store.ReceiveAsync(stream, known: null, state.Mark, CancellationToken.None);
-        Assert.Equal(state.StateHash(), received.StateHash());
+        Assert.Equal(ValueReader.Hash(state), ValueReader.Hash(received));
     }
 
     [Fact]
@@ -91,10 +91,10 @@ public sealed class SnapshotTransferTests
             Assert.True(await exchange.ReceiveAsync(install, stream, CancellationToken.None));
         }
 
-        Assert.Equal(first.StateHash(), exchange.Received(first.Mark).StateHash());
+        Assert.Equal(ValueReader.Hash(first), ValueReader.Hash(exchange.Received(first.Mark)));
         exchange.Forget(first.Mark);
         Assert.Throws<InvariantException>(() => exchange.Received(first.Mark));
-        Assert.Equal(second.StateHash(), exchange.Received(second.Mark).StateHash());
+        Assert.Equal(ValueReader.Hash(second), ValueReader.Hash(exchange.Received(second.Mark)));
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class SnapshotTransferTests
         using var rest = new MemoryStream(await BytesAsync(second, new KnownValues(1, store.Received)));
         var (received, _) = await store.ReceiveAsync(rest, known: null, second.Mark, CancellationToken.None);
 
-        Assert.Equal(second.StateHash(), received.StateHash());
+        Assert.Equal(ValueReader.Hash(second), ValueReader.Hash(received));
         Assert.InRange(rest.Length, 500_000, 700_000);
         Assert.Null(store.Received);
     }
@@ -200,7 +200,7 @@ public sealed class SnapshotTransferTests
     private static async Task<byte[]> BytesAsync(StoreState state, KnownValues? known = null)
     {
         using var stream = new MemoryStream();
-        await SnapshotEncoder.WriteAsync(state, known, stream, CancellationToken.None);
+        await SnapshotEncoder.WriteAsync(state, known, ValueReader.Local, stream, CancellationToken.None);
         return stream.ToArray();
     }
 
