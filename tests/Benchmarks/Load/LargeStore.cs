@@ -11,7 +11,7 @@ namespace Load;
 
 internal static class LargeStore
 {
-    private const int ValueBytes = 8_000;
+    public const int ValueBytes = 8_000;
 
     private const int ValuesPerRequest = 50;
 
@@ -72,7 +72,7 @@ internal static class LargeStore
         return 0;
     }
 
-    private static async Task<long> WriteAsync(Client client, int count, Func<int, int> keyAt, List<double> times)
+    public static async Task<long> WriteAsync(Client client, int count, Func<int, int> keyAt, List<double> times)
     {
         var next = 0;
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(async _ =>
@@ -250,7 +250,7 @@ internal static class LargeStore
         }
     }
 
-    private static void Check(KeyValue row)
+    public static void Check(KeyValue row)
     {
         if (row.Value != Value(int.Parse(row.Key.ToStringUtf8()[1..], CultureInfo.InvariantCulture)))
         {
@@ -258,7 +258,7 @@ internal static class LargeStore
         }
     }
 
-    private static ByteString Key(int number) => ByteString.CopyFromUtf8($"k{number:00000000}");
+    public static ByteString Key(int number) => ByteString.CopyFromUtf8($"k{number:00000000}");
 
     private static ByteString Value(int number) =>
         ByteString.CopyFrom(Content, (int)(number * 7919L % (Content.Length - ValueBytes)), ValueBytes);

@@ -30,6 +30,8 @@ switch (args)
         return await OpenConsoles.RunAsync(Number(rest, 0, 10));
     case ["large", .. var rest]:
         return await LargeStore.RunAsync(Number(rest, 0, 4), Number(rest, 1, 1));
+    case ["readers", .. var rest]:
+        return await GreedyReaders.RunAsync(Number(rest, 0, 600), Number(rest, 1, 2_400), Number(rest, 2, 2_048));
     case ["keys", .. var rest]:
         return await ManyKeys.RunAsync(Number(rest, 0, 12), Number(rest, 1, 4), Number(rest, 2, 1));
     case ["upgrade", var old]:
@@ -46,6 +48,7 @@ switch (args)
                    bench.sh load growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
                    bench.sh load consoles [COUNT]                    resource usage of open web consoles, without and with load
                    bench.sh load large [GB] [MEMORY]                 more data than memory: writes, reads, a restart, a new member
+                   bench.sh load readers [SECONDS] [MB] [MEMORY MiB]  large ranges, prefix deletes, watchers and stalled readers in a cgroup; needs root
                    bench.sh load keys [MILLIONS] [MEMORY] [VERSIONS]  many small keys: writes, pauses, a restart
                    bench.sh load upgrade PROGRAM                     a rolling upgrade from an older kvnode (see upgrade.sh)
             """);
