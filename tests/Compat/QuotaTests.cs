@@ -159,6 +159,12 @@ public sealed class QuotaTests : IDisposable
         Assert.Contains("not enough memory for the response", refused.Status.Detail, StringComparison.Ordinal);
         all.Limit = 5;
         Assert.Equal(Enumerable.Repeat(value, 5), (await server.Client.Kv.RangeAsync(all)).Kvs.Select(row => row.Value));
+        // The garbage of one response must not count against the next.
+        all.Limit = 460;
+        for (var i = 0; i < 3; i++)
+        {
+            Assert.Equal(all.Limit, (await server.Client.Kv.RangeAsync(all)).Kvs.Count);
+        }
     }
 
     private static async Task CompactAsync(string url)

@@ -8,6 +8,7 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Leases;
 using Xunit;
 
@@ -33,6 +34,33 @@ public sealed class ApplierTests
             _proposals,
             new ReadGate(_mailbox, HostServices.OfProcess, timeout, timeout));
         _applier.Published += batch => _published.Add(batch.After);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_batch_waits_for_a_slow_repair_without_blocking_the_thread(bool isFound)
+    {
+        var (repair, requests) = (new TaskCompletionSource<byte[]?>(), 0);
+        var source = new StubValueSource { Repair = _ => ++requests == 1 ? repair.Task : throw new InvalidOperationException("a second read") };
+        var state = new StubValueFile { IsDamaged = true }.MoveFrom(StoreMachine.Apply(_applier.State, [Put("a")], []));
+        var reads = new ReadGate(_mailbox, HostServices.OfProcess, Eventually.Patience, Eventually.Patience);
+        var applier = new Applier(TestNode.Context(), state, _mailbox, _proposals, reads) { Values = source.Reader };
+        var guard = new Compare(CompareResult.Equal, CompareTarget.Value, "a"u8.ToArray(), "b"u8.ToArray(), 0, new byte[8]);
+        applier.Enqueue([Put("b"), Entry(Command.NewTxn(new TxnRequest([guard], [Operation.NewDelete(new(guard.Key, default))], [])))]);
+        applier.RunOnce();
+        applier.Enqueue([Put("c")]);
+        applier.RunOnce();
+        Assert.Equal((2UL, 2), (applier.State.AppliedIndex, applier.WaitingEntries));
+
+        repair.SetResult(isFound ? new byte[8] : null);
+        var error = Record.Exception(() => RunUntil(() =>
+        {
+            applier.RunOnce();
+            return applier.WaitingEntries == 0;
+        }));
+
+        Assert.Equal(isFound ? (5, null) : (3, typeof(DamagedValueException)), (applier.State.Revision, error?.GetType()));
     }
 
     [Fact]
