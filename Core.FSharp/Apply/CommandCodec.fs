@@ -323,8 +323,8 @@ type CommandCodec private () =
         match command with
         | Command.Put request -> IdTagBytes + RequestCodec.putSize request
         | Command.V2Write request -> IdTagBytes + V2RequestCodec.size request
+        | Command.Txn request -> IdTagBytes + RequestCodec.txnSize request
         | Command.DeleteRange _
-        | Command.Txn _
         | Command.Compact _
         | Command.LeaseGrant _
         | Command.LeaseRevoke _

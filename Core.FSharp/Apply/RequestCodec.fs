@@ -148,6 +148,36 @@ module internal RequestCodec =
         writeOperations writer request.Success
         writeOperations writer request.Failure
 
+    let private bytesSize (bytes: ReadOnlyMemory<byte>) : int =
+        FieldWriter.VarintSize(uint64 bytes.Length) + bytes.Length
+
+    let private compareSize (guard: Compare) : int =
+        2
+        + bytesSize guard.Key
+        + bytesSize guard.RangeEnd
+        + FieldWriter.VarintSize(uint64 guard.Number)
+        + bytesSize guard.Value
+
+    /// The encoded size, so that large values are copied only once.
+    let rec txnSize (request: TxnRequest) : int =
+        FieldWriter.VarintSize(uint64 request.Compares.Length)
+        + Array.sumBy compareSize request.Compares
+        + operationsSize request.Success
+        + operationsSize request.Failure
+
+    and private operationsSize (operations: Operation[]) : int =
+        let size operation =
+            match operation with
+            | Operation.Put request -> 1 + putSize request
+            | Operation.Txn request -> 1 + txnSize request
+            | Operation.Range _
+            | Operation.Delete _ ->
+                let writer = FieldWriter 128
+                writeOperation writer operation
+                writer.Length
+
+        FieldWriter.VarintSize(uint64 operations.Length) + Array.sumBy size operations
+
     let private readCompares (reader: byref<FieldReader>) : Compare[] =
         // Two enums, three lengths and a number: a compare takes at least six bytes.
         let guards = Array.zeroCreate<Compare>(reader.Count 6)
