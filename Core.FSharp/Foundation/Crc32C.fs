@@ -6,6 +6,7 @@ open System
 open System.Buffers.Binary
 open System.Numerics
 open System.Runtime.InteropServices
+open System.Runtime.Intrinsics
 open System.Runtime.Intrinsics.X86
 
 /// Arithmetic with polynomials over GF(2), modulo that of CRC-32C. The highest bit is the coefficient of x^0.
@@ -14,7 +15,7 @@ module private Polynomial =
     [<Literal>]
     let private Modulus = 0x82F63B78u
 
-    let multiply (a: uint32) (b: uint32) : uint32 =
+    let private multiplyByBits (a: uint32) (b: uint32) : uint32 =
         let mutable left = a
         let mutable shifted = b
         let mutable product = 0u
@@ -33,13 +34,25 @@ module private Polynomial =
 
         product
 
+    let multiply (a: uint32) (b: uint32) : uint32 =
+        if Pclmulqdq.IsSupported then
+            let left = Vector128.CreateScalar(uint64 a)
+            let right = Vector128.CreateScalar(uint64 b)
+
+            let product =
+                Vector128.ToScalar(Pclmulqdq.CarrylessMultiply(left, right, 0uy)) <<< 1
+            // The lower half has the coefficients from x^32 on, which the CRC instruction reduces.
+            BitOperations.Crc32C(0u, uint32 product) ^^^ uint32 (product >>> 32)
+        else
+            multiplyByBits a b
+
     /// x to the power of 8, 16, 32, and so on.
     let private powers: uint32[] =
         let squares = Array.zeroCreate<uint32> 31
         squares[0] <- 0x80000000u >>> 8
 
         for i in 1 .. squares.Length - 1 do
-            squares[i] <- multiply squares[i - 1] squares[i - 1]
+            squares[i] <- multiplyByBits squares[i - 1] squares[i - 1]
 
         squares
 
@@ -70,7 +83,28 @@ type Crc32C private () =
         if Sse42.X64.IsSupported then
             let words = MemoryMarshal.Cast<byte, uint64> bytes
 
-            for i in 0 .. words.Length - 1 do
+            let third =
+                if Pclmulqdq.IsSupported && words.Length >= 96 then
+                    words.Length / 3
+                else
+                    0
+
+            // An instruction takes three cycles, in which the processor can start two independent ones.
+            if third > 0 then
+                let mutable first = uint64 register
+                let mutable middle = 0UL
+                let mutable last = 0UL
+
+                for i in 0 .. third - 1 do
+                    first <- Sse42.X64.Crc32(first, words[i])
+                    middle <- Sse42.X64.Crc32(middle, words[third + i])
+                    last <- Sse42.X64.Crc32(last, words[2 * third + i])
+
+                let shift = Polynomial.ofBytes (8 * third)
+                register <- Polynomial.multiply shift (uint32 first) ^^^ uint32 middle
+                register <- Polynomial.multiply shift register ^^^ uint32 last
+
+            for i in 3 * third .. words.Length - 1 do
                 register <- uint32 (Sse42.X64.Crc32(uint64 register, words[i]))
 
             at <- 8 * words.Length

@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
+using Kv.Core;
 using Kv.Core.Mvcc;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -89,6 +91,49 @@ internal sealed partial class ValueReader(IThreads? threads, IValueSource? sourc
     private static bool TryRead(ValueTarget target, bool waits) =>
         FileOf(target.Row).TryRead(target.Row.Place.Offset, target.Row.Place.Crc, target.Into.Span, waits);
 
+    /// <summary>Reads values from the operating system's cache, with one call for those that are adjacent both there and in memory.</summary>
+    /// <returns>The number of targets before the first that was not read.</returns>
+    private static int ReadCached(ReadOnlySpan<ValueTarget> targets)
+    {
+        var done = 0;
+        for (var bytes = 0; done < targets.Length && bytes < InlineBytesMax;)
+        {
+            var (row, into) = targets[done];
+            var (place, crc, end) = (row.Place, row.Place.Crc, done + 1);
+            for (; end < targets.Length && into.Length < PrefetchBytesMax; end++)
+            {
+                var next = targets[end].Row.Place;
+                if (next.Offset != place.Offset + into.Length || next.File != place.File || !TryJoin(ref into, targets[end].Into))
+                {
+                    break;
+                }
+
+                crc = Crc32C.Combine(crc, next.Crc, targets[end].Into.Length);
+            }
+
+            if (!FileOf(row).TryRead(place.Offset, crc, into.Span, waits: false))
+            {
+                break;
+            }
+
+            (done, bytes) = (end, bytes + into.Length);
+        }
+
+        return done;
+    }
+
+    private static bool TryJoin(ref Memory<byte> first, Memory<byte> second)
+    {
+        if (MemoryMarshal.TryGetArray<byte>(first, out var left) && MemoryMarshal.TryGetArray<byte>(second, out var right)
+            && left.Array == right.Array && left.Offset + left.Count == right.Offset)
+        {
+            first = left.Array.AsMemory(left.Offset, left.Count + right.Count);
+            return true;
+        }
+
+        return false;
+    }
+
     private static IEnumerable<(List<T> Items, int Bytes)> Slices<T>(IEnumerable<T> items, Func<T, int> bytesOf)
     {
         var (slice, bytes) = (new List<T>(), 0);
@@ -141,12 +186,7 @@ internal sealed partial class ValueReader(IThreads? threads, IValueSource? sourc
     /// <param name="lost">Receives the rows whose values are lost; null to throw instead.</param>
     private ValueTask FillAsync(List<ValueTarget> targets, HashSet<Row>? lost, CancellationToken token)
     {
-        var (done, bytes) = (0, 0L);
-        while (done < targets.Count && bytes < InlineBytesMax && TryRead(targets[done], waits: false))
-        {
-            bytes += targets[done++].Into.Length;
-        }
-
+        var done = ReadCached(CollectionsMarshal.AsSpan(targets));
         return done == targets.Count ? default : new(FillFromDiskAsync(targets.Skip(done), lost, token));
     }
 
@@ -181,7 +221,7 @@ internal sealed partial class ValueReader(IThreads? threads, IValueSource? sourc
 
         List<ValueTarget> ReadAll()
         {
-            var cold = targets.FindAll(target => !TryRead(target, waits: false));
+            var cold = targets[ReadCached(CollectionsMarshal.AsSpan(targets))..].FindAll(target => !TryRead(target, waits: false));
             Prefetch(cold.Select(target => target.Row));
             return cold.FindAll(target =>
             {

@@ -18,3 +18,13 @@ let ``a checksum extended by another checksum is that of all bytes`` () =
             Crc32C.Append(0u, ReadOnlySpan<byte> bytes),
             Crc32C.Combine(first, second, length)
         )
+
+[<Fact>]
+let ``a long input has the same checksum as its bytes one by one`` () =
+    let bytes = Array.zeroCreate<byte> 3_000
+    Random(1).NextBytes bytes
+    let mutable expected = 7u
+
+    for length in 1 .. bytes.Length do
+        expected <- Crc32C.Append(expected, ReadOnlySpan<byte>(bytes, length - 1, 1))
+        Assert.Equal(expected, Crc32C.Append(7u, ReadOnlySpan<byte>(bytes, 0, length)))
