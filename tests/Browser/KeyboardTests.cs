@@ -28,6 +28,29 @@ public sealed class KeyboardTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public Task Search_gets_the_focus_even_if_the_previous_page_finishes_loading_first() => Chromium.VisitAsync("about:blank", async page =>
+    {
+        var (overview, keys) = (new TaskCompletionSource(), new TaskCompletionSource());
+        foreach (var (path, release) in new[] { ("**/console/api/cluster*", overview), ("**/pages/keys.js", keys) })
+        {
+            await page.RouteAsync(path, async route =>
+            {
+                await release.Task;
+                await route.ContinueAsync();
+            });
+        }
+
+        await page.GotoAsync(store.Page("overview"));
+        await Expect(page.GetByText("Last 15 minutes")).ToBeVisibleAsync();
+        await page.Keyboard.PressAsync("/");
+        overview.SetResult();
+        await Expect(page.Locator(".state")).ToContainTextAsync("healthy");
+        keys.SetResult();
+
+        await Expect(page.GetByLabel("Search")).ToBeFocusedAsync();
+    });
+
+    [Fact]
     public async Task A_key_is_found_by_part_of_its_name_restored_and_copied()
     {
         await store.PutAsync("shop/delivery/settings", "old");

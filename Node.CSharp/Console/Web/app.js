@@ -69,8 +69,10 @@ async function route() {
     content.dataset.page = name;
     fill(content, make('h1', null, page.title), element);
     await page.show(element, parameters, signal);
-    if (isSearching) {
-      search();
+    // The page on which the user asked to search may finish loading first.
+    if (isSearching && name === 'keys' && !signal.aborted) {
+      isSearching = false;
+      document.querySelector('#search')?.select();
     }
   } catch (error) {
     if (!signal.aborted) {
@@ -142,7 +144,7 @@ function showSilence() {
 /** Moves the focus to the search field of the keys, and opens their page if necessary. */
 function search() {
   const field = document.querySelector('#search');
-  isSearching = field === null && !isSearching;
+  isSearching = field === null;
   field?.select();
   if (isSearching) {
     location.hash = '#/keys';
