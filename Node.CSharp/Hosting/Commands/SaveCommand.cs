@@ -23,6 +23,7 @@ internal static class SaveCommand
     {
         var endpoint = ParseEndpoint("127.0.0.1:2379");
         var secure = new ClientTlsFlags();
+        var login = new ClientLoginFlags();
         var syntax = new CommandSyntax("snapshot save", Summary,
         [
             new CommandFlag("endpoints", "URL", "URL of one node.", text => endpoint = ParseEndpoint(text))
@@ -30,6 +31,7 @@ internal static class SaveCommand
                 Default = endpoint.OriginalString,
             },
             .. secure.Flags,
+            .. login.Flags,
         ]);
         if (syntax.Parse(arguments) is not { } named)
         {
@@ -41,7 +43,7 @@ internal static class SaveCommand
         var disk = new PhysicalDisk();
         try
         {
-            await FetchAsync(secure, endpoint, disk, path + PartSuffix);
+            await FetchAsync(secure, login, endpoint, disk, path + PartSuffix);
         }
         catch
         {
@@ -63,7 +65,7 @@ internal static class SaveCommand
                 ? url
                 : throw new FormatException("expected a URL such as http://127.0.0.1:2379");
 
-    private static async Task FetchAsync(ClientTlsFlags secure, Uri endpoint, PhysicalDisk disk, string path)
+    private static async Task FetchAsync(ClientTlsFlags secure, ClientLoginFlags login, Uri endpoint, PhysicalDisk disk, string path)
     {
         using var client = secure.Create();
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(endpoint, "/v3/maintenance/snapshot"))
@@ -72,6 +74,7 @@ internal static class SaveCommand
         };
         try
         {
+            await login.LogInAsync(client, endpoint);
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
             await using var body = await response.Content.ReadAsStreamAsync();
             using var lines = new StreamReader(body);
