@@ -174,6 +174,8 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
             }
             catch (KvException failure) when (!isRead && failure is KvTimeoutException or KvConnectionException)
             {
+                // A frozen member accepts connections, so it would also get the next write.
+                Endpoints.Avoid(endpoint);
                 throw OutcomeUnknown(failure);
             }
         }

@@ -20,11 +20,13 @@ namespace Kv.PowerShell.Client;
 internal sealed class WatchSource(KvClient client, WatchCreateRequest request, TimeSpan? reconnectLimit)
 {
     private const string Path = "/v3/watch";
+    private const string ReadAgain = "Read the keys again and watch from the revision of that read (-IncludeSnapshot does both).";
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
 
     private bool _wasOpen;
+    private ResponseHeader? _newest;
     private int _refusals;
     private long _next = request.StartRevision;
 
@@ -126,7 +128,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                     return "the server ended the stream";
                 }
 
-                if (line.Length > 0 && Handle(line, endpoint, sink) is { } loss)
+                if (line.Length > 0 && await HandleAsync(line, endpoint, sink, stop).ConfigureAwait(false) is { } loss)
                 {
                     return loss;
                 }
@@ -176,7 +178,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
     }
 
     /// <summary>Handles one line. Returns null to continue, or the reason why the stream is lost.</summary>
-    private string? Handle(string line, KvEndpoint endpoint, IWatchSink sink)
+    private async Task<string?> HandleAsync(string line, KvEndpoint endpoint, IWatchSink sink, CancellationToken stop)
     {
         var message = Parse(line, endpoint);
         if (message.Error is { } error)
@@ -203,6 +205,15 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                 : "the server cancelled the watch";
         }
 
+        if (Continues(response.Header))
+        {
+            _newest = response.Header ?? _newest;
+        }
+        else if (response.Created && await CheckHistoryAsync(endpoint, stop).ConfigureAwait(false) is { } unverified)
+        {
+            return unverified;
+        }
+
         if (response.Created)
         {
             _next = _next > 0 ? _next : revision + 1;
@@ -222,6 +233,31 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         }
 
         return null;
+    }
+
+    private bool Continues(ResponseHeader? header) =>
+        _newest is null || header is null || (header.ClusterId == _newest.ClusterId && header.Revision >= _newest.Revision);
+
+    /// <summary>Distinguishes a member that is behind from a restored cluster, where the watch would skip changes. Returns the
+    /// reason if the member cannot be checked.</summary>
+    private async Task<string?> CheckHistoryAsync(KvEndpoint endpoint, CancellationToken stop)
+    {
+        try
+        {
+            var read = new RangeRequest { Key = request.Key, CountOnly = true };
+            var current = await client.RangeAsync(read, new KvCall(client.Options.OperationTimeout, stop)).ConfigureAwait(false);
+            return Continues(current.Header)
+                ? null
+                : throw new KvRevisionException(KvErrorId.RevisionFuture, "The cluster was restored or replaced, so the watch cannot continue.")
+                {
+                    Endpoint = endpoint.Text,
+                    RecommendedAction = ReadAgain,
+                };
+        }
+        catch (KvException failure) when (failure is KvConnectionException or KvTimeoutException)
+        {
+            return failure.Message;
+        }
     }
 
     private static StreamMessage<WatchResponse> Parse(string line, KvEndpoint endpoint)
@@ -254,7 +290,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
             {
                 Endpoint = endpoint.Text,
                 CompactRevision = response.CompactRevision,
-                RecommendedAction = "Read the keys again and watch from the revision of that read (-IncludeSnapshot does both).",
+                RecommendedAction = ReadAgain,
             };
         }
 
