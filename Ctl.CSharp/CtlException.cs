@@ -13,7 +13,10 @@ internal enum ExitCode
 }
 
 /// <summary>Ends the command with a message and an exit code.</summary>
-internal sealed class CtlException(ExitCode code, string message, Exception? cause = null) : Exception(message, cause)
+internal sealed class CtlException(ExitCode code, string message, Exception? cause = null)
+    : KvException(message, Grpc.Core.StatusCode.Unknown, cause)
 {
     public ExitCode Code { get; } = code;
+
+    public static ExitCode CodeOf(KvException problem) => problem is CtlException own ? own.Code : ExitCode.Error;
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Creates the release packages in artifacts/packages: self-contained archives, .NET tool packages, the PowerShell module's
-# package and, optionally, a container image.
+# Creates the release packages in artifacts/packages: self-contained archives, .NET tools, the .NET client, the PowerShell
+# module and, optionally, a container image.
 # usage: package.sh [--image] [RID...]      RIDs as linux-x64 (default), linux-arm64, win-x64, osx-arm64
 #   --image  create an image archive for docker load or podman load, based on Microsoft's .NET image (or KV_BASE_IMAGE)
 set -euo pipefail
@@ -51,6 +51,7 @@ pack_tool() { # package id, project, dotnet pack options...
 pack_tool kvnode $project
 pack_tool kvctl Ctl.CSharp/Ctl.CSharp.csproj
 pack_tool kvctl-etcdctl Ctl.CSharp/Ctl.CSharp.csproj -p:AsEtcdctl=true
+scripts/package-client.sh
 
 dotnet tool restore >/dev/null
 dotnet pwsh -NoProfile -File scripts/package-module.ps1

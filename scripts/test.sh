@@ -55,8 +55,9 @@ tier_standard() {
   add builds 'step "format C#" dotnet format whitespace . --folder --exclude artifacts "**/obj/**" --verify-no-changes'
   # The module's suites share a range of ports. They take longest, and a third lane would only slow them down.
   add clusters 'live standard PSModule.Tests; with_nodes suite Pester dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -ResultPath REPORT'
-  add clusters 'live standard Compat; project Node.CSharp.Tests; live standard Ctl.CSharp.Tests'
+  add clusters 'live standard Compat; project Node.CSharp.Tests; live standard Ctl.CSharp.Tests; live standard Client.Tests'
   add alone 'one_by_one standard'
+  add alone 'client_faults standard'
 }
 
 tier_quick() {
@@ -70,17 +71,19 @@ tier_interop() {
   needs+=' conda etcd compiler clients'
   add computing 'step workflows artifacts/conda/bin/actionlint .github/workflows/*.yml'
   add clusters 'live interop Compat'
-  add clusters 'live interop Ctl.CSharp.Tests'
+  add clusters 'live interop Ctl.CSharp.Tests; live interop Client.Tests'
   add clusters 'with_nodes project Browser'
   add clusters 'with_nodes project Differential'
   add alone 'live interop PSModule.Tests'
   add alone 'one_by_one interop'
+  add alone 'client_faults interop'
 }
 
 tier_system() {
   needs+=' etcd compiler system'
   add packaging 'step packages tests/Compat/make-packages.sh'
   add clusters 'live system Compat as_root'
+  add alone 'client_faults system'
   add alone 'xunit Torture tests/Torture "$standard" as_root'
 }
 
@@ -122,6 +125,11 @@ live() { # tier, project, launcher
 
 one_by_one() { # tier
   with_nodes xunit "Compat-$1-alone" tests/Compat "${!1}&Runs=alone" serially
+}
+
+# These mostly wait for leases, so their classes run side by side.
+client_faults() { # tier
+  with_nodes xunit "Client.Tests-$1-alone" tests/Client.Tests "${!1}&Runs=alone"
 }
 
 serially() {

@@ -31,14 +31,14 @@ internal static class Application
                 : RunCommandAsync(arguments));
             return (int)ExitCode.Success;
         }
-        catch (CtlException problem)
+        catch (KvException problem)
         {
             if (problem.Message.Length > 0)
             {
                 Console.Error.WriteLine($"Error: {problem.Message}");
             }
 
-            return (int)problem.Code;
+            return (int)CtlException.CodeOf(problem);
         }
     }
 

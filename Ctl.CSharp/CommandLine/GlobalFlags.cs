@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Kv.Ctl.Client;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Platform;
 
@@ -20,10 +20,10 @@ internal sealed class GlobalFlags
     private readonly Flag<string> _user = Flag.Text("user", "User as name or name:password. Without a password, it is read from the terminal.");
     private readonly Flag<string> _password = Flag.Text("password", "Password of the user, if --user has only the name.");
     private readonly Flag<string> _token = Flag.Text("auth-jwt-token", "Token to use instead of a user and password.");
-    private readonly Flag<TimeSpan> _dialTimeout = Flag.Duration("dial-timeout", "Time limit for connecting.", TimeSpan.FromSeconds(2));
+    private readonly Flag<TimeSpan> _dialTimeout = Flag.Duration("dial-timeout", "Time limit for connecting; 0 for that of the command.", TimeSpan.FromSeconds(2));
     private readonly Flag<TimeSpan> _commandTimeout = Flag.Duration("command-timeout", "Time limit for a response.", TimeSpan.FromSeconds(5));
     private readonly Flag<TimeSpan> _keepAliveTime = Flag.Duration("keepalive-time", "Time between pings on a silent connection; at least 10s.", TimeSpan.FromSeconds(2));
-    private readonly Flag<TimeSpan> _keepAliveTimeout = Flag.Duration("keepalive-timeout", "Time limit for the response to a ping.", TimeSpan.FromSeconds(6));
+    private readonly Flag<TimeSpan> _keepAliveTimeout = Flag.Duration("keepalive-timeout", "Time limit for the response to a ping; at least 1s.", TimeSpan.FromSeconds(6));
     private readonly Flag<long> _requestMax = Flag.Number("max-request-bytes", "Maximum size of a request; 0 for no limit but the server's.");
     private readonly Flag<long> _responseMax = Flag.Number("max-recv-bytes", "Maximum size of a response; 0 for no limit.");
     private readonly Flag<string> _domain = Flag.Text("discovery-srv", "Domain whose SRV records list the endpoints.", letter: "d");
@@ -99,7 +99,8 @@ internal sealed class GlobalFlags
             IsInsecure = Value(parsed, _insecure),
             IsUnchecked = Value(parsed, _unchecked),
             ServerName = isInsecureDiscovery ? "" : domain,
-            DialTimeout = Value(parsed, _dialTimeout),
+            IsCommand = true,
+            DialTimeout = Value(parsed, _dialTimeout) is { Ticks: > 0 } dial ? dial : Value(parsed, _commandTimeout),
             CommandTimeout = Value(parsed, _commandTimeout),
             KeepAliveTime = Value(parsed, _keepAliveTime),
             KeepAliveTimeout = Value(parsed, _keepAliveTimeout),
@@ -147,6 +148,8 @@ internal sealed class GlobalFlags
         var given = parsed.GetResult(_endpoints) is { Implicit: false } result
             ? string.Join(',', result.Tokens.Select(token => token.Value))
             : Environment.GetEnvironmentVariable(Variable(_endpoints));
+        // etcdctl reads the list as CSV, so quotes that an environment file has kept are no part of it.
+        given = given?.Replace("\"", "", StringComparison.Ordinal);
         // A script whose variable is empty by mistake must not change the cluster on this machine.
         return given is null ? ["127.0.0.1:2379"]
             : given.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries) is { Length: > 0 } endpoints ? [.. endpoints]

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Kv.Ctl.Client;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 
 namespace Kv.Ctl.CommandLine;
@@ -16,7 +16,7 @@ internal sealed record Invocation(
     public TimeSpan? Unlimited => Global.HasCommandTimeout(Parsed) ? null : Timeout.InfiniteTimeSpan;
 
     /// <exception cref="CtlException">A setting is invalid, or the login failed.</exception>
-    public async Task<Connection> ConnectAsync() => await Connection.OpenAsync(await SettingsAsync());
+    public async Task<Connection> ConnectAsync() => await Connector.OpenAsync(await SettingsAsync());
 
     /// <summary>Reads the settings for connections. Refuses an output format that the command does not have, before it changes
     /// anything.</summary>

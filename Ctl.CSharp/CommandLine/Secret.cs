@@ -17,11 +17,11 @@ internal static class Secret
 
     /// <summary>Reads a new password, which must be typed twice on a terminal.</summary>
     /// <param name="isInteractive">False to read a line of standard input in any case.</param>
-    /// <exception cref="CtlException">The password is empty, or the two entries differ.</exception>
+    /// <exception cref="CtlException">A typed password is empty, or the two entries differ.</exception>
     public static string ReadNew(string user, bool isInteractive)
     {
         var password = isInteractive ? Read($"Password of {user}: ") : ReadLine();
-        Invocation.Require(password.Length > 0, "empty password");
+        Invocation.Require(password.Length > 0 || !isInteractive, "empty password");
         Invocation.Require(
             !isInteractive || Console.IsInputRedirected || password == Read($"Type password of {user} again for confirmation: "),
             "given passwords are different");

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Kv.Ctl.Client;
 using Kv.Ctl.Commands;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -68,13 +68,13 @@ internal static class Suggestions
 
             var settings = await global.ReadAsync(run.Parsed);
             var limit = global.HasCommandTimeout(run.Parsed) ? settings.CommandTimeout : Patience;
-            using var connection = await Connection.OpenAsync(settings with { DialTimeout = limit, CommandTimeout = limit });
+            using var connection = await Connector.OpenAsync(settings with { DialTimeout = limit, CommandTimeout = limit });
             var (key, end) = KeyRange.Of(words[^1], null, isPrefix: true, isFromKey: false);
             var keys = await connection.ReadAsync(
-                connection.Kv.RangeAsync, new RangeRequest { Key = key, RangeEnd = end, KeysOnly = true, Limit = KeysMax });
+                Rpc.Range, new RangeRequest { Key = key, RangeEnd = end, KeysOnly = true, Limit = KeysMax });
             return keys.Kvs.Select(pair => (pair.Key.ToStringUtf8(), ""));
         }
-        catch (CtlException)
+        catch (KvException)
         {
             return [];
         }

@@ -1,6 +1,5 @@
 // The commands under "auth", "user" and "role".
 using Google.Protobuf;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -22,7 +21,7 @@ internal sealed class AuthCommand(string name) : CtlCommand(name, $"{(name == "e
             return;
         }
 
-        await connection.WriteAsync(connection.Auth.AuthDisableAsync, new AuthDisableRequest());
+        await connection.WriteAsync(Rpc.AuthDisable, new AuthDisableRequest());
         run.Output.Line("Authentication Disabled");
     }
 
@@ -31,20 +30,20 @@ internal sealed class AuthCommand(string name) : CtlCommand(name, $"{(name == "e
     {
         try
         {
-            await connection.WriteAsync(connection.Auth.AuthEnableAsync, new AuthEnableRequest());
+            await connection.WriteAsync(Rpc.AuthEnable, new AuthEnableRequest());
         }
-        catch (CtlException problem) when (problem.Message.EndsWith("root user does not have root role", StringComparison.Ordinal))
+        catch (KvException problem) when (problem.Message.EndsWith("root user does not have root role", StringComparison.Ordinal))
         {
             try
             {
-                await connection.WriteAsync(connection.Auth.RoleAddAsync, new AuthRoleAddRequest { Name = "root" });
+                await connection.WriteAsync(Rpc.RoleAdd, new AuthRoleAddRequest { Name = "root" });
             }
-            catch (CtlException exists) when (exists.Message.EndsWith("role name already exists", StringComparison.Ordinal))
+            catch (KvException exists) when (exists.Message.EndsWith("role name already exists", StringComparison.Ordinal))
             {
             }
 
-            await connection.WriteAsync(connection.Auth.UserGrantRoleAsync, new AuthUserGrantRoleRequest { User = "root", Role = "root" });
-            await connection.WriteAsync(connection.Auth.AuthEnableAsync, new AuthEnableRequest());
+            await connection.WriteAsync(Rpc.UserGrantRole, new AuthUserGrantRoleRequest { User = "root", Role = "root" });
+            await connection.WriteAsync(Rpc.AuthEnable, new AuthEnableRequest());
         }
     }
 }
@@ -55,7 +54,7 @@ internal sealed class AuthStatusCommand() : CtlCommand("status", "Shows whether 
     {
         Invocation.Require(run.Words.Length == 0, "auth status command does not accept any arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(connection.Auth.AuthStatusAsync, new AuthStatusRequest());
+        var response = await connection.ReadAsync(Rpc.AuthStatus, new AuthStatusRequest());
         run.Print(Reply.Of(response, response.Header, output =>
         {
             output.Line($"Authentication Status: {(response.Enabled ? "true" : "false")}");
@@ -89,7 +88,7 @@ internal sealed class UserAddCommand : CtlCommand
             : run.Get(_password) is { Length: > 0 } given ? given
             : Secret.ReadNew(user, run.Get(_interactive));
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(connection.Auth.UserAddAsync, new AuthUserAddRequest
+        var response = await connection.WriteAsync(Rpc.UserAdd, new AuthUserAddRequest
         {
             Name = user,
             Password = password,
@@ -105,7 +104,7 @@ internal sealed class UserDeleteCommand() : CtlCommand("delete", "Deletes a user
     {
         Invocation.Require(run.Words.Length == 1, "user delete command requires user name as its argument");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(connection.Auth.UserDeleteAsync, new AuthUserDeleteRequest { Name = run.Words[0] });
+        var response = await connection.WriteAsync(Rpc.UserDelete, new AuthUserDeleteRequest { Name = run.Words[0] });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"User {run.Words[0]} deleted")));
     }
 }
@@ -122,7 +121,7 @@ internal sealed class UserGetCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "user get command requires user name as its argument");
         var name = run.Words[0];
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(connection.Auth.UserGetAsync, new AuthUserGetRequest { Name = name });
+        var response = await connection.ReadAsync(Rpc.UserGet, new AuthUserGetRequest { Name = name });
         if (!run.Get(_detail))
         {
             run.Print(Reply.Of(response, response.Header, output =>
@@ -137,7 +136,7 @@ internal sealed class UserGetCommand : CtlCommand
         foreach (var role in response.Roles)
         {
             run.Output.Line();
-            run.Print(RoleReply.Of(role, await connection.ReadAsync(connection.Auth.RoleGetAsync, new AuthRoleGetRequest { Role = role })));
+            run.Print(RoleReply.Of(role, await connection.ReadAsync(Rpc.RoleGet, new AuthRoleGetRequest { Role = role })));
         }
     }
 }
@@ -148,7 +147,7 @@ internal sealed class UserListCommand() : CtlCommand("list", "Lists the users.")
     {
         Invocation.Require(run.Words.Length == 0, "user list command requires no arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(connection.Auth.UserListAsync, new AuthUserListRequest());
+        var response = await connection.ReadAsync(Rpc.UserList, new AuthUserListRequest());
         run.Print(RoleReply.OfNames(response, response.Header, "Users", response.Users));
     }
 }
@@ -165,7 +164,7 @@ internal sealed class UserPasswordCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "user passwd command requires user name as its argument");
         var request = new AuthUserChangePasswordRequest { Name = run.Words[0], Password = Secret.ReadNew(run.Words[0], run.Get(_interactive)) };
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(connection.Auth.UserChangePasswordAsync, request);
+        var response = await connection.WriteAsync(Rpc.UserChangePassword, request);
         run.Print(Reply.Of(response, response.Header, output => output.Line("Password updated")));
     }
 }
@@ -182,12 +181,12 @@ internal sealed class UserRoleCommand(string name) : CtlCommand(
         using var connection = await run.ConnectAsync();
         if (grants)
         {
-            var granted = await connection.WriteAsync(connection.Auth.UserGrantRoleAsync, new AuthUserGrantRoleRequest { User = user, Role = role });
+            var granted = await connection.WriteAsync(Rpc.UserGrantRole, new AuthUserGrantRoleRequest { User = user, Role = role });
             run.Print(Reply.Of(granted, granted.Header, output => output.Line($"Role {role} is granted to user {user}")));
             return;
         }
 
-        var revoked = await connection.WriteAsync(connection.Auth.UserRevokeRoleAsync, new AuthUserRevokeRoleRequest { Name = user, Role = role });
+        var revoked = await connection.WriteAsync(Rpc.UserRevokeRole, new AuthUserRevokeRoleRequest { Name = user, Role = role });
         run.Print(Reply.Of(revoked, revoked.Header, output => output.Line($"Role {role} is revoked from user {user}")));
     }
 }
@@ -198,7 +197,7 @@ internal sealed class RoleAddCommand() : CtlCommand("add", "Creates a role.", "<
     {
         Invocation.Require(run.Words.Length == 1, "role add command requires role name as its argument");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(connection.Auth.RoleAddAsync, new AuthRoleAddRequest { Name = run.Words[0] });
+        var response = await connection.WriteAsync(Rpc.RoleAdd, new AuthRoleAddRequest { Name = run.Words[0] });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Role {run.Words[0]} created")));
     }
 }
@@ -209,7 +208,7 @@ internal sealed class RoleDeleteCommand() : CtlCommand("delete", "Deletes a role
     {
         Invocation.Require(run.Words.Length == 1, "role delete command requires role name as its argument");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(connection.Auth.RoleDeleteAsync, new AuthRoleDeleteRequest { Role = run.Words[0] });
+        var response = await connection.WriteAsync(Rpc.RoleDelete, new AuthRoleDeleteRequest { Role = run.Words[0] });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Role {run.Words[0]} deleted")));
     }
 }
@@ -222,7 +221,7 @@ internal sealed class RoleGetCommand() : CtlCommand("get", "Shows the permission
         using var connection = await run.ConnectAsync();
         run.Print(RoleReply.Of(
             run.Words[0],
-            await connection.ReadAsync(connection.Auth.RoleGetAsync, new AuthRoleGetRequest { Role = run.Words[0] })));
+            await connection.ReadAsync(Rpc.RoleGet, new AuthRoleGetRequest { Role = run.Words[0] })));
     }
 }
 
@@ -232,7 +231,7 @@ internal sealed class RoleListCommand() : CtlCommand("list", "Lists the roles.")
     {
         Invocation.Require(run.Words.Length == 0, "role list command requires no arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(connection.Auth.RoleListAsync, new AuthRoleListRequest());
+        var response = await connection.ReadAsync(Rpc.RoleList, new AuthRoleListRequest());
         run.Print(RoleReply.OfNames(response, response.Header, "Roles", response.Roles));
     }
 }
@@ -258,7 +257,7 @@ internal sealed class RoleGrantCommand : CtlCommand
         var (key, end) = RoleReply.Range(run, run.Words[2..], run.Get(_prefix), run.Get(_fromKey));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            connection.Auth.RoleGrantPermissionAsync,
+            Rpc.RoleGrantPermission,
             new AuthRoleGrantPermissionRequest { Name = run.Words[0], Perm = new Permission { PermType = type, Key = key, RangeEnd = end } });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Role {run.Words[0]} updated")));
     }
@@ -279,11 +278,11 @@ internal sealed class RoleRevokeCommand : CtlCommand
         var (key, end) = RoleReply.Range(run, run.Words[1..], run.Get(_prefix), run.Get(_fromKey));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            connection.Auth.RoleRevokePermissionAsync,
+            Rpc.RoleRevokePermission,
             new AuthRoleRevokePermissionRequest { Role = role, Key = key, RangeEnd = end });
         run.Print(Reply.Of(response, response.Header, output => output.Line(
             end.IsEmpty ? $"Permission of key {name} is revoked from role {role}"
-            : $"Permission of range {RoleReply.Describe(key, end)} is revoked from role {role}")));
+            : $"Permission of range {RoleReply.Describe(RawText.Encode(name), end)} is revoked from role {role}")));
     }
 }
 
@@ -338,7 +337,7 @@ internal static class RoleReply
             var (key, end) = (permission.Key, permission.RangeEnd);
             output.Line(
                 end.IsEmpty ? $"\t{key.ToStringUtf8()}"
-                : $"\t{Describe(key, end)}{(KeyRange.PrefixEnd(key) == end && !(key.IsEmpty && output.Is36) ? $" (prefix {key.ToStringUtf8()})" : "")}");
+                : $"\t{Describe(key, end)}{(Ranges.PrefixEnd(key) == end && !(key.IsEmpty && output.Is36) ? $" (prefix {key.ToStringUtf8()})" : "")}");
         }
     }
 }

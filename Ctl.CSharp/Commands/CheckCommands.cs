@@ -1,8 +1,8 @@
 // The commands under "check".
 using System.Globalization;
 using System.Net;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -41,7 +41,7 @@ internal abstract class LoadCheckCommand : CtlCommand
     protected async Task RequireEmptyAsync(Invocation run, Connection connection)
     {
         var (key, end) = KeyRange.Of(Prefix(run), null, isPrefix: true, isFromKey: false);
-        var found = await connection.ReadAsync(connection.Kv.RangeAsync, new RangeRequest { Key = key, RangeEnd = end, Limit = 1 });
+        var found = await connection.ReadAsync(Rpc.Range, new RangeRequest { Key = key, RangeEnd = end, Limit = 1 });
         if (found.Kvs.Count > 0)
         {
             throw new CtlException(
@@ -53,12 +53,12 @@ internal abstract class LoadCheckCommand : CtlCommand
     {
         var (key, end) = KeyRange.Of(Prefix(run), null, isPrefix: true, isFromKey: false);
         var deleted = await connection.WriteAsync(
-            connection.Kv.DeleteRangeAsync, new DeleteRangeRequest { Key = key, RangeEnd = end }, Timeout.InfiniteTimeSpan);
+            Rpc.DeleteRange, new DeleteRangeRequest { Key = key, RangeEnd = end }, Timeout.InfiniteTimeSpan);
         if (run.Get(_compacts))
         {
             run.Output.Line($"Compacting with revision {deleted.Header.Revision}");
             var request = new CompactionRequest { Revision = deleted.Header.Revision, Physical = true };
-            await connection.WriteAsync(connection.Kv.CompactAsync, request, Timeout.InfiniteTimeSpan);
+            await connection.WriteAsync(Rpc.Compact, request, Timeout.InfiniteTimeSpan);
             run.Output.Line($"Compacted with revision {deleted.Header.Revision}");
         }
 
@@ -67,8 +67,8 @@ internal abstract class LoadCheckCommand : CtlCommand
             foreach (var endpoint in connection.Endpoints)
             {
                 run.Output.Line($"Defragmenting {GoText.Quote(endpoint.Text)}");
-                using var member = await Connection.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });
-                await member.WriteAsync(member.Maintenance.DefragmentAsync, new DefragmentRequest(), Timeout.InfiniteTimeSpan);
+                using var member = await Connector.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });
+                await member.WriteAsync(Rpc.Defragment, new DefragmentRequest(), Timeout.InfiniteTimeSpan);
                 run.Output.Line($"Defragmented {GoText.Quote(endpoint.Text)}");
             }
         }
@@ -144,7 +144,7 @@ internal sealed class CheckDatascaleCommand() : LoadCheckCommand("datascale", "M
         var settings = await run.SettingsAsync();
         var clients = await LoadRun.ConnectAsync(settings with { Endpoints = [settings.Endpoints[0]] }, count);
         await RequireEmptyAsync(run, clients[0]);
-        using var http = new HttpApi(settings);
+        var http = new HttpApi(settings);
         var before = await MemoryAsync(http, clients[0].Endpoints[0]);
         run.Output.Line($"Start data scale check for work load [{pairs} key-value pairs, {PairSize} bytes per key-value, {count} concurrent clients].");
         run.Output.Flush();

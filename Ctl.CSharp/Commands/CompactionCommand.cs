@@ -19,7 +19,7 @@ internal sealed class CompactionCommand : CtlCommand
         var revision = LeaseId.Number(() => GoText.ParseInteger(run.Words[0]), "{0}", ExitCode.Error);
         using var connection = await run.ConnectAsync();
         await connection.WriteAsync(
-            connection.Kv.CompactAsync, new CompactionRequest { Revision = revision, Physical = run.Get(_physical) }, run.Get(_physical) ? run.Unlimited : null);
+            Rpc.Compact, new CompactionRequest { Revision = revision, Physical = run.Get(_physical) }, run.Get(_physical) ? run.Unlimited : null);
         run.Output.Line($"compacted revision {revision}");
     }
 }

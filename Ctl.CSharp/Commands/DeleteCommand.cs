@@ -1,4 +1,3 @@
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -39,7 +38,7 @@ internal sealed class DeleteCommand : CtlCommand
             await WarnOfRangeAsync(connection, request);
         }
 
-        run.Print(KeyReplies.Of(await connection.WriteAsync(connection.Kv.DeleteRangeAsync, request)));
+        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.DeleteRange, request)));
     }
 
     /// <summary>A space in a key by mistake makes two arguments, and can delete thousands of keys. People get time to press Ctrl+C.</summary>
@@ -60,10 +59,10 @@ internal sealed class DeleteCommand : CtlCommand
         try
         {
             var range = new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd, CountOnly = true };
-            var count = (await connection.ReadAsync(connection.Kv.RangeAsync, range)).Count;
+            var count = (await connection.ReadAsync(Rpc.Range, range)).Count;
             return count == 1 ? "1 key" : $"{count} keys";
         }
-        catch (CtlException)
+        catch (KvException)
         {
             // Some users may delete keys, but not read them.
             return "all keys";

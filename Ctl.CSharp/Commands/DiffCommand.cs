@@ -1,6 +1,5 @@
 using System.Globalization;
 using Google.Protobuf;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -77,7 +76,7 @@ internal sealed class DiffCommand : CtlCommand
     private static async Task<Dictionary<ByteString, KeyValue>> ReadAsync(Connection connection, string prefix, long revision)
     {
         var found = new Dictionary<ByteString, KeyValue>();
-        await foreach (var page in KeyRange.ReadPagesAsync(connection, prefix, revision))
+        await foreach (var page in Ranges.ReadPagesAsync(connection, RawText.Encode(prefix), revision))
         {
             foreach (var pair in page.Kvs)
             {

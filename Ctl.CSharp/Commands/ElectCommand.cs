@@ -1,10 +1,7 @@
 using Google.Protobuf;
-using Grpc.Core;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
-using Kv.Node.Protos.Elections;
 
 namespace Kv.Ctl.Commands;
 
@@ -35,49 +32,20 @@ internal sealed class ElectCommand : CtlCommand
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
         }
-        catch (RpcException problem)
-        {
-            throw await connection.ExplainAsync(problem);
-        }
     }
 
     private static async Task ObserveAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
     {
-        // A stream is silent while nobody leads, and etcd ends it without a reason if it refuses the caller. So a read before each
-        // stream checks the connection and the permissions, and renews the login.
-        var (key, end) = KeyRange.Of($"{run.Words[0]}/", null, isPrefix: true, isFromKey: false);
-        var probe = new RangeRequest { Key = key, RangeEnd = end, CountOnly = true };
-        await connection.ReadAsync(connection.Kv.RangeAsync, probe).WaitAsync(stop);
-        KeyValue? printed = null;
-        while (true)
+        await foreach (var leader in Leaders.ObserveAsync(connection, name, stop).Where(leader => leader.Kvs.Count > 0))
         {
-            try
-            {
-                using var leaders = new Election.ElectionClient(connection.Invoker)
-                    .Observe(new LeaderRequest { Name = name }, connection.Streaming(stop, needsLeader: true));
-                await foreach (var leader in leaders.ResponseStream.ReadAllAsync(stop))
-                {
-                    if (!leader.Kv.Equals(printed))
-                    {
-                        printed = leader.Kv;
-                        run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header, Kvs = { leader.Kv } }));
-                    }
-                }
-            }
-            catch (RpcException problem) when (Retry.IsTemporary(problem) || connection.NeedsLogin(problem.Status.Detail))
-            {
-                // The next stream starts with the current leader.
-            }
-
-            await Task.Delay(Retry.Pause, stop);
-            await Retry.UntilAsync(() => connection.ReadAsync(connection.Kv.RangeAsync, probe), stop);
+            run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header, Kvs = { leader.Kvs } }));
         }
     }
 
     private static async Task CampaignAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
     {
-        await using var session = await Session.OpenAsync(connection, LifeSeconds);
-        var claim = new Claim(connection, session, name);
+        await using var lease = await KvLease.GrantAsync(connection, LifeSeconds, CancellationToken.None);
+        var claim = new Claim(connection, lease, name);
         if (await claim.AcquireAsync(RawText.Encode(run.Words[1]), stop) is { } won)
         {
             run.Print(KeyReplies.Of(won));

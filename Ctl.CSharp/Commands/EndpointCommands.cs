@@ -2,8 +2,8 @@
 using System.CommandLine;
 using System.Diagnostics;
 using Google.Protobuf;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Options;
 using Kv.Node.Protos;
@@ -39,13 +39,13 @@ internal abstract class EndpointCommand(string name, string help, Flag<bool> clu
         if (run.Get(cluster))
         {
             // Listing members may work without a login, but not in every release.
-            using var connection = await Connection.OpenAsync(settings);
+            using var connection = await Connector.OpenAsync(settings);
             try
             {
-                var list = await connection.ReadAsync(connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = true });
+                var list = await connection.ReadAsync(Rpc.MemberList, new MemberListRequest { Linearizable = true });
                 endpoints = [.. list.Members.SelectMany(member => member.ClientURLs)];
             }
-            catch (CtlException problem)
+            catch (KvException problem)
             {
                 throw new CtlException(ExitCode.Error, $"failed to fetch endpoints from etcd cluster member list: {problem.Message}", problem);
             }
@@ -55,23 +55,23 @@ internal abstract class EndpointCommand(string name, string help, Flag<bool> clu
     }
 
     /// <summary>Calls all members at the same time. Writes the reasons of failures to standard error.</summary>
-    protected static async Task<(List<(string Endpoint, T Response)> Responses, CtlException? Failure)> AskAsync<T>(
+    protected static async Task<(List<(string Endpoint, T Response)> Responses, KvException? Failure)> AskAsync<T>(
         IReadOnlyList<ClientSettings> members, string what, Func<Connection, Task<T>> ask)
     {
         var asked = members.Select(async member =>
         {
             try
             {
-                using var connection = await Connection.OpenAsync(member);
-                return (Response: await ask(connection), Failure: (CtlException?)null);
+                using var connection = await Connector.OpenAsync(member);
+                return (Response: await ask(connection), Failure: (KvException?)null);
             }
-            catch (CtlException problem)
+            catch (KvException problem)
             {
                 return (default!, problem);
             }
         }).ToList();
         var responses = new List<(string, T)>();
-        CtlException? failure = null;
+        KvException? failure = null;
         foreach (var (member, answer) in members.Zip(await Task.WhenAll(asked)))
         {
             if (answer.Failure is null)
@@ -88,7 +88,7 @@ internal abstract class EndpointCommand(string name, string help, Flag<bool> clu
     }
 
     /// <summary>Returns the message without the endpoint, which the line already names.</summary>
-    protected static string Reason(CtlException problem, ClientSettings member) =>
+    protected static string Reason(KvException problem, ClientSettings member) =>
         problem.Message.Replace($"{member.Endpoints[0]}: ", "", StringComparison.Ordinal);
 }
 
@@ -151,24 +151,24 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
         var error = "";
         try
         {
-            using var connection = await Connection.OpenAsync(member);
+            using var connection = await Connector.OpenAsync(member);
             clock.Restart();
             try
             {
-                await connection.ReadAsync(connection.Kv.RangeAsync, new RangeRequest { Key = RawText.Encode("health") });
+                await connection.ReadAsync(Rpc.Range, new RangeRequest { Key = RawText.Encode("health") });
             }
-            catch (CtlException problem) when (problem.Message.EndsWith("permission denied", StringComparison.Ordinal))
+            catch (KvException problem) when (problem.Message.EndsWith("permission denied", StringComparison.Ordinal))
             {
                 // The linearizable read has already detected this.
             }
 
-            var alarms = await connection.ReadAsync(connection.Maintenance.AlarmAsync, new AlarmRequest());
+            var alarms = await connection.ReadAsync(Rpc.Alarm, new AlarmRequest());
             if (alarms.Alarms.Count > 0)
             {
                 error = $"Active Alarm(s): {string.Concat(alarms.Alarms.Select(alarm => $"{AlarmCommand.Text(alarm.Alarm)} "))}";
             }
         }
-        catch (CtlException problem)
+        catch (KvException problem)
         {
             error = Reason(problem, member);
         }
@@ -186,7 +186,7 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
     {
         var (found, failure) = await AskAsync(
             await MembersAsync(run), "status",
-            connection => connection.ReadAsync(connection.Maintenance.StatusAsync, new StatusRequest()));
+            connection => connection.ReadAsync(Rpc.Status, new StatusRequest()));
         foreach (var (_, status) in found)
         {
             status.EqualToEtcdAt = 0;
@@ -290,7 +290,7 @@ internal sealed class EndpointHashCommand : EndpointCommand
         var request = new HashKVRequest { Revision = run.Get(_revision) };
         var (found, failure) = await AskAsync(
             await MembersAsync(run), "hash",
-            connection => connection.ReadAsync(connection.Maintenance.HashKVAsync, request));
+            connection => connection.ReadAsync(Rpc.HashKV, request));
         foreach (var (_, hash) in found)
         {
             hash.HashRevision = run.Output.Is36 ? hash.HashRevision : 0;

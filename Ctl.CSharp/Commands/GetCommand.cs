@@ -1,4 +1,3 @@
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -83,7 +82,7 @@ internal sealed class GetCommand : CtlCommand
             request.Revision = await RevisionTimes.FindAsync(connection, time);
         }
 
-        var response = await connection.ReadAsync(connection.Kv.RangeAsync, request);
+        var response = await connection.ReadAsync(Rpc.Range, request);
         if (run.Get(_raw))
         {
             PrintRaw(run, response);

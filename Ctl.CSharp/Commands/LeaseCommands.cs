@@ -1,5 +1,4 @@
 // The commands under "lease".
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -13,8 +12,7 @@ internal sealed class LeaseGrantCommand() : CtlCommand("grant", "Creates a lease
         Invocation.Require(run.Words.Length == 1, "lease grant command needs TTL argument");
         var seconds = LeaseId.Number(() => GoText.ParseInteger(run.Words[0]), "bad TTL ({0})");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(
-            connection.Lease.LeaseGrantAsync, new LeaseGrantRequest { TTL = seconds }, failure: "failed to grant lease ({0})");
+        var response = await LeaseId.ExplainAsync("grant", connection.WriteAsync(Rpc.LeaseGrant, new LeaseGrantRequest { TTL = seconds }));
         run.Print(Reply.Of(
             response, response.Header, output => output.Line($"lease {response.ID:x16} granted with TTL({response.TTL}s)"), fields =>
             {
@@ -35,8 +33,7 @@ internal sealed class LeaseRevokeCommand() : CtlCommand("revoke", "Revokes a lea
         Invocation.Require(run.Words.Length == 1, "lease revoke command needs 1 argument");
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(
-            connection.Lease.LeaseRevokeAsync, new LeaseRevokeRequest { ID = id }, failure: "failed to revoke lease ({0})");
+        var response = await LeaseId.ExplainAsync("revoke", connection.WriteAsync(Rpc.LeaseRevoke, new LeaseRevokeRequest { ID = id }));
         run.Print(Reply.Of(response, response.Header, output => output.Line($"lease {id:x16} revoked")));
     }
 }
@@ -54,7 +51,7 @@ internal sealed class LeaseTimeToLiveCommand : CtlCommand
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
         var response = await connection.ReadAsync(
-            connection.Lease.LeaseTimeToLiveAsync, new LeaseTimeToLiveRequest { ID = id, Keys = run.Get(_keys) });
+            Rpc.LeaseTimeToLive, new LeaseTimeToLiveRequest { ID = id, Keys = run.Get(_keys) });
         run.Print(Reply.Of(response, response.Header, output => output.Line(Describe(response, run.Get(_keys))), fields =>
         {
             fields.Lease("ID", response.ID);
@@ -84,7 +81,7 @@ internal sealed class LeaseListCommand() : CtlCommand("list", "Lists all leases.
     public override async Task RunAsync(Invocation run)
     {
         using var connection = await run.ConnectAsync();
-        var response = await connection.ReadAsync(connection.Lease.LeaseLeasesAsync, new LeaseLeasesRequest());
+        var response = await connection.ReadAsync(Rpc.LeaseLeases, new LeaseLeasesRequest());
         run.Print(Reply.Of(response, response.Header, output =>
         {
             output.Line($"found {response.Leases.Count} leases");
@@ -118,7 +115,7 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "lease keep-alive command needs lease ID as argument");
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
-        var response = await Session.RenewOnceAsync(connection, id);
+        var (response, _) = await LeaseCalls.RenewAsync(connection, id);
         while (true)
         {
             if (response.TTL <= 0)
@@ -146,7 +143,7 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
                 return;
             }
 
-            response = await RenewLaterAsync(connection, id, Session.Life(response.TTL));
+            response = await RenewLaterAsync(connection, id, LeaseCalls.Life(response.TTL));
         }
     }
 
@@ -157,18 +154,31 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
         using var expired = new CancellationTokenSource(life * 2 / 3);
         try
         {
-            return await Retry.UntilAsync(() => Session.RenewOnceAsync(connection, id, expired.Token), expired.Token);
+            return (await connection.PersistAsync(() => LeaseCalls.RenewAsync(connection, id, life, expired.Token), expired.Token)).Response;
         }
         catch (OperationCanceledException)
         {
             // A new leader extends all leases, so a last attempt may succeed. Otherwise it reports the cause.
-            return await Session.RenewOnceAsync(connection, id);
+            return (await LeaseCalls.RenewAsync(connection, id)).Response;
         }
     }
 }
 
 internal static class LeaseId
 {
+    /// <summary>Reports a failed call in etcdctl's words.</summary>
+    public static async Task<T> ExplainAsync<T>(string verb, Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (KvException problem)
+        {
+            throw new CtlException(ExitCode.Error, $"failed to {verb} lease ({problem.Message})", problem);
+        }
+    }
+
     /// <exception cref="CtlException">The text is not an id.</exception>
     public static long Parse(string text) => Number(() => GoText.ParseLease(text), "bad lease ID arg ({0}), expecting ID in Hex");
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using Kv.Ctl.CommandLine;
-using Kv.Ctl.Client;
+using Kv.Ctl.Connecting;
 using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
@@ -31,7 +31,7 @@ internal sealed class LoadRun(Connection[] clients, string prefix, int keySize, 
 
     /// <summary>Opens a connection for each client.</summary>
     public static Task<Connection[]> ConnectAsync(ClientSettings settings, int count) =>
-        Task.WhenAll(Enumerable.Range(0, count).Select(_ => Connection.OpenAsync(settings)));
+        Task.WhenAll(Enumerable.Range(0, count).Select(_ => Connector.OpenAsync(settings)));
 
     /// <summary>Runs until the number of puts is reached or the run is stopped.</summary>
     /// <param name="rate">Maximum number of puts per second; 0 for no limit.</param>
@@ -63,9 +63,9 @@ internal sealed class LoadRun(Connection[] clients, string prefix, int keySize, 
             string? error = null;
             try
             {
-                await client.WriteAsync(client.Kv.PutAsync, request);
+                await client.WriteAsync(Rpc.Put, request, stop: CancellationToken.None);
             }
-            catch (CtlException problem)
+            catch (KvException problem)
             {
                 error = problem.Message;
             }

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 
@@ -15,6 +14,7 @@ internal sealed class LockCommand : CtlCommand
     public override string Details => """
         Without a program, the lock is held until Ctrl+C. With a program, it is held while the program
         runs, and the exit code is the program's. ETCD_LOCK_KEY and ETCD_LOCK_REV are in its environment.
+        The program reads kvctl's standard input.
         If the lock is lost, the program gets SIGTERM (on Windows, it is killed), and the exit code is 1.
         """;
 
@@ -25,8 +25,8 @@ internal sealed class LockCommand : CtlCommand
         Invocation.Require(run.Words.Length > 0, "lock takes a lock name argument and an optional command to execute");
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        await using var session = await Session.OpenAsync(connection, run.Get(_life));
-        var claim = new Claim(connection, session, RawText.Encode(run.Words[0]));
+        await using var lease = await KvLease.GrantAsync(connection, run.Get(_life), CancellationToken.None);
+        var claim = new Claim(connection, lease, RawText.Encode(run.Words[0]));
         var isHeld = false;
         try
         {

@@ -1,6 +1,6 @@
 // alarm, defrag, downgrade and version.
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -19,8 +19,7 @@ internal sealed class AlarmCommand(string name) : CtlCommand(name, name == "list
     {
         Invocation.Require(run.Words.Length == 0, $"alarm {Name} command accepts no arguments");
         using var connection = await run.ConnectAsync();
-        var maintenance = connection.Maintenance;
-        var response = await connection.ReadAsync(maintenance.AlarmAsync, new AlarmRequest());
+        var response = await connection.ReadAsync(Rpc.Alarm, new AlarmRequest());
         var header = response.Header;
         if (Name == "disarm")
         {
@@ -28,7 +27,7 @@ internal sealed class AlarmCommand(string name) : CtlCommand(name, name == "list
             foreach (var alarm in response.Alarms)
             {
                 var request = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm };
-                var one = await connection.WriteAsync(maintenance.AlarmAsync, request);
+                var one = await connection.WriteAsync(Rpc.Alarm, request);
                 header = one.Header;
                 cleared.Alarms.Add(one.Alarms);
             }
@@ -71,8 +70,8 @@ internal sealed class DefragCommand : CtlCommand
         var endpoints = settings.Endpoints;
         if (run.Get(_cluster))
         {
-            using var connection = await Connection.OpenAsync(settings);
-            var members = await connection.ReadAsync(connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = true });
+            using var connection = await Connector.OpenAsync(settings);
+            var members = await connection.ReadAsync(Rpc.MemberList, new MemberListRequest { Linearizable = true });
             endpoints = [.. members.Members.SelectMany(member => member.ClientURLs)];
         }
 
@@ -81,12 +80,12 @@ internal sealed class DefragCommand : CtlCommand
         {
             try
             {
-                using var member = await Connection.OpenAsync(settings with { Endpoints = [endpoint] });
-                await member.WriteAsync(member.Maintenance.DefragmentAsync, new DefragmentRequest(), run.Unlimited);
+                using var member = await Connector.OpenAsync(settings with { Endpoints = [endpoint] });
+                await member.WriteAsync(Rpc.Defragment, new DefragmentRequest(), run.Unlimited);
                 run.Output.Line($"Finished defragmenting etcd member[{endpoint}]");
                 run.Output.Flush();
             }
-            catch (CtlException problem)
+            catch (KvException problem)
             {
                 failures++;
                 await Console.Error.WriteLineAsync($"Failed to defragment etcd member[{endpoint}] ({problem.Message})");
@@ -116,7 +115,7 @@ internal sealed class DowngradeCommand(string name) : CtlCommand(
         Invocation.Require(run.Words.Length > 0 || !takesVersion, "TARGET_VERSION not provided");
         Invocation.Require(run.Words.Length == (takesVersion ? 1 : 0), "too many arguments");
         using var connection = await run.ConnectAsync();
-        var response = await connection.WriteAsync(connection.Maintenance.DowngradeAsync, new DowngradeRequest
+        var response = await connection.WriteAsync(Rpc.Downgrade, new DowngradeRequest
         {
             Action = Name switch
             {

@@ -1,6 +1,6 @@
 // The commands under "member", and move-leader.
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -25,7 +25,7 @@ internal sealed class MemberListCommand : CtlCommand
         };
         using var connection = await run.ConnectAsync();
         var response = await connection.ReadAsync(
-            connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = isLinearizable });
+            Rpc.MemberList, new MemberListRequest { Linearizable = isLinearizable });
         var table = new Table(
             ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"],
             [.. response.Members.Select(member => (string[])
@@ -75,7 +75,7 @@ internal sealed class MemberAddCommand : CtlCommand
         var urls = MemberId.Urls(run.Get(_peerUrls));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            connection.Cluster.MemberAddAsync,
+            Rpc.MemberAdd,
             new MemberAddRequest { PeerURLs = { urls }, IsLearner = run.Get(_learner) });
         var (name, member) = (run.Words[0], response.Member);
         var cluster = response.Members.SelectMany(
@@ -99,7 +99,7 @@ internal sealed class MemberRemoveCommand() : CtlCommand("remove", "Removes a me
         var id = MemberId.Parse(run.Words);
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            connection.Cluster.MemberRemoveAsync, new MemberRemoveRequest { ID = id });
+            Rpc.MemberRemove, new MemberRemoveRequest { ID = id });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Member {id,16:x} removed from cluster {response.Header.ClusterId,16:x}")));
     }
 }
@@ -117,7 +117,7 @@ internal sealed class MemberUpdateCommand : CtlCommand
         var urls = MemberId.Urls(run.Get(_peerUrls));
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            connection.Cluster.MemberUpdateAsync, new MemberUpdateRequest { ID = id, PeerURLs = { urls } });
+            Rpc.MemberUpdate, new MemberUpdateRequest { ID = id, PeerURLs = { urls } });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Member {id,16:x} updated in cluster {response.Header.ClusterId,16:x}")));
     }
 }
@@ -129,7 +129,7 @@ internal sealed class MemberPromoteCommand() : CtlCommand("promote", "Makes a le
         var id = MemberId.Parse(run.Words);
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(
-            connection.Cluster.MemberPromoteAsync, new MemberPromoteRequest { ID = id });
+            Rpc.MemberPromote, new MemberPromoteRequest { ID = id });
         run.Print(Reply.Of(response, response.Header, output => output.Line($"Member {id,16:x} promoted in cluster {response.Header.ClusterId,16:x}")));
     }
 }
@@ -143,12 +143,11 @@ internal sealed class MoveLeaderCommand() : CtlCommand("move-leader", "Transfers
         using var connection = await run.ConnectAsync();
         foreach (var endpoint in connection.Endpoints)
         {
-            using var member = await Connection.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });
-            var maintenance = member.Maintenance;
-            var status = await member.ReadAsync(maintenance.StatusAsync, new StatusRequest());
+            using var member = await Connector.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });
+            var status = await member.ReadAsync(Rpc.Status, new StatusRequest());
             if (status.Header.MemberId == status.Leader)
             {
-                var response = await member.WriteAsync(maintenance.MoveLeaderAsync, new MoveLeaderRequest { TargetID = target });
+                var response = await member.WriteAsync(Rpc.MoveLeader, new MoveLeaderRequest { TargetID = target });
                 run.Print(Reply.Of(response, response.Header, output => output.Line($"Leadership transferred from {status.Leader:x} to {target:x}")));
                 return;
             }

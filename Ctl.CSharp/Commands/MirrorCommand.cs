@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -40,7 +40,7 @@ internal sealed class MirrorCommand : CtlCommand
             "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
         using var source = await run.ConnectAsync();
         var (user, password) = GlobalFlags.Login(run.Get(_user), run.Get(_password), "Destination Password: ");
-        using var destination = await Connection.OpenAsync(source.Settings with
+        using var destination = await Connector.OpenAsync(source.Settings with
         {
             Endpoints = run.Words[0].Split(','),
             AuthorityFile = run.Get(_authority),
@@ -52,12 +52,21 @@ internal sealed class MirrorCommand : CtlCommand
             Password = password,
             Token = "",
         });
-        using var timer = new Timer(_ =>
-        {
-            run.Output.Line($"{Interlocked.Read(ref _copied)}");
-            run.Output.Flush();
-        }, null, ReportInterval, ReportInterval);
+        using var timer = new PeriodicTimer(ReportInterval);
+        await await Task.WhenAny(MirrorAsync(run, source, destination), ReportAsync(run.Output, timer));
+    }
 
+    private async Task ReportAsync(Out output, PeriodicTimer timer)
+    {
+        while (await timer.WaitForNextTickAsync())
+        {
+            output.Line($"{Interlocked.Read(ref _copied)}");
+            output.Flush();
+        }
+    }
+
+    private async Task MirrorAsync(Invocation run, Connection source, Connection destination)
+    {
         var revision = run.Get(_revision);
         if (revision == 0)
         {
@@ -72,7 +81,7 @@ internal sealed class MirrorCommand : CtlCommand
     private async Task<long> CopyAsync(Invocation run, Connection source, Connection destination)
     {
         long revision = 0;
-        await foreach (var page in KeyRange.ReadPagesAsync(source, run.Get(_prefix), revision: 0))
+        await foreach (var page in Ranges.ReadPagesAsync(source, RawText.Encode(run.Get(_prefix)), revision: 0))
         {
             revision = revision == 0 ? page.Header.Revision : revision;
             await WriteAsync(run, destination, page.Kvs.Select(pair => Put(run, pair)));
@@ -106,7 +115,7 @@ internal sealed class MirrorCommand : CtlCommand
     {
         foreach (var part in operations.Chunk((int)Math.Max(1, run.Get(_operations))))
         {
-            await destination.WriteAsync(destination.Kv.TxnAsync, new TxnRequest { Success = { part } });
+            await destination.WriteAsync(Rpc.Txn, new TxnRequest { Success = { part } });
             Interlocked.Add(ref _copied, part.Length);
         }
     }

@@ -55,7 +55,7 @@ internal sealed class PutCommand : CtlCommand
     {
         var request = Request(run);
         using var connection = await run.ConnectAsync();
-        run.Print(KeyReplies.Of(await connection.WriteAsync(connection.Kv.PutAsync, request)));
+        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, request)));
     }
 
     private static ByteString ReadValue()

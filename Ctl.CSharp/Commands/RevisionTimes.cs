@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using Kv.Ctl.Client;
+using Kv.Ctl.Connecting;
 using Kv.Node.Options;
 
 namespace Kv.Ctl.Commands;
@@ -15,8 +15,9 @@ internal static class RevisionTimes
     {
         var time = Parse(text);
         var failure = "";
-        using var http = new HttpApi(connection.Settings);
-        foreach (var endpoint in connection.Endpoints)
+        var http = new HttpApi(connection.Settings);
+        var current = await connection.ConnectAsync();
+        foreach (var endpoint in connection.Endpoints.OrderBy(endpoint => endpoint != current))
         {
             var (status, body) = await http.GetAsync(endpoint, $"/kv/revision?at={time.ToUnixTimeMilliseconds()}");
             if (status == HttpStatusCode.OK)

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using Grpc.Core;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Platform;
@@ -21,17 +20,18 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
         if (connection.Endpoints.Count > 1)
         {
             // A member that was cut off would save old data. With a single endpoint, a member can be saved without a leader.
-            await connection.ReadAsync(connection.Kv.RangeAsync, new RangeRequest { Key = ByteString.CopyFromUtf8("health") });
+            await connection.ReadAsync(Rpc.Range, new RangeRequest { Key = ByteString.CopyFromUtf8("health") });
         }
 
         string version;
         try
         {
-            version = await connection.WithLoginAsync(() => SaveAsync(connection, PrivateFiles.Replaceable(path)));
+            // Repeating a download without a time limit might never end.
+            version = await connection.RunAsync(PrivateFiles.Replaceable(path), SaveAsync, new(IsRepeatable: false, run.Unlimited), CancellationToken.None);
         }
-        catch (RpcException problem)
+        catch (KvOutcomeUnknownException problem)
         {
-            throw await connection.ExplainAsync(problem);
+            throw new CtlException(ExitCode.Error, problem.Message.Replace(KvOutcomeUnknownException.Hint, "", StringComparison.Ordinal), problem);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
@@ -47,13 +47,13 @@ internal sealed class SnapshotSaveCommand() : CtlCommand("save", "Saves a snapsh
 
     /// <summary>Downloads a snapshot, and returns the version of the member. The file gets its name when it is complete and on the
     /// disk.</summary>
-    private static async Task<string> SaveAsync(Connection connection, string path)
+    private static async Task<string> SaveAsync(string path, MemberChannel member, CallOptions options)
     {
         var part = $"{path}.part";
         var version = "";
         try
         {
-            using var call = connection.Maintenance.Snapshot(new SnapshotRequest(), connection.Streaming(default));
+            using var call = member.Invoker.AsyncServerStreamingCall(Rpc.Snapshot, null, options, new SnapshotRequest());
             await using (var file = PrivateFiles.Open(part, FileMode.Create, FileAccess.ReadWrite, FileShare.Read))
             {
                 while (await call.ResponseStream.MoveNext())

@@ -48,7 +48,7 @@ internal sealed class TransactionCommand : CtlCommand
             request.Failure.Add(Operation(run, line));
         }
 
-        run.Print(KeyReplies.Of(await connection.WriteAsync(connection.Kv.TxnAsync, request)));
+        run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Txn, request)));
 
         IEnumerable<string> Part(string prompt)
         {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -112,10 +111,10 @@ internal sealed class WatchCommand : CtlCommand
         catch (Exception) when (end.IsCancellationRequested)
         {
         }
-        catch (CtlException problem)
+        catch (KvException problem)
         {
             await Console.Error.WriteLineAsync($"Error: {problem.Message}");
-            Environment.Exit((int)problem.Code);
+            Environment.Exit((int)CtlException.CodeOf(problem));
         }
     }
 

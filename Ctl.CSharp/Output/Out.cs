@@ -62,12 +62,22 @@ internal sealed class Out(Stream stream, bool isHex = false, bool hasColor = fal
         }
     }
 
-    /// <exception cref="IOException">Standard output is closed.</exception>
+    /// <exception cref="CtlException">Standard output is closed, or its device is full.</exception>
     public void Flush()
     {
-        stream.Write(_buffer.WrittenSpan);
-        stream.Flush();
-        _buffer.ResetWrittenCount();
+        try
+        {
+            stream.Write(_buffer.WrittenSpan);
+            stream.Flush();
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new CtlException(ExitCode.Error, $"cannot write to standard output: {problem.GetBaseException().Message}", problem);
+        }
+        finally
+        {
+            _buffer.ResetWrittenCount();
+        }
     }
 }
 

@@ -46,7 +46,7 @@ internal static class V2Application
             output.Flush();
             return (int)ExitCode.Success;
         }
-        catch (Exception problem) when (problem is V2Exception or CtlException)
+        catch (Exception problem) when (problem is V2Exception or KvException)
         {
             output.Flush();
             if (problem.Message.Length > 0)
@@ -54,7 +54,7 @@ internal static class V2Application
                 await Console.Error.WriteLineAsync(isGrouped ? problem.Message : $"Error:  {problem.Message}");
             }
 
-            return problem is CtlException { Code: var code } ? (int)code : (int)(isGrouped ? V2ExitCode.BadArguments : V2ExitCode.ServerError);
+            return problem is KvException failure ? (int)CtlException.CodeOf(failure) : (int)(isGrouped ? V2ExitCode.BadArguments : V2ExitCode.ServerError);
         }
     }
 

@@ -3,28 +3,27 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Kv.Ctl.Client;
-using Kv.Node.Net;
+using Kv.Ctl.Connecting;
 
 namespace Kv.Ctl.V2;
 
 /// <summary>Requests of the v2 API. Each goes to the first endpoint that accepts a connection.</summary>
 internal sealed class V2Client : IDisposable
 {
-    private readonly HttpClient _http;
+    private readonly AuthenticationHeaderValue? _login;
     private readonly ClientSettings _settings;
-    private readonly List<Endpoint> _endpoints;
+    private readonly List<(Endpoint Endpoint, HttpClient Http)> _members;
 
     public V2Client(ClientSettings settings)
     {
         _settings = settings;
-        _endpoints = [.. settings.Endpoints.Select(text => Endpoint.Parse(text, hasTls: false))];
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = settings.DialTimeout };
-        OutboundTls.Configure(handler.SslOptions, settings.AuthorityFile, settings.CertificateFile, settings.KeyFile, isUnchecked: false);
-        _http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        _members = [..
+            from text in settings.Endpoints
+            let endpoint = Connector.Checked(() => Endpoint.Parse(text, hasTls: false))
+            select (endpoint, Connector.CreateHttpClient(settings, endpoint))];
         if (settings.User.Length > 0)
         {
-            _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
+            _login = new AuthenticationHeaderValue(
                 "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{settings.User}:{settings.Password}")));
         }
     }
@@ -44,12 +43,13 @@ internal sealed class V2Client : IDisposable
     {
         using var limit = new CancellationTokenSource(isWatch ? Timeout.InfiniteTimeSpan : _settings.CommandTimeout);
         var failures = new List<string>();
-        foreach (var endpoint in _endpoints)
+        foreach (var (endpoint, http) in _members)
         {
             using var request = new HttpRequestMessage(method, new Uri(endpoint.Url, target)) { Content = content?.Invoke() };
+            request.Headers.Authorization = _login;
             try
             {
-                using var response = await _http.SendAsync(request, limit.Token);
+                using var response = await http.SendAsync(request, limit.Token);
                 var text = await response.Content.ReadAsStringAsync(limit.Token);
                 Index = response.Headers.TryGetValues("X-Etcd-Index", out var values) ? values.First() : "0";
                 return response.IsSuccessStatusCode ? Parse(text) : throw new V2Exception(response.StatusCode, Parse(text), text.Trim());
@@ -57,6 +57,16 @@ internal sealed class V2Client : IDisposable
             catch (HttpRequestException problem)
             {
                 failures.Add($"{endpoint.Text}: {problem.GetBaseException().Message}");
+                if (method != HttpMethod.Get && problem.HttpRequestError
+                    is not (HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError))
+                {
+                    failures[^1] += KvOutcomeUnknownException.Hint;
+                    break;
+                }
+            }
+            catch (OperationCanceledException) when (!limit.IsCancellationRequested)
+            {
+                failures.Add($"{endpoint.Text}: no connection within {_settings.DialTimeout.TotalSeconds:0.#} s");
             }
             catch (OperationCanceledException)
             {
@@ -71,7 +81,7 @@ internal sealed class V2Client : IDisposable
     /// <summary>Returns a function that creates a body in JSON.</summary>
     public static Func<HttpContent> Json(JsonNode body) => () => new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
 
-    public void Dispose() => _http.Dispose();
+    public void Dispose() => _members.ForEach(member => member.Http.Dispose());
 
     private static JsonNode? Parse(string text)
     {
@@ -95,5 +105,7 @@ internal sealed class V2Exception(HttpStatusCode status, JsonNode? body, string 
         body is JsonObject error && error.ContainsKey("errorCode")
             ? $"{error["errorCode"]}: {error["message"]} ({error["cause"]}) [{error["index"]}]"
             : body is JsonObject other && other["message"] is { } message ? message.ToString()
+            : status == HttpStatusCode.NotFound && text == "404 page not found"
+                ? $"{text}: the server does not serve the v2 API; start it with --enable-v2, or use a v3 command with --endpoints"
             : text.Length > 0 ? text : $"{(int)status}";
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 
 namespace Kv.Ctl.V2;
 
@@ -47,7 +47,8 @@ internal sealed class V2Flags
             AuthorityFile = Value(parsed, _authority),
             CertificateFile = Value(parsed, _certificate),
             KeyFile = Value(parsed, _key),
-            DialTimeout = _timeout.Get(parsed),
+            IsCommand = true,
+            DialTimeout = _timeout.Get(parsed) is { Ticks: > 0 } dial ? dial : _totalTimeout.Get(parsed),
             CommandTimeout = _totalTimeout.Get(parsed),
             User = user,
             Password = password,

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
-using Kv.Ctl.Client;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -134,7 +134,7 @@ internal static class V2Members
             {
                 // An unhealthy member returns an error status.
             }
-            catch (CtlException problem)
+            catch (KvException problem)
             {
                 run.Output.Line($"failed to check the health of member {member.Id} on {url}: {problem.Message}");
                 continue;
@@ -166,9 +166,9 @@ internal static class V2Members
 
     private static async Task<IReadOnlyList<Item>> NewMembersAsync(ClientSettings settings)
     {
-        using var connection = await Connection.OpenAsync(settings);
-        var list = await connection.ReadAsync(connection.Cluster.MemberListAsync, new MemberListRequest { Linearizable = true });
-        var status = await connection.ReadAsync(connection.Maintenance.StatusAsync, new StatusRequest());
+        using var connection = await Connector.OpenAsync(settings);
+        var list = await connection.ReadAsync(Rpc.MemberList, new MemberListRequest { Linearizable = true });
+        var status = await connection.ReadAsync(Rpc.Status, new StatusRequest());
         return [.. list.Members.Select(member => new Item($"{member.ID:x}", member.Name, [.. member.PeerURLs], [.. member.ClientURLs], member.ID == status.Leader))];
     }
 

@@ -1,5 +1,7 @@
 using Harness;
-using Kv.Ctl.Client;
+using Kv.Client;
+using Kv.Client.Transport;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
@@ -45,7 +47,7 @@ public sealed class LoginRenewalTests
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
         var ctl = await StartAsync(cluster);
-        using var connection = await Connection.OpenAsync(new ClientSettings
+        using var connection = await Connector.OpenAsync(new ClientSettings
         {
             Endpoints = [cluster.Endpoints],
             User = "root",
@@ -56,10 +58,10 @@ public sealed class LoginRenewalTests
         var lease = Convert.ToInt64((await ctl.RunAsync(Root, "lease", "grant", "600")).Split(' ')[1], 16);
 
         await InvalidateTokensAsync(cluster);
-        Assert.Equal(600, (await Session.RenewOnceAsync(connection, lease)).TTL);
+        Assert.Equal(600, (await LeaseCalls.RenewAsync(connection, lease)).Response.TTL);
 
         await InvalidateTokensAsync(cluster, "other");
-        var refusal = await Assert.ThrowsAsync<CtlException>(() => Session.RenewOnceAsync(connection, lease));
+        var refusal = await Assert.ThrowsAsync<KvException>(() => LeaseCalls.RenewAsync(connection, lease));
         Assert.Contains("authentication failed", refusal.Message, StringComparison.Ordinal);
     }
 

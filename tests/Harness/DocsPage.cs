@@ -1,6 +1,7 @@
 // Parts of the pages in docs/ that are generated from the code. Each is between two comments with its name.
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 
 namespace Harness;
 
@@ -48,6 +49,11 @@ internal static class DocsPage
                 + $"To update it, run:\n{WriteVariable}=1 dotnet test tests/{project} --filter DocsTests");
         }
     }
+
+    /// <summary>Returns the regions of a C# file as Markdown code blocks.</summary>
+    public static IEnumerable<(string Name, string Code)> Regions(string file) =>
+        from Match region in Regex.Matches(File.ReadAllText(Path.Combine(Repository, file)), @"^( *)#region (.*)\n((?:.*\n)*?) *#endregion", RegexOptions.Multiline)
+        select (region.Groups[2].Value, $"```csharp\n{Regex.Replace(region.Groups[3].Value, $"^{region.Groups[1]}", "", RegexOptions.Multiline)}```");
 
     /// <summary>Formats a Markdown table.</summary>
     public static string Table(string[] headings, IEnumerable<string[]> rows) =>

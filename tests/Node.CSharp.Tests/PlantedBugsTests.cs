@@ -20,6 +20,7 @@ public sealed partial class PlantedBugsTests
     [Theory]
     [InlineData("Core.FSharp")]
     [InlineData("Node.CSharp")]
+    [InlineData("Client.CSharp")]
     [InlineData("Ctl.CSharp")]
     [InlineData("PSModule")]
     [InlineData("Shared.CSharp")]

@@ -19,6 +19,8 @@ internal static class Differences
         new("`member --learner add`, and other switches before their command", "takes the next word as the value, and fails", "sets the switch"),
         new("the key of a `lock` or `elect` is deleted", "keeps running", "fails"),
         new("a lock is lost while its program runs", "lets the program continue", "stops the program, and fails"),
+        new("a `watch` finds that the cluster was restored", "waits for its old revision, and misses changes", "fails"),
+        new("the input of the program of a `lock`", "is empty", "is kvctl's standard input"),
         new("`put k -5`", "unknown shorthand flag", "stores `-5`"),
         new("`lease foo`, and other unknown subcommands", "prints the help and returns 0", "fails"),
         new("`txn` with `lease(\"k\") = \"...\"`", "crashes until 3.6.15", "compares the lease"),

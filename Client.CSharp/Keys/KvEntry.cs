@@ -1,0 +1,31 @@
+using Kv.Node.Protos;
+
+namespace Kv.Client;
+
+/// <summary>A key with its value.</summary>
+public sealed class KvEntry
+{
+    private readonly KeyValue _row;
+
+    internal KvEntry(KeyValue row) => _row = row;
+
+    /// <summary>The whole key, decoded as UTF-8.</summary>
+    public string Key => field ??= _row.Key.ToStringUtf8();
+
+    /// <summary>The value.</summary>
+    public KvValue Value => new(_row.Value);
+
+    /// <summary>The revision at which the key was created.</summary>
+    public long CreateRevision => _row.CreateRevision;
+
+    /// <summary>The revision of the key's last change.</summary>
+    public long ModRevision => _row.ModRevision;
+
+    /// <summary>The number of writes since the key was created, starting at 1.</summary>
+    public long Version => _row.Version;
+
+    /// <summary>The lease with which the key ends; 0 for none.</summary>
+    public long LeaseId => _row.Lease;
+
+    internal static KvEntry? First(RangeResponse response) => response.Kvs is [var row, ..] ? new(row) : null;
+}

@@ -1,0 +1,117 @@
+using System.Data.Common;
+using System.Globalization;
+using Kv.Client.Transport;
+using Microsoft.Extensions.Logging;
+
+namespace Kv.Client;
+
+/// <summary>The settings of a <see cref="KvClient"/>, which copies them when it is created.</summary>
+public sealed class KvClientOptions
+{
+    /// <summary>The members, as URLs or host:port pairs, in the order in which they are tried.</summary>
+    public IList<string> Endpoints { get; } = [];
+
+    /// <summary>A PEM file with the authorities that verify the servers. By default, those of the system.</summary>
+    public string? CaFile { get; set; }
+
+    /// <summary>A PEM file with the client certificate. It is read for each new connection.</summary>
+    public string? CertFile { get; set; }
+
+    /// <summary>A PEM file with the certificate's private key, unless it is in <see cref="CertFile"/>.</summary>
+    public string? KeyFile { get; set; }
+
+    /// <summary>The user to log in as.</summary>
+    public string? User { get; set; }
+
+    /// <summary>The user's password.</summary>
+    public string? Password { get; set; }
+
+    /// <summary>A file with the user's password. It is read at each login.</summary>
+    public string? PasswordFile { get; set; }
+
+    /// <summary>The time limit of a call, including its retries. The default is 10 seconds.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a member may ignore a probe before the client switches to one that responds. The default is 1
+    /// second.</summary>
+    public TimeSpan FailoverTimeout { get; set; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a lock or leadership lasts without a renewal. The default is 15 seconds.</summary>
+    public TimeSpan LockTimeToLive { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>Creates the logger of the category Kv.Client.</summary>
+    public ILoggerFactory? LoggerFactory { get; set; }
+
+    /// <summary>The clock for leases, retries and watches. Deadlines on the network use the system's.</summary>
+    public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
+
+    /// <summary>Reads a connection string such as <c>Endpoints=a:2379,b:2379;Timeout=5</c>. Its keys are the names of the properties,
+    /// and times are in seconds.</summary>
+    /// <exception cref="ArgumentException">A key is unknown, or a value is invalid.</exception>
+    public static KvClientOptions Parse(string connectionString)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(connectionString);
+        var options = new KvClientOptions();
+        var pairs = new DbConnectionStringBuilder { ConnectionString = connectionString };
+        foreach (var endpoint in Take(nameof(Endpoints))?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [])
+        {
+            options.Endpoints.Add(endpoint);
+        }
+
+        (options.CaFile, options.CertFile, options.KeyFile) = (Take(nameof(CaFile)), Take(nameof(CertFile)), Take(nameof(KeyFile)));
+        (options.User, options.Password, options.PasswordFile) = (Take(nameof(User)), Take(nameof(Password)), Take(nameof(PasswordFile)));
+        options.Timeout = TakeTime(nameof(Timeout)) ?? options.Timeout;
+        options.FailoverTimeout = TakeTime(nameof(FailoverTimeout)) ?? options.FailoverTimeout;
+        options.LockTimeToLive = TakeTime(nameof(LockTimeToLive)) ?? options.LockTimeToLive;
+        // An unknown key may be the rest of a password that lacks its quotes.
+        Require(pairs.Count == 0, options.Password is null
+            ? $"unknown key in the connection string: {string.Join(", ", pairs.Keys.Cast<string>())}"
+            : "unknown key in the connection string; put quotes around a password with a semicolon");
+        return options;
+
+        string? Take(string key) => pairs.TryGetValue(key, out var value) && pairs.Remove(key) ? (string)value : null;
+
+        TimeSpan? TakeTime(string key) => Take(key) is not { } text ? null
+            : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 0 and < int.MaxValue
+                ? TimeSpan.FromSeconds(seconds)
+                : throw new ArgumentException($"{key} must be a number of seconds");
+    }
+
+    internal ClientSettings ToSettings()
+    {
+        Require(Endpoints.Count > 0, "Endpoints is missing");
+        Require(Password is null || PasswordFile is null, "Password and PasswordFile cannot be used together");
+        Require(string.IsNullOrEmpty(User) == (Password is null && PasswordFile is null), "a login needs User, and Password or PasswordFile");
+        Require(KeyFile is null || CertFile is not null, "KeyFile needs CertFile");
+        RequireTime(Timeout, nameof(Timeout));
+        RequireTime(FailoverTimeout, nameof(FailoverTimeout));
+        RequireTime(LockTimeToLive, nameof(LockTimeToLive));
+        return new ClientSettings
+        {
+            Endpoints = [.. Endpoints],
+            AuthorityFile = CaFile ?? "",
+            CertificateFile = CertFile ?? "",
+            KeyFile = KeyFile ?? "",
+            User = User ?? "",
+            Password = Password ?? "",
+            PasswordFile = PasswordFile ?? "",
+            DialTimeout = Timeout / 2,
+            CommandTimeout = Timeout,
+            FailoverTimeout = FailoverTimeout,
+            KeepAliveTimeout = Timeout,
+            Time = TimeProvider,
+            Logger = LoggerFactory?.CreateLogger(KvClient.ActivitySourceName),
+        };
+    }
+
+    private static void RequireTime(TimeSpan time, string name) =>
+        Require(time.TotalMilliseconds >= 10 && time == Background.Clamp(time), $"{name} must be between 10 ms and 24 days");
+
+    private static void Require(bool condition, string message)
+    {
+        if (!condition)
+        {
+            throw new ArgumentException(message);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using Grpc.Core;
+
+namespace Kv.Client;
+
+/// <summary>A call failed. This class itself reports a refusal, such as a denied permission.</summary>
+public class KvException(string message, StatusCode statusCode, Exception? innerException = null) : Exception(message, innerException)
+{
+    /// <summary>The gRPC status code of etcd's API.</summary>
+    public StatusCode StatusCode { get; } = statusCode;
+}
+
+/// <summary>No member could serve the call in time. Nothing was changed, so it is safe to try again.</summary>
+public sealed class KvUnavailableException(string message, Exception? innerException = null)
+    : KvException(message, StatusCode.Unavailable, innerException);
+
+/// <summary>A write was sent, but its result did not arrive. It may have been applied, or may still be.</summary>
+public sealed class KvOutcomeUnknownException(string message, StatusCode statusCode, Exception? innerException = null)
+    : KvException(message, statusCode, innerException)
+{
+    internal const string Hint = "; the change may have been made";
+}
+
+/// <summary>A watch or list cannot continue, because its revision was compacted or the cluster was restored. Read the keys
+/// again.</summary>
+public sealed class KvHistoryLostException(string message, Exception? innerException = null)
+    : KvException(message, StatusCode.OutOfRange, innerException)
+{
+    internal const string Compacted = "etcdserver: mvcc: required revision has been compacted";
+}

@@ -1,0 +1,31 @@
+using Microsoft.Extensions.Logging;
+
+namespace Kv.Client;
+
+/// <summary>The client's log messages. They contain no keys, values or credentials.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(1, LogLevel.Information, "Using the member at {Endpoint}")]
+    public static partial void MemberChosen(this ILogger logger, string endpoint);
+
+    [LoggerMessage(2, LogLevel.Warning, "The member at {Endpoint} failed: {Reason}")]
+    public static partial void MemberFailed(this ILogger logger, string endpoint, string reason);
+
+    [LoggerMessage(3, LogLevel.Warning, "Cannot renew lease {Lease:x}; retrying: {Reason}")]
+    public static partial void RenewalFailed(this ILogger logger, long lease, string reason);
+
+    [LoggerMessage(4, LogLevel.Warning, "Lease {Lease:x} is lost: {Reason}")]
+    public static partial void LeaseLost(this ILogger logger, long lease, string reason);
+
+    [LoggerMessage(5, LogLevel.Warning, "Cannot revoke lease {Lease:x}; it will expire: {Reason}")]
+    public static partial void RevokeFailed(this ILogger logger, long lease, string reason);
+
+    [LoggerMessage(6, LogLevel.Debug, "Resuming a watch at revision {Revision}")]
+    public static partial void WatchResuming(this ILogger logger, long revision);
+
+    [LoggerMessage(7, LogLevel.Warning, "Reloading a view: {Reason}")]
+    public static partial void ViewReloading(this ILogger logger, string reason);
+
+    [LoggerMessage(8, LogLevel.Warning, "Cannot check that a watch is up to date: {Reason}")]
+    public static partial void WatchUnchecked(this ILogger logger, string reason);
+}

@@ -1,0 +1,70 @@
+using Microsoft.Extensions.Logging;
+
+namespace Kv.Client.Transport;
+
+/// <summary>How to connect to a cluster.</summary>
+internal sealed record ClientSettings
+{
+    public required IReadOnlyList<string> Endpoints { get; init; }
+
+    public string AuthorityFile { get; init; } = "";
+
+    public string CertificateFile { get; init; } = "";
+
+    public string KeyFile { get; init; } = "";
+
+    /// <summary>Whether endpoints without a scheme use plain text. Certificate files imply TLS.</summary>
+    public bool IsInsecure { get; init; } = true;
+
+    /// <summary>Whether any certificate is accepted.</summary>
+    public bool IsUnchecked { get; init; }
+
+    /// <summary>The name that certificates must have instead of the endpoint's host; empty for the host.</summary>
+    public string ServerName { get; init; } = "";
+
+    public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
+    public TimeSpan CommandTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <inheritdoc cref="KvClientOptions.FailoverTimeout"/>
+    public TimeSpan FailoverTimeout { get; init; } = TimeSpan.FromSeconds(1);
+
+    public TimeSpan KeepAliveTime { get; init; } = TimeSpan.FromSeconds(2);
+
+    public TimeSpan KeepAliveTimeout { get; init; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>Maximum size of a request; null for none.</summary>
+    public int? RequestBytesMax { get; init; }
+
+    /// <summary>Maximum size of a response; null for none.</summary>
+    public int? ResponseBytesMax { get; init; }
+
+    /// <summary>The user to log in as; empty for none.</summary>
+    public string User { get; init; } = "";
+
+    public string Password { get; init; } = "";
+
+    /// <summary>A file that is read at each login instead; empty for none.</summary>
+    public string PasswordFile { get; init; } = "";
+
+    /// <summary>A token to send instead of logging in; empty for none.</summary>
+    public string Token { get; init; } = "";
+
+    /// <summary>Whether the caller is kvctl, which has no next call to hurry to. A call then fails at once if no member is
+    /// reachable, but may spend its whole time on one member. Errors name flags instead of options.</summary>
+    public bool IsCommand { get; init; }
+
+    /// <summary>Called for an endpoint that is slow to accept a connection while a call waits.</summary>
+    public Action<Endpoint>? OnSlowDial { get; init; }
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    public ILogger? Logger { get; init; }
+
+    /// <summary>The time limit for a member's first response, and for a login. Scripts for etcdctl extend it with
+    /// --dial-timeout.</summary>
+    public TimeSpan SetupTimeout => DialTimeout > CommandTimeout ? DialTimeout : CommandTimeout;
+
+    public bool HasTls =>
+        !IsInsecure || AuthorityFile.Length + CertificateFile.Length + KeyFile.Length + ServerName.Length > 0;
+}

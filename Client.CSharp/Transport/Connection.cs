@@ -1,0 +1,213 @@
+using Grpc.Core;
+
+namespace Kv.Client.Transport;
+
+/// <summary>How a call is made.</summary>
+/// <param name="IsRepeatable">Whether running it twice is harmless.</param>
+/// <param name="Limit">The time limit, if it is not that of all calls. May be infinite.</param>
+/// <param name="AttemptLimit">The time after which another member is tried.</param>
+/// <param name="NeedsLeader">Whether a member without a leader also rejects it for kvctl, many of whose calls need none.</param>
+internal readonly record struct CallPolicy(bool IsRepeatable, TimeSpan? Limit = null, TimeSpan? AttemptLimit = null, bool NeedsLeader = false);
+
+/// <summary>Makes calls to a cluster, and decides which failed ones are repeated: a write only if it certainly had no
+/// effect.</summary>
+internal sealed class Connection : IDisposable
+{
+    /// <summary>Maximum logins for one call. A new token is refused as well if users or roles change right after the login.</summary>
+    private const int LoginsMax = 3;
+
+    private readonly CancellationTokenSource _closed = new();
+    private readonly MemberPool _members;
+
+    /// <exception cref="FormatException">An endpoint or a certificate file is invalid.</exception>
+    public Connection(ClientSettings settings)
+    {
+        Settings = settings;
+        Endpoints = [.. settings.Endpoints.Select(text => Endpoint.Parse(text, settings.HasTls))];
+        if (Endpoints.Any(endpoint => endpoint.IsTls != Endpoints[0].IsTls))
+        {
+            throw new FormatException("some endpoints use TLS and others do not: use https:// or http:// for all");
+        }
+
+        Dialer.CheckFiles(settings);
+        _members = new MemberPool(settings, Endpoints, Closed);
+    }
+
+    public ClientSettings Settings { get; }
+
+    public TimeProvider Time => Settings.Time;
+
+    public IReadOnlyList<Endpoint> Endpoints { get; }
+
+    public CancellationToken Closed => _closed.Token;
+
+    /// <summary>Connects and logs in now instead of at the first call, and returns the member in use.</summary>
+    public Task<Endpoint> ConnectAsync() => RunAsync(
+        0, static (_, member, _) => Task.FromResult(member.Endpoint), new(IsRepeatable: true, Settings.SetupTimeout), CancellationToken.None);
+
+    /// <summary>Calls a method that is safe to repeat.</summary>
+    public Task<TResponse> ReadAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
+        where TRequest : class
+        where TResponse : class => TraceAsync(method, request, new(IsRepeatable: true, limit), stop);
+
+    /// <summary>Calls a method at most once.</summary>
+    public Task<TResponse> WriteAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
+        where TRequest : class
+        where TResponse : class => TraceAsync(method, request, new(IsRepeatable: false, limit), stop);
+
+    /// <summary>Repeats a call for as long as the cluster is unavailable.</summary>
+    public async Task<T> PersistAsync<T>(Func<Task<T>> call, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await call().ConfigureAwait(false);
+            }
+            catch (KvUnavailableException)
+            {
+                await PauseAsync(stop).ConfigureAwait(false);
+            }
+        }
+    }
+
+    public Task PauseAsync(CancellationToken stop) => Task.Delay(Background.Pause, Time, stop);
+
+    /// <inheritdoc cref="MemberPool.Avoid"/>
+    public void Avoid(MemberChannel member, string reason) => _members.Avoid(member, reason);
+
+    /// <summary>Makes attempts until one succeeds.</summary>
+    /// <param name="attempt">Calls the member, and throws an <see cref="RpcException"/> or <see cref="TimeoutException"/> if that
+    /// fails.</param>
+    /// <exception cref="KvException">The call failed.</exception>
+    public async Task<T> RunAsync<TState, T>(
+        TState state, Func<TState, MemberChannel, CallOptions, Task<T>> attempt, CallPolicy policy, CancellationToken stop)
+    {
+        var (begun, limit) = (Time.GetTimestamp(), policy.Limit ?? Settings.CommandTimeout);
+        var needsLeader = policy.NeedsLeader || !Settings.IsCommand;
+        var (logins, moves, refusals) = (0, 0, 0);
+        KvUnavailableException? latest = null;
+        for (var failures = 0; ; failures++)
+        {
+            ThrowIfStopped(stop);
+            if (failures > 1)
+            {
+                // The random part keeps clients from returning all at once.
+                var pause = TimeSpan.FromMilliseconds(Math.Min(failures, 10) * Random.Shared.Next(10, 30));
+                await Task.Delay(Shorter(pause, Remaining(begun, limit)), Time, stop).ConfigureAwait(false);
+            }
+
+            MemberChannel member;
+            try
+            {
+                var left = Remaining(begun, limit);
+                member = left > TimeSpan.Zero ? await _members.GetAsync().WaitAsync(left, Time, stop).ConfigureAwait(false) : throw new TimeoutException();
+            }
+            catch (KvUnavailableException problem) when (!Settings.IsCommand)
+            {
+                latest = problem;
+                continue;
+            }
+            catch (TimeoutException)
+            {
+                throw new KvUnavailableException(
+                    latest?.Message ?? MemberPool.NoResponse(Settings, string.Join(", ", Settings.Endpoints)), latest?.InnerException);
+            }
+
+            // A large response on a slow link also delays probes, so a read stays with a member once it has tried all.
+            var moved = policy.IsRepeatable
+                ? moves < Endpoints.Count ? member.Left : default
+                : Settings.IsCommand ? default : member.Abandoned;
+            using var linked = stop.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(stop, moved) : null;
+            var token = linked?.Token ?? moved;
+            var time = Shorter(AttemptLimit(policy, limit), Remaining(begun, limit));
+            Headers? headers = null;
+            member.BeginCall();
+            try
+            {
+                DateTime? deadline = limit == Timeout.InfiniteTimeSpan ? null : DateTime.UtcNow + time;
+                headers = await member.Login.GetAsync().WaitAsync(time, Time, token).ConfigureAwait(false);
+                var result = await attempt(state, member, new(needsLeader ? headers.WithLeader : headers.Plain, deadline, token)).ConfigureAwait(false);
+                member.NoteResponse();
+                return result;
+            }
+            catch (Exception problem) when (problem is RpcException or TimeoutException or OperationCanceledException)
+            {
+                ThrowIfStopped(stop);
+                var status = (problem as RpcException)?.Status
+                    ?? new Status(problem is TimeoutException ? StatusCode.DeadlineExceeded : StatusCode.Cancelled, "", problem);
+                var reason = member.Explain(status);
+                if (member.Login.CanRenew && (Failures.NeedsLogin(status.Detail) || reason == Login.Outdated) && logins++ < LoginsMax)
+                {
+                    member.Login.Forget(headers);
+                    continue;
+                }
+
+                var isHarmless = policy.IsRepeatable || headers is null || status.DialFailure() is not null
+                    || status.IsWrongMember() || (needsLeader && status.IsLeaderless());
+                if (status.IsWrongMember() ? ++refusals >= Endpoints.Count : !status.IsTemporary())
+                {
+                    throw Refusal(status, isHarmless, problem);
+                }
+
+                if (moved.IsCancellationRequested)
+                {
+                    moves++;
+                }
+                else
+                {
+                    _members.Avoid(member, reason);
+                }
+
+                latest = isHarmless ? new KvUnavailableException(reason, problem) : throw Unknown(status, reason, problem);
+            }
+            finally
+            {
+                member.EndCall();
+            }
+        }
+    }
+
+    public void ThrowIfStopped(CancellationToken stop)
+    {
+        stop.ThrowIfCancellationRequested();
+        ObjectDisposedException.ThrowIf(_closed.IsCancellationRequested, typeof(KvClient));
+    }
+
+    public void Dispose()
+    {
+        _closed.Cancel();
+        _members.Dispose();
+    }
+
+    private static TimeSpan Shorter(TimeSpan? one, TimeSpan other) => one < other ? one.Value : other;
+
+    private KvException Refusal(Status status, bool isHarmless, Exception cause) =>
+        !isHarmless && (Failures.IsResponseTooLarge(status.Detail) || status.StatusCode is StatusCode.Unknown or StatusCode.DataLoss)
+            && status.Detail != "etcdserver: too many requests" ? Unknown(status, status.Describe(), cause)
+        : status.Detail == KvHistoryLostException.Compacted ? new KvHistoryLostException(status.Detail, cause)
+        : new KvException(status.Describe(), status.StatusCode, cause);
+
+    /// <summary>Scripts know the server's own errors from etcdctl, so kvctl prints them unchanged.</summary>
+    private KvOutcomeUnknownException Unknown(Status status, string reason, Exception cause) =>
+        new(Settings.IsCommand && reason == status.Describe() ? reason : reason + KvOutcomeUnknownException.Hint, status.StatusCode, cause);
+
+    private TimeSpan Remaining(long begun, TimeSpan limit) =>
+        Background.Clamp(limit == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : limit - Time.GetElapsedTime(begun));
+
+    /// <summary>Leaves time for another member, in case this one responds to probes but not to calls, as with a hung disk.</summary>
+    private TimeSpan? AttemptLimit(CallPolicy policy, TimeSpan limit) =>
+        Endpoints.Count == 1 ? null : policy.AttemptLimit ?? (policy.IsRepeatable && !Settings.IsCommand ? limit / 2 : null);
+
+    private Task<TResponse> TraceAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallPolicy policy, CancellationToken stop)
+        where TRequest : class
+        where TResponse : class =>
+        Tracing.IsEnabled ? Tracing.RunAsync(method, () => CallAsync(method, request, policy, stop)) : CallAsync(method, request, policy, stop);
+
+    private Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallPolicy policy, CancellationToken stop)
+        where TRequest : class
+        where TResponse : class =>
+        RunAsync((method, request), static (call, member, options) => member.CallAsync(call.method, call.request, options), policy, stop);
+}

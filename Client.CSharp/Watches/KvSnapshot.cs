@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using Google.Protobuf;
+using Kv.Client.Transport;
+using Kv.Node.Protos;
+
+namespace Kv.Client;
+
+/// <summary>The keys with a prefix at one revision. It is immutable.</summary>
+public sealed class KvSnapshot
+{
+    private readonly ImmutableSortedDictionary<string, KvEntry> _entries;
+
+    private KvSnapshot(ResponseHeader header, ImmutableSortedDictionary<string, KvEntry> entries) => (Header, _entries) = (header, entries);
+
+    /// <summary>The revision. A watch from the next one misses no change.</summary>
+    public long Revision => Header.Revision;
+
+    /// <summary>The entries by their whole keys, in ordinal order.</summary>
+    public IReadOnlyDictionary<string, KvEntry> Entries => _entries;
+
+    internal ResponseHeader Header { get; }
+
+    internal static async Task<KvSnapshot> LoadAsync(Connection connection, ByteString prefix, CancellationToken stop)
+    {
+        ResponseHeader? header = null;
+        var entries = ImmutableSortedDictionary.CreateBuilder<string, KvEntry>(StringComparer.Ordinal);
+        await foreach (var page in Ranges.ReadPagesAsync(connection, prefix, 0, stop).ConfigureAwait(false))
+        {
+            header ??= page.Header;
+            foreach (var entry in page.Kvs.Select(row => new KvEntry(row)))
+            {
+                entries[entry.Key] = entry;
+            }
+        }
+
+        return new(header!, entries.ToImmutable());
+    }
+
+    internal KvSnapshot After(KvChangeBatch batch) => new(
+        new ResponseHeader { ClusterId = Header.ClusterId, Revision = batch.Revision },
+        batch.Changes.Aggregate(_entries, (entries, change) => change.Entry is { } entry ? entries.SetItem(change.Key, entry) : entries.Remove(change.Key)));
+}

@@ -1,0 +1,201 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Kv.Client.Transport;
+using Kv.Node.Protos;
+
+namespace Kv.Client;
+
+/// <summary>A watch that outlives its connection: it resumes after the last event, on another member if necessary.</summary>
+/// <param name="request">The watch. Its start revision advances with the responses.</param>
+/// <param name="origin">The header of the read that the watch continues, if any.</param>
+internal sealed class WatchStream(Connection connection, WatchCreateRequest request, ResponseHeader? origin = null)
+{
+    /// <summary>The watch id in the response to a progress request.</summary>
+    private const long WholeStream = -1;
+
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+
+    private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile WatchCall? _call;
+    private ResponseHeader? _newest = origin;
+    private (long Revision, long Time)? _target;
+    private long _checked;
+    private int _silentChecks;
+    private int _silentChecksMax = 1;
+    private int _progressWanted;
+
+    /// <summary>Called with a timestamp once the reader has received all changes made before it.</summary>
+    public Action<long>? OnCurrent { get; init; }
+
+    /// <summary>Returns the exception for a response that cancels a watch.</summary>
+    public static KvException Refusal(WatchResponse response) => response.CompactRevision != 0
+        ? new KvHistoryLostException(KvHistoryLostException.Compacted)
+        : new KvException(
+            $"the server canceled the watch: {response.CancelReason}",
+            response.CancelReason.Contains("permission denied", StringComparison.Ordinal) ? StatusCode.PermissionDenied : StatusCode.InvalidArgument);
+
+    /// <summary>Returns the responses with events, requested progress, or the reason why the server canceled the watch.</summary>
+    /// <exception cref="KvException">The first connection failed, a login was refused, or the cluster was restored.</exception>
+    public async IAsyncEnumerable<WatchResponse> ReadAsync([EnumeratorCancellation] CancellationToken stop = default)
+    {
+        while (true)
+        {
+            using var call = _call = await OpenAsync(stop).ConfigureAwait(false);
+            _opened.TrySetResult();
+            do
+            {
+                var response = call.Current;
+                if (response.Canceled)
+                {
+                    yield return response;
+                    yield break;
+                }
+
+                Advance(response);
+                if (!response.Created && (response.WatchId != WholeStream || TakeProgressRequest()))
+                {
+                    yield return response;
+                }
+
+                ReportIfCurrent();
+            }
+            while (await MoveNextAsync(call, stop).ConfigureAwait(false));
+
+            connection.ThrowIfStopped(stop);
+            connection.Settings.Logger?.WatchResuming(request.StartRevision);
+            await connection.PauseAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Requests a progress notification for the reader.</summary>
+    public async Task RequestProgressAsync()
+    {
+        await _opened.Task.ConfigureAwait(false);
+        Interlocked.Increment(ref _progressWanted);
+        await _call!.RequestProgressAsync().ConfigureAwait(false);
+    }
+
+    private bool TakeProgressRequest() => Volatile.Read(ref _progressWanted) > 0 && Interlocked.Decrement(ref _progressWanted) >= 0;
+
+    private Task<WatchCall> OpenAsync(CancellationToken stop) =>
+        _newest is null ? OpenOnceAsync(stop) : connection.PersistAsync(() => OpenOnceAsync(stop), stop);
+
+    private async Task<WatchCall> OpenOnceAsync(CancellationToken stop)
+    {
+        var call = await WatchCall.OpenAsync(connection, request, stop).ConfigureAwait(false);
+        _checked = connection.Time.GetTimestamp();
+        try
+        {
+            // The member may only be behind, which a linearizable read shows.
+            if (!call.Current.Canceled && !Continues(call.Current.Header))
+            {
+                await ReadRevisionAsync(stop).ConfigureAwait(false);
+            }
+
+            return call;
+        }
+        catch
+        {
+            call.Dispose();
+            throw;
+        }
+    }
+
+    private bool Continues(ResponseHeader header) => _newest is null || (header.ClusterId == _newest.ClusterId && header.Revision >= _newest.Revision);
+
+    private async Task<long> ReadRevisionAsync(CancellationToken stop)
+    {
+        // Whoever may watch a range may read its first key.
+        var read = new RangeRequest { Key = Ranges.PrefixStart(request.Key), CountOnly = true };
+        var header = (await connection.ReadAsync(Rpc.Range, read, stop: stop).ConfigureAwait(false)).Header;
+        return Continues(header) ? header.Revision : throw new KvHistoryLostException("the cluster was restored or replaced, so the watch cannot continue");
+    }
+
+    private void Advance(WatchResponse response)
+    {
+        _silentChecks = 0;
+        _newest = Continues(response.Header) ? response.Header : _newest;
+        if (response.Events.Count > 0)
+        {
+            request.StartRevision = response.Events[^1].Kv.ModRevision + 1;
+        }
+        else if (!response.Created || request.StartRevision == 0)
+        {
+            // A new watch starts after this revision, and a progress notification promises all events up to it.
+            request.StartRevision = Math.Max(request.StartRevision, response.Header.Revision + 1);
+        }
+    }
+
+    private void ReportIfCurrent()
+    {
+        if (_target is var (revision, time) && request.StartRevision > revision)
+        {
+            (_target, _silentChecksMax) = (null, 1);
+            OnCurrent?.Invoke(time);
+        }
+    }
+
+    /// <summary>Waits for a response, and returns false if the watch needs a new stream.</summary>
+    private async Task<bool> MoveNextAsync(WatchCall call, CancellationToken stop)
+    {
+        var reading = call.MoveNextAsync();
+        while (true)
+        {
+            var wait = CheckInterval - connection.Time.GetElapsedTime(_checked);
+            if (wait > TimeSpan.Zero)
+            {
+                await ((Task)reading).WaitAsync(wait, connection.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            stop.ThrowIfCancellationRequested();
+            if ((wait <= TimeSpan.Zero || !reading.IsCompleted) && !await CheckAsync(call, stop).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            if (reading.IsCompleted)
+            {
+                return await reading.ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Compares the watch with the cluster's revision. Progress requests alone would not do: a stalled member responds with
+    /// an old revision, and etcd ignores them until the start revision exists.</summary>
+    private async Task<bool> CheckAsync(WatchCall call, CancellationToken stop)
+    {
+        if (_silentChecks >= _silentChecksMax)
+        {
+            // The next response may just be very large, so the next stream gets more time.
+            _silentChecksMax *= 2;
+            connection.Avoid(call.Member, "a watch makes no progress");
+            return false;
+        }
+
+        try
+        {
+            var sent = connection.Time.GetTimestamp();
+            var revision = await ReadRevisionAsync(stop).ConfigureAwait(false);
+            _target ??= (revision, sent);
+            ReportIfCurrent();
+            if (request.StartRevision <= revision)
+            {
+                // The response also moves an idle watch past revisions that may soon be compacted.
+                _silentChecks++;
+                _ = call.RequestProgressAsync();
+            }
+        }
+        catch (KvUnavailableException)
+        {
+            return false;
+        }
+        catch (KvException problem) when (problem is not KvHistoryLostException)
+        {
+            // The server decides whether a watch outlasts a change of its user.
+            connection.Settings.Logger?.WatchUnchecked(problem.Message);
+        }
+
+        _checked = connection.Time.GetTimestamp();
+        return true;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Diagnostics.CodeAnalysis;
+using Kv.Client;
+using Kv.Client.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
+
+namespace Microsoft.Extensions.Hosting;
+
+/// <summary>Adds Kv to an application.</summary>
+public static class KvHostingExtensions
+{
+    private static readonly string[] Tags = ["kv"];
+
+    /// <summary>Registers a <see cref="KvClient"/> with the name as its service key, and a health check with that name. The first
+    /// client is also available without a key.</summary>
+    /// <param name="connectionName">The name under ConnectionStrings in the configuration.</param>
+    /// <param name="configure">Changes the options from the connection string.</param>
+    public static IHostApplicationBuilder AddKvClient(this IHostApplicationBuilder builder, string connectionName, Action<KvClientOptions>? configure = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(connectionName);
+        builder.Services.AddKeyedSingleton(connectionName, (services, _) =>
+        {
+            var options = ReadOptions(services.GetRequiredService<IConfiguration>(), connectionName, configure is not null);
+            options.LoggerFactory = services.GetService<ILoggerFactory>();
+            configure?.Invoke(options);
+            return new KvClient(options);
+        });
+        builder.Services.TryAddSingleton(services => services.GetRequiredKeyedService<KvClient>(connectionName));
+        builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
+            connectionName, services => new ClusterHealthCheck(services.GetRequiredKeyedService<KvClient>(connectionName)), null, Tags));
+        return builder;
+    }
+
+    /// <summary>Loads the keys with a prefix as settings, and reloads them when they change. With the prefix app/, the key
+    /// app/Mail/Host is the setting Mail:Host. Also adds the health check <c>connectionName:prefix</c>, which is degraded while the
+    /// settings may be stale.</summary>
+    /// <param name="connectionName">The name under ConnectionStrings in the configuration so far.</param>
+    /// <param name="optional">Whether the application starts without these settings if they cannot be loaded. They then arrive
+    /// later.</param>
+    /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds.</param>
+    /// <param name="configure">Changes the options from the connection string. The source has its own client.</param>
+    /// <exception cref="KvException">Required settings cannot be loaded.</exception>
+    public static IHostApplicationBuilder AddKvConfiguration(
+        this IHostApplicationBuilder builder, string connectionName, string prefix, bool optional = false, TimeSpan? startupTimeout = null,
+        Action<KvClientOptions>? configure = null)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        var log = new DeferredLog();
+        var options = ReadOptions(builder.Configuration, connectionName, configure is not null);
+        options.LoggerFactory = log;
+        configure?.Invoke(options);
+        var source = new SettingsSource(() => new SettingsProvider(options, prefix, optional, startupTimeout ?? TimeSpan.FromSeconds(30), log));
+        builder.Configuration.Add(source);
+        builder.Services.AddSingleton<IHostedService>(services => log.Attach(services.GetRequiredService<ILoggerFactory>()));
+        builder.Services.AddHealthChecks().Add(new HealthCheckRegistration($"{connectionName}:{prefix}", source, null, Tags));
+        return builder;
+    }
+
+    /// <summary>Runs a service on only one instance of the application at a time. It gets a new scope each time this instance becomes
+    /// the leader.</summary>
+    /// <param name="electionName">The election in which the instances compete. Its value is the leader's machine name and process
+    /// id.</param>
+    /// <param name="connectionName">The client to use; by default, the first one.</param>
+    public static IServiceCollection AddKvLeaderService<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] TService>(
+        this IServiceCollection services, string electionName, string? connectionName = null)
+        where TService : class, IKvLeaderService
+    {
+        ArgumentException.ThrowIfNullOrEmpty(electionName);
+        services.TryAddScoped<TService>();
+        return services.AddSingleton<IHostedService>(provider => new LeaderRunner<TService>(
+            provider.GetRequiredKeyedService<KvClient>(connectionName), electionName, provider,
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger(KvClient.ActivitySourceName)));
+    }
+
+    private static KvClientOptions ReadOptions(IConfiguration configuration, string name, bool mayBeMissing) =>
+        configuration.GetConnectionString(name) is { Length: > 0 } text ? KvClientOptions.Parse(text)
+        : mayBeMissing ? new KvClientOptions()
+        : throw new InvalidOperationException($"the setting ConnectionStrings:{name} is missing");
+}

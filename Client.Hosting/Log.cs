@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace Kv.Client.Hosting;
+
+internal static partial class Log
+{
+    [LoggerMessage(101, LogLevel.Information, "This instance leads {Election} with the fencing token {FencingToken}")]
+    public static partial void Leading(this ILogger logger, string election, long fencingToken);
+
+    [LoggerMessage(102, LogLevel.Information, "This instance no longer leads {Election}")]
+    public static partial void NoLongerLeading(this ILogger logger, string election);
+
+    [LoggerMessage(103, LogLevel.Warning, "Cannot compete in {Election}; retrying: {Reason}")]
+    public static partial void CampaignFailed(this ILogger logger, string election, string reason);
+
+    [LoggerMessage(104, LogLevel.Error, "The leader service of {Election} failed")]
+    public static partial void LeaderServiceFailed(this ILogger logger, Exception problem, string election);
+
+    [LoggerMessage(105, LogLevel.Warning, "Cannot load the settings under {Prefix}; retrying: {Reason}")]
+    public static partial void SettingsUnavailable(this ILogger logger, string prefix, string reason);
+
+    [LoggerMessage(106, LogLevel.Error, "The application failed to apply the settings under {Prefix}")]
+    public static partial void SettingsRejected(this ILogger logger, Exception problem, string prefix);
+}

@@ -1,0 +1,60 @@
+namespace Kv.Ctl.Connecting;
+
+/// <summary>Opens the library's connections with the messages and exit codes of a command.</summary>
+internal static class Connector
+{
+    /// <summary>Creates a connection, and logs in if there is a user.</summary>
+    /// <exception cref="CtlException">The login failed, or a setting is invalid.</exception>
+    public static async Task<Connection> OpenAsync(ClientSettings settings)
+    {
+        var connection = Checked(() => new Connection(settings with
+        {
+            OnSlowDial = endpoint => Console.Error.WriteLine(
+                $"{endpoint.Text} does not respond; trying for {settings.DialTimeout.TotalSeconds:0.#} s (--dial-timeout)"),
+        }));
+        try
+        {
+            if (settings is { User.Length: > 0, Token.Length: 0 })
+            {
+                await connection.ConnectAsync();
+            }
+
+            return connection;
+        }
+        catch (KvException problem)
+        {
+            connection.Dispose();
+            throw new CtlException(ExitCode.BadConnection, problem.Message, problem);
+        }
+    }
+
+    /// <summary>Creates a client for the HTTP APIs. Its requests have no time limit.</summary>
+    /// <exception cref="CtlException">A certificate file is invalid.</exception>
+    public static HttpClient CreateHttpClient(ClientSettings settings, Endpoint endpoint) => Checked(() =>
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ConnectTimeout = settings.DialTimeout > TimeSpan.Zero ? settings.DialTimeout : Timeout.InfiniteTimeSpan,
+            // A redirect may lead to another host.
+            ConnectCallback = (context, stop) => new(endpoint.SocketPath is null
+                ? Sockets.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, stop)
+                : Sockets.ConnectAsync(endpoint, stop)),
+        };
+        Dialer.Configure(settings, handler.SslOptions);
+        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    });
+
+    /// <summary>Reports an invalid endpoint or certificate file as a mistake in the arguments.</summary>
+    public static T Checked<T>(Func<T> create)
+    {
+        try
+        {
+            return create();
+        }
+        catch (FormatException problem)
+        {
+            throw new CtlException(ExitCode.BadArguments, problem.Message, problem);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Creates the NuGet packages for .NET applications in artifacts/packages: Kv.Client, Kv.Client.Hosting, Kv.Testing and Kv.Protocol.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+quiet=(-c Release -v quiet --nologo)
+node=$(mktemp -d)
+trap 'rm -rf "$node"' EXIT
+
+dotnet publish Node.CSharp "${quiet[@]}" -p:AsTool=true -p:UseAppHost=false -o "$node"
+for project in Protocol.CSharp Client.CSharp Client.Hosting Client.Testing; do
+  dotnet pack $project "${quiet[@]}" -p:NodeDirectory="$node" -o artifacts/packages
+done
+echo "created the packages of the .NET client in artifacts/packages"

@@ -1,0 +1,157 @@
+using System.Text.Json.Serialization;
+using Kv.Testing;
+using Microsoft.Extensions.Hosting;
+
+namespace Kv.Client.Tests;
+
+/// <summary>Runs the examples of docs/dotnet.md, which are the regions of this file.</summary>
+[Collection(SharedServer.Name)]
+public sealed partial class DocsTests(SharedServer shared)
+{
+    [Fact]
+    public void The_page_has_the_code_that_is_tested() => Assert.All(
+        DocsPage.Regions("tests/Client.Tests/DocsTests.cs"), region => DocsPage.HasPart("dotnet.md", region.Name, region.Code));
+
+    [Fact]
+    public async Task Keys()
+    {
+        var connectionString = shared.ConnectionString;
+        #region keys
+        await using var kv = new KvClient(connectionString);    // "Endpoints=http://127.0.0.1:2379"
+
+        await kv.PutAsync("app/color", "blue");
+        var color = await kv.GetAsync("app/color");             // null if it does not exist
+        var saved = await kv.TryUpdateAsync("app/color", "red", color!.ModRevision);
+        var all = await kv.ListAsync("app/").ToListAsync();     // read in pages, at one revision
+        #endregion
+        Assert.Equal((true, "blue", "red"), (saved, color.Value.ToString(), Assert.Single(all).Value.ToString()));
+        #region json
+        await kv.PutAsync("mail", KvValue.Json(new Mail("smtp", 25), AppJson.Default.Mail));
+        var mail = (await kv.GetAsync("mail"))?.Value.ReadJson(AppJson.Default.Mail);
+        #endregion
+        Assert.Equal(new Mail("smtp", 25), mail);
+        await kv.PutAsync("task/1", "free");
+        #region transaction
+        var result = await kv.Transaction()
+            .If(KvCondition.HasValue("task/1", "free"))
+            .Put("task/1", "taken").Put("owner/1", "me")
+            .Else().Get("owner/1")
+            .CommitAsync();
+        var owner = result.Succeeded ? "me" : result.Entries[0]?.Value.ToString();
+        #endregion
+        Assert.Equal(("me", "taken"), (owner, (await kv.GetAsync("task/1"))!.Value.ToString()));
+    }
+
+    [Fact]
+    public async Task Watches()
+    {
+        var kv = shared.Client;
+        using var end = new CancellationTokenSource();
+        var (stop, shown) = (end.Token, "");
+        var watching = WatchAsync();
+        await Eventually.Holds(async () => await kv.PutAsync("job/1", "new") > 0 && watching.IsCompleted, "a change is shown");
+        Assert.Equal("job/1 is new", shown);
+        #region view
+        await using var view = await kv.OpenViewAsync("route/");
+        var before = view.Current;                              // immutable; needs no request
+        await kv.PutAsync("route/shop", "10.0.0.7");
+        var after = await view.WaitForChangeAsync(before);
+        #endregion
+        Assert.Equal((0, "10.0.0.7"), (before.Entries.Count, after.Entries["route/shop"].Value.ToString()));
+        await view.DisposeAsync();
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => view.WaitForChangeAsync(after));
+
+        void Show(string text)
+        {
+            shown = text;
+            end.Cancel();
+        }
+
+        async Task WatchAsync()
+        {
+            #region watch
+            var jobs = await kv.GetAllAsync("job/", stop);
+            await foreach (var batch in kv.WatchAsync("job/", jobs.Revision + 1, stop))
+            {
+                foreach (var change in batch.Changes)               // all changes of one revision
+                {
+                    Show($"{change.Key} is {change.Entry?.Value.ToString() ?? "deleted"}");
+                }
+            }
+            #endregion
+        }
+    }
+
+    [Fact]
+    public async Task Leases_locks_and_elections()
+    {
+        var kv = shared.Client;
+        #region lease
+        await using var lease = await kv.GrantLeaseAsync(TimeSpan.FromSeconds(30));
+        await kv.PutAsync("worker/a", "http://10.0.0.7", lease);
+        #endregion
+        Assert.Equal(lease.Id, (await kv.GetAsync("worker/a"))!.LeaseId);
+        await lease.DisposeAsync();
+        Assert.Null(await kv.GetAsync("worker/a"));
+        #region lock
+        await using var held = await kv.LockAsync("deploy");    // or TryLockAsync with a timeout
+        await DeployAsync(held.FencingToken, held.Lost);
+        var result = await kv.Transaction().If(held.IsHeld).Put("version", "7").CommitAsync();
+        #endregion
+        Assert.True(result.Succeeded);
+        #region election
+        await using var leadership = await kv.CampaignAsync("primary", "http://10.0.0.7");
+        var leader = await kv.GetLeaderAsync("primary");        // or WatchLeaderAsync
+        #endregion
+        Assert.Equal("http://10.0.0.7", leader!.Value.ToString());
+
+        Task DeployAsync(long token, CancellationToken lost) => kv.PutAsync("deployed", $"{token}", lost);
+    }
+
+    [Fact]
+    public async Task Hosting()
+    {
+        await shared.Client.PutAsync("settings/Mail/Host", "smtp");
+        var builder = HostingTests.CreateBuilder(shared.ConnectionString);
+        #region hosting
+        builder.AddKvClient("kv");                              // reads ConnectionStrings:kv
+        builder.AddKvConfiguration("kv", "settings/");          // settings/Mail/Host is Mail:Host
+        builder.Services.AddKvLeaderService<Billing>("billing");
+        #endregion
+        Assert.Equal("smtp", builder.Configuration["Mail:Host"]);
+        using var host = builder.Build();
+        await host.StartAsync();
+        await Eventually.Holds(async () => await shared.Client.GetAsync("billed") is not null, "the service runs");
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task Test_server()
+    {
+        #region test server
+        await using var server = await KvTestServer.StartAsync();
+        await using var kv = new KvClient(server.ConnectionString);
+        #endregion
+        Assert.Empty((await kv.GetAllAsync("")).Entries);
+        Assert.Contains("no-such-flag", (await Assert.ThrowsAsync<InvalidOperationException>(() => KvTestServer.StartAsync(["--no-such-flag"]))).Message);
+    }
+
+    #region leader service
+    internal sealed class Billing(KvClient kv) : IKvLeaderService
+    {
+        public async Task RunAsync(KvLock held, CancellationToken stop)
+        {
+            while (true)
+            {
+                await kv.Transaction().If(held.IsHeld).Put("billed", $"{DateTime.UtcNow:O}").CommitAsync(stop);
+                await Task.Delay(TimeSpan.FromMinutes(1), stop);
+            }
+        }
+    }
+    #endregion
+
+    private sealed record Mail(string Host, int Port);
+
+    [JsonSerializable(typeof(Mail))]
+    private sealed partial class AppJson : JsonSerializerContext;
+}

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+
+namespace Kv.Client.Tests.Faults;
+
+/// <summary>What a client reports about a write.</summary>
+internal enum Outcome
+{
+    Applied,
+    NotApplied,
+    Unknown,
+}
+
+/// <summary>Uses one client as its users do, with at most one lock and one watch.</summary>
+internal abstract class Driver(string name) : IDisposable
+{
+    public const int LockSeconds = 15;
+
+    public string Name => name;
+
+    /// <summary>The keys of the events so far.</summary>
+    public ConcurrentQueue<string> Seen { get; } = new();
+
+    /// <summary>Ends with the watch's error message.</summary>
+    public Task<string> Watching { get; private set; } = null!;
+
+    public void Watch(string prefix, long from) => Watching = Task.Run(() => WatchAsync(prefix, from));
+
+    public Task WhenSeenAsync(string key) => Eventually.Holds(
+        async () => Seen.Contains(key) || (Watching.IsCompleted ? throw new InvalidOperationException($"{name}: {await Watching}") : false),
+        $"{name} sees {key}");
+
+    public Task WhenLostAsync() => Eventually.Holds(async () => !await IsHeldAsync(), $"{name} reports the loss");
+
+    public abstract Task<Outcome> PutAsync(string key);
+
+    /// <summary>Acquires the lock, and returns its key.</summary>
+    public abstract Task<string> LockAsync(string name);
+
+    /// <summary>Returns whether the holder may still assume that it has the lock.</summary>
+    public abstract Task<bool> IsHeldAsync();
+
+    public abstract void Dispose();
+
+    protected abstract Task<string> WatchAsync(string prefix, long from);
+}
+
+/// <summary>The clients, which go through each failure together.</summary>
+internal sealed class Drivers : List<Driver>, IDisposable
+{
+    public Task EachAsync(Func<Driver, Task> step) => Task.WhenAll(this.Select(driver => Task.Run(() => step(driver))));
+
+    public void Dispose() => ForEach(driver => driver.Dispose());
+}

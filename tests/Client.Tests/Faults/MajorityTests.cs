@@ -1,0 +1,99 @@
+using System.Collections.Concurrent;
+
+namespace Kv.Client.Tests.Faults;
+
+/// <summary>With a healthy majority, no lock is lost, no write is repeated and no event is missed.</summary>
+public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
+{
+    public Task InitializeAsync() => cluster.RepairAsync();
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    [Fact]
+    public Task The_leader_is_killed() => SurviveAsync(leader => Task.Run(leader.Kill));
+
+    [Fact]
+    public Task The_leader_is_frozen() => SurviveAsync(leader => Task.Run(leader.Process!.Pause));
+
+    [Fact]
+    public Task A_follower_is_cut_off() => SurviveAsync(follower => Task.Run(() => cluster.CutOff(follower)), isLeader: false);
+
+    [Fact]
+    public Task All_members_restart_one_by_one() => SurviveAsync(async first =>
+    {
+        foreach (var member in cluster.Members.OrderBy(member => member != first))
+        {
+            member.Process!.Terminate();
+            await member.Process.WhenExitedAsync();
+            await cluster.StartAsync(member);
+        }
+    });
+
+    /// <summary>Setting a password makes the server forget the user's tokens, just as when they expire.</summary>
+    [Fact]
+    public Task Tokens_expire() => SurviveAsync(_ => cluster.RunWithInputAsync("pw\n", "user", "passwd", "root", "--interactive=false"));
+
+    /// <param name="fault">Gets the member that the clients use.</param>
+    private async Task SurviveAsync(Func<Server, Task> fault, bool isLeader = true)
+    {
+        var leader = await cluster.LeaderAsync();
+        var members = cluster.Members.OrderBy(member => member == leader != isLeader).ToList();
+        using var clients = cluster.Connect(members.Select(member => member.ClientUrl));
+        var prefix = $"k{Guid.NewGuid():N}/";
+        var from = await cluster.CreateAsync(prefix + "first");
+        var locks = new ConcurrentDictionary<Driver, string>();
+        await clients.EachAsync(async client =>
+        {
+            client.Watch(prefix, from);
+            await client.WhenSeenAsync(prefix + "first");
+            locks[client] = await client.LockAsync($"lock/{prefix}{client.Name}");
+        });
+
+        var writes = new ConcurrentDictionary<string, Outcome>();
+        var failing = Task.Run(async () =>
+        {
+            await Eventually.Holds(() => writes.Count > 10, "the clients write");
+            await fault(members[0]);
+            await cluster.OutlastLocksAsync();
+        });
+        await clients.EachAsync(async client =>
+        {
+            var count = 0;
+            while (!failing.IsCompleted)
+            {
+                await WriteAsync();
+                // Each write of kvctl is a process.
+                await Task.Delay(client is KvctlDriver ? 1000 : 50);
+            }
+
+            await Eventually.Holds(WriteAsync, $"{client.Name} writes while the fault lasts");
+
+            async Task<bool> WriteAsync()
+            {
+                var key = $"{prefix}{client.Name}{count++}";
+                return (writes[key] = await client.PutAsync(key)) == Outcome.Applied;
+            }
+        });
+        await failing;
+
+        var last = await cluster.CreateAsync(prefix + "last");
+        var stored = (await cluster.Admin.GetAllAsync(prefix)).Entries;
+        Assert.All(stored.Values, entry => Assert.Equal((entry.Key, 1), (entry.Key, entry.Version)));
+        Assert.All(writes.Where(write => write.Value != Outcome.Unknown), write => Assert.Equal(write.Value == Outcome.Applied, stored.ContainsKey(write.Key)));
+        var events = stored.Values.Where(entry => entry.ModRevision < last).OrderBy(entry => entry.ModRevision).Select(entry => entry.Key).ToList();
+        await clients.EachAsync(async client =>
+        {
+            await client.WhenSeenAsync(prefix + "last");
+            Assert.Equal(events, client.Seen.TakeWhile(key => key != prefix + "last"));
+            Assert.True(await client.IsHeldAsync(), $"{client.Name} lost its lock");
+            Assert.NotNull(await cluster.Admin.GetAsync(locks[client]));
+        });
+    }
+
+    [Trait("Runs", "alone")]
+    public sealed class WithKv(FaultyCluster.OfKv cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfKv>;
+
+    [Trait("Tier", "interop")]
+    [Trait("Runs", "alone")]
+    public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
+}

@@ -1,0 +1,112 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+
+namespace Kv.Client.Tests.Faults;
+
+/// <summary>Forwards a loopback port, and imitates a failing network without root.</summary>
+internal sealed class Relay : IDisposable
+{
+    private readonly TcpListener _listener;
+    private readonly int _target;
+    private readonly ConcurrentDictionary<Socket, bool> _open = new();
+
+    public Relay(int port, int target)
+    {
+        (_listener, _target, Url) = (new(IPAddress.Loopback, port), target, $"http://127.0.0.1:{port}");
+        _listener.Start();
+        _ = Task.Run(AcceptAsync);
+    }
+
+    public string Url { get; }
+
+    /// <summary>Whether all data is held back.</summary>
+    public bool IsCut { get; set; }
+
+    /// <summary>A process whose connections are held back.</summary>
+    public int? CutProcess { get; set; }
+
+    /// <summary>After a request with this key, a connection gets no more responses.</summary>
+    public string? FatalKey { get; set; }
+
+    public static Relay To(string url) => new(Ports.FreeOne(), new Uri(url).Port);
+
+    /// <summary>Closes all connections. Data that was held back is lost.</summary>
+    public void Reset()
+    {
+        foreach (var socket in _open.Keys)
+        {
+            _open.TryRemove(socket, out _);
+            socket.Dispose();
+        }
+    }
+
+    public void Dispose()
+    {
+        _listener.Dispose();
+        Reset();
+    }
+
+    private static bool Contains(ReadOnlySpan<byte> data, string key) =>
+        data.IndexOf(Encoding.UTF8.GetBytes(key)) >= 0 || data.IndexOf(Encoding.UTF8.GetBytes(JsonClient.Base64(key))) >= 0;
+
+    /// <summary>Returns whether a process has the socket with a local port; null if the list of sockets changed while it was
+    /// read.</summary>
+    private static bool? Owns(int pid, int port)
+    {
+        var sockets = (
+            from table in Directory.GetFiles("/proc/net", "tcp*")
+            from line in File.ReadLines(table)
+            let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            where fields[1].EndsWith($":{port:X4}", StringComparison.Ordinal)
+            select $"socket:[{fields[9]}]").ToList();
+        return sockets.Count == 0 ? null : new DirectoryInfo($"/proc/{pid}/fd").EnumerateFileSystemInfos().Any(file => sockets.Contains(file.LinkTarget!));
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (true)
+        {
+            _ = ServeAsync(await _listener.AcceptSocketAsync());
+        }
+    }
+
+    private async Task ServeAsync(Socket accepted)
+    {
+        using var client = accepted;
+        using var server = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        (client.NoDelay, _open[client]) = (true, true);
+        var source = ((IPEndPoint)client.RemoteEndPoint!).Port;
+        var isMuted = false;
+        var owners = new ConcurrentDictionary<int, bool?>();
+        await server.ConnectAsync(IPAddress.Loopback, _target);
+        await Task.WhenAny(CopyAsync(client, server), CopyAsync(server, client));
+        _open.TryRemove(client, out _);
+
+        bool IsHeldBack() => IsCut || (CutProcess is { } pid && (owners[pid] = owners.GetValueOrDefault(pid) ?? Owns(pid, source)) != false);
+
+        async Task CopyAsync(Socket from, Socket to)
+        {
+            var buffer = new byte[65_536];
+            while (await from.ReceiveAsync(buffer) is > 0 and var count)
+            {
+                if (from == client && FatalKey is { } key && Contains(buffer.AsSpan(0, count), key))
+                {
+                    isMuted = true;
+                }
+
+                while (IsHeldBack() || (isMuted && to == client))
+                {
+                    await Task.Delay(100);
+                    if (!_open.ContainsKey(client))
+                    {
+                        return;
+                    }
+                }
+
+                await to.SendAsync(buffer.AsMemory(0, count));
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
+using Kv.Client.Tests.Faults;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
+
+namespace Kv.Client.Tests;
+
+[Collection(SharedServer.Name)]
+public sealed class HostingTests(SharedServer server)
+{
+    private readonly KvClient _kv = server.Client;
+
+    [Fact]
+    public async Task Options_change_by_whole_revisions_and_outlast_an_invalid_value()
+    {
+        var builder = CreateBuilder(server.ConnectionString);
+        builder.AddKvConfiguration("kv", "pair/");
+        builder.Services.Configure<Pair>(builder.Configuration.GetSection("Section"));
+        using var host = builder.Build();
+        var seen = new ConcurrentQueue<Pair>();
+        host.Services.GetRequiredService<IOptionsMonitor<Pair>>().OnChange(seen.Enqueue);
+
+        await _kv.PutAsync("pair/Section/Left", "no number");
+        await Eventually.Holds(() => builder.Configuration["section:left"] == "no number", "the value arrives");
+        for (var i = 1; i <= 50; i++)
+        {
+            await _kv.Transaction().Put("pair/Section/Left", $"{i}").Put("pair/Section/Right", $"{i}").CommitAsync();
+        }
+
+        await Eventually.Holds(() => seen.LastOrDefault()?.Left == 50, "the last change arrives");
+        await _kv.Transaction().DeletePrefix("pair/").CommitAsync();
+        await Eventually.Holds(() => seen.Last().Left == 0, "the settings are removed");
+        Assert.All(seen, pair => Assert.Equal(pair.Left, pair.Right));
+    }
+
+    [Fact]
+    public async Task Settings_outlast_an_outage_which_the_health_check_reports()
+    {
+        await _kv.PutAsync("outage/Color", "blue");
+        using var relay = Relay.To(server.Server.Endpoint);
+        relay.IsCut = true;
+        var (connection, brief, clock) = ($"Endpoints={relay.Url}{SharedServer.Patience}", TimeSpan.FromMilliseconds(100), new SkippingClock());
+        Assert.Throws<KvUnavailableException>(() => CreateBuilder(connection).AddKvConfiguration("kv", "outage/", startupTimeout: brief));
+        var builder = CreateBuilder(connection);
+        builder.AddKvClient("kv", options => options.Timeout = brief);
+        builder.AddKvConfiguration("kv", "outage/", optional: true, brief, options => options.TimeProvider = clock);
+        using var host = builder.Build();
+        Assert.Equal((HealthStatus.Unhealthy, HealthStatus.Degraded), (await HealthAsync("kv"), await HealthAsync("kv:outage/")));
+
+        relay.IsCut = false;
+        await Eventually.Holds(async () => await HealthAsync("kv:outage/") == HealthStatus.Healthy, "the settings arrive");
+        relay.IsCut = true;
+        clock.Skip(60);
+        await _kv.PutAsync("unrelated", "");
+        Assert.Equal((HealthStatus.Degraded, "blue"), (await HealthAsync("kv:outage/"), builder.Configuration["Color"]));
+        relay.IsCut = false;
+        await Eventually.Holds(async () => await HealthAsync("kv:outage/") == HealthStatus.Healthy, "unchanged settings are confirmed");
+
+        async Task<HealthStatus> HealthAsync(string name) =>
+            (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == name)).Entries[name].Status;
+    }
+
+    [Fact]
+    public async Task A_leader_resigns_or_competes_again_only_after_its_service_has_returned()
+    {
+        var runs = Channel.CreateUnbounded<Worker>();
+        var builder = CreateBuilder(server.ConnectionString);
+        builder.AddKvClient("kv").Services.AddSingleton(runs.Writer).AddKvLeaderService<Worker>("work");
+        using var host = builder.Build();
+        await host.StartAsync();
+
+        var first = await runs.Reader.ReadAsync();
+        await _kv.DeleteAsync(first.Held.Key);
+        await Eventually.Holds(() => first.Stop.IsCancellationRequested, "the loss is reported");
+        Assert.Null(await _kv.GetLeaderAsync("work"));
+        first.End.SetException(new InvalidOperationException("a faulty service"));
+
+        var second = await runs.Reader.ReadAsync();
+        Assert.NotSame(first, second);
+        var stopping = host.StopAsync();
+        await Eventually.Holds(() => second.Stop.IsCancellationRequested, "the shutdown is reported");
+        Assert.Null(await _kv.TryLockAsync("work", TimeSpan.Zero));
+        second.End.SetResult();
+        await stopping;
+        Assert.Null(await _kv.GetLeaderAsync("work"));
+    }
+
+    internal static HostApplicationBuilder CreateBuilder(string connection) => Host.CreateEmptyApplicationBuilder(new() { Args = [$"--ConnectionStrings:kv={connection}"] });
+
+    private sealed class Pair
+    {
+        public int Left { get; set; }
+
+        public int Right { get; set; }
+    }
+
+    private sealed class Worker(ChannelWriter<Worker> runs) : IKvLeaderService
+    {
+        public KvLock Held { get; private set; } = null!;
+
+        public CancellationToken Stop { get; private set; }
+
+        public TaskCompletionSource End { get; } = new();
+
+        public Task RunAsync(KvLock held, CancellationToken stop)
+        {
+            (Held, Stop) = (held, stop);
+            runs.TryWrite(this);
+            return End.Task;
+        }
+    }
+}

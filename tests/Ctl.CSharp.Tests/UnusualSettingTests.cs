@@ -1,0 +1,91 @@
+using Harness;
+using Kv.Ctl.Tests.Comparison;
+using Xunit;
+
+namespace Kv.Ctl.Tests;
+
+/// <summary>Settings and surroundings that scripts for etcdctl rely on.</summary>
+[Collection(OneByOne.Name)]
+public sealed class UnusualSettingTests(TwoStores servers)
+{
+    [Theory]
+    [InlineData("--dial-timeout=0")]
+    [InlineData("--keepalive-timeout=500ms")]
+    [InlineData("--keepalive-time=9999h")]
+    [InlineData("--command-timeout=9999h")]
+    public async Task Extreme_times_are_accepted(string flag) => Assert.Equal("OK\n", await new Cli(servers.KvUrl).RunAsync(flag, "put", "extreme", "1"));
+
+    [Fact]
+    public async Task Endpoints_may_be_quoted() => Assert.Equal("OK\n", await new Cli($"\"{servers.KvUrl}\",\"{servers.KvUrl}\"").RunAsync("put", "quoted", "1"));
+
+    [Theory]
+    [InlineData("put")]
+    [InlineData("set")]
+    public async Task A_full_output_device_is_an_error_of_one_line(string command)
+    {
+        var limit = command == "put" ? "--command-timeout=1m --dial-timeout=1m" : "--total-timeout=1m --timeout=1m";
+        var result = await Command.TryAsync("sh", "-c", $"'{Cli.Program}' --endpoints={servers.KvUrl} {limit} {command} full 1 >/dev/full");
+        Assert.Equal(1, result.ExitCode);
+        Assert.Matches("Error: +cannot write to standard output: No space left on device\n$", result.Error);
+    }
+
+    [Fact]
+    public async Task A_snapshot_obeys_an_explicit_time_limit()
+    {
+        var file = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+        var result = await new Cli(servers.KvUrl).TryAsync("snapshot", "save", file, "--command-timeout=1us");
+        Assert.EndsWith("(--command-timeout)\n", result.Error, StringComparison.Ordinal);
+        Assert.False(File.Exists(file));
+    }
+
+    [Fact]
+    public async Task A_node_with_a_socket_and_users_but_without_v2()
+    {
+        using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
+        var (socket, file) = (Path.Combine(cluster.Directory, "s"), Path.Combine(cluster.Directory, "saved.db"));
+        var listen = $"--listen-client-urls={cluster.Endpoints},unix://{socket}";
+        await cluster.Nodes[0].Start(listen).WhenReadyAsync();
+        var ctl = new Cli($"unix:{socket}");
+        await ctl.RunAsync("user", "add", "root:pw");
+        await ctl.RunAsync("auth", "enable");
+
+        var old = await InProcess.RunAsync("", "--peers", cluster.Endpoints, "--total-timeout=1m", "--timeout=0", "ls");
+        Assert.Contains("--enable-v2", old.Error, StringComparison.Ordinal);
+
+        string[] save = ["snapshot", "save", file, "--endpoints", cluster.Endpoints, "--user"];
+        Assert.Contains("authentication failed", (await Command.TryAsync(Tools.KvNode, [.. save, "root:wrong"])).Error, StringComparison.Ordinal);
+        Assert.Equal($"Snapshot saved at {file}\n", (await Command.TryWithInputAsync(Tools.KvNode, "pw\n", [.. save, "root"])).Output);
+    }
+
+    [Fact]
+    public async Task A_lease_is_kept_alive_after_failed_renewals()
+    {
+        using var cluster = await TestCluster.StartAsync(1);
+        var ctl = new Cli(cluster.Endpoints);
+        var lease = (await ctl.RunAsync("lease", "grant", "20")).Split(' ')[1];
+        using var keeper = ctl.Open("lease", "keep-alive", lease);
+        var renewed = await keeper.LineAsync();
+        cluster.Nodes[0].Kill();
+        using (var stand = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, new Uri(cluster.Endpoints).Port))
+        {
+            stand.Start();
+            (await stand.AcceptSocketAsync().WaitAsync(Eventually.Patience)).Dispose();
+        }
+
+        await cluster.StartAllAsync();
+        Assert.Equal(renewed, await keeper.LineAsync());
+    }
+
+    [Fact]
+    public async Task A_revoked_certificate_certainly_changes_nothing()
+    {
+        using var cluster = TestCluster.PlanSecure(1);
+        using var authority = new TestCertificates(cluster.Directory);
+        var (node, revoked) = (authority.IssueNode("node"), authority.IssueNode("revoked"));
+        await cluster.Nodes[0].Start(
+            [.. TestCertificates.Flags(node.Certificate, node.Key, authority.AuthorityFile), "--client-crl-file", authority.Revoke("crl", revoked)]).WhenReadyAsync();
+        var result = await new Cli(cluster.Endpoints).TryAsync(
+            $"--cacert={authority.AuthorityFile}", $"--cert={revoked.Certificate}", $"--key={revoked.Key}", "put", "a", "1");
+        Assert.EndsWith("the client certificate may be missing, revoked, expired or not trusted\n", result.Error, StringComparison.Ordinal);
+    }
+}
