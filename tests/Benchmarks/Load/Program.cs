@@ -22,6 +22,8 @@ switch (args)
             return await HostileMix.AttackAsync(new Uri(clients), new Uri(peers), name, port, [.. practice.Select(url => new Uri(url))], end.Token);
         }
 
+    case ["client", .. var rest]:
+        return await DotnetClients.RunAsync(Number(rest, 0, 3));
     case ["logins", .. var rest]:
         return await LoginStorm.RunAsync(Number(rest, 0, 200));
     case ["growth", .. var rest]:
@@ -44,6 +46,7 @@ switch (args)
                    bench.sh load idle-watchers [COUNT]               memory of idle watchers
                    bench.sh load hostile [SECONDS] [PAUSE]           all attacks on both ports, with a pause in ms between attempts
                    bench.sh load each-attack [SECONDS] [PAUSE] [NAME]  each attack separately, or only those with NAME in their name
+                   bench.sh load client [SECONDS]                    Kv.Client next to dotnet-etcd, and with a frozen member
                    bench.sh load logins [COUNT]                      simultaneous logins while another client puts keys
                    bench.sh load growth [CLIENTS]                    a cluster with 1, 3, 5 and again 3 members while clients put keys
                    bench.sh load consoles [COUNT]                    resource usage of open web consoles, without and with load
