@@ -93,15 +93,21 @@ internal sealed class Connection : IDisposable
         var length = message.CalculateSize();
         var bytes = length + MessagePrefixBytes;
         _sendWindow -= bytes;
-        if (bytes > FrameBytesMax || _sendWindow < 0)
+        if (_sendWindow < 0)
         {
             throw new InvalidOperationException($"a message of {length} bytes exceeds the server's current window");
         }
 
-        var frame = Frame(Data, isLast ? EndStream : (byte)0, call.StreamId, bytes);
-        frame[0] = 0;
-        BinaryPrimitives.WriteInt32BigEndian(frame[1..], length);
-        message.WriteTo(frame[MessagePrefixBytes..]);
+        var (flags, isSplit) = (isLast ? EndStream : (byte)0, bytes > FrameBytesMax);
+        var encoded = isSplit ? new byte[bytes] : Frame(Data, flags, call.StreamId, bytes);
+        encoded[0] = 0;
+        BinaryPrimitives.WriteInt32BigEndian(encoded[1..], length);
+        message.WriteTo(encoded[MessagePrefixBytes..]);
+        for (var at = 0; isSplit && at < bytes; at += FrameBytesMax)
+        {
+            var part = encoded[at..Math.Min(bytes, at + FrameBytesMax)];
+            part.CopyTo(Frame(Data, at + part.Length == bytes ? flags : (byte)0, call.StreamId, part.Length));
+        }
     }
 
     /// <summary>Sends the buffered data.</summary>
