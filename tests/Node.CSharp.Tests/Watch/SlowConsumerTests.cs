@@ -12,6 +12,28 @@ public sealed class SlowConsumerTests
     private static readonly WatchSettings Tight = new() { PendingRowsMax = 8, SliceRows = 16, ResponseBytes = 64 };
 
     [Fact]
+    public async Task Blocked_streams_together_queue_little_and_lose_nothing()
+    {
+        await using var fixture = new WatchFixture(new() { QueuedBytesMax = 10_000, CrowdedBytesMax = 1_000 }, isRunning: false);
+        WatchSession[] sessions = [.. Enumerable.Range(0, 10).Select(_ => fixture.Open())];
+        foreach (var session in sessions)
+        {
+            await session.CreateAsync("a");
+            session.Writer.Block();
+        }
+
+        long[] revisions = [.. Enumerable.Range(0, 100).Select(_ => fixture.Store.Put("a", new string('v', 999)))];
+        fixture.Hub.Advance();
+
+        Assert.InRange(fixture.Hub.QueuedBytes, 0, 20_000);
+        foreach (var session in sessions)
+        {
+            session.Writer.Unblock();
+            Assert.Equal(revisions, (await session.EventsAsync(100)).Select(change => change.Kv.ModRevision));
+        }
+    }
+
+    [Fact]
     public async Task A_stuck_client_gets_everything_once_it_reads_again()
     {
         await using var fixture = new WatchFixture(Tight);
