@@ -280,6 +280,8 @@ type Describe private () =
             "to apply " + w.Applying.Ticks.ToString()
             "to commit " + w.Committing.Ticks.ToString()
             "grace " + w.Grace.ToString()
+            Text.unless (w.SilentTicks = 0) ("leader silent " + w.SilentTicks.ToString())
+            Text.unless (w.SlowTicksLeft = 0) ("leader slow " + w.SlowTicksLeft.ToString())
         ]
 
     static let leadership (l: Leadership) =
@@ -349,6 +351,7 @@ type Describe private () =
         | Event.Ticked -> "Ticked"
         | Event.IntervalStarted -> "IntervalStarted"
         | Event.LeaderLost -> "LeaderLost"
+        | Event.SlownessForgotten -> "SlownessForgotten"
         | Event.TermAdvanced term -> "TermAdvanced " + Text.number term
         | Event.VoteGranted candidate -> "VoteGranted to " + Text.number candidate
         | Event.VoteCounted(voter, granted) ->

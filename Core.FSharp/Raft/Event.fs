@@ -22,6 +22,8 @@ type Event =
     | LeaderHeard of Leader: NodeId
     /// The connection to the leader failed: only the random part of the election timeout remains.
     | LeaderLost
+    /// The connection to the leader failed, so being slow no longer explains its silence.
+    | SlownessForgotten
     /// Entries were appended. They replaced any existing entries from the first one's index on.
     | EntriesAppended of Entries: Entry[]
     | CommitAdvanced of Index: LogIndex

@@ -56,6 +56,7 @@ module internal Evolve =
                 Role = role
                 Leader = leader
                 Timers = drawTimeout state.Options state.Timers.Seed
+                Waits = SlowLeader.forget state.Waits
                 Reads = ReadQueue.empty
                 Ballot =
                     if runs then
@@ -334,17 +335,23 @@ module internal Evolve =
     let private tick (state: NodeState) =
         let timers = state.Timers
 
+        let waits =
+            SlowLeader.tick
+                state
+                (if state.Options.StallTicks > 0 then
+                     Stalls.tick state
+                 else
+                     state.Waits)
+
+        let counts = not (SlowLeader.isExcused state.Options waits)
+
         {
             state with
-                Waits =
-                    (if state.Options.StallTicks > 0 then
-                         Stalls.tick state
-                     else
-                         state.Waits)
+                Waits = waits
                 Timers = {
                     timers with
                         Election =
-                            (if timers.Election < Int32.MaxValue then
+                            (if counts && timers.Election < Int32.MaxValue then
                                  timers.Election + 1
                              else
                                  timers.Election)
@@ -419,6 +426,11 @@ module internal Evolve =
             state with
                 Leader = leader
                 Timers = electionReset state
+                Waits = SlowLeader.heard state.Options state.Waits
+          }
+        | Event.SlownessForgotten -> {
+            state with
+                Waits = SlowLeader.forget state.Waits
           }
         | Event.LeaderLost -> {
             state with

@@ -31,6 +31,10 @@ type internal Waits = {
     Committing: Wait
     /// Additional ticks before a handover or another election, after recent slowness. Counts down.
     Grace: int
+    /// Ticks since a follower last heard its leader.
+    SilentTicks: int
+    /// For how many more ticks the leader counts as slow.
+    SlowTicksLeft: int
 } with
 
     static member None = {
@@ -38,6 +42,8 @@ type internal Waits = {
         Applying = { Reached = 0UL; Ticks = 0 }
         Committing = { Reached = 0UL; Ticks = 0 }
         Grace = 0
+        SilentTicks = 0
+        SlowTicksLeft = 0
     }
 
 /// A batch that is being written. `First` is the lowest index that it or any later batch writes.

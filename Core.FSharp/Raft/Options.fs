@@ -19,6 +19,8 @@ type RaftOptions(id: NodeId, electionTicks: int, heartbeatTicks: int, seed: uint
     member val CheckQuorum = true with get, set
     /// Ticks without progress of the log after which the member is stalled (see `Stalls`); 0: never.
     member val StallTicks = 0 with get, set
+    /// Ticks of silence after which the leader's next message is late (see `SlowLeader`); 0: never.
+    member val LateTicks = 0 with get, set
     /// Maximum entry bytes per append message.
     member val AppendBytesMax = 1 <<< 20 with get, set
     /// Maximum append messages in flight to one follower.

@@ -25,6 +25,10 @@ type RaftState internal (node: NodeState) =
         && applied >= node.Commit
         && NodeState.hasCommittedInTerm node
 
+    /// True if this member may append what it decided as the leader of that term.
+    member _.LeadsIn(term: Term) : bool =
+        NodeState.isLeader node && node.Term = term
+
     member _.Stall: Stall = Stalls.current node
 
     /// For how many ticks the stalled part has made no progress.

@@ -161,6 +161,8 @@ module private Parts =
         Applying = readWait &reader
         Committing = readWait &reader
         Grace = Int.read &reader
+        SilentTicks = 0
+        SlowTicksLeft = 0
     }
 
     let private writeReads (writer: FieldWriter) (reads: PendingRead[]) =
@@ -287,9 +289,14 @@ module private StateForm =
         Parts.writeSome writer state.Ballot (Parts.writeBallot writer)
         Parts.writeSome writer state.Leadership (Parts.writeLeadership writer)
 
-        if state.Options.StallTicks > 0 then
+        if state.Options.StallTicks > 0 || state.Options.LateTicks > 0 then
             Int.write writer state.Options.StallTicks
             Parts.writeWaits writer state.Waits
+
+        if state.Options.LateTicks > 0 then
+            Int.write writer state.Options.LateTicks
+            Int.write writer state.Waits.SilentTicks
+            Int.write writer state.Waits.SlowTicksLeft
 
     /// F# evaluates the fields in this order, which must match the order of writing.
     let private readRequired (reader: byref<FieldReader>) : NodeState = {
@@ -319,6 +326,18 @@ module private StateForm =
         Waits = Waits.None
     }
 
+    let private readSlowness (reader: byref<FieldReader>) (options: RaftOptions) (waits: Waits) =
+        if reader.IsComplete then
+            waits
+        else
+            options.LateTicks <- Int.read &reader
+
+            {
+                waits with
+                    SilentTicks = Int.read &reader
+                    SlowTicksLeft = Int.read &reader
+            }
+
     /// The waits are optional, so that recordings of releases that did not detect stalls still replay.
     let read (reader: byref<FieldReader>) : NodeState =
         let state = readRequired &reader
@@ -327,10 +346,11 @@ module private StateForm =
             state
         else
             state.Options.StallTicks <- Int.read &reader
+            let waits = Parts.readWaits &reader
 
             {
                 state with
-                    Waits = Parts.readWaits &reader
+                    Waits = readSlowness &reader state.Options waits
             }
 
 [<RequireQualifiedAccess>]

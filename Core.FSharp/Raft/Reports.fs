@@ -73,6 +73,9 @@ module internal Reports =
     let unreachable (step: StepContext) (peer: NodeId) =
         let state = step.State
 
+        if peer = state.Leader && SlowLeader.isTracked state.Waits then
+            step.Record Event.SlownessForgotten
+
         if
             peer = state.Leader
             && state.Options.PreVote

@@ -310,6 +310,7 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Event.VoteGranted _
         | Event.VoteCounted _
         | Event.Ticked
+        | Event.SlownessForgotten
         | Event.IntervalStarted
         | Event.TermAdvanced _
         | Event.CommitAdvanced _

@@ -15,6 +15,22 @@ internal interface IClusterPolicy
     ConfigurationChange EncodeChange(StoreState state, ulong requestId, Command change);
 
     Capabilities For(StoreState state);
+
+    Delivery DeliveryOf(StoreState state, IPeerNetwork network, Message message);
+
+    /// <summary>True if this leader accepts membership changes as forwarded log entries, regardless of which member checked them.</summary>
+    bool AppendsForwardedChanges(IPeerNetwork network, ulong leader);
+}
+
+internal enum Delivery
+{
+    Send,
+
+    /// <summary>It is unknown whether the recipient can read the entries. Raft repeats them.</summary>
+    Later,
+
+    /// <summary>The recipient cannot read the entries.</summary>
+    SnapshotInstead,
 }
 
 /// <summary>The duties of a member. The defaults are those in a cluster of Kv members.</summary>
@@ -26,9 +42,6 @@ internal sealed record Capabilities
     public bool MaintainsStore { get; init; } = true;
 
     public bool VotesOnHashes { get; init; } = true;
-
-    /// <summary>Whether a lagging follower may get the log from the leader's disk.</summary>
-    public bool SendsStoredLog { get; init; } = true;
 
     /// <inheritdoc cref="Core.Raft.RaftOptions.LogNamesMembers"/>
     public bool LogNamesMembers { get; init; }

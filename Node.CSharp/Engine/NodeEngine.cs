@@ -66,11 +66,8 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, quotas);
         _integrity = new(Context, network, _pipeline, _replication, Transfer);
         _etcd = new(Context, network, _pipeline, _replication, _membership, quotas, Hashes);
-        _backups = new(Context, storage, network, _pipeline, _replication);
+        _backups = new(Context, storage, network, _pipeline, _replication, _snapshots.Keeper.Pins);
         PeerHandler = new PeerHandler(Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard, Roster);
-
-        _snapshots.Keeper.LimitRelease = index =>
-            _pipeline.Log.Shortage is null ? Math.Min(_snapshots.Sender.LimitRelease(index), Backups?.LimitRelease(index) ?? index) : index;
 
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
         storage.Forget();

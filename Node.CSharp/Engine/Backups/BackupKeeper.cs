@@ -3,6 +3,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -54,7 +55,6 @@ internal sealed class BackupKeeper
     private readonly IPeerNetwork _network;
     private readonly IBackupStore _destination;
     private readonly AppendTimes _times;
-    private readonly AppliedLog _log;
     private readonly BackupIdentity _identity;
     private readonly BackupWriter _writer;
     private readonly FaultBarrier _barrier;
@@ -70,18 +70,19 @@ internal sealed class BackupKeeper
     private BackupReport _report;
 
     /// <summary>The end of the backup before its latest upload. The log after it is kept in case that upload is lost.</summary>
-    private ulong _confirmed;
+    private readonly LogPin _confirmed;
 
     public BackupKeeper(
         NodeContext node, ReplicatedStore store, Leadership leadership, PeerCalls calls, IPeerNetwork network, IBackupStore destination,
-        AppliedLog log, BackupIdentity identity)
+        AppliedLog log, BackupIdentity identity, LogPins pins)
     {
         // Nothing that gets this context can stop the node.
         node = node with { OnFault = Fail };
         _barrier = node.NewBarrier("backup");
         _barrier.Run(identity.Load);
         (_node, _store, _leadership, _calls, _network, _destination) = (node, store, leadership, calls, network, destination);
-        (_times, _log, _identity) = (node.AppendTimes!, log, identity);
+        (_times, _identity) = (node.AppendTimes!, identity);
+        _confirmed = pins.AddBackup(log, node.Options.Backup.BacklogBytes, _barrier);
         _writer = new BackupWriter(node, store, destination, log, identity, HashOfAsync);
         _round = new BackgroundTask(Fail);
         _snapshot = new BackgroundTask(Fail);
@@ -104,23 +105,6 @@ internal sealed class BackupKeeper
 
     /// <summary>True if the backup is further behind than a few failed uploads explain.</summary>
     public bool IsLate => Age > LateAfter;
-
-    /// <summary>Keeps the part of the log that the backup does not have yet, unless it becomes too large.</summary>
-    /// <param name="index">The index up to which the node itself no longer needs the log.</param>
-    /// <returns>The index up to which the log may be deleted.</returns>
-    public ulong LimitRelease(ulong index)
-    {
-        var uploaded = _confirmed;
-        try
-        {
-            return uploaded >= index || _log.BytesFrom(uploaded + 1) > _node.Options.Backup.BacklogBytes ? index : uploaded;
-        }
-        catch (Exception fault)
-        {
-            _barrier.Report(fault);
-            return uploaded;
-        }
-    }
 
     /// <summary>Reports the progress to another member.</summary>
     /// <param name="after">The index after which it needs the times of entries.</param>
@@ -254,7 +238,7 @@ internal sealed class BackupKeeper
     {
         if (report.Index != Report.Index)
         {
-            _confirmed = Math.Min(Report.Index, report.Index);
+            _confirmed.Index = Math.Min(Report.Index, report.Index);
         }
 
         Volatile.Write(ref _report, report);

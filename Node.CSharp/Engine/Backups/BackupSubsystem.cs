@@ -1,5 +1,6 @@
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Storage;
 
 namespace Kv.Node.Engine.Backups;
@@ -7,7 +8,8 @@ namespace Kv.Node.Engine.Backups;
 /// <summary>Uploads the continuous backup, if one is configured.</summary>
 internal sealed class BackupSubsystem
 {
-    public BackupSubsystem(NodeContext node, NodeStorage storage, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication)
+    public BackupSubsystem(
+        NodeContext node, NodeStorage storage, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication, LogPins pins)
     {
         if (storage.Backup is not { } destination)
         {
@@ -16,7 +18,7 @@ internal sealed class BackupSubsystem
 
         var log = pipeline.OpenLog();
         var own = new BackupIdentity(node.ClusterId, storage.Disk, DataDirectory.Backup(node.Options), log);
-        Keeper = new BackupKeeper(node, replication.Store, replication.Leadership, replication.Calls, network, destination, log, own);
+        Keeper = new BackupKeeper(node, replication.Store, replication.Leadership, replication.Calls, network, destination, log, own, pins);
         node.Timers.DiskWork.Every(BackupKeeper.CheckInterval, Keeper.Check);
     }
 

@@ -22,9 +22,6 @@ internal sealed class ClusterPolicy : IClusterPolicy
         // EtcdComparison replaces the vote.
         VotesOnHashes = false,
 
-        // etcd members cannot read every entry.
-        SendsStoredLog = false,
-
         // etcd members that do not store checkpoints themselves never clear them. As leaders, they would renew a lease only for
         // its stored remaining time.
         CheckpointsLeases = false,
@@ -44,4 +41,11 @@ internal sealed class ClusterPolicy : IClusterPolicy
         state.Etcd is null ? CommandCodec.EncodeChange(requestId, change) : EtcdEntry.EncodeChange(requestId, change);
 
     public Capabilities For(StoreState state) => state.Etcd is null ? Native : Mixed;
+
+    public Delivery DeliveryOf(StoreState state, IPeerNetwork network, Message message) =>
+        state.Etcd is null || message.Body is not MessageBody.Append append || network.CanRead(message.To, append.Entries) ? Delivery.Send
+        : network.EtcdReleaseOf(message.To) is null ? Delivery.Later
+        : Delivery.SnapshotInstead;
+
+    public bool AppendsForwardedChanges(IPeerNetwork network, ulong leader) => network.IsOfEtcd(leader) is true;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
@@ -63,7 +64,7 @@ internal sealed class HealthMonitor(NodeContext node, ReplicatedStore store, Log
         CheckDisk();
         CheckData();
         CheckProgress();
-        if ((_shortage is not null || IsFenced) && loop.State.Status is { Role: Role.Leader, Followers.Length: > 1 })
+        if (Handover.IsNeeded(loop.State, isDiskFull: _shortage is not null, isDamaged: IsFenced))
         {
             _handingOver.Start(transfer.HandOverAsync);
         }

@@ -1,3 +1,5 @@
+using Kv.Core.Rules;
+
 namespace Kv.Node.Engine.Leases;
 
 /// <summary>Tracks when each lease expires and when its remaining time must be stored. The caller passes in the
@@ -9,7 +11,6 @@ internal sealed class LeaseClock(long checkpointIntervalMs)
     private readonly Dictionary<long, LeaseTimer> _timers = [];
     private readonly TimerHeap<EndPlace> _ends = new();
     private readonly TimerHeap<CheckpointPlace> _checkpoints = new();
-    private long _stored;
 
     public int Count => _timers.Count;
 
@@ -18,27 +19,20 @@ internal sealed class LeaseClock(long checkpointIntervalMs)
     public LeaseTimer? Find(long id) => _timers.GetValueOrDefault(id);
 
     /// <summary>Starts a lease, replacing any lease with the same id.</summary>
-    /// <param name="leftMs">Remaining time.</param>
-    /// <param name="isStored">Whether the replicated state holds a remaining time for the lease.</param>
-    public void Start(long id, long ttlSeconds, long leftMs, bool isStored, long nowMs)
+    public void Start(long id, LeaseCountdown countdown, long nowMs)
     {
         Remove(id);
-        var timer = new LeaseTimer(id, ttlSeconds) { DeadlineMs = nowMs + leftMs };
-        if (isStored)
-        {
-            MarkStored(timer);
-        }
-
+        var timer = new LeaseTimer(id, countdown);
         _timers.Add(id, timer);
-        _ends.Set(timer, timer.DeadlineMs);
+        _ends.Set(timer, timer.Countdown.DeadlineMs);
         PlanCheckpoint(timer, nowMs);
     }
 
-    /// <summary>Resets a lease to its full TTL.</summary>
+    /// <summary>Resets a lease to its full TTL, unless it is being revoked.</summary>
     public void Renew(LeaseTimer timer, long nowMs)
     {
         // Renewal only moves both times later. The heaps keep the old times and check the new ones when the old ones are reached.
-        timer.DeadlineMs = nowMs + (timer.TtlSeconds * 1000);
+        timer.Countdown = timer.Countdown.Extend(nowMs);
         timer.CheckpointMs = nowMs + checkpointIntervalMs;
         if (timer.Checkpoint.Slot == 0)
         {
@@ -80,12 +74,12 @@ internal sealed class LeaseClock(long checkpointIntervalMs)
     {
         while (_ends.First is { } timer && timer.End.DueMs <= nowMs)
         {
-            if (timer.DeadlineMs <= nowMs)
+            if (timer.Countdown.IsDue(nowMs))
             {
                 return timer;
             }
 
-            _ends.Set(timer, timer.DeadlineMs);
+            _ends.Set(timer, timer.Countdown.DeadlineMs);
         }
 
         return null;
@@ -113,7 +107,7 @@ internal sealed class LeaseClock(long checkpointIntervalMs)
             }
 
             PlanCheckpoint(timer, nowMs);
-            if (IsWorthStoring(timer, nowMs))
+            if (timer.Countdown.IsWorthStoring(nowMs))
             {
                 return timer;
             }
@@ -122,16 +116,9 @@ internal sealed class LeaseClock(long checkpointIntervalMs)
         return null;
     }
 
-    /// <summary>Records that the replicated state may now hold a remaining time for the lease.</summary>
-    public void MarkStored(LeaseTimer timer) => timer.Stored = ++_stored;
-
-    /// <summary>True if the lease is live and has less time left than a new leader would grant it by default.</summary>
-    public static bool IsWorthStoring(LeaseTimer timer, long nowMs) =>
-        timer.SecondsLeft(nowMs) is > 0 and var left && left < timer.TtlSeconds;
-
     private void PlanCheckpoint(LeaseTimer timer, long nowMs)
     {
-        if (timer.TtlSeconds * 1000 > checkpointIntervalMs && timer.DeadlineMs - nowMs > checkpointIntervalMs)
+        if (timer.Countdown.TtlSeconds * 1000 > checkpointIntervalMs && timer.Countdown.DeadlineMs - nowMs > checkpointIntervalMs)
         {
             timer.CheckpointMs = nowMs + checkpointIntervalMs;
             _checkpoints.Set(timer, timer.CheckpointMs);

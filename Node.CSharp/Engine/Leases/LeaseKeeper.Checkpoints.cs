@@ -23,11 +23,11 @@ internal sealed partial class LeaseKeeper
         lock (_lock)
         {
             var now = NowMs();
-            long UsedMs(LeaseTimer timer) => (timer.TtlSeconds * 1000) - (timer.DeadlineMs - now);
+            long UsedMs(LeaseTimer timer) => (timer.Countdown.TtlSeconds * 1000) - (timer.Countdown.DeadlineMs - now);
             used =
             [
                 .. _clock.Timers
-                    .Where(timer => UsedMs(timer) >= HandOverUsedMs && LeaseClock.IsWorthStoring(timer, now))
+                    .Where(timer => UsedMs(timer) >= HandOverUsedMs && timer.Countdown.IsWorthStoring(now))
                     .OrderByDescending(UsedMs),
             ];
         }
@@ -47,7 +47,7 @@ internal sealed partial class LeaseKeeper
         var due = new List<LeaseTimer>();
         lock (_lock)
         {
-            while (_isTiming
+            while (_authority.IsTiming
                 && due.Count < CheckpointLeasesMax
                 && _clock.TakeCheckpoint(NowMs()) is { } timer)
             {
@@ -73,26 +73,24 @@ internal sealed partial class LeaseKeeper
         {
             var now = NowMs();
             var live = leases
-                .Where(timer => _clock.Find(timer.Id) == timer
-                    && timer.Ending is null
-                    && LeaseClock.IsWorthStoring(timer, now))
+                .Where(timer => _clock.Find(timer.Id) == timer && timer.Countdown.IsWorthStoring(now))
                 .ToArray();
-            if (!_isTiming || live.Length == 0)
+            if (!_authority.IsTiming || live.Length == 0)
             {
-                return _isTiming;
+                return _authority.IsTiming;
             }
 
             foreach (var timer in live)
             {
-                _clock.MarkStored(timer);
+                timer.Countdown = timer.Countdown.CheckpointProposed();
             }
 
             // Propose under the lock: a renewal that clears this checkpoint must follow it in the log.
             stored = ProposeAsync(
                 Command.NewLeaseCheckpoint(
                     [.. live.Select(timer => timer.Id)],
-                    [.. live.Select(timer => timer.SecondsLeft(now))]),
-                _leaderTerm,
+                    [.. live.Select(timer => timer.Countdown.SecondsLeft(now))]),
+                _authority.Term,
                 token);
         }
 

@@ -2,6 +2,7 @@
 // writes are not blocked.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 
@@ -16,20 +17,41 @@ internal sealed partial class LeaseKeeper
     /// <summary>How long to wait before retrying a failed revocation.</summary>
     private static readonly TimeSpan ExpireRetry = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Renewals that were held up have until this time to arrive.</summary>
-    private long _postponedUntilMs;
-
     /// <summary>The latest renewal that had to wait for the log. Others may be queued behind it.</summary>
     private volatile Task _slowRenewal = Task.CompletedTask;
 
     private async Task ExpireDueAsync()
     {
-        var dueMs = NowMs();
-        if (!HasExpired(dueMs) || !await LetRenewalsPassAsync())
+        var expiry = _authority.BeginExpiry(NowMs());
+        if (!HasExpired(expiry.DueMs))
         {
             return;
         }
 
+        PostponeExpiry((long)_heartbeats.SuspendedFor.TotalMilliseconds);
+        while (expiry.Step != ExpiryStep.Stop)
+        {
+            var hasSucceeded = true;
+            switch (expiry.Step)
+            {
+                case ExpiryStep.AwaitRenewals:
+                    await _slowRenewal.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+                    break;
+                case ExpiryStep.Confirm:
+                    hasSucceeded = await IsConfirmedAsync(needsKeys: true, CancellationToken.None);
+                    break;
+                case ExpiryStep.Revoke:
+                    await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, expiry.NotBeforeMs - NowMs())), _time);
+                    await RevokeDueAsync(expiry.DueMs);
+                    break;
+            }
+
+            expiry = _authority.Continue(expiry, hasSucceeded);
+        }
+    }
+
+    private async Task RevokeDueAsync(long dueMs)
+    {
         var done = Promise.New<bool>();
         while (TakeExpired(dueMs, done.Task) is { Leases.Count: > 0 } due)
         {
@@ -46,28 +68,11 @@ internal sealed partial class LeaseKeeper
         }
     }
 
-    /// <summary>A leader that cannot renew leases must not expire them. So an expiry first passes every check of a renewal,
-    /// and then waits for the renewals that were held up.</summary>
-    /// <returns>False if this member cannot renew leases.</returns>
-    private async Task<bool> LetRenewalsPassAsync()
-    {
-        PostponeExpiry((long)_heartbeats.SuspendedFor.TotalMilliseconds);
-        await _slowRenewal.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
-        if (!await IsConfirmedAsync(needsKeys: true, CancellationToken.None))
-        {
-            return false;
-        }
-
-        await Task.Delay(TimeSpan.FromMilliseconds(Math.Max(0, Volatile.Read(ref _postponedUntilMs) - NowMs())), _time);
-        return true;
-    }
-
-    /// <summary>Postpones expiry by as long as renewals have just been held up, but at most by two election timeouts.</summary>
     private void PostponeExpiry(long heldUpMs)
     {
         lock (_lock)
         {
-            _postponedUntilMs = Math.Max(_postponedUntilMs, NowMs() + Math.Min(heldUpMs, 2 * (long)_electionTimeout.TotalMilliseconds));
+            _authority = _authority.HeldUp(heldUpMs, NowMs());
         }
     }
 
@@ -80,17 +85,17 @@ internal sealed partial class LeaseKeeper
             var state = _store.State;
             var keys = 0;
             var leasesMax = _policy.For(state).LeasesPerExpiry;
-            while (_isTiming
+            while (_authority.IsTiming
                 && leases.Count < leasesMax
                 && keys < ExpireKeysMax
                 && _clock.TakeExpired(dueMs) is { } timer)
             {
-                timer.Ending = ending;
+                (timer.Countdown, timer.Ending) = (timer.Countdown.RevocationProposed(), ending);
                 leases.Add(timer);
                 keys += state.LeaseKeyCount(timer.Id);
             }
 
-            return (_leaderTerm, leases);
+            return (_authority.Term, leases);
         }
     }
 
@@ -117,7 +122,7 @@ internal sealed partial class LeaseKeeper
         {
             foreach (var timer in leases)
             {
-                timer.Ending = isRefused ? null : timer.Ending;
+                timer.Countdown = isRefused ? timer.Countdown.RevocationRefused() : timer.Countdown;
                 _clock.Retry(timer, NowMs() + (long)ExpireRetry.TotalMilliseconds);
             }
         }

@@ -2,6 +2,7 @@
 // deposed leader could promise time that its successor does not know about.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -32,16 +33,16 @@ internal sealed partial class LeaseKeeper
         var granted = new long[ids.Length];
         var renewed = 0;
         HashSet<Task<bool>>? ending = null;
-        List<(LeaseTimer Timer, long Stored)>? stored = null;
+        List<(LeaseTimer Timer, LeaseCountdown Renewed)>? stored = null;
         ulong term;
         lock (_lock)
         {
-            if (!_isTiming)
+            if (!_authority.IsTiming)
             {
                 return null;
             }
 
-            term = _leaderTerm;
+            term = _authority.Term;
             var now = NowMs();
             for (var i = 0; i < ids.Length; i++)
             {
@@ -50,18 +51,18 @@ internal sealed partial class LeaseKeeper
                     continue;
                 }
 
-                if (timer.Ending is { } revocation)
+                if (timer.Countdown.Renewal == Renewal.TooLate)
                 {
-                    (ending ??= []).Add(revocation);
+                    (ending ??= []).Add(timer.Ending!);
                     continue;
                 }
 
                 _clock.Renew(timer, now);
-                granted[i] = timer.TtlSeconds;
+                granted[i] = timer.Countdown.TtlSeconds;
                 renewed++;
-                if (timer.Stored != 0)
+                if (timer.Countdown.Renewal == Renewal.AfterClearing)
                 {
-                    (stored ??= []).Add((timer, timer.Stored));
+                    (stored ??= []).Add((timer, timer.Countdown));
                 }
             }
         }
@@ -85,7 +86,7 @@ internal sealed partial class LeaseKeeper
             var now = NowMs();
             foreach (var id in ids)
             {
-                if (_clock.Find(id) is { Ending: null } timer)
+                if (_clock.Find(id) is { } timer)
                 {
                     _clock.Renew(timer, now);
                 }
@@ -95,7 +96,7 @@ internal sealed partial class LeaseKeeper
 
     /// <summary>Waits for the log entries that a renewal depends on. Returns false if one of them failed.</summary>
     private async Task<bool> WaitForLogAsync(
-        List<(LeaseTimer Timer, long Stored)>? stored, HashSet<Task<bool>>? ending, ulong term, CancellationToken token)
+        List<(LeaseTimer Timer, LeaseCountdown Renewed)>? stored, HashSet<Task<bool>>? ending, ulong term, CancellationToken token)
     {
         var (started, isDone) = (NowMs(), false);
         try
@@ -122,13 +123,13 @@ internal sealed partial class LeaseKeeper
         long granted;
         lock (_lock)
         {
-            if (!_isTiming || _clock.Find(id) is not { Ending: null, Stored: 0 } timer)
+            if (!_authority.IsTiming || _clock.Find(id) is not { Countdown.Renewal: Renewal.Granted } timer)
             {
                 return null;
             }
 
             _clock.Renew(timer, NowMs());
-            granted = timer.TtlSeconds;
+            granted = timer.Countdown.TtlSeconds;
         }
 
         _metrics.LeasesRenewed.Inc();
@@ -145,7 +146,7 @@ internal sealed partial class LeaseKeeper
             CancellationToken.None);
 
     /// <summary>Clears the checkpoints of leases that were renewed to their full TTL.</summary>
-    private async Task<bool> TakeBackAsync(List<(LeaseTimer Timer, long Stored)> renewed, ulong term)
+    private async Task<bool> TakeBackAsync(List<(LeaseTimer Timer, LeaseCountdown Renewed)> renewed, ulong term)
     {
         var ids = renewed.Select(item => item.Timer.Id).ToArray();
         if (await ProposeAsync(Command.NewLeaseCheckpoint(ids, new long[ids.Length]), term) is null)
@@ -155,13 +156,9 @@ internal sealed partial class LeaseKeeper
 
         lock (_lock)
         {
-            foreach (var (timer, stored) in renewed)
+            foreach (var (timer, countdown) in renewed)
             {
-                // Another checkpoint may have been proposed since.
-                if (timer.Stored == stored)
-                {
-                    timer.Stored = 0;
-                }
+                timer.Countdown = timer.Countdown.CheckpointCleared(countdown);
             }
         }
 

@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
@@ -13,9 +14,8 @@ namespace Kv.Node.Engine.Leases;
 
 /// <summary>Manages lease times while this member is the leader, and forwards requests to the leader otherwise.
 /// Thread-safe.</summary>
-/// <remarks>The set of leases is replicated, but only the leader tracks their remaining time. A new leader grants each lease
-/// its full TTL or the time from the last checkpoint, plus an election timeout, so that no lease expires early. It starts
-/// once it has applied an entry of its own term, because entries of its predecessor may still arrive before that.</remarks>
+/// <remarks>The set of leases is replicated, but only the leader tracks their remaining time.
+/// <see cref="LeaseAuthority"/> and <see cref="LeaseCountdown"/> make the decisions.</remarks>
 internal sealed partial class LeaseKeeper
 {
     private readonly ReplicatedStore _store;
@@ -26,20 +26,21 @@ internal sealed partial class LeaseKeeper
     private readonly NodeMetrics _metrics;
     private readonly TimeProvider _time;
     private readonly HeartbeatWatch _heartbeats;
-    private readonly TimeSpan _electionTimeout;
     private readonly Lock _lock = new();
     private readonly LeaseClock _clock = new((long)CheckpointInterval.TotalMilliseconds);
     private readonly RenewalBatches _renewals;
-    private ulong _leaderTerm;
-    private bool _isTiming;
+
+    /// <summary>Replaced only under the lock.</summary>
+    private volatile LeaseAuthority _authority;
 
     public LeaseKeeper(NodeContext node, ReplicatedStore store, PeerCalls calls)
     {
         (_store, _calls, _metrics, _time) = (store, calls, node.Metrics, node.Clock);
-        (_heartbeats, _electionTimeout, _policy) = (node.Heartbeats, node.Options.ElectionTimeout, node.Policy);
+        (_heartbeats, _policy) = (node.Heartbeats, node.Policy);
+        _authority = LeaseAuthority.Create((long)node.Options.ElectionTimeout.TotalMilliseconds);
         (_expiring, _storing) = (new BackgroundTask(node.OnFault), new BackgroundTask(node.OnFault));
         _renewals = new RenewalBatches(node.Host.Threads, RenewManyAsync, () => _policy.For(store.State).LeasesPerRenewal);
-        MinimumTtl = (long)Math.Ceiling(_electionTimeout.TotalSeconds * 1.5);
+        MinimumTtl = (long)Math.Ceiling(node.Options.ElectionTimeout.TotalSeconds * 1.5);
     }
 
     /// <summary>Minimum TTL of a lease in seconds; smaller requests are raised to it.</summary>
@@ -67,10 +68,10 @@ internal sealed partial class LeaseKeeper
 
         lock (_lock)
         {
-            return !_isTiming ? null
+            return !_authority.IsTiming ? null
                 : _clock.Find(id) is not { } timer ? new LeaseTime(-1, 0)
                 : new LeaseTime(
-                    Math.Clamp((timer.DeadlineMs - NowMs()) / 1000, 0, timer.TtlSeconds), timer.TtlSeconds);
+                    Math.Clamp((timer.Countdown.DeadlineMs - NowMs()) / 1000, 0, timer.Countdown.TtlSeconds), timer.Countdown.TtlSeconds);
         }
     }
 
@@ -80,12 +81,12 @@ internal sealed partial class LeaseKeeper
         (long Id, long DeadlineMs)[] timed;
         lock (_lock)
         {
-            if (!_isTiming)
+            if (!_authority.IsTiming)
             {
                 return [.. _store.State.Leases.Select(lease => lease.Id)];
             }
 
-            timed = [.. _clock.Timers.Select(timer => (timer.Id, timer.DeadlineMs))];
+            timed = [.. _clock.Timers.Select(timer => (timer.Id, timer.Countdown.DeadlineMs))];
         }
 
         return [.. timed.OrderBy(lease => lease.DeadlineMs).Select(lease => lease.Id)];
@@ -96,11 +97,9 @@ internal sealed partial class LeaseKeeper
     {
         lock (_lock)
         {
-            var leaderTerm = role == Role.Leader ? term : 0;
-            if (_leaderTerm != leaderTerm)
+            _authority = _authority.LeadershipChanged(role, term);
+            if (!_authority.IsTiming)
             {
-                _leaderTerm = leaderTerm;
-                _isTiming = false;
                 _clock.Clear();
             }
         }
@@ -129,7 +128,7 @@ internal sealed partial class LeaseKeeper
     /// <summary>Starts due work. Called several times per second.</summary>
     public void Tick()
     {
-        if (Volatile.Read(ref _isTiming))
+        if (_authority.IsTiming)
         {
             _expiring.Start(ExpireDueAsync);
             _storing.Start(StoreDueAsync);
@@ -143,9 +142,9 @@ internal sealed partial class LeaseKeeper
         lock (_lock)
         {
             // The lease may have been revoked in the same batch.
-            if (_isTiming && state.FindLease(lease.Id) is not null)
+            if (_authority.IsTiming && state.FindLease(lease.Id) is not null)
             {
-                _clock.Start(lease.Id, lease.Ttl, lease.Ttl * 1000, isStored: false, NowMs());
+                _clock.Start(lease.Id, LeaseCountdown.Grant(lease.Ttl, NowMs()), NowMs());
             }
         }
     }
@@ -165,14 +164,14 @@ internal sealed partial class LeaseKeeper
     private void BeginTiming(StoreState state)
     {
         // Check without the lock first, because this runs after every batch.
-        if (Volatile.Read(ref _isTiming) || Volatile.Read(ref _leaderTerm) == 0)
+        if (!_authority.MustTakeOver(state.AppliedTerm))
         {
             return;
         }
 
         lock (_lock)
         {
-            if (_isTiming || _leaderTerm == 0 || state.AppliedTerm < _leaderTerm)
+            if (!_authority.MustTakeOver(state.AppliedTerm))
             {
                 return;
             }
@@ -180,21 +179,19 @@ internal sealed partial class LeaseKeeper
             var now = NowMs();
             foreach (var lease in state.Leases)
             {
-                var isStored = lease.RemainingTtl > 0;
-                var left = (isStored ? lease.RemainingTtl : lease.Ttl) * 1000;
-                _clock.Start(lease.Id, lease.Ttl, left + (long)_electionTimeout.TotalMilliseconds, isStored, now);
+                _clock.Start(lease.Id, _authority.Inherit(lease, now), now);
             }
 
-            _isTiming = true;
+            _authority = _authority.TakeOver();
         }
     }
 
     /// <summary>Confirms with a quorum that this member was the leader when the call started. It may have been replaced since,
-    /// so check <see cref="_isTiming"/> afterwards. The state then includes all writes acknowledged before the call.</summary>
+    /// so check <see cref="LeaseAuthority.IsTiming"/> afterwards. The state then includes all writes acknowledged before the call.</summary>
     /// <param name="needsKeys">False if it is enough that the state has the current leases.</param>
     private async ValueTask<bool> IsConfirmedAsync(bool needsKeys, CancellationToken token)
     {
-        if (!Volatile.Read(ref _isTiming))
+        if (!_authority.IsTiming)
         {
             return false;
         }

@@ -1,4 +1,5 @@
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
@@ -65,11 +66,7 @@ internal sealed class LeadershipTransfer(
     public async Task HandOverAsync(Func<FollowerStatus, bool> mayLead)
     {
         var status = loop.State.Status;
-        var successor = status.Followers
-            .Where(f => f.Node != node.MemberId && !f.IsLearner && f.IsRecentlyActive && mayLead(f))
-            .OrderByDescending(f => f.Match)
-            .Select(f => f.Node)
-            .FirstOrDefault();
+        var successor = Handover.Successor(status, mayLead);
         if (status.Role != Role.Leader)
         {
             return;

@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
@@ -14,15 +15,15 @@ namespace Kv.Node.Engine.Membership;
 /// <summary>Changes the membership through the leader, which makes one change at a time. Before the leader itself is
 /// removed, it transfers leadership, which avoids an election.</summary>
 internal sealed class MembershipKeeper(
-    NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox, ProposalTable proposals,
-    IPeerNetwork network, PeerCalls calls, LeadershipTransfer transfer, MemberQuotas quotas, UnansweredChanges unanswered)
+    NodeContext node, PipelineSubsystem pipeline, ReplicationSubsystem replication, IPeerNetwork network, LeadershipTransfer transfer,
+    MemberQuotas quotas, UnansweredChanges unanswered)
 {
-    private readonly CallerDeadlines _deadlines = new(proposals, network, node.Clock);
+    private readonly ReplicatedStore _store = replication.Store;
+    private readonly Leadership _leadership = replication.Leadership;
+    private readonly CallerDeadlines _deadlines = new(pipeline.Proposals, network, node.Clock);
 
     /// <summary>Serializes changes.</summary>
     private readonly AsyncMutex _mutex = new();
-
-    private bool HasOtherVoters => loop.State.Status.Configuration.Voters.Length > 1;
 
     /// <summary>Makes a change, on this member or through another leader. The caller may repeat a request whose response
     /// was lost.</summary>
@@ -62,7 +63,7 @@ internal sealed class MembershipKeeper(
     /// <exception cref="EtcdException">See <see cref="ChangeAsync"/>.</exception>
     public async Task<MembershipResult?> ChangeHereAsync(MembershipRequest request, CallToken token)
     {
-        if (!leadership.IsHere)
+        if (!_leadership.IsHere)
         {
             return null;
         }
@@ -71,15 +72,13 @@ internal sealed class MembershipKeeper(
         await _mutex.TakeAsync(token);
         try
         {
-            while (leadership.IsHere)
+            while (_leadership.IsHere)
             {
                 try
                 {
-                    if (request.Action == MembershipAction.Remove && request.Id == node.MemberId && HasOtherVoters)
+                    if (request.Action == MembershipAction.Remove && Handover.PrecedesRemoval(replication.Raft.State, request.Id))
                     {
-                        // First check that the request is valid, to avoid a needless transfer. A leader never removes
-                        // itself: it would stop as soon as the removal is committed, and in a cluster of two the
-                        // other member might never learn of the commit and wait for it forever.
+                        // First check that the request is valid, to avoid a needless transfer.
                         Check(CommandOf(request));
                         await transfer.HandOverAsync();
                     }
@@ -113,7 +112,7 @@ internal sealed class MembershipKeeper(
         {
             while (true)
             {
-                if (await (leadership.IsHere ? ChangeHereAsync(request, bounded.Token) : ChangeThereAsync(request, bounded.Token)) is { } made)
+                if (await (_leadership.IsHere ? ChangeHereAsync(request, bounded.Token) : ChangeThereAsync(request, bounded.Token)) is { } made)
                 {
                     return made;
                 }
@@ -123,7 +122,7 @@ internal sealed class MembershipKeeper(
         }
         catch (OperationCanceledException) when (!token.Gone.IsCancellationRequested)
         {
-            throw leadership.TimeoutError();
+            throw _leadership.TimeoutError();
         }
     }
 
@@ -131,18 +130,17 @@ internal sealed class MembershipKeeper(
     /// <returns>Null if there is none; nothing has changed then.</returns>
     private async Task<MembershipResult?> ChangeThereAsync(MembershipRequest request, CallToken token)
     {
-        if (network.IsOfEtcd(leadership.Leader) is true)
+        if (node.Policy.AppendsForwardedChanges(network, _leadership.Leader))
         {
             if (request.Action != MembershipAction.Promote)
             {
-                // An etcd leader accepts such changes as forwarded log entries, regardless of which member checked them.
                 return await PassAsync(request, token);
             }
 
             await quotas.RequireRoomAsync(request.Id, token);
         }
 
-        var result = await calls.AskOtherLeaderAsync(
+        var result = await replication.Calls.AskOtherLeaderAsync(
             (peers, leader, limit) => _deadlines.ToClockOf(leader.Id, token) is { } deadline
                 ? ForwardAsync(peers, leader, request with { Deadline = deadline }, limit)
                 : Task.FromResult<MembershipResult?>(null),
@@ -172,7 +170,7 @@ internal sealed class MembershipKeeper(
 
         try
         {
-            await store.ReadAsync(token).AsTask().WaitAsync(token);
+            await _store.ReadAsync(token).AsTask().WaitAsync(token);
         }
         catch (Exception error) when (error is EtcdException or OperationCanceledException)
         {
@@ -219,8 +217,8 @@ internal sealed class MembershipKeeper(
     private async Task RequireLiveLearnerAsync(Command promotion, CancellationToken token)
     {
         Check(promotion);
-        var (requested, started) = (loop.State.Status, node.Clock.GetTimestamp());
-        mailbox.Propose(new LoopProposal(ReadOnlyMemory<byte>.Empty, requested.Term), runInline: false);
+        var (requested, started) = (replication.Raft.State.Status, node.Clock.GetTimestamp());
+        pipeline.Mailbox.Propose(new LoopProposal(ReadOnlyMemory<byte>.Empty, requested.Term), runInline: false);
 
         // Half of the timeout, so that the caller receives the reason before it gives up.
         var patience = node.RequestTimeout / 2;
@@ -228,8 +226,8 @@ internal sealed class MembershipKeeper(
         do
         {
             await node.PauseAsync(token);
-            error = ErrorOf(store.State, promotion, requested.LastIndex);
-            if (!leadership.IsHere || leadership.Term != requested.Term)
+            error = ErrorOf(_store.State, promotion, requested.LastIndex);
+            if (!_leadership.IsHere || _leadership.Term != requested.Term)
             {
                 throw new ChangeRefusedException(Refusal.NoLeader);
             }
@@ -259,18 +257,18 @@ internal sealed class MembershipKeeper(
     {
         var change = CommandOf(request);
         var members = Check(change);
-        var pending = proposals.Open(token, out var id).Task;
-        mailbox.Propose(new MembershipProposal(id, change, members, mayPass));
+        var pending = pipeline.Proposals.Open(token, out var id).Task;
+        pipeline.Mailbox.Propose(new MembershipProposal(id, change, members, mayPass));
         var outcome = await pending.AsTask().WaitAsync(token);
         StoreErrors.ThrowIfAny(outcome.Error);
-        return new MembershipResult(store.State.Members, change is Command.MemberAdd added ? added.Member.Id : 0);
+        return new MembershipResult(_store.State.Members, change is Command.MemberAdd added ? added.Member.Id : 0);
     }
 
     /// <summary>Checks whether a change is allowed, and returns the members for which this is true.</summary>
     /// <exception cref="EtcdException">The change is not allowed.</exception>
     private IReadOnlyList<Member> Check(Command change)
     {
-        var state = store.State;
+        var state = _store.State;
         StoreErrors.ThrowIfAny(ErrorOf(state, change, requestedAt: 0));
         return state.Members;
     }
@@ -278,7 +276,7 @@ internal sealed class MembershipKeeper(
     private StoreError ErrorOf(StoreState state, Command change, ulong requestedAt) =>
         StoreMachine.CheckChange(state, change, new ChangeConditions(
             node.Options.StrictReconfigCheck, node.Options.MaxLearners, node.MemberId,
-            [.. state.Members.Select(member => (member.Id, network.ConnectedFor(member.Id)))], loop.State.Status, requestedAt));
+            [.. state.Members.Select(member => (member.Id, network.ConnectedFor(member.Id)))], replication.Raft.State.Status, requestedAt));
 
     private Command CommandOf(MembershipRequest request) => request.Action switch
     {

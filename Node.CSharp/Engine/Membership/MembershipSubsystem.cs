@@ -26,7 +26,7 @@ internal sealed class MembershipSubsystem
         Transfer = new LeadershipTransfer(node, _store, leadership, raft, pipeline.Mailbox, leases);
         Members = new MemberList(node, storage.Entries, network);
         Unanswered = new UnansweredChanges(node, _store, Members, network, calls);
-        Keeper = new MembershipKeeper(node, _store, leadership, raft, pipeline.Mailbox, pipeline.Proposals, network, calls, Transfer, quotas, Unanswered);
+        Keeper = new MembershipKeeper(node, pipeline, replication, network, Transfer, quotas, Unanswered);
         Roster = new RosterKeeper(node, new RosterFile(storage.Disk, node.Options), storage.Roster, _store, raft, pipeline.Log, peers);
 
         pipeline.Applier.Published += batch => Members.Update(batch.After);

@@ -1,17 +1,12 @@
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 
 namespace Kv.Node.Engine.Pipeline;
 
-/// <summary>Prevents the promotion of this learner while it follows an etcd release that kvnode has not been tested with
-/// (--accept-etcd-release), until its data has matched that of the etcd members. A leader promotes a learner only after that
-/// has confirmed 90 % of the log. This member therefore receives the whole log, but confirms only a part of it. To Raft, the
-/// missing responses are lost messages.</summary>
+/// <summary>Withholds the messages that would let a leader promote this learner before its data is verified.</summary>
 /// <param name="send">Sends a message to another member.</param>
 internal sealed class PromotionGuard(Action<Message> send)
 {
-    private const double ConfirmedPartMax = 0.8;
-
-    /// <summary>The highest commit index that the leader has sent, which may exceed this member's log.</summary>
     private ulong _leaderCommit;
 
     /// <summary>Whether promotion must be prevented now.</summary>
@@ -19,18 +14,16 @@ internal sealed class PromotionGuard(Action<Message> send)
 
     public void Received(Message message)
     {
-        if (message.Body is MessageBody.Append append)
+        if (Volatile.Read(ref _leaderCommit) is var known && MembershipRules.LeaderCommit(known, message) is var commit && commit != known)
         {
-            Volatile.Write(ref _leaderCommit, Math.Max(_leaderCommit, append.Commit));
+            Volatile.Write(ref _leaderCommit, commit);
         }
     }
 
     /// <summary>Sends a message, unless it would allow the promotion.</summary>
     public void Send(Message message)
     {
-        if (message.Body is not MessageBody.AppendAccepted accepted
-            || accepted.Match <= Volatile.Read(ref _leaderCommit) * ConfirmedPartMax
-            || !IsActive())
+        if (!MembershipRules.InvitesPromotion(message, Volatile.Read(ref _leaderCommit)) || !IsActive())
         {
             send(message);
         }

@@ -1,27 +1,25 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Pipeline;
 
-/// <summary>Implements linearizable reads (Raft's ReadIndex). Reads that arrive during a quorum check share the next
-/// one. They complete once the confirmed index has been applied.</summary>
+/// <summary>Holds the callers of linearizable reads until <see cref="ReadRound"/> lets them through, or they time out.</summary>
 /// <remarks>Readers can join from any thread. <see cref="TryStartRound"/>, <see cref="Release"/>,
 /// <see cref="Refuse"/> and <see cref="Tick"/> may only be called on the Raft loop.</remarks>
 internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan timeout, TimeSpan slowAfter)
 {
     private readonly TimeProvider _clock = host.Clock;
     private readonly Lock _lock = new();
-    private readonly List<(Round Round, ulong Index)> _waitingToApply = [];
+    private readonly List<(Round Round, ReadRound Request)> _waitingToApply = [];
     private volatile Round _collecting = new();
     private Round? _inFlight;
 
-    // Contexts must not repeat after a restart, or a late response to the old process could release a new reader at
-    // an old index. Start at a random number, because the clock may go backwards.
-    private ulong _context = (ulong)host.Random.NextInt64();
-    private bool _refused;
+    // Contexts start at a random number, because the clock may go backwards.
+    private ReadRound _request = ReadRound.After((ulong)host.Random.NextInt64());
     private long _failed;
     private long _slow;
 
@@ -49,7 +47,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     /// <returns>The round's context, or 0.</returns>
     public ulong TryStartRound()
     {
-        if (_inFlight is not null || !_collecting.IsWanted)
+        if (_request.IsInFlight || !_collecting.IsWanted)
         {
             return 0;
         }
@@ -63,7 +61,8 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     /// its readers.</summary>
     public void Release(ulong context, ulong index, Applier applier)
     {
-        if (_inFlight is not { } round || context != _context)
+        _request = _request.Confirm(context, index);
+        if (_request.IsInFlight || _inFlight is not { } round)
         {
             return;
         }
@@ -71,7 +70,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         _inFlight = null;
         lock (_lock)
         {
-            _waitingToApply.Add((round, index));
+            _waitingToApply.Add((round, _request));
         }
 
         // Read the state only now: the applier may have reached the index just before and does not check again.
@@ -80,16 +79,9 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     }
 
     /// <summary>Called when the round was refused. The next tick retries it.</summary>
-    public void Refuse(ulong context)
-    {
-        if (_inFlight is not null && context == _context)
-        {
-            _refused = true;
-        }
-    }
+    public void Refuse(ulong context) => _request = _request.Refuse(context);
 
-    /// <summary>Fails an overdue round, or repeats one that was refused. Raft itself repeats lost messages; a new request
-    /// would discard the response that is on its way.</summary>
+    /// <summary>Fails an overdue round, or repeats one that was refused.</summary>
     /// <returns>The context of the repeated request, or 0.</returns>
     public ulong Tick()
     {
@@ -101,7 +93,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
         if (_clock.GetElapsedTime(round.WantedAt) >= timeout)
         {
-            _inFlight = null;
+            (_inFlight, _request) = (null, _request.Abandon());
             Interlocked.Increment(ref _failed);
             round.Fail(EtcdErrors.Timeout);
             return 0;
@@ -113,7 +105,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
             Interlocked.Increment(ref _slow);
         }
 
-        return _refused ? Ask() : 0;
+        return _request.MustRepeat ? Ask() : 0;
     }
 
     /// <summary>Completes all rounds whose index has been applied.</summary>
@@ -124,8 +116,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         {
             for (var i = _waitingToApply.Count - 1; i >= 0; i--)
             {
-                var isApplied = _waitingToApply[i].Index <= state.AppliedIndex;
-                if (isApplied)
+                if (_waitingToApply[i].Request.MayServe(state.AppliedIndex))
                 {
                     (done ??= []).Add(_waitingToApply[i].Round);
                     _waitingToApply.RemoveAt(i);
@@ -183,9 +174,8 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
     private ulong Ask()
     {
-        // Use a new context for each request, so that a late response to an earlier one cannot release newer readers.
-        _refused = false;
-        return ++_context;
+        _request = _request.Request();
+        return _request.Context;
     }
 
     /// <summary>A quorum check shared by several readers.</summary>

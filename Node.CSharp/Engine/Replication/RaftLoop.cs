@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Platform;
@@ -32,7 +33,6 @@ internal sealed class RaftLoop : IWork, IEffectSink
     private readonly Leadership _leadership;
     private readonly CallerDeadlines _deadlines;
     private readonly StaleProposals _stale;
-    private readonly SlowLeader _slowLeader;
     private readonly StepOutput _output = new();
     private readonly List<ReadOnlyMemory<byte>> _batch = [];
     private readonly List<ReadOnlyMemory<byte>> _leaderOnly = [];
@@ -43,15 +43,14 @@ internal sealed class RaftLoop : IWork, IEffectSink
     private bool _hasHeardLeader;
 
     public RaftLoop(
-        NodeContext node, RaftState state, Mailbox mailbox, ProposalTable proposals, ReadGate reads, LogWriter log, Applier applier,
-        SnapshotExchange snapshots, IPeerNetwork network, PromotionGuard guard, Leadership leadership)
+        NodeContext node, RaftState state, PipelineSubsystem pipeline, SnapshotExchange snapshots, IPeerNetwork network, Leadership leadership)
     {
-        (_node, _state, _mailbox, _proposals, _reads) = (node, state, mailbox, proposals, reads);
-        (_log, _applier, _snapshots, _network, _guard, _leadership) = (log, applier, snapshots, network, guard, leadership);
-        _deadlines = new CallerDeadlines(proposals, network, node.Clock);
-        _stale = new StaleProposals(proposals);
-        _slowLeader = new SlowLeader(node.Options.ElectionTicks);
-        leadership.SetConfiguration(applier.State.Configuration);
+        (_node, _state, _snapshots, _network, _leadership) = (node, state, snapshots, network, leadership);
+        (_mailbox, _proposals, _reads) = (pipeline.Mailbox, pipeline.Proposals, pipeline.Reads);
+        (_log, _applier, _guard) = (pipeline.Log, pipeline.Applier, pipeline.Guard);
+        _deadlines = new CallerDeadlines(_proposals, network, node.Clock);
+        _stale = new StaleProposals(_proposals);
+        leadership.SetConfiguration(_applier.State.Configuration);
     }
 
     /// <summary>The state after the last step. Can be read from any thread.</summary>
@@ -69,11 +68,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         var ticks = Math.Min(_mailbox.TakeTicks(), CatchUpTicksMax);
         for (var i = 0; i < ticks; i++)
         {
-            if (_leadership.IsHere || _slowLeader.Tick())
-            {
-                Step(Input.Tick);
-            }
-
+            Step(Input.Tick);
             OnTick();
         }
 
@@ -117,10 +112,9 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     public void Persist(PersistBatch batch)
     {
-        if (_leadership.IsHere
-            && Array.FindLast(batch.Entries, static entry => CommandCodec.MayChangeLeases(entry.Data)) is { Index: > 0 } change)
+        if (_leadership.IsHere)
         {
-            Volatile.Write(ref _lastLeaseChange, change.Index);
+            Volatile.Write(ref _lastLeaseChange, LeaseAuthority.LastChange(_lastLeaseChange, batch.Entries));
         }
 
         _node.AppendTimes?.Note(batch.Entries, _leadership.IsHere);
@@ -129,10 +123,9 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     public void Send(Message message)
     {
-        if (_applier.State.Etcd is not null && message.Body is MessageBody.Append append && !_network.CanRead(message.To, append.Entries))
+        if (_node.Policy.DeliveryOf(_applier.State, _network, message) is var delivery and not Delivery.Send)
         {
-            // Until the release is known, Raft repeats the entries.
-            if (_network.EtcdReleaseOf(message.To) is not null)
+            if (delivery == Delivery.SnapshotInstead)
             {
                 _snapshots.SendInstead(message.To, message.Term, _applier.State);
             }
@@ -190,9 +183,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     public void ConfigurationChanged(Configuration configuration) => _leadership.SetConfiguration(configuration);
 
-    /// <summary>Appends a membership change, or forwards it to an etcd leader. The core refuses the change unless the store has
-    /// applied every earlier one. So if the store still has the members for which the change was checked, the change is
-    /// allowed when it is applied. Otherwise Raft and the store could have different members.</summary>
+    /// <summary>Appends a membership change, or forwards it to the leader.</summary>
     private void ProposeChange(MembershipProposal proposal)
     {
         if (!_proposals.IsWaiting(proposal.Id, _proposals.Now))
@@ -201,7 +192,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
         }
 
         var state = _applier.State;
-        if (ReferenceEquals(state.Members, proposal.Checked) && (_leadership.IsHere || proposal.MayPass))
+        if (MembershipRules.MayPropose(state, _state, proposal.Checked, proposal.MayPass))
         {
             Step(Input.NewConfigurationProposed(_node.Policy.EncodeChange(state, proposal.Id, proposal.Change)));
         }
@@ -213,9 +204,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     private Input Prepare(Input.Received received)
     {
-        var message = _deadlines.RemoveExpired(received.Message);
-        var state = _applier.State;
-        message = state.Etcd is null ? message : RefusedChanges.Mark(state, _state, message, _node.Options.MaxLearners);
+        var message = RefusedChanges.Mark(_applier.State, _state, _deadlines.RemoveExpired(received.Message), _node.Options.MaxLearners);
         return ReferenceEquals(message, received.Message) ? received : Input.NewReceived(message);
     }
 
@@ -244,12 +233,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
                 _snapshots.Forget(install.Mark);
             }
 
-            if (received.Message.From == led)
-            {
-                _hasHeardLeader = true;
-                _slowLeader.Heard();
-            }
-
+            _hasHeardLeader |= received.Message.From == led;
             if (received.Message.Body.IsTimeoutNow)
             {
                 _leadership.Asked(received.Message.Term);
@@ -260,7 +244,6 @@ internal sealed class RaftLoop : IWork, IEffectSink
         if (isChanged || (input is Input.PeerUnreachable { Peer: var lost } && lost == led))
         {
             _leadership.History.Add(before, input);
-            _slowLeader.Forget();
         }
 
         if (isChanged && _leadership.Leader != 0)
@@ -309,7 +292,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
             {
                 _batch.Add(proposal.Payload);
             }
-            else if (_leadership.IsHere && _leadership.Term == proposal.LeaderTerm)
+            else if (_state.LeadsIn(proposal.LeaderTerm))
             {
                 _leaderOnly.Add(proposal.Payload);
             }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Values;
@@ -152,7 +153,7 @@ internal sealed class ReplicatedStore(
     public Task ConfirmLeasesAsync() =>
         _isStopped ? throw EtcdErrors.Stopped
         : IsSole ? Task.CompletedTask
-        : reads.ConfirmAsync(() => State.AppliedIndex >= loop.LastLeaseChange);
+        : reads.ConfirmAsync(() => LeaseAuthority.MayRenewEarly(State.AppliedIndex, loop.LastLeaseChange));
 
     /// <summary>Completes when no compacted rows are left in this member's memory.</summary>
     public Task WhenSweptAsync(CancellationToken token) => applier.WhenSweptAsync().WaitAsync(token);

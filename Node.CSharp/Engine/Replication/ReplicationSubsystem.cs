@@ -28,9 +28,7 @@ internal sealed class ReplicationSubsystem
         (_node, _pipeline) = (node, pipeline);
         Leadership = new Leadership(node, new LeadershipHistory(NameOf, node.Clock));
         var restored = RaftMachine.Restore(NewRaftOptions(storage.State), storage.HardState, storage.State.Mark, storage.Entries);
-        Raft = new RaftLoop(
-            node, restored, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Log, pipeline.Applier, snapshots, network, pipeline.Guard,
-            Leadership);
+        Raft = new RaftLoop(node, restored, pipeline, snapshots, network, Leadership);
         Quota = new StoreQuota(node.Options, node.Logger);
         Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values.Mover, pipeline.Log, Raft);
         Calls = new PeerCalls(node, Store, Leadership, peers);
@@ -100,6 +98,8 @@ internal sealed class ReplicationSubsystem
         {
             PreVote = _node.Options.PreVote,
             StallTicks = _node.Options.ElectionTicks,
+            // Three ticks take more than two heartbeat intervals.
+            LateTicks = 3,
             LogNamesMembers = _node.Policy.For(state).LogNamesMembers,
             TailEntriesMax = _node.Options.SnapshotCatchUpEntries,
         };

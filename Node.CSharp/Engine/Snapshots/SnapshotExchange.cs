@@ -163,7 +163,7 @@ internal sealed class SnapshotExchange(
         {
             if (log.IsAwaited(transfer))
             {
-                mailbox.Post(Input.NewSnapshotSent(peer.Id, transfer.Index, sent));
+                mailbox.Post(Input.NewSnapshotSent(peer.Id, transfer.Pin.Index, sent));
             }
 
             log.End(transfer);

@@ -32,9 +32,6 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>Pause after a failed snapshot. The log keeps all data until the next one succeeds.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
-    /// <summary>Reduces the index up to which the log may be deleted, if something else still needs the log.</summary>
-    public Func<ulong, ulong> LimitRelease { get; set; } = index => index;
-
     private readonly Lock _lock = new();
     private volatile bool _isRequested;
     private ulong _oldestIndex;
@@ -54,6 +51,8 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>The same when the last snapshot was started.</summary>
     private (long Bytes, long Changes) _saved;
     private Task _running = Task.CompletedTask;
+
+    public LogPins Pins { get; } = new();
 
     /// <summary>Index of the oldest snapshot on disk; 0 until one was taken.</summary>
     public ulong OldestIndex => Volatile.Read(ref _oldestIndex);
@@ -130,7 +129,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         node.Metrics.SnapshotFsyncDuration.Observe(info.SyncTime.TotalSeconds);
         (_lastIndex, _lastBytes) = (state.AppliedIndex, store.CurrentBytes);
         Volatile.Write(ref _oldestIndex, store.Prune(KeptCount));
-        log.Enqueue(state.Mark, LimitRelease(_oldestIndex));
+        log.Enqueue(state.Mark, Pins.ReleaseIndex(_oldestIndex, isDiskFull: log.Shortage is not null));
         node.Logger.SnapshotTaken(state.AppliedIndex, info.SizeBytes);
         node.Recorder?.Note(NoteKind.SnapshotTaken, numbers: [state.AppliedIndex, (ulong)info.SizeBytes]);
     }

@@ -16,8 +16,8 @@ internal sealed class SnapshotSubsystem
             Keeper.Request();
         }
 
-        Sender = new LogSender(node, storage.Log.Options, pipeline.OpenLog, Keeper, network, peers, raft);
-        Exchange = new SnapshotExchange(node, storage.Snapshots, network, pipeline.Mailbox, pipeline.Applier, Sender, () => raft().Stall != Stall.None);
+        var sender = new LogSender(node, storage.Log.Options, pipeline.OpenLog, Keeper, network, peers, raft);
+        Exchange = new SnapshotExchange(node, storage.Snapshots, network, pipeline.Mailbox, pipeline.Applier, sender, () => raft().Stall != Stall.None);
 
         pipeline.Applier.Completed += Keeper.OnApplied;
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Keeper.Consider(pipeline.Applier.State));
@@ -25,8 +25,6 @@ internal sealed class SnapshotSubsystem
     }
 
     public SnapshotKeeper Keeper { get; }
-
-    public LogSender Sender { get; }
 
     public SnapshotExchange Exchange { get; }
 

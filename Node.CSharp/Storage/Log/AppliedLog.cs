@@ -73,8 +73,8 @@ internal sealed class AppliedLog(IDisk disk, string directory, WrittenEntries wr
         }
     });
 
-    /// <summary>False if the entries from an index on take more disk space than is left.</summary>
-    public bool FitsTwice(ulong first) => disk.SpaceOf(directory) is var space && (space.Size == 0 || BytesFrom(first) <= space.Free);
+    /// <summary>The free space on the log's disk; unlimited if it is unknown.</summary>
+    public long FreeBytes => disk.SpaceOf(directory) is { Size: > 0 } space ? space.Free : long.MaxValue;
 
     /// <summary>Lists the segments that may contain the entries. When a segment starts, the log ends before its first
     /// index, so older segments cannot contain the final version of that entry.</summary>

@@ -116,6 +116,7 @@ type RecordingTests() =
                 LogNamesMembers = true,
                 CheckQuorum = false,
                 StallTicks = 100,
+                LateTicks = 99,
                 AppendBytesMax = 101,
                 InflightCountMax = 102,
                 InflightBytesMax = 103,
@@ -125,7 +126,7 @@ type RecordingTests() =
             )
 
         // Every new setting must be recorded and counted here.
-        Assert.Equal(14, typeof<RaftOptions>.GetProperties().Length)
+        Assert.Equal(15, typeof<RaftOptions>.GetProperties().Length)
 
         let state =
             RaftMachine.Restore(

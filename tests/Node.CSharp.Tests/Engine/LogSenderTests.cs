@@ -41,7 +41,7 @@ public sealed class LogSenderTests : IDisposable
         Begin(peer: 3, index: 800);
         Begin(peer: 4, index: 950);
 
-        Assert.Equal(released, _sender.LimitRelease(900));
+        Assert.Equal(released, _snapshots.Pins.ReleaseIndex(900, isDiskFull: false));
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class LogSenderTests : IDisposable
         _log.Release(500);
         Begin(peer: 2, index: 10);
 
-        Assert.Equal(900UL, _sender.LimitRelease(900));
+        Assert.Equal(900UL, _snapshots.Pins.ReleaseIndex(900, isDiskFull: false));
     }
 
     [Fact]
@@ -59,11 +59,11 @@ public sealed class LogSenderTests : IDisposable
     {
         var (replaced, newest) = (Begin(peer: 2, index: 10), Begin(peer: 2, index: 20));
         _sender.End(replaced);
-        Assert.Equal(20UL, _sender.LimitRelease(900));
+        Assert.Equal(20UL, _snapshots.Pins.ReleaseIndex(900, isDiskFull: false));
 
         _sender.End(newest);
 
-        Assert.Equal(900UL, _sender.LimitRelease(900));
+        Assert.Equal(900UL, _snapshots.Pins.ReleaseIndex(900, isDiskFull: false));
         var state = SnapshotFixture.State(3);
         _snapshots.OnApplied(new AppliedBatch(state, state, [], []), bytes: 0);
         await _snapshots.FinishAsync();
@@ -73,7 +73,7 @@ public sealed class LogSenderTests : IDisposable
     private LogSender.Transfer Begin(ulong peer, ulong index)
     {
         var transfer = _sender.Begin(new PeerAddress(peer, []), term: 1);
-        transfer.Index = index;
+        transfer.Pin.Index = index;
         return transfer;
     }
 }

@@ -1,4 +1,5 @@
 // Compares the timers of leases with a simple list.
+using Kv.Core.Rules;
 using Kv.Node.Engine.Leases;
 using Xunit;
 
@@ -25,12 +26,12 @@ public sealed class LeaseClockTests
             {
                 case 0:
                     var ttl = random.Next(1, 1000);
-                    clock.Start(id, ttl, ttl * 1000, isStored: false, now);
+                    clock.Start(id, LeaseCountdown.Grant(ttl, now), now);
                     model[id] = now + (ttl * 1000);
                     break;
                 case 1 when clock.Find(id) is { } timer:
                     clock.Renew(timer, now);
-                    model[id] = now + (timer.TtlSeconds * 1000);
+                    model[id] = now + (timer.Countdown.TtlSeconds * 1000);
                     break;
                 case 2 when random.Next(4) == 0:
                     clock.Remove(id);
@@ -57,7 +58,7 @@ public sealed class LeaseClockTests
     public void An_expired_lease_comes_up_again_only_when_told_to()
     {
         var clock = new LeaseClock(IntervalMs);
-        clock.Start(1, 10, 10_000, isStored: false, 0);
+        clock.Start(1, LeaseCountdown.Grant(10, 0), 0);
         Assert.Null(clock.TakeExpired(9_999));
         var over = clock.TakeExpired(10_000)!;
         Assert.Null(clock.TakeExpired(20_000));
@@ -75,8 +76,8 @@ public sealed class LeaseClockTests
     public void Long_leases_are_stored_one_interval_after_they_began_and_each_after_that()
     {
         var clock = new LeaseClock(IntervalMs);
-        clock.Start(1, 1000, 1_000_000, isStored: false, 0);
-        clock.Start(2, 300, 300_000, isStored: false, 0);
+        clock.Start(1, LeaseCountdown.Grant(1000, 0), 0);
+        clock.Start(2, LeaseCountdown.Grant(300, 0), 0);
 
         Assert.Equal([(1L, 700L)], Stored(clock, IntervalMs));
         Assert.Equal([(1L, 400L)], Stored(clock, 2 * IntervalMs));
@@ -88,7 +89,7 @@ public sealed class LeaseClockTests
     public void A_lease_that_is_kept_alive_often_is_never_stored()
     {
         var clock = new LeaseClock(IntervalMs);
-        clock.Start(1, 600, 600_000, isStored: false, 0);
+        clock.Start(1, LeaseCountdown.Grant(600, 0), 0);
         for (var now = 0L; now < 100 * IntervalMs; now += 200_000)
         {
             Assert.Empty(Stored(clock, now));
@@ -100,7 +101,7 @@ public sealed class LeaseClockTests
     public void A_renewed_lease_is_stored_again_though_it_was_near_its_end()
     {
         var clock = new LeaseClock(IntervalMs);
-        clock.Start(1, 600, 600_000, isStored: false, 0);
+        clock.Start(1, LeaseCountdown.Grant(600, 0), 0);
         Assert.Equal([(1L, 300L)], Stored(clock, IntervalMs));
         clock.Renew(clock.Find(1)!, 590_000);
         Assert.Empty(Stored(clock, 590_000 + IntervalMs - 1));
@@ -112,7 +113,7 @@ public sealed class LeaseClockTests
         var stored = new List<(long, long)>();
         while (clock.TakeCheckpoint(now) is { } timer)
         {
-            stored.Add((timer.Id, timer.SecondsLeft(now)));
+            stored.Add((timer.Id, timer.Countdown.SecondsLeft(now)));
         }
 
         return stored;

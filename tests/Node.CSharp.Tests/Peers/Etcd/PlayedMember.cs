@@ -2,7 +2,7 @@ using System.Globalization;
 using Harness;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
-using Kv.Node.Engine.Replication;
+using Kv.Core.Rules;
 using Kv.Node.Peers.Etcd;
 using Xunit;
 using Wire = Kv.Node.Protos.Raft;

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
-using Kv.Node.Engine.Replication;
+using Kv.Core.Rules;
 using Kv.Node.Protos.Raft;
 using Xunit;
 using Entry = Kv.Core.Raft.Entry;

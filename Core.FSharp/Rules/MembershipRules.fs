@@ -1,0 +1,32 @@
+// Rules for membership changes between the store's check (`StoreMachine.CheckChange`) and Raft's (`Configuring`).
+namespace Kv.Core.Rules
+
+open System
+open System.Collections.Generic
+open Kv.Core
+open Kv.Core.Apply
+open Kv.Core.Raft
+
+[<AbstractClass; Sealed>]
+type MembershipRules private () =
+    /// True if a change may go to Raft, which refuses it unless the store has applied every earlier one. So if
+    /// the store still has the members for which the change was checked, it is allowed when it is applied.
+    /// Otherwise Raft and the store could have different members. Only an etcd leader takes forwarded changes.
+    static member MayPropose
+        (store: StoreState, raft: RaftState, checkedFor: IReadOnlyList<Member>, isLeaderOfEtcd: bool) : bool =
+        Object.ReferenceEquals(store.Members, checkedFor)
+        && (NodeState.isLeader raft.Node || isLeaderOfEtcd)
+
+    /// The highest commit index that a leader has sent, after this message. It may exceed this member's log.
+    static member LeaderCommit(previous: LogIndex, received: Message) : LogIndex =
+        match received.Body with
+        | MessageBody.Append(_, _, _, commit) -> max previous commit
+        | _ -> previous
+
+    /// True if a learner that must not be promoted has to withhold this message. A leader promotes a learner
+    /// only after that has confirmed 90 % of the log. To Raft, the missing responses are lost messages.
+    static member InvitesPromotion(message: Message, leaderCommit: LogIndex) : bool =
+        match message.Body with
+        | MessageBody.AppendAccepted index ->
+            float (uint64 index) > 0.8 * float (uint64 leaderCommit)
+        | _ -> false
