@@ -8,13 +8,14 @@
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Core.Simulation)
+#   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Core.Exhaustive)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 project=tests/Simulation
-if [ "${1:-}" = --core ]; then
-  project=tests/Core.Simulation
-  shift
-fi
+case ${1:-} in
+  --core) project=tests/Core.Simulation; shift ;;
+  --exhaustive) project=tests/Core.Exhaustive; shift ;;
+esac
 root=.
 arguments=(simulate)
 while [ $# -gt 0 ]; do
@@ -29,6 +30,6 @@ while [ $# -gt 0 ]; do
   shift
 done
 build=(dotnet build "$project" -c Release -v quiet --nologo)
-[ $root = . ] || build=(tests/Mutants/build.sh)
+[ $root = . ] || build=(tests/Mutants/build.sh "$project")
 log=$("${build[@]}") || { echo "$log" >&2; exit 1; }
 exec dotnet "$root/$project/bin/Release/net10.0/$(basename "$project").dll" "${arguments[@]}"

@@ -47,6 +47,7 @@ add() { # phase, job
 tier_standard() {
   add computing 'project Simulation'
   add computing 'project Core.FSharp.Tests'
+  add computing 'project Core.Exhaustive'
   add computing 'project Fuzz'
   add computing 'KV_SIM_SEEDS=500 project Core.Simulation'
   add computing 'project Damage'
@@ -103,7 +104,7 @@ tier_windows() {
 }
 
 tier_mutants() {
-  add computing 'step "planted bugs" tests/Mutants/build.sh && { mutants Simulation; mutants Core.Simulation; }'
+  add computing 'step "planted bugs" tests/Mutants/build.sh && { mutants Simulation; mutants Core.Simulation; mutants Core.Exhaustive; }'
 }
 
 named() { # parts of test names; prints a filter

@@ -12,6 +12,9 @@ public enum SimulatorKind
 
     /// <summary>Raft alone, for bugs that whole nodes hide because of additional checks, or reveal only rarely.</summary>
     Cores,
+
+    /// <summary>Only the exhaustive checker must find the bug.</summary>
+    None,
 }
 
 /// <summary>A file in the folder Bugs.</summary>
@@ -21,6 +24,9 @@ public enum SimulatorKind
 public sealed record Bug(string Name, SimulatorKind Simulator, string Rule, int FirstSeed, IReadOnlyList<Hunk> Hunks)
 {
     public static IReadOnlyList<Bug> All => [.. typeof(Bug).Assembly.GetManifestResourceNames().Order().Select(Named)];
+
+    /// <summary>The scenario in which the exhaustive checker must find the bug, and the violated rule; empty outside the core.</summary>
+    public IReadOnlyList<string> Exhaustive { get; private init; } = [];
 
     public string NotFoundMessage =>
         $"{Name} was not found from seed {FirstSeed}; to search further: scripts/simulate.sh --mutants --mutant {Name} --seeds 3000";
@@ -35,6 +41,9 @@ public sealed record Bug(string Name, SimulatorKind Simulator, string Rule, int 
             Enum.Parse<SimulatorKind>(Field("Simulator") ?? throw new InvalidDataException($"{name}.patch names no simulator"), ignoreCase: true),
             Field("Rule") ?? "",
             int.Parse(Field("First seed") ?? "1", CultureInfo.InvariantCulture),
-            Hunk.Parse($"{name}.patch", text));
+            Hunk.Parse($"{name}.patch", text))
+        {
+            Exhaustive = Field("Exhaustive")?.Split(' ') ?? [],
+        };
     }
 }

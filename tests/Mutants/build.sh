@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
-# Copies the sources to artifacts/mutants, plants all bugs there, and builds both simulators.
+# Copies the sources to artifacts/mutants, plants all bugs there, and builds both simulators and the exhaustive checker.
+# usage: build.sh [PROJECT...]   builds only these, such as tests/Core.Exhaustive
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+[ $# -gt 0 ] || set -- tests/Simulation tests/Core.Exhaustive
 dotnet run --project tests/Mutants -c Release
 # The ordinary build analyzes the sources. Without the commit in the version, only changed projects are compiled again.
-dotnet build artifacts/mutants/tests/Simulation -c Release -v quiet --nologo \
-  -p:RunAnalyzers=false -p:EnableSourceControlManagerQueries=false
+for project in "$@"; do
+  dotnet build "artifacts/mutants/$project" -c Release -v quiet --nologo \
+    -p:RunAnalyzers=false -p:EnableSourceControlManagerQueries=false
+done

@@ -17,6 +17,11 @@ public sealed partial class PlantedBugsTests
         Assert.All(Bug.All, bug => Assert.Matches($"Mutants.Has[ (]\"{bug.Name}\"", patched));
     }
 
+    [Fact]
+    public void The_exhaustive_checker_must_find_every_bug_in_Raft_and_its_rules() => Assert.All(
+        Bug.All.Where(bug => bug.Simulator == SimulatorKind.None || bug.Hunks.All(hunk => hunk.File.Split('/') is ["Core.FSharp", "Raft" or "Rules", _])),
+        bug => Assert.Equal(2, bug.Exhaustive.Count));
+
     [Theory]
     [InlineData("Core.FSharp")]
     [InlineData("Node.CSharp")]

@@ -37,7 +37,7 @@ internal static class MutantTable
     {
         var missed = 0;
         Console.WriteLine($"{"bug",-28}{"nodes",8}{"cores",8}{"seconds",9}  found as");
-        foreach (var bug in Mutants.Active is { } name ? [Bug.Named(name)] : Bug.All)
+        foreach (var bug in Mutants.Active is { } name ? [Bug.Named(name)] : Bug.All.Where(bug => bug.Simulator != SimulatorKind.None))
         {
             var watch = Stopwatch.StartNew();
             var found = Find(bug, arguments.Seeds);

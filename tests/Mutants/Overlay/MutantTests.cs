@@ -11,7 +11,8 @@ namespace Kv.Simulation;
 [Trait("Tier", "mutants")]
 public sealed class MutantTests(ITestOutputHelper output)
 {
-    public static TheoryData<string> Names => [.. Bug.All.Where(bug => bug.Simulator != SimulatorKind.Cores).Select(bug => bug.Name)];
+    public static TheoryData<string> Names =>
+        [.. Bug.All.Where(bug => bug.Simulator is SimulatorKind.Nodes or SimulatorKind.Etcd).Select(bug => bug.Name)];
 
     [Theory]
     [MemberData(nameof(Names))]

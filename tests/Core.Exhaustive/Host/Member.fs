@@ -1,0 +1,88 @@
+// One member as a value: the states of the core, and the queues that a node keeps around them.
+namespace Kv.Core.Exhaustive
+
+open Kv.Core
+open Kv.Core.Raft
+open Kv.Core.Rules
+
+[<RequireQualifiedAccess>]
+type Content =
+    | Message of Keyed<Message>
+    | Snapshot of Keyed<Message> * Store
+    /// The last committed entry of a follower that catches up from the log on disk.
+    | Position of LogIndex * Term
+
+type Packet = { From: int; To: int; Content: Content }
+
+type Batch = {
+    Records: Record list
+    MustSync: bool
+    Messages: Keyed<Message> list
+}
+
+/// What waits for a round of ReadIndex.
+[<RequireQualifiedAccess>]
+type Reader =
+    /// The client must see all entries up to this index.
+    | Client of Visible: LogIndex
+    | Renewal of ArrivedMs: int64
+    | Expiry of StartedMs: int64
+
+/// A renewal that waits for the entry that clears a checkpoint.
+type Clearing = {
+    Entry: LogIndex * Term
+    ArrivedMs: int64
+    Renewed: LeaseCountdown
+}
+
+type Member = {
+    Raft: Keyed<RaftState>
+    Disk: Disk
+    /// Written and reported, but not synced.
+    Unsynced: Record list
+    ToWrite: Batch list
+    Store: Store
+    ToApply: Choice<Keyed<Entry>, Store> list
+    Round: ReadRound
+    NextReaders: Reader list
+    RoundReaders: Reader list
+    Confirmed: (ReadRound * Reader) list
+    Authority: LeaseAuthority
+    Countdown: LeaseCountdown option
+    LastLeaseChange: LogIndex
+    Expiry: LeaseExpiry
+    Clearings: Clearing list
+    /// Snapshots whose result has not been reported to Raft.
+    Sending: (NodeId * LogIndex) list
+    CatchUps: CatchUp list
+}
+
+/// What can happen at a member.
+type Action =
+    | Receive of Packet
+    /// This many batches become durable together.
+    | Persist of Batches: int
+    | Apply
+    | EndSnapshot of Succeeded: bool
+    | RevokeLease
+    /// A tick at which no timeout ends.
+    | Heartbeat
+    /// A tick at which the election timeout ends. A leader checks its quorum.
+    | Timeout
+    /// A tick after a long wait for the log or the store. `Attempt` selects the successor.
+    | Stalled of Part: Stall * Attempt: int
+    /// The member restarts. This many of its pending records survive.
+    | Crash of Surviving: int
+    | Disconnect of Peer: int
+    | Write of Key: int
+    | Read
+    /// All waiting reads and renewals time out.
+    | GiveUp
+    | Change of ConfigurationOperation * Node: int
+    | Transfer of Target: int
+    | TakeSnapshot
+    | ReportPosition
+    | GrantLease
+    | RenewLease
+    | StoreLease
+    | CheckLease
