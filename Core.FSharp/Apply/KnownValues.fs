@@ -64,6 +64,10 @@ type PartialSnapshot private (revision: Revision, rows: List<RowRef>) =
     member _.Revision = revision
     member _.LastKey: byte[] = rows[rows.Count - 1].Key.Span.ToArray()
 
+    /// The numbers of the files that the rows refer to.
+    member _.FileNumbers() : int64[] =
+        rows |> Seq.map _.Page.File.Number |> Seq.distinct |> Seq.toArray
+
     /// The row of a key at exactly this position in the history; null if there is none.
     member internal _.Find(key: KeySlice, at: RevisionKey) : Row =
         let mutable low = 0

@@ -163,6 +163,8 @@ type internal SpaceBuilder
                     inMemory with
                         RowBytes = inMemory.RowBytes + List.sumBy _.RowBytes onDisk
                         DiskBytes = List.sumBy _.DiskBytes onDisk
+                        FileBytes =
+                            onDisk |> List.collect (_.FileBytes >> Map.toList) |> Map.ofList
                         Changes = 0L
                 }
                 Revision = revision

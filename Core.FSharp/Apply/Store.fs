@@ -103,6 +103,13 @@ type StoreState internal (data: StoreData) =
     /// The part of `SizeBytes` that consists of values in files.
     member _.DiskBytes: int64 = space.Pages.DiskBytes
 
+    /// The numbers of the files that rows refer to.
+    member _.FileNumbers: int64 seq = space.Pages.FileBytes.Keys
+
+    /// The part of `DiskBytes` that is in this file. A value counts once for each row that has it.
+    member _.LiveBytesIn(file: int64) : int64 =
+        defaultArg (space.Pages.FileBytes.TryFind file) 0L
+
     /// True if the rows that compaction made unreachable have been removed.
     member _.IsSwept: bool = space.IsSwept
 

@@ -40,6 +40,8 @@ type internal Verdict() =
 [<Sealed>]
 type ValueNeed internal (row: Row, guard: Compare, verdict: Verdict) =
     member _.Row = row
+    /// What the value is compared with.
+    member _.Operand = guard.Value
 
     member _.Provide(value: ReadOnlySpan<byte>) : unit =
         verdict.Missing.Remove row |> ignore

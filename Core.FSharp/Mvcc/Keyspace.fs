@@ -9,7 +9,7 @@ open Kv.Core
 [<Struct; NoEquality; NoComparison>]
 type internal KeyEntryOrder =
     interface ITreeOrder<KeySlice, KeyBytes, KeyEntry> with
-        // A slice would keep its page in memory, and the file of that page on disk.
+        // A slice would keep its page in memory.
         member _.KeyOf entry =
             KeyBytes((Versions.newest entry).Key.Span.ToArray())
 

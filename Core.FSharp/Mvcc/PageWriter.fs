@@ -17,6 +17,8 @@ type internal Pages = {
     RowBytes: int64
     /// Size of the values that are in files.
     DiskBytes: int64
+    /// The same by the number of the file, without files that no row refers to.
+    FileBytes: Map<int64, int64>
     /// Number of rows that were added or released.
     Changes: int64
 } with
@@ -27,6 +29,7 @@ type internal Pages = {
         Sparse = Fifo<RowPage>.Empty
         RowBytes = 0L
         DiskBytes = 0L
+        FileBytes = Map.empty
         Changes = 0L
     }
 
@@ -42,6 +45,27 @@ type internal PageWriter(start: Pages) =
     let mutable rowBytes = start.RowBytes
     let mutable diskBytes = start.DiskBytes
     let mutable changes = start.Changes
+    let mutable fileBytes = start.FileBytes
+    // Consecutive rows are mostly in one file. Their change is not in `fileBytes` yet.
+    let mutable lastFile = 0L
+    let mutable lastChange = 0L
+
+    let flushCount () =
+        if lastChange <> 0L then
+            fileBytes <-
+                match defaultArg (fileBytes.TryFind lastFile) 0L + lastChange with
+                | 0L -> fileBytes.Remove lastFile
+                | bytes -> fileBytes.Add(lastFile, bytes)
+
+            lastChange <- 0L
+
+    let count (file: IValueFile) (change: int) =
+        if file.Number <> lastFile then
+            flushCount ()
+            lastFile <- file.Number
+
+        lastChange <- lastChange + int64 change
+        diskBytes <- diskBytes + int64 change
 
     let write (page: RowPage) (offset: int) (size: int) (row: Row) : RowRef =
         let packed = RowRef.Write(page, offset, row)
@@ -69,7 +93,7 @@ type internal PageWriter(start: Pages) =
         let size = RowRef.SizeOf row
 
         if not (isNull row.Place) then
-            diskBytes <- diskBytes + int64 row.ValueLength
+            count row.Place.File row.ValueLength
             append &onDisk row.Place.File size row
         elif RowBytes.isLarge row.ValueLength then
             // The value will move to a file, which must free its memory.
@@ -86,7 +110,7 @@ type internal PageWriter(start: Pages) =
         changes <- changes + 1L
 
         if not (isNull page.File) then
-            diskBytes <- diskBytes - int64 row.ValueLength
+            count page.File -row.ValueLength
 
         if
             2L * int64 page.LiveBytes < int64 page.Length
@@ -104,12 +128,15 @@ type internal PageWriter(start: Pages) =
             sparse <- sparse.Dequeue()
             page
 
-    member _.Seal() : Pages = {
-        InMemory = inMemory
-        // A closed page would keep its file from being deleted.
-        OnDisk = if isNull onDisk || onDisk.IsClosed then null else onDisk
-        Sparse = sparse
-        RowBytes = rowBytes
-        DiskBytes = diskBytes
-        Changes = changes
-    }
+    member _.Seal() : Pages =
+        flushCount ()
+
+        {
+            InMemory = inMemory
+            OnDisk = if isNull onDisk || onDisk.IsClosed then null else onDisk
+            Sparse = sparse
+            RowBytes = rowBytes
+            DiskBytes = diskBytes
+            FileBytes = fileBytes
+            Changes = changes
+        }

@@ -21,8 +21,7 @@ type internal RowPage(bytes: byte[], file: IValueFile, value: ReadOnlyMemory<byt
 
     member _.Bytes = bytes
 
-    /// The file that contains the values of all rows; null if they are in memory. A page that referred to
-    /// several files would keep each of them from being deleted.
+    /// The file that contains the values of all rows; null if they are in memory.
     member _.File = file
 
     /// The large value of the page's only row; otherwise empty.

@@ -59,6 +59,7 @@ internal sealed class NodeFigures : IAsyncDisposable
             DiskSize = use.DiskSize,
             Stall = _health.DescribeStall(),
             DiskProblem = _health.DiskProblem,
+            ValueProblem = _health.ValueProblem,
             Lags = raft.Followers.ToDictionary(
                 follower => PeerHeaders.Hex(follower.Node), follower => raft.Commit - Math.Min(raft.Commit, follower.Match)),
             Story = _leadership.History.Events,

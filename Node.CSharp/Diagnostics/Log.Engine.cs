@@ -103,6 +103,26 @@ internal static partial class Log
         "{File} is missing or too short: reading its values from the other members. Check the disk")]
     public static partial void ValuesMissing(this ILogger logger, string file);
 
+    [LoggerMessage(278, LogLevel.Warning, "repairing missing or damaged value files: {Bytes} bytes are left, and this member is not ready until then")]
+    public static partial void RepairingValues(this ILogger logger, long bytes);
+
+    [LoggerMessage(279, LogLevel.Information, "value files repaired")]
+    public static partial void ValuesRepaired(this ILogger logger);
+
+    [LoggerMessage(280, LogLevel.Warning, "{File} is damaged: rebuilding it from the snapshots and the value files. Check the disk")]
+    public static partial void ValueListDamaged(this ILogger logger, string file);
+
+    [LoggerMessage(281, LogLevel.Error,
+        "the disk is full: less than {Size} MiB are free; rejecting writes that add data. Delete keys and compact, or free other space")]
+    public static partial void DiskReserveReached(this ILogger logger, long size);
+
+    [LoggerMessage(282, LogLevel.Warning,
+        "the cluster's quota is now {Bytes} bytes, that of member {Member}; this member allows {Own}. The smallest --quota-backend-bytes applies")]
+    public static partial void QuotaOfCluster(this ILogger logger, long bytes, string member, long own);
+
+    [LoggerMessage(283, LogLevel.Warning, "the store uses {Bytes} bytes, and is full at {Limit}: delete keys and compact, or raise the limit")]
+    public static partial void QuotaNearlyReached(this ILogger logger, long bytes, long limit);
+
     [LoggerMessage(237, LogLevel.Error, "{Damage}")]
     public static partial void ValueLost(this ILogger logger, string damage);
 

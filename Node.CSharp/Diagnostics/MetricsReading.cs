@@ -64,6 +64,11 @@ internal sealed record MetricsReading
 
     public long DamagedValues { get; init; }
 
+    public long MissingValueBytes { get; init; }
+
+    /// <summary>In seconds.</summary>
+    public double OldestPinAge { get; init; }
+
     /// <summary>The effective quota.</summary>
     public long QuotaBytes { get; init; }
 

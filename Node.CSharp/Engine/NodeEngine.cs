@@ -58,11 +58,11 @@ internal sealed class NodeEngine : IAsyncDisposable
         var repair = new ValueRepair(Context, storage.Values, peers, () => Applier.State);
         _pipeline = new(Context, storage, network, repair, () => _etcd!.IsUnproven());
         _snapshots = new(Context, storage, network, peers, _pipeline, () => Raft.State);
-        _values = new(Context, storage, repair, Applier, _snapshots.Keeper, () => _ = _membership!.TryPublishAsync(Context.Stopping));
+        _values = new(Context, storage, peers, repair, _pipeline, _snapshots, () => _ = _membership!.TryPublishAsync(Context.Stopping));
         _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values);
         Leases = new LeaseSubsystem(Context, _pipeline, _replication).Keeper;
         AutoCompactor.Schedule(Context, Store, Leadership);
-        var quotas = new QuotaSubsystem(Context, _replication).Members;
+        var quotas = new QuotaSubsystem(Context, network, _replication).Members;
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, quotas);
         _integrity = new(Context, network, _pipeline, _replication, Transfer);
         _etcd = new(Context, network, _pipeline, _replication, _membership, quotas, Hashes);
@@ -103,6 +103,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     public ValueRepair Values => _values.Repair;
 
     public ValueCleaner Cleaner => _values.Cleaner;
+
+    public ValueStatus ValueStatus => _values.Removals.Status;
 
     public StoreQuota Quota => _replication.Quota;
 
@@ -224,9 +226,11 @@ internal sealed class NodeEngine : IAsyncDisposable
             DiskValueBytes = state.DiskBytes,
             ValueFileBytes = _storage.Values.Bytes,
             DamagedValues = _storage.Values.DamagedCount,
+            MissingValueBytes = _values.FileRepair.PendingBytes,
+            OldestPinAge = _storage.Values.OldestPinAge.TotalSeconds,
             QuotaBytes = Quota.Bytes,
             StoreMemoryBytes = state.MemoryBytes,
-            MemoryLimitBytes = Quota.MemoryBytes,
+            MemoryLimitBytes = Quota.Effective.MemoryBytes,
             BackupAge = Backups?.Age.TotalSeconds ?? 0,
             Keys = state.KeyCount,
             Revision = state.Revision,

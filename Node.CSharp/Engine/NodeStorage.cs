@@ -72,7 +72,12 @@ internal sealed partial class NodeStorage : IDisposable
         var directoryLock = disk.LockDirectory(logDirectory);
         try
         {
-            var files = new ValueDirectory(disk, DataDirectory.Values(options), values);
+            var files = new ValueDirectory(disk, DataDirectory.Values(options), values, host.Clock);
+            if (files.IsListDamaged)
+            {
+                logger.ValueListDamaged(files.ListPath);
+            }
+
             return WriteAheadLog.Exists(disk, logDirectory)
                 ? Recover(options, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token)
                 : await CreateAsync(options, search, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token);
@@ -91,6 +96,7 @@ internal sealed partial class NodeStorage : IDisposable
     public void Dispose()
     {
         Log.Dispose();
+        Values.Close();
         RevisionTimes.Dispose();
         Backup?.Dispose();
     }
@@ -133,9 +139,9 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.SnapshotDamaged(damage.Message);
             }
 
-            foreach (var file in values.Incomplete)
+            foreach (var file in values.Files.Where(file => file.IsIncomplete))
             {
-                logger.ValuesMissing(file);
+                logger.ValuesMissing(file.Path);
             }
 
             RefuseOtherCluster(options, recovered, loaded.State);

@@ -122,7 +122,8 @@ internal static class NodeHost
 
         if (node.Engine.Fault.IsCompleted)
         {
-            return fail((await node.Engine.Fault).Message);
+            var fault = await node.Engine.Fault;
+            return fail(fault is DamagedValueException ? StartFailure.Explain(fault, options)! : fault.Message);
         }
 
         logger.Stopping();

@@ -7,6 +7,7 @@ using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 using Microsoft.AspNetCore.Connections;
 
 namespace Kv.Node.Hosting;
@@ -16,7 +17,7 @@ internal static class StartFailure
 {
     /// <summary>Returns the reason as below. If the node's data is damaged, also suggests a command that recovers it.</summary>
     public static string? Explain(Exception error, NodeOptions options) =>
-        error is CorruptLogException or DamagedSnapshotException or MissingSnapshotException
+        error is CorruptLogException or DamagedSnapshotException or MissingSnapshotException or DamagedValueException
             ? $"{Explain(error)}; if it is the only member, \"{SalvagedDirectory.CommandFor(options)}\" recovers the remaining data"
             : Explain(error);
 

@@ -16,16 +16,16 @@ internal static partial class FlagTable
             (o, v) => o with { Tuning = o.Tuning with { CatchUpStoreBytes = v } }, o => o.Tuning.CatchUpStoreBytes),
         Size("wal-catchup-window-bytes", Advanced, "Amount of the log on disk that a slow member receives at a time.", 256 << 10, 64 << 20,
             (o, v) => o with { Tuning = o.Tuning with { CatchUpWindowBytes = v } }, o => o.Tuning.CatchUpWindowBytes),
-        Size("value-file-bytes", Advanced, "Size of a file with large values.", 512 << 10, 1 << 30,
+        Size("value-file-bytes", Advanced, "Maximum size of a file with large values.", 512 << 10, 1 << 30,
             (o, v) => o with { Tuning = o.Tuning with { ValueFileBytes = v } }, o => o.Tuning.ValueFileBytes),
-        Size("value-memory-bytes", Advanced, "Total size of the newest large values, which stay in memory.", 0, 1 << 30,
+        Size("value-memory-bytes", Advanced, "Maximum total size of the newest large values, which stay in memory.", 0, 1 << 30,
             (o, v) => o with { Tuning = o.Tuning with { ValueMemoryBytes = v } }, o => o.Tuning.ValueMemoryBytes),
         // Must stay below the backlog at which large values are rejected, or they would never move.
         Size("value-batch-bytes", Advanced, "Total size of new large values that triggers a move to files.", 16 << 10, 64 << 20,
             (o, v) => o with { Tuning = o.Tuning with { ValueBatchBytes = v } }, o => o.Tuning.ValueBatchBytes),
         Size("value-waste-bytes", Advanced, "Minimum unused space in value files that triggers cleaning.", 1 << 20, long.MaxValue,
             (o, v) => o with { Tuning = o.Tuning with { ValueWasteBytes = v } }, o => o.Tuning.ValueWasteBytes),
-        Duration("value-release-interval", Advanced, "Interval of the snapshots that release cleaned value files.",
+        Duration("value-release-interval", Advanced, "Minimum interval of the snapshots that only free disk space.",
             (o, v) => v >= TimeSpan.FromSeconds(1)
                 ? o with { Tuning = o.Tuning with { ValueReleaseInterval = v } }
                 : throw new FormatException("expected a duration of at least 1s"),

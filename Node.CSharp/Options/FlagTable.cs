@@ -136,7 +136,7 @@ internal static partial class FlagTable
         Number("snapshot-count", Storage, "Number of applied entries after which a snapshot is taken.", 0, long.MaxValue,
             (o, v) => o with { SnapshotCount = (ulong)v }, o => (long)o.SnapshotCount),
         Size("quota-backend-bytes", Storage,
-            "Maximum store size, such as 8G; 0: 2 to 8 GiB, depending on the disk; negative: no limit.",
+            "Maximum store size, such as 8G; 0: up to 8 GiB, depending on the disk; negative: no limit.",
             long.MinValue, long.MaxValue,
             (o, v) => o with { QuotaBackendBytes = v }, o => o.QuotaBackendBytes),
         Boolean("quota-auto-clear", Storage, "Clear the NOSPACE alarm automatically once a tenth of the quota is free.",

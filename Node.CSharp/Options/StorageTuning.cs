@@ -33,7 +33,7 @@ internal sealed record StorageTuning
 
     public long ValueBatchBytes { get; init; } = 8 << 20;
 
-    public long ValueWasteBytes { get; init; } = 1 << 30;
+    public long ValueWasteBytes { get; init; } = 32 << 20;
 
-    public TimeSpan ValueReleaseInterval { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan ValueReleaseInterval { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -35,6 +35,9 @@ internal sealed record MemberFigures : IPeerDocument
     /// <inheritdoc cref="HealthMonitor.DiskProblem"/>
     public string? DiskProblem { get; init; }
 
+    /// <inheritdoc cref="HealthMonitor.ValueProblem"/>
+    public string? ValueProblem { get; init; }
+
     /// <summary>On the leader, the number of entries that each member lags behind, by member id.</summary>
     public required IReadOnlyDictionary<string, ulong> Lags { get; init; }
 

@@ -7,6 +7,9 @@ internal readonly partial record struct DiskSpace(long Free, long Size)
 {
     public bool IsNearlyFull => Free < Size / 10;
 
+    /// <summary>Limits a size to a fraction of the file system, if that is known. Volumes under 1 GiB count as 1 GiB.</summary>
+    public long Limit(long bytes, int fraction) => Size == 0 ? bytes : Math.Min(bytes, Math.Max(Size, 1L << 30) / fraction);
+
     /// <summary>Returns the space of the file system that contains a directory, or will contain it; zeros if it is unknown.</summary>
     public static DiskSpace Of(string directory)
     {

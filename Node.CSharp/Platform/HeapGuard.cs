@@ -55,7 +55,7 @@ internal static class HeapGuard
     }
 
     /// <summary>Starts a collection of the whole heap in the background.</summary>
-    public static void Collect() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+    private static void Collect() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
 
     /// <summary>True if a start can afford to wait for a collection of the whole heap.</summary>
     /// <param name="liveBytes">Approximate size of what remains.</param>

@@ -11,8 +11,5 @@ internal sealed record HostServices(TimeProvider Clock, IThreads Threads, Random
     /// <inheritdoc cref="HeapGuard.Check"/>
     public Func<HeapAdvice> CheckHeap { get; init; } = HeapGuard.Check;
 
-    /// <inheritdoc cref="HeapGuard.Collect"/>
-    public Action CollectGarbage { get; init; } = HeapGuard.Collect;
-
     public static HostServices OfProcess { get; } = new(TimeProvider.System, ProcessThreads.Instance, Random.Shared);
 }

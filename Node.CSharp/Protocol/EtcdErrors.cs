@@ -89,6 +89,9 @@ internal static class EtcdErrors
     public static EtcdException LearnerQuotaTooSmall =>
         Failed("etcdserver: can only promote a learner member whose --quota-backend-bytes is larger than the data");
 
+    public static EtcdException MemberHasLastValues =>
+        Failed("etcdserver: the member may have the last copy of some values: wait until another member has repaired its value files");
+
     public static EtcdException TooManyLearners => Failed("etcdserver: too many learner members in cluster");
 
     public static EtcdException RootUserNotExist => Failed("etcdserver: root user does not exist");

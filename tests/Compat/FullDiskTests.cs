@@ -56,6 +56,11 @@ public sealed class FullDiskTests : IDisposable
             await AssertAllAsync(client, acknowledged);
             await node.WhenLoggedAsync("the disk is full: cannot ");
 
+            using var http = new HttpClient();
+            using var health = await http.GetAsync($"{Url}/health");
+            Assert.Contains("the disk is full", await health.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            await client.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = KeyOf(--acknowledged) });
+
             // A restart has only this space available.
             node.Kill();
             node.Dispose();
@@ -110,14 +115,50 @@ public sealed class FullDiskTests : IDisposable
         await client.Kv.PutAsync(new PutRequest { Key = KeyOf(30), Value = value });
     }
 
+    [Fact]
+    public async Task A_small_volume_survives_overwrites_and_recovers_by_deleting_and_compacting()
+    {
+        _disk = await SmallDisk.MountAsync("ext4", _directory, bytes: 1L << 30);
+        using var node = Start("10000", "--quota-backend-bytes=8G");
+        await node.WhenReadyAsync();
+        using var client = new Client(Url);
+        using var http = new HttpClient();
+        var (random, bytes) = (new Random(1), new byte[ValueBytes]);
+        random.NextBytes(bytes);
+        var value = ByteString.CopyFrom(bytes);
+        async Task<long> PutAsync(int key) => (await client.Kv.PutAsync(new PutRequest { Key = KeyOf(key), Value = value })).Header.Revision;
+        for (var i = 1; i <= 1_500; i++)
+        {
+            if (await PutAsync(random.Next(100)) is var revision && i % 100 == 0)
+            {
+                await client.Kv.CompactAsync(new CompactionRequest { Revision = revision });
+            }
+        }
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        {
+            for (var i = 0; i < 1_100; i++)
+            {
+                await PutAsync(i);
+            }
+        });
+        Assert.Equal("etcdserver: mvcc: database space exceeded", refusal.Status.Detail);
+
+        var deleted = await client.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) });
+        await client.Kv.CompactAsync(new CompactionRequest { Revision = deleted.Header.Revision });
+        await Eventually.Holds(() => new DriveInfo(_directory).AvailableFreeSpace > 600L << 20, "the space returns");
+        await Eventually.Holds(async () => (await http.GetAsync($"{Url}/health")).IsSuccessStatusCode, "the node is healthy");
+        await PutAsync(0);
+    }
+
     private string Url => $"http://127.0.0.1:{_ports[0]}";
 
     private string LogDirectory => Path.Combine(_directory, "data/member/wal");
 
-    private ServerProcess Start(string snapshotCount) => ServerProcess.Start(Tools.KvNode,
+    private ServerProcess Start(string snapshotCount, params string[] flags) => ServerProcess.Start(Tools.KvNode,
     [
         "--data-dir", Path.Combine(_directory, "data"), "--listen-client-urls", Url, "--advertise-client-urls", Url,
-        "--listen-peer-urls", $"http://127.0.0.1:{_ports[1]}", "--snapshot-count", snapshotCount,
+        "--listen-peer-urls", $"http://127.0.0.1:{_ports[1]}", "--snapshot-count", snapshotCount, .. flags,
     ]);
 
     private Task WhenTheNextSegmentIsReservedAsync() => Eventually.Holds(

@@ -111,6 +111,28 @@ public sealed class QuotaTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task All_members_report_and_enforce_the_smallest_quota_and_warn_before_it_is_reached()
+    {
+        using var cluster = TestCluster.Plan(2);
+        var (large, small) = (cluster.Nodes[0], cluster.Nodes[1]);
+        await Task.WhenAll(large.Start().WhenReadyAsync(), small.Start("--quota-backend-bytes=1000000").WhenReadyAsync());
+        using var http = new HttpClient();
+        async Task<double> QuotaAsync() => (await Scrape.OfAsync(http, large.ClientUrl))["etcd_server_quota_backend_bytes"];
+        await Eventually.Holds(async () => await QuotaAsync() == 1_000_000, "the smaller quota applies");
+        await large.Process!.WhenLoggedAsync("1000000 bytes, that of member");
+        using var client = new Client(large.ClientUrl);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[900_000]) };
+
+        await client.Kv.PutAsync(put);
+        await large.Process.WhenLoggedAsync("is full at 1000000");
+        Assert.Equal(Refusal, (await Assert.ThrowsAsync<RpcException>(async () => await client.Kv.PutAsync(put))).Status.Detail);
+
+        small.Kill();
+        small.Start("--quota-backend-bytes=2000000");
+        await Eventually.Holds(async () => await QuotaAsync() == 2_000_000, "the raised quota applies");
+    }
+
     [Theory]
     [InlineData("0", "a third of the available memory")]
     [InlineData("100G", "half of the available memory")]

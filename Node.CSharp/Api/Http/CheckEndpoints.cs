@@ -21,6 +21,7 @@ internal sealed class CheckEndpoints
             serializable,
             new("linearizable_read", token => new(checks.LinearizableReadAsync(token))),
             new("non_learner", _ => new(checks.NonLearner())),
+            new("values", _ => new(checks.Values()), IsQuiet: true),
         ];
         _informative = checks.HasBackup ? [new("backup", _ => new(checks.Backup()), () => checks.BackupAge)] : [];
     }

@@ -60,6 +60,11 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
         return null;
     }
 
+    public string? Values() => health.ValueProblem;
+
+    /// <summary>Omits the details, which contain paths: health checks need no login.</summary>
+    public string? Disk() => health.DiskProblem is null ? null : "the disk is full or cannot be written";
+
     public string? Stall() => health.DescribeStall();
 
     /// <summary>A failed liveness probe restarts the node, which does not help if the disk is only slow.</summary>

@@ -28,7 +28,8 @@ internal sealed class HealthEndpoint(HealthChecks checks)
     {
         var isSerializable = query["serializable"] == "true";
         var reason = checks.Alarm(query["exclude"])
-            ?? (isSerializable ? checks.LongStall() : checks.Stall() ?? checks.Leader());
+            ?? (isSerializable ? checks.LongStall() : checks.Stall() ?? checks.Leader() ?? checks.Values())
+            ?? (isSerializable || query["exclude"].Contains("NOSPACE") ? null : checks.Disk());
         if (reason is not null)
         {
             return reason;

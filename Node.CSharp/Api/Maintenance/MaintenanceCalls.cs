@@ -56,11 +56,7 @@ internal sealed class MaintenanceCalls(
             response.Errors.Add(EtcdErrors.NoLeader.Message);
         }
 
-        if (health.DescribeStall() is { } stall)
-        {
-            response.Errors.Add(stall);
-        }
-
+        response.Errors.Add(new[] { health.DescribeStall(), health.ValueProblem, health.DiskProblem }.OfType<string>());
         return new(response);
     }
 

@@ -59,6 +59,7 @@ function memberHealth(view, member) {
     : !figures ? { text: 'connected', grade: '', detail: 'It has not reported its health.' }
     : figures.stall ? { text: 'stalled', grade: 'bad', detail: figures.stall }
     : figures.diskProblem ? { text: 'cannot write', grade: 'bad', detail: figures.diskProblem }
+    : figures.valueProblem ? { text: 'incomplete data', grade: 'bad', detail: figures.valueProblem }
     : view.outage === 'quorum' ? { text: 'no quorum', grade: 'warn' }
     : !view.leader || figures.role === 'candidate' ? { text: 'no leader', grade: 'warn' }
     : { text: 'healthy', grade: 'good' };

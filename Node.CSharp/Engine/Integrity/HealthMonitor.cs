@@ -6,6 +6,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Recording;
@@ -14,10 +15,11 @@ namespace Kv.Node.Engine.Integrity;
 
 /// <summary>Detects and logs when this member's disk is full or its data is damaged, and when it recovers. In both
 /// states it hands leadership to another member. Also reports stalls, for which Raft itself hands over.</summary>
-/// <remarks>When the disk has no room for the next log segment, client writes are refused. The current segment still
+/// <remarks>When the disk has no room for the next log segment, writes that add data are refused. The current segment still
 /// accepts essential records (terms, votes, and entries from other members), and reads continue.</remarks>
 #pragma warning disable CA1001 // The token source holds no resources, and calls may outlive the node.
-internal sealed class HealthMonitor(NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, LeadershipTransfer transfer)
+internal sealed class HealthMonitor(
+    NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, ValueSubsystem values, LeadershipTransfer transfer)
 #pragma warning restore CA1001
 {
     /// <summary>On a slow disk, every sync is a stall.</summary>
@@ -35,8 +37,11 @@ internal sealed class HealthMonitor(NodeContext node, ReplicatedStore store, Log
     /// <summary>True if this member's data is damaged and must not be served.</summary>
     public bool IsFenced => store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt);
 
-    /// <summary>Why the log cannot grow, so that this member rejects writes; null if it can.</summary>
-    public string? DiskProblem => log.Shortage?.Message;
+    /// <summary>Why the disk makes this member reject writes; null if it does not.</summary>
+    public string? DiskProblem => log.Shortage?.Message ?? values.Reserve.Problem;
+
+    /// <inheritdoc cref="FileRepair.Problem"/>
+    public string? ValueProblem => values.FileRepair.Problem;
 
     public CancellationToken Fence => _fence.Token;
 

@@ -10,7 +10,7 @@ internal sealed class IntegritySubsystem
     public IntegritySubsystem(
         NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication, LeadershipTransfer transfer)
     {
-        Health = new HealthMonitor(node, replication.Store, pipeline.Log, replication.Raft, transfer);
+        Health = new HealthMonitor(node, replication.Store, pipeline.Log, replication.Raft, replication.Values, transfer);
         var compactions = new CompactionHashes(node.Host.Threads, node.OnFault);
         Hashes = new KeySpaceHashes(replication.Store, compactions);
         Corruption = new CorruptionMonitor(node, replication.Store, replication.Leadership, network, replication.Calls, Hashes);

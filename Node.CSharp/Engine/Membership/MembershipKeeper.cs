@@ -255,6 +255,11 @@ internal sealed class MembershipKeeper(
     /// <exception cref="ChangeRefusedException">Nothing has changed. The request can be retried.</exception>
     private async Task<MembershipResult> ProposeAsync(MembershipRequest request, CallToken token, bool mayPass = false)
     {
+        if (request.Action == MembershipAction.Remove && request.Id != node.MemberId)
+        {
+            await replication.Values.Removals.RequireCopyAsync(request.Id, token);
+        }
+
         var change = CommandOf(request);
         var members = Check(change);
         var pending = pipeline.Proposals.Open(token, out var id).Task;

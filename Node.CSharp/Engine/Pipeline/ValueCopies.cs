@@ -20,50 +20,66 @@ internal sealed class ValueCopies(NodeContext node)
     /// <summary>Pause after the disk was full.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(10);
 
-    /// <summary>Slices of rows, and promises to complete after them.</summary>
+    /// <summary>Slices of rows, and actions to run once the state with those rows is published.</summary>
     private readonly ConcurrentQueue<object> _queue = new();
+    private Action? _whenPublished;
     private long _failedAt;
 
     /// <summary>Wakes the applier.</summary>
     public WorkSignal Signal { get; } = new();
 
+    public bool IsIdle => _queue.IsEmpty;
+
     /// <summary>True for some time after the disk was full.</summary>
     public bool IsPausing => Volatile.Read(ref _failedAt) is var at and not 0 && node.Clock.GetElapsedTime(at) < RetryPause;
 
-    /// <returns>False if the disk is full or the node is stopping. The writer cannot be used afterwards.</returns>
-    public bool TryCopy(IEnumerable<Row> rows, ValueWriter writer)
+    /// <summary>Copies the values that are in memory or intact on this disk.</summary>
+    /// <returns>False if the disk is full or the node is stopping.</returns>
+    public bool TryCopy(IEnumerable<Row> rows, ValueWriter writer) =>
+        TryCopy(rows, row => row.TryGetValue(out var value) ? value : writer.Directory.TryLoad(row), writer);
+
+    /// <param name="valueOf">Returns nothing for a lost value. Its row stays in the damaged file, so that readers get an error.</param>
+    /// <returns>False if the disk is full or the node is stopping.</returns>
+    public bool TryCopy(IEnumerable<Row> rows, Func<Row, ReadOnlyMemory<byte>> valueOf, ValueWriter writer)
     {
         try
         {
             foreach (var slice in rows.Chunk(SliceRows).TakeWhile(_ => !node.Stopping.IsCancellationRequested))
             {
                 ValueReader.Prefetch(slice);
-                Row[] moved = [.. slice.Select(row => writer.TryAdd(ValueOf(row)) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
+                Row[] moved = [.. slice.Select(row => writer.TryAdd(valueOf(row).Span) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
                 writer.Flush();
                 Enqueue(moved);
             }
 
+            Settle(writer.Directory, writer.TakeFull());
             return !node.Stopping.IsCancellationRequested;
         }
         catch (DiskFailureException failure) when (failure.IsShortage)
         {
             node.Logger.ValuesNotMoved();
             Volatile.Write(ref _failedAt, node.Clock.GetTimestamp());
+            Finish(writer);
             return false;
         }
     }
 
-    /// <summary>Completes with the applied index when the state refers to all earlier copies.</summary>
-    public Task<ulong> WhenAppliedAsync()
+    /// <summary>Ends the writer's current file.</summary>
+    public void Finish(ValueWriter writer) => Settle(writer.Directory, writer.TakeAll());
+
+    /// <summary>Completes when the published state refers to all earlier copies.</summary>
+    public Task WhenAppliedAsync()
     {
-        var applied = Promise.New<ulong>();
-        Enqueue(applied);
+        var applied = Promise.New();
+        Enqueue(new Action(applied.SetResult));
         return applied.Task;
     }
 
-    /// <summary>Returns the state with the next slice of rows. Called by the applier.</summary>
+    /// <summary>Returns the state with the next slice of rows. The applier publishes it before the next call.</summary>
     public StoreState Apply(StoreState state)
     {
+        _whenPublished?.Invoke();
+        _whenPublished = null;
         while (_queue.TryDequeue(out var item))
         {
             if (item is Row[] rows)
@@ -72,10 +88,11 @@ internal sealed class ValueCopies(NodeContext node)
             }
             else
             {
-                ((TaskCompletionSource<ulong>)item).SetResult(state.AppliedIndex);
+                _whenPublished += (Action)item;
+                Signal.Set();
             }
 
-            if (_queue.Count is > 0 and <= BacklogSlicesMax)
+            if (item is Row[] && _queue.Count is > 0 and <= BacklogSlicesMax)
             {
                 Signal.Set();
                 break;
@@ -85,16 +102,11 @@ internal sealed class ValueCopies(NodeContext node)
         return state;
     }
 
-    /// <summary>Returns a value, or nothing if it is lost. Then its row continues to refer to the damaged file, so that readers get an error.</summary>
-    private static ReadOnlySpan<byte> ValueOf(Row row)
+    private void Settle(ValueDirectory directory, ValueFile[] files)
     {
-        try
+        if (files.Length > 0)
         {
-            return ValueReader.Read(row).Span;
-        }
-        catch (DamagedValueException)
-        {
-            return [];
+            Enqueue(new Action(() => directory.Settle(files)));
         }
     }
 

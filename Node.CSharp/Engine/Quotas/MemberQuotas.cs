@@ -1,4 +1,4 @@
-// A member whose quota is smaller than the data raises the NOSPACE alarm at the first write it receives, which blocks writes
+// With a voter whose quota is smaller than the data, the next write raises the NOSPACE alarm, which blocks writes
 // on all members. Such a learner is therefore not promoted. An etcd leader does not check this and promotes it anyway. While
 // the cluster has etcd members, this node therefore does not enforce its own quota (see StoreQuota) and relies on theirs. Its
 // quota applies again after the last etcd member is gone, and that transition waits until all quotas are large enough.
@@ -48,9 +48,9 @@ internal sealed class MemberQuotas(NodeContext node, ReplicatedStore store, Stor
             && (_warned is not { } last || node.Clock.GetElapsedTime(last) >= WarningInterval))
         {
             _warned = node.Clock.GetTimestamp();
-            if (room.Quota < quota.Bytes)
+            if (quota.Own.IsBoundByMemory(state))
             {
-                node.Logger.MemoryTooSmall(state.MemoryBytes, quota.MemoryBytes);
+                node.Logger.MemoryTooSmall(state.MemoryBytes, quota.Own.MemoryBytes);
             }
             else if (isLearner)
             {

@@ -43,13 +43,13 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
         try
         {
             var state = store.State;
-            if (isRaised && quota.LimitFor(state) < quota.Bytes)
+            if (isRaised && quota.Effective.IsBoundByMemory(state))
             {
-                node.Logger.MemoryExceeded(state.MemoryBytes, quota.MemoryBytes);
+                node.Logger.MemoryExceeded(state.MemoryBytes, quota.Effective.MemoryBytes);
             }
             else if (isRaised)
             {
-                node.Logger.QuotaExceeded(state.SizeBytes, quota.Bytes);
+                node.Logger.QuotaExceeded(state.SizeBytes, quota.LimitFor(state));
             }
 
             await store.ProposeOwnAsync(command, CancellationToken.None);

@@ -15,7 +15,7 @@ namespace Kv.Node.Engine.Replication;
 /// <summary>Provides the applied state, proposals and linearizable reads to services and engine components.
 /// Thread-safe.</summary>
 internal sealed class ReplicatedStore(
-    NodeContext node, StoreQuota quota, Mailbox mailbox, ProposalTable proposals, ReadGate reads, Applier applier, ValueMover values,
+    NodeContext node, StoreQuota quota, Mailbox mailbox, ProposalTable proposals, ReadGate reads, Applier applier, ValueSubsystem values,
     LogWriter log, RaftLoop loop)
 {
     /// <summary>If fewer callers than this are waiting, a proposal is appended on the caller's thread.</summary>
@@ -75,7 +75,7 @@ internal sealed class ReplicatedStore(
     public ValueTask<Outcome> ProposeAsync(Command command, Caller caller, long cost, CallToken token)
     {
         token.ThrowIfCancellationRequested();
-        return State.Auth.IsEnabled || MayHaveLeft(token)
+        return State.Auth.IsEnabled || MayHaveLeft(token) || values.Reserve.IsShort
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
     }
@@ -168,6 +168,10 @@ internal sealed class ReplicatedStore(
         reads.FailAll(EtcdErrors.Stopped);
     }
 
+    /// <summary>True for the commands that may use the rest of the log's last segment.</summary>
+    private static bool FreesSpace(Command command, long cost) =>
+        command.IsDeleteRange || command.IsCompact || command.IsLeaseRevoke || command.IsAlarmClear || (command.IsTxn && cost == 0);
+
     private static async ValueTask<T> TracedAsync<T>(Activity part, ValueTask<T> work)
     {
         try
@@ -203,6 +207,11 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.RequestTooLarge;
         }
 
+        while (cost > 0 && values.Reserve is { IsShort: true, IsFull: false })
+        {
+            await node.PauseAsync(token);
+        }
+
         return await ProposeNow(command, caller, cost, token);
     }
 
@@ -219,12 +228,17 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.NoSpace;
         }
 
-        if (log.Shortage is { } shortage && !command.IsMemberPublish)
+        if (cost > 0 && values.Reserve.IsFull)
+        {
+            throw EtcdErrors.NoSpace;
+        }
+
+        if (log.Shortage is { } shortage && !command.IsMemberPublish && !(shortage.IsForWantOfRoom && FreesSpace(command, cost)))
         {
             throw shortage.IsForWantOfRoom ? EtcdErrors.NoSpace : EtcdErrors.Unhealthy;
         }
 
-        if (cost > DiskValue.LargeBytes && values.IsBehind)
+        if (cost > DiskValue.LargeBytes && values.Mover.IsBehind)
         {
             throw EtcdErrors.TooManyRequests;
         }

@@ -25,12 +25,12 @@ internal sealed class ReplicationSubsystem
         NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, SnapshotExchange snapshots,
         ValueSubsystem values)
     {
-        (_node, _pipeline) = (node, pipeline);
+        (_node, _pipeline, Values) = (node, pipeline, values);
         Leadership = new Leadership(node, new LeadershipHistory(NameOf, node.Clock));
         var restored = RaftMachine.Restore(NewRaftOptions(storage.State), storage.HardState, storage.State.Mark, storage.Entries);
         Raft = new RaftLoop(node, restored, pipeline, snapshots, network, Leadership);
         Quota = new StoreQuota(node.Options, node.Logger);
-        Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values.Mover, pipeline.Log, Raft);
+        Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values, pipeline.Log, Raft);
         Calls = new PeerCalls(node, Store, Leadership, peers);
         _revisions = new RevisionRecorder(storage.RevisionTimes, node.Clock, node.Logger);
         var v2 = new V2Keeper(node, Store);
@@ -45,6 +45,8 @@ internal sealed class ReplicationSubsystem
     public Leadership Leadership { get; }
 
     public RaftLoop Raft { get; }
+
+    public ValueSubsystem Values { get; }
 
     public StoreQuota Quota { get; }
 

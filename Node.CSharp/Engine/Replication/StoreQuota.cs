@@ -9,7 +9,7 @@ using Kv.Node.Platform;
 
 namespace Kv.Node.Engine.Replication;
 
-/// <summary>The value of --quota-backend-bytes or its default, and the sizes to compare with it.</summary>
+/// <summary>The limits of the store, and the sizes to compare with them.</summary>
 internal sealed class StoreQuota
 {
     /// <summary>Overhead of a put in addition to its key and value, as estimated by etcd.</summary>
@@ -22,7 +22,7 @@ internal sealed class StoreQuota
     /// and JSON omits zero values.</summary>
     private const long EmptyStoreBytes = 704;
 
-    /// <summary>The default of etcd and of older releases, whose stores must not become full by an upgrade.</summary>
+    /// <summary>The default of etcd and of older releases, which applies if the disk can hold it.</summary>
     private const long DefaultBytesMin = 2L << 30;
 
     /// <summary>Sending this much to a new member takes about a minute.</summary>
@@ -31,17 +31,24 @@ internal sealed class StoreQuota
     /// <summary>With less memory, the log and the values that wait for the disk could use up the rest.</summary>
     private const long LargeStoreMemoryMin = 1_500_000_000;
 
-    /// <summary>The default quota is at most a third of the disk, or of a small memory: the log and snapshots need the rest.</summary>
+    /// <summary>The default quota is a third of the disk, or of a small memory: the log and snapshots need the rest.</summary>
     private const long DefaultShare = 3;
+
+    /// <summary>More than this share of the disk leaves no room for the log, the reserve and cleaning.</summary>
+    private const double DiskShareMax = 0.4;
+
+    /// <summary>Keys and small values are in up to three snapshots and in the log, which also needs two empty segments.</summary>
+    private const long SnapshotShare = 7;
 
     public StoreQuota(NodeOptions options, ILogger logger)
     {
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var isSmall = memory < LargeStoreMemoryMin;
-        Bytes = options.QuotaBackendBytes != 0 ? Math.Max(0, options.QuotaBackendBytes) : DefaultFor(memory, DiskSpace.Of(options.DataDir).Size);
+        var (isDefault, disk) = (options.QuotaBackendBytes == 0, DiskSpace.Of(options.DataDir).Size);
+        var bytes = isDefault ? DefaultFor(memory, disk) : Math.Max(0, options.QuotaBackendBytes);
         // Pages can be half empty, and the garbage collector needs room.
-        MemoryBytes = Bytes == 0 ? 0 : memory / 2;
-        if (isSmall && options.QuotaBackendBytes == 0)
+        Effective = Own = new(bytes, MemoryBytes: bytes == 0 ? 0 : memory / 2, SnapshotBytes: isDefault ? disk / SnapshotShare : 0);
+        if (isSmall && isDefault && bytes == memory / DefaultShare)
         {
             logger.QuotaOfMemory(Bytes, memory);
         }
@@ -51,34 +58,61 @@ internal sealed class StoreQuota
         }
     }
 
-    /// <summary>The quota in bytes; 0 for no limit.</summary>
-    public long Bytes { get; }
+    /// <summary>The limits from this member's settings and machine.</summary>
+    public StoreLimits Own { get; }
 
-    /// <summary>The limit of <see cref="StoreState.MemoryBytes"/>; 0 for none.</summary>
-    public long MemoryBytes { get; }
+    /// <summary>The limits of the cluster, which this member enforces and reports.</summary>
+    public StoreLimits Effective { get; set; }
+
+    /// <summary>The effective quota in bytes; 0 for no limit.</summary>
+    public long Bytes => Effective.Bytes;
 
     /// <summary>The default quota on a machine with this many bytes of memory and disk.</summary>
-    public static long DefaultFor(long memory, long disk) =>
-        memory < LargeStoreMemoryMin ? memory / DefaultShare : Math.Clamp(disk / DefaultShare, DefaultBytesMin, DefaultBytesMax);
+    /// <param name="disk">0 if unknown.</param>
+    public static long DefaultFor(long memory, long disk) => StoreLimits.Min(
+        memory < LargeStoreMemoryMin ? memory / DefaultShare : Math.Clamp(disk / DefaultShare, DefaultBytesMin, DefaultBytesMax),
+        (long)(DiskShareMax * disk));
 
     /// <summary>The store size reported to clients and dashboards.</summary>
     public static long BytesOf(StoreState state) => EmptyStoreBytes + state.SizeBytes;
 
-    /// <summary>The size at which a store with this mix of keys and values reaches one of the limits; 0 for no limit.</summary>
-    public long LimitFor(StoreState state) =>
-        state.MemoryBytes == 0 ? Bytes : (long)Math.Min(Bytes, (double)state.SizeBytes / state.MemoryBytes * MemoryBytes);
+    /// <inheritdoc cref="StoreLimits.For"/>
+    public long LimitFor(StoreState state) => Effective.For(state);
 
-    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, LimitFor(state), state.Revision);
+    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
+}
+
+/// <summary>The limits of a store in bytes; 0 for none.</summary>
+/// <param name="Bytes">The quota.</param>
+/// <param name="MemoryBytes">The limit of <see cref="StoreState.MemoryBytes"/>.</param>
+/// <param name="SnapshotBytes">Another limit of that size, at which the snapshots still fit on the disk.</param>
+internal sealed record StoreLimits(
+    [property: JsonPropertyName("bytes")] long Bytes,
+    [property: JsonPropertyName("memory")] long MemoryBytes,
+    [property: JsonPropertyName("snapshot")] long SnapshotBytes)
+{
+    public static long Min(long limit, long other) => limit <= 0 ? other : other <= 0 ? limit : Math.Min(limit, other);
+
+    public StoreLimits Min(StoreLimits other) => new(Min(Bytes, other.Bytes), Min(MemoryBytes, other.MemoryBytes), Min(SnapshotBytes, other.SnapshotBytes));
+
+    /// <summary>The size at which a store with this mix of keys and values reaches one of the limits; 0 for no limit.</summary>
+    public long For(StoreState state) =>
+        state.MemoryBytes == 0 ? Bytes : Min(Bytes, (long)((double)state.SizeBytes / state.MemoryBytes * Min(MemoryBytes, SnapshotBytes)));
+
+    /// <summary>True if such a store reaches the limit of the memory first.</summary>
+    public bool IsBoundByMemory(StoreState state) => For(state) < Bytes && Min(MemoryBytes, SnapshotBytes) == MemoryBytes;
 }
 
 /// <summary>The size, the quota and the revision of a member's store.</summary>
 /// <param name="Size">Bytes used.</param>
 /// <param name="Quota">Maximum bytes; 0 for no limit.</param>
 /// <param name="Revision">0 if the member runs an older release.</param>
+/// <param name="Limits">Null if the member runs an older release.</param>
 internal sealed record StoreRoom(
     [property: JsonPropertyName("size")] long Size,
     [property: JsonPropertyName("quota")] long Quota,
-    [property: JsonPropertyName("revision")] long Revision = 0)
+    [property: JsonPropertyName("revision")] long Revision = 0,
+    [property: JsonPropertyName("limits")] StoreLimits? Limits = null)
 {
     [JsonIgnore]
     public bool IsExceeded => Quota != 0 && Size >= Quota;

@@ -4,6 +4,7 @@ using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
+using Kv.Node.Engine.Values;
 
 namespace Kv.Node.Engine.Requests;
 
@@ -68,6 +69,9 @@ internal static class PeerCatalog
         HttpMethod.Get, "/members/value",
         static (engine, query, _) => new(engine.Context.Host.Threads.ReadAsync(() => engine.Values.Read(query.Revision, query.SubRevision)))));
 
+    public static readonly PeerRequest<NoQuery, ValueStatus> Values = Add<NoQuery, ValueStatus>(new(
+        HttpMethod.Get, "/members/values", static (engine, _, _) => new(engine.ValueStatus)));
+
     /// <summary>Declined by a member that makes no backups.</summary>
     public static readonly PeerRequest<BackupQuery, BackupReport> Backup = Add<BackupQuery, BackupReport>(new(
         HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.After))));
@@ -96,6 +100,7 @@ internal static class PeerCatalog
 [JsonSerializable(typeof(StoreRoom))]
 [JsonSerializable(typeof(LogPosition))]
 [JsonSerializable(typeof(ValueQuery))]
+[JsonSerializable(typeof(ValueStatus))]
 [JsonSerializable(typeof(byte[]))]
 [JsonSerializable(typeof(BackupQuery))]
 [JsonSerializable(typeof(BackupReport))]

@@ -170,7 +170,10 @@ internal sealed class SnapshotExchange(
         }
     }
 
-    private Task<bool> TransferAsync(ulong peer, ulong term, StoreState state) =>
-        network.Snapshots.SendAsync(
+    private async Task<bool> TransferAsync(ulong peer, ulong term, StoreState state)
+    {
+        using var pin = applier.Values.Pin();
+        return await network.Snapshots.SendAsync(
             new Message(node.MemberId, peer, term, MessageBody.NewInstallSnapshot(state.Mark)), state, applier.Values, node.Stopping);
+    }
 }

@@ -5,6 +5,7 @@ using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform;
 using Kv.Node.Recording;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Snapshots;
 
@@ -18,6 +19,9 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
 
     /// <summary>Large values can fill the log with few entries, so its size also triggers a snapshot. A start reads up to twice as much.</summary>
     private const long LogBytesMax = 128L << 20;
+
+    /// <summary>On a small disk, this fraction of it replaces <see cref="LogBytesMax"/>.</summary>
+    private const int LogDiskFraction = 32;
 
     /// <summary>Approximate ratio of a state's size in memory to its size in the log.</summary>
     private const int MemoryFactor = 2;
@@ -38,6 +42,7 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     private long _failedAt;
     private ulong _lastIndex = lastIndex;
     private long _lastBytes = lastBytes;
+    private long _previousBytes;
 
     /// <summary>Start and duration of the last snapshot; an estimate until one was taken.</summary>
     private (long At, TimeSpan Took) _last = (node.Clock.GetTimestamp(), TimeSpan.FromSeconds(lastBytes / BytesPerSecond));
@@ -54,11 +59,27 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
 
     public LogPins Pins { get; } = new();
 
+    /// <summary>The data directory's disk at the start.</summary>
+    public DiskSpace Disk { get; init; }
+
+    public DiskReserve? Reserve { get; init; }
+
+    public bool IsSaving => !_running.IsCompleted;
+
+    /// <summary>The larger <see cref="SnapshotStore.CurrentBytes"/> of the two snapshots on disk.</summary>
+    public long LargestBytes => Math.Max(_lastBytes, _previousBytes);
+
     /// <summary>Index of the oldest snapshot on disk; 0 until one was taken.</summary>
     public ulong OldestIndex => Volatile.Read(ref _oldestIndex);
 
     /// <inheritdoc cref="SnapshotStore.FileBytes"/>
     public long FileBytes => store.FileBytes;
+
+    private bool IsPausing => _failedAt != 0 && node.Clock.GetElapsedTime(_failedAt) < RetryPause;
+
+    /// <summary>True if the last snapshot began at least this long ago, and another one would leave half of the time to other work.</summary>
+    public bool HasRested(TimeSpan interval) =>
+        !IsSaving && !IsPausing && node.Clock.GetElapsedTime(_last.At) is var elapsed && elapsed >= interval && elapsed >= 2 * _last.Took;
 
     /// <summary>Takes a snapshot as soon as there is an entry after the last one.</summary>
     public void Request() => _isRequested = true;
@@ -81,11 +102,11 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     {
         lock (_lock)
         {
-            if (_running.IsCompleted && IsDue(state))
+            if (_running.IsCompleted && IsDue(state) && store.TryHold(state) is { } held)
             {
                 var saved = _applied;
                 _isRequested = false;
-                _running = node.RunInBackground(() => Run(state, saved));
+                _running = node.RunInBackground(() => Run(state, held, saved));
             }
         }
     }
@@ -96,17 +117,17 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     private bool IsDue(StoreState state)
     {
         var logBytes = _applied.Bytes - _saved.Bytes;
-        var isLong = state.AppliedIndex - _lastIndex >= node.Options.SnapshotCount || logBytes >= LogBytesMax;
+        var isLong = state.AppliedIndex - _lastIndex >= node.Options.SnapshotCount || logBytes >= Disk.Limit(LogBytesMax, LogDiskFraction);
         return state.AppliedIndex == _appliedIndex
             && state.AppliedIndex > _lastIndex
             && ((isLong && logBytes >= _lastBytes / MemoryFactor) || ShortensStart(Relaxed) || ShortensStart(Urgent) || _isRequested)
-            && (_failedAt == 0 || node.Clock.GetElapsedTime(_failedAt) >= RetryPause);
+            && !IsPausing;
     }
 
     private bool ShortensStart((long Changes, double TimeShare) rule) =>
         _applied.Changes - _saved.Changes >= rule.Changes && rule.TimeShare * node.Clock.GetElapsedTime(_last.At) >= _last.Took;
 
-    private void Run(StoreState state, (long Bytes, long Changes) saved)
+    private void Run(StoreState state, ValueFile[] held, (long Bytes, long Changes) saved)
     {
         try
         {
@@ -119,6 +140,10 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
             _failedAt = node.Clock.GetTimestamp();
             node.Logger.SnapshotFailed(failure.Message);
         }
+        finally
+        {
+            store.Release(held);
+        }
     }
 
     private void Take(StoreState state)
@@ -127,9 +152,9 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
         var info = store.Save(state);
         node.Metrics.SnapshotSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
         node.Metrics.SnapshotFsyncDuration.Observe(info.SyncTime.TotalSeconds);
-        (_lastIndex, _lastBytes) = (state.AppliedIndex, store.CurrentBytes);
+        (_lastIndex, _lastBytes, _previousBytes) = (state.AppliedIndex, store.CurrentBytes, _lastBytes);
         Volatile.Write(ref _oldestIndex, store.Prune(KeptCount));
-        log.Enqueue(state.Mark, Pins.ReleaseIndex(_oldestIndex, isDiskFull: log.Shortage is not null));
+        log.Enqueue(state.Mark, Pins.ReleaseIndex(_oldestIndex, isDiskFull: log.Shortage is not null || Reserve is { IsShort: true }));
         node.Logger.SnapshotTaken(state.AppliedIndex, info.SizeBytes);
         node.Recorder?.Note(NoteKind.SnapshotTaken, numbers: [state.AppliedIndex, (ulong)info.SizeBytes]);
     }

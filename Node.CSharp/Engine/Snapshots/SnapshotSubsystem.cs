@@ -10,7 +10,12 @@ internal sealed class SnapshotSubsystem
     public SnapshotSubsystem(
         NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, Func<RaftState> raft)
     {
-        Keeper = new SnapshotKeeper(node, storage.Snapshots, pipeline.Log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes);
+        Reserve = new DiskReserve(node, () => storage.Values.Space);
+        Keeper = new SnapshotKeeper(node, storage.Snapshots, pipeline.Log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes)
+        {
+            Disk = storage.Values.Space,
+            Reserve = Reserve,
+        };
         if (storage.IsStateAfterSnapshot)
         {
             Keeper.Request();
@@ -22,7 +27,10 @@ internal sealed class SnapshotSubsystem
         pipeline.Applier.Completed += Keeper.OnApplied;
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Keeper.Consider(pipeline.Applier.State));
         node.Timers.DiskWork.Every(EngineTimers.DiskInterval, Exchange.Expire);
+        node.Timers.DiskWork.Every(EngineTimers.DiskInterval, () => Reserve.Check(Keeper.FileBytes, Keeper.IsSaving));
     }
+
+    public DiskReserve Reserve { get; }
 
     public SnapshotKeeper Keeper { get; }
 

@@ -53,6 +53,7 @@ internal static class EarlyReplay
             logger.LoadingRestOfLog((int)(log.LastIndex - state.AppliedIndex), reason);
         }
 
+        values.Settle(writer.TakeAll());
         return state;
     }
 

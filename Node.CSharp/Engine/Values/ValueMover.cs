@@ -9,12 +9,16 @@ namespace Kv.Node.Engine.Values;
 /// <param name="movedUpTo">Rows up to this revision are not searched, which would take seconds in a large store.</param>
 internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueCopies copies, long movedUpTo)
 {
+    /// <summary>Each snapshot contains the fresh values, so they are limited to this fraction of the disk.</summary>
+    private const int FreshDiskFraction = 128;
+
     private readonly ValueOptions _options = values.Options;
+    private readonly long _freshBytesMax = values.Space.Limit(values.Options.FreshBytes, FreshDiskFraction);
     private readonly Lock _lock = new();
 
     /// <summary>The newest large values, which are still in memory.</summary>
     private readonly Queue<Row> _fresh = new();
-    private ValueWriter _writer = values.NewWriter();
+    private readonly ValueWriter _writer = values.NewWriter();
     private Task _running = Task.CompletedTask;
     private bool _isReplaced;
 
@@ -71,6 +75,19 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
         }
     }
 
+    /// <summary>Ends the open file if it needs repair or is mostly unused. It cannot be deleted before, and might never become full.</summary>
+    /// <param name="latest">Returns the latest state.</param>
+    public void ReviewOpenFile(Func<StoreState> latest)
+    {
+        lock (_lock)
+        {
+            if (_running.IsCompleted && copies.IsIdle && OpenFile is { } file && (file.NeedsRepair || 2 * latest().LiveBytesIn(file.Number) < file.Length))
+            {
+                copies.Finish(_writer);
+            }
+        }
+    }
+
     /// <summary>Waits for the work in progress.</summary>
     public Task FinishAsync() => _running;
 
@@ -85,10 +102,6 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
         if (TryMove(state))
         {
             Interlocked.Add(ref _newBytes, -bytes);
-        }
-        else
-        {
-            _writer = values.NewWriter();
         }
     }
 
@@ -106,7 +119,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
 
         _last = _last is null ? null : StateRows.PositionOf(_last);
         var (count, left) = (0, _freshBytes);
-        foreach (var row in _fresh.TakeWhile(_ => left > _options.FreshBytes))
+        foreach (var row in _fresh.TakeWhile(_ => left > _freshBytesMax))
         {
             left -= row.ValueLength;
             count++;

@@ -15,19 +15,12 @@ internal sealed class ValueRepair(NodeContext node, ValueDirectory files, IPeerQ
 
     public StoreState State => latest();
 
-    /// <summary>Rows keep their files alive.</summary>
-    public IDisposable? Pin() => null;
+    public IDisposable Pin() => files.Pin();
 
-    public async Task<byte[]?> RepairAsync(Row row, CancellationToken token)
+    public Task<byte[]?> RepairAsync(Row row, CancellationToken token)
     {
-        files.CountDamage();
-        var value = await FindAsync(ValueReader.Lost(row).Value, token);
-        if (value is not null)
-        {
-            (((ValueFile)row.Place.File).IsDamaged, files.HasDamage) = (true, true);
-        }
-
-        return value;
+        files.OnDamaged(row);
+        return FindAsync(ValueReader.Lost(row).Value, token);
     }
 
     /// <summary>Returns a damaged value from another member; null if none has it. A member that is down may take seconds to time
@@ -52,7 +45,11 @@ internal sealed class ValueRepair(NodeContext node, ValueDirectory files, IPeerQ
                 if (reply.Value is { } value && damaged.Matches(value) && found.TrySetResult(value))
                 {
                     _source = member.Id;
-                    node.Logger.ValueRestored(damaged.Revision, damaged.File, damaged.Offset, member.Name);
+                    // A missing file is reported as a whole.
+                    if (!Array.Exists(files.Files, file => file.IsIncomplete && file.Path == damaged.File))
+                    {
+                        node.Logger.ValueRestored(damaged.Revision, damaged.File, damaged.Offset, member.Name);
+                    }
                 }
             }
             finally
@@ -66,19 +63,6 @@ internal sealed class ValueRepair(NodeContext node, ValueDirectory files, IPeerQ
     }
 
     /// <summary>Reads the value of a row for another member. Returns null if this member does not have it, or only a damaged copy.</summary>
-    public byte[]? Read(long revision, long subRevision)
-    {
-        if (State.FindRow(revision, subRevision) is not { } row)
-        {
-            return null;
-        }
-
-        if (row.TryGetValue(out var inMemory))
-        {
-            return inMemory.ToArray();
-        }
-
-        var value = new byte[row.ValueLength];
-        return ((IReadableFile)row.Place.File).TryRead(row.Place.Offset, row.Place.Crc, value, waits: true) ? value : null;
-    }
+    public byte[]? Read(long revision, long subRevision) =>
+        State.FindRow(revision, subRevision) is not { } row ? null : row.TryGetValue(out var value) ? value.ToArray() : files.TryLoad(row);
 }

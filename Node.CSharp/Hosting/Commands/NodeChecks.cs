@@ -208,7 +208,8 @@ internal static class NodeChecks
             NodeStorage.RefuseOtherCluster(options, log, loaded.State);
             var text = $"member {PeerHeaders.Hex(log.Identity.MemberId)} of cluster {PeerHeaders.Hex(log.Identity.ClusterId)}, "
                 + $"log up to index {log.LastIndex}";
-            return values.Incomplete.Count > 0 ? new(CheckGrade.Warning, what, $"{text}; {values.Incomplete.Min} is missing or too short, so some values are lost here")
+            return Array.Find(values.Kept, file => file.NeedsRepair) is { } lost ? new(CheckGrade.Warning, what,
+                    $"{text}; {lost.Path} is {(lost.IsIncomplete ? "missing or too short" : "damaged")}, so some values are lost here")
                 : loaded.Damaged.Count > 0 ? new(CheckGrade.Warning, what, $"{text}; {loaded.Damaged[0].Message}")
                 : log.Repair is { } torn ? new(CheckGrade.Warning, what,
                     $"{text}; the log ends with an incomplete record of {torn.BytesCut} bytes, which the start will remove")

@@ -1,10 +1,12 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using Kv.Core.Apply;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Times;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Hosting.Commands;
 
@@ -19,8 +21,8 @@ internal sealed class SalvageCommand
     private const long SkippedRevisions = 1_000_000_000;
 
     private const string Summary = """
-        Recovers data if a node does not start because its data is damaged, for example by a truncated
-        log. DIR is the node's data directory. The latest state that can be recovered becomes a new
+        Recovers data from a damaged node, for example one with a truncated log or lost value files.
+        DIR is the node's data directory. The latest state that can be recovered becomes a new
         cluster with one member, and the damaged files are kept. In a cluster of several members, remove
         the damaged one and add it again instead; the others have all data.
         """;
@@ -91,19 +93,33 @@ internal sealed class SalvageCommand
         SalvagedDirectory.Write(_disk, _options, new ClusterIdentity(clusterId, own.Id, [own]), state);
         System.Console.Out.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"Saved: revision {remains.State.Revision} with {state.KeyCount} keys and {state.LeaseCount} leases."));
-        System.Console.Out.WriteLine(remains.IsWhole ? "Nothing is missing." : DescribeLoss(remains.State.Revision, state));
+            $"Saved: revision {remains.Values.Revision} with {state.KeyCount} keys and {state.LeaseCount} leases."));
+        ReportLosses(remains.Values);
+        System.Console.Out.WriteLine(remains.IsWhole ? "Nothing is missing." : DescribeLoss(remains, state));
         Finish();
     }
 
-    private string DescribeLoss(long saved, StoreState state)
+    private static void ReportLosses(SalvagedValues values)
     {
-        var missing = RevisionTimesFile.ReadNewest(_disk, DataDirectory.RevisionTimes(_options)) is { } newest && newest.Revision > saved
+        values.LostKeys.ForEach(key => System.Console.Out.WriteLine($"Lost key: {Quote(key)}"));
+        values.Guesses.ForEach(guess => System.Console.Out.WriteLine(
+            $"Uncertain: a transaction after revision {guess.Revision} compared a lost value of {Quote(guess.Key)}; check the writes since then."));
+    }
+
+    /// <summary>Keys can contain any bytes, including control sequences for the terminal.</summary>
+    private static string Quote(ReadOnlyMemory<byte> key) =>
+        $"\"{string.Concat(Encoding.Latin1.GetString(key.Span).Select(c => c is < ' ' or > '~' or '"' or '\\' ? $"\\x{(int)c:x2}" : $"{c}"))}\"";
+
+    private string DescribeLoss(MemberRemains remains, StoreState state)
+    {
+        var (saved, lostKeys) = (remains.Values.Revision, remains.Values.LostKeys.Count);
+        var missing = remains.HasAllEntries ? $"Missing: {lostKeys} keys and {remains.Values.LostCount - lostKeys} earlier values."
+            : RevisionTimesFile.ReadNewest(_disk, DataDirectory.RevisionTimes(_options)) is { } newest && newest.Revision > saved
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"Missing: revisions {saved + 1} to {newest.Revision}, and writes after {DateTimeOffset.FromUnixTimeMilliseconds(newest.Time):yyyy-MM-dd HH:mm:ss} UTC, if there were any.")
             : string.Create(CultureInfo.InvariantCulture, $"Writes after revision {saved} may be missing.");
-        var security = state.Auth.IsEnabled ? "" : "\nAuthentication is disabled. If it was enabled before, enable it again.";
+        var security = state.Auth.IsEnabled || remains.HasAllEntries ? "" : "\nAuthentication is disabled. If it was enabled before, enable it again.";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{missing}\nThe next revision is {state.Revision + 1}, and older ones are compacted, so clients that saw lost writes must read everything again.{security}");

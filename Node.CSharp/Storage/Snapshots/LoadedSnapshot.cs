@@ -16,10 +16,8 @@ internal sealed record LoadedSnapshot(
     bool AreValuesInFiles);
 
 /// <param name="Index">Index of the last entry that the snapshot covers.</param>
-/// <param name="ValueBytes">Total size of the state's values that are in other files.</param>
 /// <param name="SyncTime">Total duration of the data syncs; zero if another process wrote the file.</param>
-internal sealed record SnapshotInfo(
-    string Path, ulong Index, ulong Term, long SizeBytes, long ValueBytes = 0, TimeSpan SyncTime = default);
+internal sealed record SnapshotInfo(string Path, ulong Index, ulong Term, long SizeBytes, TimeSpan SyncTime = default);
 
 /// <summary>A damaged snapshot that was skipped at startup because an older one could replace it.</summary>
 /// <param name="File">Path before the file was renamed.</param>

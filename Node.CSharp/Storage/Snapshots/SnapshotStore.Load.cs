@@ -21,6 +21,8 @@ internal sealed partial class SnapshotStore
     {
         try
         {
+            // Loading creates files. Even without a list, they must not get the numbers of missing ones.
+            values?.Reserve(Find(disk, directory).SelectMany(snapshot => ValueFilesOf(disk, snapshot.Path)));
             return Find(disk, directory) is [var (path, term, index), ..] ? Load(disk, path, term, index, clusterId: null, values, threads) : null;
         }
         catch (StorageException)
@@ -75,14 +77,19 @@ internal sealed partial class SnapshotStore
     public static LoadedSnapshot Load(
         IDisk disk, string path, ulong term, ulong index, ulong? clusterId, ValueDirectory? values = null, IThreads? threads = null)
     {
+        var writer = values?.NewWriter();
         try
         {
-            return Load(disk, path, term, index, clusterId, values?.NewWriter(), threads);
+            return Load(disk, path, term, index, clusterId, writer, threads);
         }
         catch (DiskFailureException failure) when (failure.IsShortage && values is not null)
         {
             // Without space for the values in the snapshot, they have to stay in memory. Others may be in files already.
             return Load(disk, path, term, index, clusterId, new ValueWriter(values) { AddsValues = false }, threads);
+        }
+        finally
+        {
+            values?.Settle(writer!.TakeAll());
         }
     }
 
@@ -109,7 +116,7 @@ internal sealed partial class SnapshotStore
         var state = Complete(reader, mark, clusterId)
             ?? throw new DamagedSnapshotException(path, length, "the state is incomplete");
         values?.Flush();
-        return new LoadedSnapshot(new SnapshotInfo(path, index, term, length, values?.ValueBytes ?? 0), mark, state, [], values is { AddsValues: true });
+        return new LoadedSnapshot(new SnapshotInfo(path, index, term, length), mark, state, [], values is { AddsValues: true });
     }
 
     /// <summary>Returns the state, or null if blocks are missing or the mark does not match it.</summary>
@@ -134,9 +141,14 @@ internal sealed partial class SnapshotStore
 
         foreach (var (path, _, _) in Find(_disk, _directory))
         {
-            using var file = _disk.OpenRead(path);
-            _values.Keep(path, [.. SnapshotFile.ReadValueFiles(file).Select(number => _values.Find(number, end: 0))]);
+            _values.Keep(path, [.. ValueFilesOf(_disk, path).Select(number => _values.Find(number, end: 0).Number)]);
         }
+    }
+
+    private static long[] ValueFilesOf(IDisk disk, string path)
+    {
+        using var file = disk.OpenRead(path);
+        return SnapshotFile.ReadValueFiles(file);
     }
 
     /// <summary>Renames damaged files, which keeps them for inspection but excludes them from the snapshots.</summary>

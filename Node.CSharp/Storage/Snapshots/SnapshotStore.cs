@@ -21,7 +21,7 @@ internal sealed partial class SnapshotStore
     /// <summary>Index of the latest snapshot that this member saved or started from.</summary>
     private ulong _currentIndex;
     private ulong _temporaryCount;
-    private volatile PartialSnapshot? _partial;
+    private volatile Remainder? _partial;
 
     /// <summary>Opens a snapshot directory, which is created if missing.</summary>
     /// <param name="clusterId">The cluster that all snapshots must belong to.</param>
@@ -42,12 +42,17 @@ internal sealed partial class SnapshotStore
     public long FileBytes { get; private set; }
 
     /// <summary>The large values of a snapshot whose transfer broke off, which the next one may omit; null if there are none.</summary>
-    public ReceivedPart? Received => _partial is { } partial ? new(partial.Revision, partial.LastKey, _values!.Options.LargeBytes) : null;
+    public ReceivedPart? Received => _partial?.Rows is { } partial ? new(partial.Revision, partial.LastKey, _values!.Options.LargeBytes) : null;
 
     /// <summary>Gives up the <see cref="Received"/> values.</summary>
-    public void ForgetReceived() => _partial = null;
+    public void ForgetReceived() => Release(Interlocked.Exchange(ref _partial, null)?.Files);
 
-    /// <summary>Durably saves a snapshot of a state.</summary>
+    /// <summary>Keeps the value files of a state until <see cref="Release"/>. Returns null if it is so old that one was deleted.</summary>
+    public ValueFile[]? TryHold(StoreState? state) => _values is null || state is null ? [] : _values.TryHold(state.FileNumbers);
+
+    public void Release(ValueFile[]? held) => _values?.Release(held ?? []);
+
+    /// <summary>Durably saves a snapshot of a state. A running member has to hold its files.</summary>
     public SnapshotInfo Save(StoreState state)
     {
         try
@@ -71,35 +76,51 @@ internal sealed partial class SnapshotStore
     public async Task<(StoreState State, SnapshotInfo Info)> ReceiveAsync(
         Stream stream, StoreState? known, SnapshotMark? expected, CancellationToken token)
     {
+        var held = TryHold(known) ?? throw new InvalidDataException("this member's state changed while the transfer started");
         var values = _values?.NewWriter();
         var earlier = Interlocked.Exchange(ref _partial, null);
-        var reader = new SnapshotReader(values, known, earlier);
-        var decoder = new SnapshotDecoder(_clusterId, reader.ReadBlock);
-        while (!decoder.IsComplete)
+        PartialSnapshot? received = null;
+        try
         {
-            try
+            var reader = new SnapshotReader(values, known, earlier?.Rows);
+            var decoder = new SnapshotDecoder(_clusterId, reader.ReadBlock);
+            while (!decoder.IsComplete)
             {
-                await stream.ReadExactlyAsync(decoder.Wanted, token);
-            }
-            catch (Exception problem) when (problem is IOException or OperationCanceledException)
-            {
-                values?.Flush();
-                _partial = reader.BreakOff() is { } partial && partial.LastKey.AsSpan().SequenceCompareTo(earlier?.LastKey) >= 0 ? partial : earlier;
-                throw;
+                try
+                {
+                    await stream.ReadExactlyAsync(decoder.Wanted, token);
+                }
+                catch (Exception problem) when (problem is IOException or OperationCanceledException)
+                {
+                    values?.Flush();
+                    received = reader.BreakOff() is { } rows && rows.LastKey.AsSpan().SequenceCompareTo(earlier?.Rows.LastKey) >= 0 ? rows : earlier?.Rows;
+                    throw;
+                }
+
+                decoder.Advance();
             }
 
-            decoder.Advance();
+            var state = Complete(reader, decoder.Mark!, _clusterId) ?? throw new InvalidDataException("the state is incomplete");
+            if (expected is not null && (state.AppliedIndex, state.AppliedTerm) != (expected.Index, expected.Term))
+            {
+                throw new InvalidDataException(
+                    $"it is at index {state.AppliedIndex} of term {state.AppliedTerm}, not at {expected.Index} of {expected.Term}");
+            }
+
+            values?.Flush();
+            return (state, Write(state));
         }
-
-        var state = Complete(reader, decoder.Mark!, _clusterId) ?? throw new InvalidDataException("the state is incomplete");
-        if (expected is not null && (state.AppliedIndex, state.AppliedTerm) != (expected.Index, expected.Term))
+        finally
         {
-            throw new InvalidDataException(
-                $"it is at index {state.AppliedIndex} of term {state.AppliedTerm}, not at {expected.Index} of {expected.Term}");
-        }
+            if (received is not null)
+            {
+                Release(Interlocked.Exchange(ref _partial, new(received, _values!.TryHold(received.FileNumbers())!))?.Files);
+            }
 
-        values?.Flush();
-        return (state, Write(state));
+            _values?.Settle(values!.TakeAll());
+            Release(held);
+            Release(earlier?.Files);
+        }
     }
 
     /// <summary>Deletes old snapshots and the remains of interrupted writes.</summary>
@@ -169,13 +190,9 @@ internal sealed partial class SnapshotStore
                 _disk.Rename(temporary, path);
             }
 
+            _values?.Keep(path, files?.Keys.Select(file => file.Number) ?? []);
             _disk.SyncDirectory(_directory);
-            if (files is not null)
-            {
-                _values!.Keep(path, files.Keys);
-            }
-
-            return new SnapshotInfo(path, mark.Index, mark.Term, written.Length, files?.Values.Sum() ?? 0, written.SyncTime);
+            return new SnapshotInfo(path, mark.Index, mark.Term, written.Length, written.SyncTime);
         }
         catch
         {
@@ -243,7 +260,7 @@ internal sealed partial class SnapshotStore
         lock (_lock)
         {
             _currentIndex = Math.Max(_currentIndex, info.Index);
-            (CurrentBytes, FileBytes) = (state.SizeBytes - info.ValueBytes, info.SizeBytes);
+            (CurrentBytes, FileBytes) = (state.SizeBytes - state.DiskBytes, info.SizeBytes);
         }
     }
 
@@ -265,4 +282,7 @@ internal sealed partial class SnapshotStore
             _temporaries.Remove(path);
         }
     }
+
+    /// <summary>What is left of a transfer that broke off, and the files that it holds.</summary>
+    private sealed record Remainder(PartialSnapshot Rows, ValueFile[] Files);
 }

@@ -1,59 +1,35 @@
 using Kv.Core.Apply;
-using Kv.Core.Mvcc;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Storage.Values;
 
-/// <summary>The files that one round of cleaning empties. They are deleted only after the round, so their values are on the disk
-/// twice until then.</summary>
+/// <summary>The files that one round of cleaning empties. Their values are on the disk twice until they are deleted.</summary>
+/// <param name="WasteBytes">The unused space in all files that are worth emptying, including those left for another round.</param>
 /// <param name="NextFreeBytes">The free disk space that another round needs; null if no file is left for it.</param>
-internal sealed record CleaningPlan(HashSet<IValueFile> Files, long? NextFreeBytes)
+internal sealed record CleaningPlan(HashSet<ValueFile> Files, long WasteBytes, long? NextFreeBytes)
 {
-    /// <summary>A file is emptied if less than this share of it is in use.</summary>
-    private const double UsedShareMin = 0.5;
-
-    private const double NearlyFullShareMin = 0.8;
-
-    private const double DefragmentedShareMin = 0.9;
-
     /// <summary>The copies leave half of the free space to the log and to new values.</summary>
     private const int FreePerCopiedByte = 2;
 
-    /// <summary>Chooses as many files as the disk has room for: first the damaged ones, then the emptiest.</summary>
-    /// <param name="open">The file that still receives values.</param>
-    /// <param name="latest">Returns the latest state, which the caller thus does not keep in memory while it copies.</param>
-    public static CleaningPlan Of(ValueFile? open, Func<StoreState> latest, DiskSpace space, bool defragments)
+    /// <summary>Chooses as many of the files as the disk has room for, the emptiest first.</summary>
+    public static CleaningPlan Of(IEnumerable<ValueFile> candidates, StoreState state, DiskSpace space)
     {
-        var used = CountUsedBytes(latest());
-        double ShareOf(ValueFile file) => file.IsDamaged ? 0 : file == open ? 1 : (double)used[file] / file.Length;
-        var shareMin = defragments ? DefragmentedShareMin : space.IsNearlyFull ? NearlyFullShareMin : UsedShareMin;
-        var (files, free) = (new HashSet<IValueFile>(), space.Size > 0 ? space.Free : long.MaxValue);
-        foreach (var file in used.Keys.Where(file => ShareOf(file) < shareMin).OrderBy(ShareOf))
+        var used = candidates.Select(file => (File: file, Bytes: state.LiveBytesIn(file.Number))).Where(file => file.Bytes > 0)
+            .OrderBy(file => (double)file.Bytes / file.File.Length).ToArray();
+        var waste = used.Sum(file => file.File.Length - file.Bytes);
+        var (files, free) = (new HashSet<ValueFile>(), space.Size > 0 ? space.Free : long.MaxValue);
+        foreach (var (file, bytes) in used)
         {
-            var needed = FreePerCopiedByte * used[file];
+            var needed = FreePerCopiedByte * bytes;
             if (needed > free)
             {
-                return new(files, needed);
+                return new(files, waste, needed);
             }
 
             files.Add(file);
             free -= needed;
         }
 
-        return new(files, NextFreeBytes: null);
-    }
-
-    private static Dictionary<ValueFile, long> CountUsedBytes(StoreState state)
-    {
-        var used = new Dictionary<ValueFile, long>();
-        foreach (var row in state.RowsAfter(null))
-        {
-            if (row.Place?.File is ValueFile file)
-            {
-                used[file] = used.GetValueOrDefault(file) + row.ValueLength;
-            }
-        }
-
-        return used;
+        return new(files, waste, NextFreeBytes: null);
     }
 }

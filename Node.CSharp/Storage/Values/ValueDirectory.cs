@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Kv.Core.Mvcc;
 using Kv.Node.Platform;
@@ -6,52 +5,76 @@ using Kv.Node.Platform;
 namespace Kv.Node.Storage.Values;
 
 /// <summary>The files with the large values of a member. The rows in memory and the snapshots on disk refer to them. Until there is
-/// such a snapshot, a value is also in the log.</summary>
-internal sealed class ValueDirectory
+/// such a snapshot, a value is also in the log. Thread-safe.</summary>
+internal sealed partial class ValueDirectory
 {
     private const string Suffix = ".values";
 
+    /// <summary>A higher number comes from a damaged snapshot or a foreign file. Following it could use up all numbers.</summary>
+    private const long NumberMax = 1L << 48;
+
     private readonly IDisk _disk;
     private readonly string _directory;
-    private readonly ConcurrentQueue<(string Path, long Bytes)> _unused = new();
+    private readonly TimeProvider _clock;
+    private readonly SortedDictionary<long, ValueFile> _files = [];
 
-    /// <summary>The files of the previous run by number; null for those that have not been opened.</summary>
-    private readonly Dictionary<long, ValueFile?> _found = [];
+    /// <summary>Protects the table of files and their lifetimes. Never held while waiting for the disk.</summary>
+    private readonly Lock _lock = new();
 
-    /// <summary>The files that each snapshot on disk refers to.</summary>
-    private readonly ConcurrentDictionary<string, IValueFile[]> _kept = new(StringComparer.Ordinal);
+    /// <summary>Held while the list is written.</summary>
+    private readonly Lock _listing = new();
+    private ValueList _listed;
     private long _last;
-    private long _bytes;
     private long _damaged;
 
-    public ValueDirectory(IDisk disk, string directory, ValueOptions? options = null)
+    public ValueDirectory(IDisk disk, string directory, ValueOptions? options = null, TimeProvider? clock = null)
     {
-        (_disk, _directory, Options) = (disk, directory, options ?? new ValueOptions());
+        (_disk, _directory, Options, _clock) = (disk, directory, options ?? new ValueOptions(), clock ?? TimeProvider.System);
+        _pins = new ValuePins(_clock);
+        var list = ValueList.Read(disk, ListPath);
+        (_listed, IsListDamaged) = (list ?? ValueList.Empty, list is null);
+        _last = _listed.LastNumber;
+        foreach (var (number, isDamaged) in _listed.Files)
+        {
+            Register(number).IsDamaged = isDamaged;
+        }
+
+        // Older releases do not list their files.
         foreach (var name in disk.List(directory).Where(IsValueFile))
         {
             if (long.TryParse(name.AsSpan(0, name.Length - Suffix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number))
             {
-                _found[number] = null;
-                _last = Math.Max(_last, number);
+                Register(number);
             }
         }
     }
 
     public ValueOptions Options { get; }
 
-    /// <summary>Total size of the files, including those that are unused but not yet released.</summary>
-    public long Bytes => Interlocked.Read(ref _bytes);
+    public string ListPath => _directory + ".list";
+
+    /// <summary>True until <see cref="SaveList"/> has replaced a damaged list.</summary>
+    public bool IsListDamaged { get; private set; }
+
+    /// <summary>All files by number, including missing and retired ones.</summary>
+    public ValueFile[] Files
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _files.Values];
+            }
+        }
+    }
+
+    /// <summary>Total size of the files, including unused space.</summary>
+    public long Bytes => Files.Sum(file => file.Length);
 
     public DiskSpace Space => _disk.SpaceOf(_directory);
 
-    /// <summary>True after a damaged value was found. <see cref="ValueFile.IsDamaged"/> names the file.</summary>
-    public bool HasDamage { get; set; }
-
     /// <summary>Number of reads that found a damaged value.</summary>
     public long DamagedCount => Interlocked.Read(ref _damaged);
-
-    /// <summary>True if <see cref="DeleteUnused"/> has something to do.</summary>
-    public bool HasUnused => !_unused.IsEmpty || _found.Count > 0;
 
     /// <summary>Opens a directory without ever changing it: new values stay in memory.</summary>
     public static ValueDirectory ForReading(IDisk disk, string directory) =>
@@ -62,36 +85,83 @@ internal sealed class ValueDirectory
     /// <summary>Creates a writer with its own files, for one thread.</summary>
     public ValueWriter NewWriter() => new(this);
 
+    /// <summary>Creates a file that stays at least until <see cref="Settle"/>. Its number is durable first, so it is never reused.</summary>
     public ValueFile CreateFile()
     {
-        var number = Interlocked.Increment(ref _last);
-        _disk.CreateDirectory(_directory);
-        return new ValueFile(this, number, _disk.Create(PathOf(number)));
+        ValueFile file;
+        lock (_lock)
+        {
+            file = Register(++_last);
+            file.IsNew = true;
+        }
+
+        try
+        {
+            _disk.CreateDirectory(_directory);
+            SaveList();
+            file.Create(_disk);
+            return file;
+        }
+        catch (DiskFailureException)
+        {
+            Settle([file]);
+            throw;
+        }
     }
 
-    /// <summary>The files of the previous run that are missing or too short. Their values are read from other members.</summary>
-    public SortedSet<string> Incomplete { get; } = new(StringComparer.Ordinal);
+    /// <summary>Keeps new files from getting these numbers.</summary>
+    public void Reserve(IEnumerable<long> numbers)
+    {
+        foreach (var number in numbers)
+        {
+            Register(number);
+        }
+    }
 
-    /// <summary>Returns a file of the previous run that contains a value up to this offset.</summary>
+    /// <summary>Returns a file of the previous run that should contain a value up to this offset. Only for the start.</summary>
     public ValueFile Find(long number, long end)
     {
-        lock (_found)
+        var file = Register(number);
+        if (!file.IsOpen && !file.IsIncomplete && _disk.Exists(file.Path))
         {
-            var exists = _found.TryGetValue(number, out var file);
-            if (file is null)
-            {
-                // Reads of a missing file return nothing.
-                var content = (exists ? _disk : new NullDisk()).OpenRead(PathOf(number));
-                _found[number] = file = new ValueFile(this, number, content, content.Length);
-                OnWritten(file.Length);
-            }
+            file.Open(_disk);
+        }
 
-            if (file.Length < end)
-            {
-                Incomplete.Add(file.Path);
-            }
+        file.IsIncomplete |= !file.IsOpen || file.Length < end;
+        return file;
+    }
 
-            return file;
+    /// <summary>Marks and returns the files that another program has deleted or truncated. Not during <see cref="DeleteUnused"/>.</summary>
+    public ValueFile[] FindShrunk()
+    {
+        var shrunk = Array.FindAll(Files, file => !file.IsIncomplete && !file.IsDeleted && file.HasShrunk(_disk));
+        Array.ForEach(shrunk, file => file.IsIncomplete = true);
+        return shrunk;
+    }
+
+    /// <summary>Reads a value on the caller's thread, for background tasks. Returns null if it is damaged or its file was deleted.</summary>
+    public byte[]? TryLoad(Row row)
+    {
+        var (place, value) = (row.Place, GC.AllocateUninitializedArray<byte>(row.ValueLength));
+        bool TryRead() => ((ValueFile)place.File).TryRead(place.Offset, place.Crc, value, waits: true);
+        // A second attempt helps against errors on the way from the disk.
+        if (TryRead() || TryRead())
+        {
+            return value;
+        }
+
+        OnDamaged(row);
+        return null;
+    }
+
+    /// <summary>Marks the file of a value that cannot be read.</summary>
+    public void OnDamaged(Row row)
+    {
+        if (row.Place.File is ValueFile { IsDeleted: false } file)
+        {
+            Interlocked.Increment(ref _damaged);
+            // A missing file may be copied back, so the list does not mark it.
+            file.IsDamaged |= !file.IsIncomplete;
         }
     }
 
@@ -108,55 +178,34 @@ internal sealed class ValueDirectory
         _disk.SyncDirectory(_directory);
     }
 
-    /// <summary>Keeps files as long as a snapshot exists.</summary>
-    public void Keep(string snapshot, IEnumerable<IValueFile> files) => _kept[snapshot] = [.. files];
-
-    /// <summary>Called after a snapshot was deleted.</summary>
-    public void Release(string snapshot) => _kept.TryRemove(snapshot, out _);
-
-    /// <summary>Deletes the files that nothing refers to anymore. Call this only after the state was loaded and its snapshots were
-    /// passed to <see cref="Keep"/>.</summary>
-    public void DeleteUnused()
+    /// <summary>Writes the list of files if it has changed.</summary>
+    public void SaveList()
     {
-        lock (_found)
+        lock (_listing)
         {
-            foreach (var (number, _) in _found.Where(file => file.Value is null))
+            var files = Array.ConvertAll(Files, file => (file.Number, file.IsDamaged));
+            var list = new ValueList(Volatile.Read(ref _last), files);
+            if (IsListDamaged || list.LastNumber != _listed.LastNumber || !files.SequenceEqual(_listed.Files))
             {
-                _unused.Enqueue((PathOf(number), 0));
-            }
-
-            _found.Clear();
-        }
-
-        for (var left = _unused.Count; left > 0 && _unused.TryPeek(out var unused); left--)
-        {
-            try
-            {
-                using var file = _disk.Exists(unused.Path) ? _disk.Open(unused.Path) : null;
-                _disk.Delete(unused.Path);
-                _unused.TryDequeue(out _);
-                Interlocked.Add(ref _bytes, -unused.Bytes);
-                file?.Free();
-            }
-            catch (DiskFailureException failure) when (failure.IsInUse)
-            {
-                // The other files need not wait for this one.
-                _unused.Enqueue(unused);
-                _unused.TryDequeue(out _);
-            }
-            catch (DiskFailureException failure) when (failure.IsShortage)
-            {
-                // The next call deletes the remaining files.
-                return;
+                list.Write(_disk, ListPath);
+                (_listed, IsListDamaged) = (list, false);
             }
         }
     }
 
-    internal void OnWritten(long bytes) => Interlocked.Add(ref _bytes, bytes);
+    public void Close() => Array.ForEach(Files, file => file.Close());
 
-    internal void OnUnused(ValueFile file) => _unused.Enqueue((file.Path, file.Length));
+    private ValueFile Register(long number)
+    {
+        lock (_lock)
+        {
+            if (!_files.TryGetValue(number, out var file))
+            {
+                _files[number] = file = new ValueFile(number, Path.Combine(_directory, $"{number:x16}{Suffix}"));
+                _last = number < NumberMax ? Math.Max(_last, number) : _last;
+            }
 
-    internal void CountDamage() => Interlocked.Increment(ref _damaged);
-
-    private string PathOf(long number) => Path.Combine(_directory, $"{number:x16}{Suffix}");
+            return file;
+        }
+    }
 }

@@ -3,50 +3,53 @@ using Kv.Node.Platform;
 
 namespace Kv.Node.Storage.Values;
 
-/// <summary>A file with values. Rows keep it alive: old states and watches may still need a value that the latest state has moved
-/// or deleted, and so may the snapshots on disk (<see cref="ValueDirectory.Keep"/>). The file is deleted after the garbage collector
-/// has found no reference to it.</summary>
-internal sealed class ValueFile : IReadableFile
+/// <summary>A file with values. Its <see cref="ValueDirectory"/> decides when it is deleted.</summary>
+internal sealed class ValueFile(long number, string path) : IReadableFile
 {
-    private readonly ValueDirectory _directory;
-    private readonly IDiskFile _file;
+    /// <summary>Null if the file is missing, or nothing has referred to it since the start.</summary>
+    private IDiskFile? _content;
 
     /// <summary>Null for a file of a previous run, which never changes.</summary>
-    private readonly FileAppender? _appender;
-    private readonly long _length;
+    private FileAppender? _appender;
+    private long _length;
+    private volatile bool _isDeleted;
 
-    /// <summary>Starts a new file.</summary>
-    public ValueFile(ValueDirectory directory, long number, IDiskFile file)
-    {
-        (_directory, Number, _file) = (directory, number, file);
-        _appender = new FileAppender(file);
-    }
+    public long Number => number;
 
-    /// <summary>Opens a file of a previous run.</summary>
-    public ValueFile(ValueDirectory directory, long number, IDiskFile file, long length)
-    {
-        (_directory, Number, _file, _length) = (directory, number, file, length);
-    }
-
-    ~ValueFile()
-    {
-        // A missing file has no length, and a new one may have its number.
-        if (_directory.Options.DeletesCollectedFiles && Length > 0)
-        {
-            _directory.OnUnused(this);
-        }
-    }
-
-    public long Number { get; }
-
-    public string Path => _file.Path;
-
-    public bool IsDeleted => false;
+    public string Path => path;
 
     public long Length => _appender?.Length ?? _length;
 
-    /// <summary>True if a damaged value was found. All values are then moved to other files.</summary>
+    public bool IsOpen => _content is not null;
+
+    /// <summary>True if a value in it could not be read.</summary>
     public bool IsDamaged { get; set; }
+
+    /// <summary>True if the file is missing or too short.</summary>
+    public bool IsIncomplete { get; set; }
+
+    /// <summary>True if all values have to move to other files.</summary>
+    public bool NeedsRepair => IsDamaged || IsIncomplete;
+
+    /// <summary>True until its writer has finished it, and the latest state or a hold covers all values in it.</summary>
+    public bool IsNew { get; set; }
+
+    /// <summary>Number of snapshots that refer to it: on disk, being written, or being received.</summary>
+    public int Holds { get; set; }
+
+    /// <summary>The timestamp since which the latest state has not used it; null while it does.</summary>
+    public long? RetiredAt { get; set; }
+
+    public bool IsDeleted { get => _isDeleted; set => _isDeleted = value; }
+
+    public void Create(IDisk disk) => _appender = new FileAppender(_content = disk.Create(path));
+
+    public void Open(IDisk disk) => _length = (_content = disk.OpenRead(path)).Length;
+
+    public void Close() => _content?.Dispose();
+
+    /// <summary>True if another program has deleted or truncated the file since it was opened.</summary>
+    public bool HasShrunk(IDisk disk) => _content is not null && (Length > _content.Length || !disk.Exists(path));
 
     /// <exception cref="DiskFailureException">These values were not written. The earlier ones are intact.</exception>
     /// <exception cref="ValuesNotDurableException">A sync failed.</exception>
@@ -60,8 +63,6 @@ internal sealed class ValueFile : IReadableFile
         {
             throw new ValuesNotDurableException(failure);
         }
-
-        _directory.OnWritten(values.Length);
     }
 
     /// <exception cref="ValuesNotDurableException">The sync failed.</exception>
@@ -77,17 +78,28 @@ internal sealed class ValueFile : IReadableFile
         }
     }
 
-    public void Prefetch(long offset, int length) => _file.Prefetch(offset, length);
+    public void Prefetch(long offset, int length)
+    {
+        try
+        {
+            _content?.Prefetch(offset, length);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The read finds that the file was deleted.
+        }
+    }
 
     public bool TryRead(long offset, uint crc, Span<byte> into, bool waits)
     {
         try
         {
-            var isRead = waits ? _file.Read(into, offset) == into.Length : _file.TryRead(into, offset);
-            GC.KeepAlive(this);
-            return isRead && Crc32C.Append(0, into) == crc;
+            return !IsDeleted
+                && _content is { } content
+                && (waits ? content.Read(into, offset) == into.Length : content.TryRead(into, offset))
+                && Crc32C.Append(0, into) == crc;
         }
-        catch (DiskFailureException)
+        catch (Exception failure) when (failure is DiskFailureException or ObjectDisposedException)
         {
             return false;
         }
@@ -97,20 +109,3 @@ internal sealed class ValueFile : IReadableFile
 /// <summary>Thrown when a sync of a file with values fails, even for lack of space. Rows already refer to values that may be lost, so
 /// the node has to stop while its log still has them.</summary>
 internal sealed class ValuesNotDurableException(DiskFailureException cause) : StorageException(cause.Message, cause);
-
-/// <summary>A value that cannot be read from its file.</summary>
-/// <param name="Revision">The revision of the row, which is the same on all members.</param>
-/// <param name="SubRevision">Position of the row within its transaction.</param>
-internal sealed record DamagedValue(string File, long Offset, long Revision, long SubRevision, int Length, uint Crc)
-{
-    public bool Matches(ReadOnlySpan<byte> value) => value.Length == Length && Crc32C.Append(0, value) == Crc;
-}
-
-/// <summary>Thrown when a value is damaged and no other member has returned it.</summary>
-internal sealed class DamagedValueException(DamagedValue value)
-    : StorageException(
-        $"the value written at revision {value.Revision} is damaged ({value.File} at offset {value.Offset}), and no other member returned "
-        + "it; write the key again or restore it from a backup, and check the disk")
-{
-    public DamagedValue Value { get; } = value;
-}

@@ -1,3 +1,4 @@
+using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Options;
 
@@ -30,11 +31,8 @@ internal sealed record ValueOptions
     /// <summary>If values of this total size are waiting for the disk, further large ones are rejected.</summary>
     public long BacklogBytes { get; init; } = Math.Max(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
 
-    /// <summary>Time between the snapshots that are taken only to release files.</summary>
+    /// <summary>Minimum time between the snapshots that are taken only to free space.</summary>
     public TimeSpan ReleaseInterval { get; init; } = StorageTuning.Default.ValueReleaseInterval;
-
-    /// <summary>False to keep unused files until the next start, for runs that must not depend on the garbage collector.</summary>
-    public bool DeletesCollectedFiles { get; init; } = true;
 
     public static ValueOptions Of(StorageTuning tuning) => new()
     {
@@ -45,4 +43,10 @@ internal sealed record ValueOptions
         WasteBytes = tuning.ValueWasteBytes,
         ReleaseInterval = tuning.ValueReleaseInterval,
     };
+
+    /// <summary>The size of the next file. Space returns in whole files, so they are small in a small store.</summary>
+    public long FileBytesFor(long totalBytes) => Math.Min(FileBytes, Math.Max(16 << 20, totalBytes / 16));
+
+    /// <summary>Like <see cref="WasteBytes"/>, but larger in a store with many rows: reclaiming searches or saves all of them.</summary>
+    public long WasteBytesFor(StoreState state) => Math.Max(WasteBytes, state.MemoryBytes / 4);
 }

@@ -5,15 +5,19 @@ using Kv.Node.Platform;
 namespace Kv.Node.Storage.Values;
 
 /// <summary>Writes large values to files, many at once. Nobody may read a value before <see cref="Flush"/>. After an error, the
-/// values since the last flush are lost, and the writer cannot be used anymore. Not thread-safe.</summary>
+/// values since the last flush are lost. Its files stay until they are taken and settled. Not thread-safe.</summary>
 internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
 {
     private const int BufferBytes = 1 << 20;
 
+    private readonly List<ValueFile> _created = [];
     private byte[] _buffer = [];
+    private long _fileBytes;
     private int _buffered;
     private ValueFile? _file;
     private ValueFile? _found;
+
+    public ValueDirectory Directory => directory;
 
     /// <summary>False to only find values that are in files already, which needs no disk space.</summary>
     public bool AddsValues { get; init; } = true;
@@ -24,7 +28,7 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     /// <summary>The file that receives the next values; null before the first one.</summary>
     public ValueFile? File => _file;
 
-    /// <summary>Total size of the values that were found in files or written to one.</summary>
+    /// <summary>Total size of the values that were added.</summary>
     public long ValueBytes { get; private set; }
 
     public DiskValue Find(long file, long offset, int length, uint crc)
@@ -35,7 +39,6 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
             _found = directory.Find(file, offset + length);
         }
 
-        ValueBytes += length;
         return new DiskValue(_found, offset, crc);
     }
 
@@ -56,10 +59,11 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
             }
         }
 
-        if (_file is null || (_file.Length + _buffered is var used and > 0 && used + value.Length > directory.Options.FileBytes))
+        if (_file is null or { NeedsRepair: true } || (_file.Length + _buffered is var used and > 0 && used + value.Length > _fileBytes))
         {
             Flush();
-            _file = directory.CreateFile();
+            (_file, _fileBytes) = (directory.CreateFile(), directory.Options.FileBytesFor(directory.Bytes));
+            _created.Add(_file);
         }
 
         var place = new DiskValue(_file, _file.Length + _buffered, Crc32C.Append(0, value));
@@ -67,6 +71,21 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
         _buffered += value.Length;
         ValueBytes += value.Length;
         return place;
+    }
+
+    /// <summary>Returns the files that receive no more values, for <see cref="ValueDirectory.Settle"/>.</summary>
+    public ValueFile[] TakeFull()
+    {
+        ValueFile[] full = [.. _created.Where(file => file != _file)];
+        _created.RemoveRange(0, full.Length);
+        return full;
+    }
+
+    /// <summary>Like <see cref="TakeFull"/>, but also ends the current file. Drops the values since the last flush.</summary>
+    public ValueFile[] TakeAll()
+    {
+        (_file, _buffered) = (null, 0);
+        return TakeFull();
     }
 
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>

@@ -8,13 +8,15 @@ namespace Compat.Recovery;
 
 /// <summary>Tests members whose snapshots refer to large values in other files, when they are killed and when these files are
 /// damaged.</summary>
-public sealed class LargeValueTests
+public sealed partial class LargeValueTests
 {
     private const int Keys = 40;
     private const int ValueBytes = 20_000;
 
     /// <summary>Many snapshots, so that nearly all values are in files after a restart.</summary>
     private static readonly string[] Flags = ["--snapshot-count", "5", "--snapshot-catchup-entries", "5"];
+
+    private static readonly string[] NothingInMemory = ["--value-memory-bytes=0", "--value-batch-bytes=16K"];
 
     [Fact]
     public async Task Clients_do_not_notice_damaged_values_because_other_members_have_them()
@@ -167,7 +169,7 @@ public sealed class LargeValueTests
         static ByteString Large(int number) => ByteString.CopyFromUtf8($"{number}".PadLeft(Bytes));
     }
 
-    /// <summary>A file is deleted when nothing in the node refers to it anymore, so no reader may keep its last rows.</summary>
+    /// <summary>No reader may keep its pin.</summary>
     [Fact]
     public async Task The_files_of_deleted_values_disappear_after_they_were_read()
     {
@@ -203,7 +205,6 @@ public sealed class LargeValueTests
         await Eventually.Holds(
             async () =>
             {
-                // An idle node replaces its snapshots only twice a minute.
                 await PutAllAsync(reader, 'b');
                 await reader.Maintenance.DefragmentAsync(new DefragmentRequest());
                 return !files.Any(File.Exists);

@@ -60,7 +60,7 @@ public sealed class EarlyReplayTests
         _puts[4] = new Entry(5, 1, EntryKind.Normal, CommandCodec.Encode(0, Command.NewTxn(new TxnRequest([compare], [], []))));
         var log = Recover(_puts, committed: 10);
         var before = Apply(_empty, log, end: 2);
-        _valuesDisk.Flip(_valuesDisk.Paths().Single(), offset: 0, mask: 1);
+        _valuesDisk.Flip(_values.Files.Single().Path, offset: 0, mask: 1);
 
         Assert.Equal(4UL, Apply(before, log, end: 7).AppliedIndex);
         Assert.StartsWith(

@@ -6,6 +6,7 @@ using Kv.Node.Engine.Snapshots;
 using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Values;
 using Kv.Node.Tests.Leases;
 using Kv.Node.Tests.Storage.Log;
@@ -31,27 +32,34 @@ public sealed class ValueCleanerTests : IDisposable
     private readonly SnapshotKeeper _snapshots;
     private readonly ValueMover _mover;
     private readonly ValueCleaner _cleaner;
+    private readonly DiskReserve _reserve;
+    private readonly SpaceReclaimer _reclaimer;
+    private readonly FileRepair _repair;
     private StoreState _state = State(UsedBytes.Sum() / ValueBytes, ValueBytes);
-    private int _collections;
+    private long _snapshotBytes;
 
     public ValueCleanerTests()
     {
-        var node = TestNode.Context() with { Host = HostServices.OfProcess with { Clock = _clock, CollectGarbage = () => _collections++ } };
-        _values = new ValueDirectory(_disk, "/values", new ValueOptions { LargeBytes = ValueBytes, FileBytes = FileBytes, FreshBytes = 0, WasteBytes = 1 });
+        var node = TestNode.Context(clock: _clock);
+        _values = new(_disk, "/values", new() { LargeBytes = ValueBytes, FileBytes = FileBytes, FreshBytes = 0, WasteBytes = 1 }, _clock);
         _copies = new ValueCopies(node);
-        _snapshots = new SnapshotKeeper(node, Store(new FaultDisk()), new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()), 0, 0);
+        var store = new SnapshotStore(_disk, SnapDirectory, ClusterId, _values);
+        _snapshots = new SnapshotKeeper(node, store, new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()), 0, 0);
         _mover = new ValueMover(node, _values, _copies, movedUpTo: 0);
-        _cleaner = new ValueCleaner(node, _values, _copies, _mover, _snapshots, () => _state, Write);
+        _reserve = new DiskReserve(node, () => _disk.Space);
+        _reclaimer = new SpaceReclaimer(node, _values, _snapshots, _reserve, () => _state, Write);
+        _cleaner = new ValueCleaner(node, _values, _copies, _mover, _reclaimer, _reserve, () => _state);
+        _repair = new FileRepair(node, _values, _copies, _reserve, () => _state, _ => Task.FromResult<byte[]?>(null));
         foreach (var bytes in UsedBytes)
         {
             var writer = _values.NewWriter();
             writer.TryAdd(new byte[FileBytes - bytes]);
             _copies.TryCopy(_state.RowsAfter(null).Where(row => row.Place is null).Take(bytes / ValueBytes), writer);
             _state = _copies.Apply(_state);
+            _values.Settle(writer.TakeAll());
         }
 
-        // Otherwise the unused space would depend on when the garbage collector runs.
-        _values.Keep("snapshot", _state.RowsAfter(null).Select(row => row.Place.File));
+        store.Save(_state);
     }
 
     public void Dispose() => _log.Dispose();
@@ -78,25 +86,48 @@ public sealed class ValueCleanerTests : IDisposable
     [Theory]
     [InlineData(3_800, "6")]
     [InlineData(3_799, "")]
-    public async Task A_damaged_file_comes_first_and_does_not_fill_the_disk_either(long free, string emptied)
+    public async Task A_repair_does_not_fill_the_disk_either(long free, string emptied)
     {
         _disk.Space = new DiskSpace(free, 200_000);
         ((ValueFile)_state.RowsAfter(null).Last().Place.File).IsDamaged = true;
 
-        Assert.Equal(emptied, await CheckAsync());
+        Assert.Equal(emptied, await RunAsync(_repair.Check, _repair.FinishAsync));
     }
 
     [Fact]
-    public async Task A_nearly_full_disk_is_cleaned_when_little_more_is_unused()
+    public async Task A_repair_is_complete_when_no_snapshot_refers_to_the_damaged_file()
     {
-        Assert.Equal("1 2 4", await CheckAsync());
+        _values.Files[5].IsDamaged = true;
+        Assert.Equal(UsedBytes[5], _repair.PendingBytes);
+
+        await RunAsync(_repair.Check, _repair.FinishAsync);
+        Assert.Equal((0, false), (_repair.PendingBytes, _repair.IsComplete));
+
         await SettleAsync();
-        _values.OnWritten(ValueBytes);
-        Assert.Equal("1 2 4", await CheckAsync());
+        Assert.True(_repair.IsComplete);
+    }
 
-        _disk.Space = new DiskSpace(19_000, 200_000);
+    [Fact]
+    public async Task Emptied_files_are_deleted_within_30_seconds_without_writes_of_clients()
+    {
+        Assert.Equal("1 2 4", await SettleAsync());
 
-        Assert.Equal("1 2 3 4", await CheckAsync());
+        Assert.Equal([3, 5, 6, 7], _values.Files.Select(file => file.Number));
+        Assert.Equal(4, _disk.List("/values").Count);
+    }
+
+    [Fact]
+    public void Below_the_reserve_writes_first_wait_and_then_fail()
+    {
+        (bool, bool) At(long freeMebibytes)
+        {
+            _disk.Space = new DiskSpace(freeMebibytes << 20, 1L << 30);
+            _clock.Advance(TimeSpan.FromSeconds(4));
+            _reserve.Check(snapshotBytes: 10 << 20, isSaving: false);
+            return (_reserve.IsShort, _reserve.IsFull);
+        }
+
+        Assert.Equal([(false, false), (true, false), (true, true), (false, false)], [At(138), At(137), At(137), At(138)]);
     }
 
     [Fact]
@@ -105,10 +136,10 @@ public sealed class ValueCleanerTests : IDisposable
         _disk.Space = new DiskSpace(1_200, 200_000);
         _cleaner.Defragment();
         await CheckAsync();
-        _disk.Space = new DiskSpace(3_500, 200_000);
+        (_disk.Space, _snapshotBytes) = (new DiskSpace(3_500, 200_000), 2_000);
         Assert.Equal("2 4", await SettleAsync());
 
-        _disk.Space = new DiskSpace(3_500 + _snapshots.FileBytes, 200_000);
+        _disk.Space = new DiskSpace(3_500 + _snapshotBytes, 200_000);
 
         Assert.Equal("1 2 3 4 5", await SettleAsync());
     }
@@ -127,7 +158,7 @@ public sealed class ValueCleanerTests : IDisposable
     [Theory]
     [InlineData("nothing")]
     [InlineData("defrag")]
-    [InlineData("damage")]
+    [InlineData("space")]
     [InlineData("writes")]
     public async Task Cleaning_pauses_after_each_slice_until_it_has_a_reason_to_hurry(string reason)
     {
@@ -138,15 +169,17 @@ public sealed class ValueCleanerTests : IDisposable
         var copies = new ValueCopies(TestNode.Context());
         copies.TryCopy(state.RowsAfter(null), writer);
         state = copies.Apply(state);
+        values.Settle([writer.File!]);
         var (hash, before) = (ValueReader.Hash(state), values.Bytes);
-        var cleaner = new ValueCleaner(TestNode.Context(clock: _clock), values, copies, _mover, _snapshots, Latest, write: null!);
+        var cleaner = new ValueCleaner(TestNode.Context(clock: _clock), values, copies, _mover, _reclaimer, _reserve, () => state);
 
         cleaner.Check();
         for (var copied = 3; copied < (reason == "nothing" ? Puts : 4); copied += 3)
         {
             Assert.True(SpinWait.SpinUntil(() => _clock.HasTimers, TimeSpan.FromMinutes(2)));
             Assert.Equal(copied * ValueBytes, values.Bytes - before);
-            values.HasDamage = reason == "damage";
+            _disk.Space = reason == "space" ? new DiskSpace(19_000, 200_000) : default;
+            _reserve.Check(snapshotBytes: 0, isSaving: false);
             if (reason == "defrag")
             {
                 cleaner.Defragment();
@@ -160,59 +193,49 @@ public sealed class ValueCleanerTests : IDisposable
             _clock.Advance(TimeSpan.FromMilliseconds(4));
         }
 
-        await cleaner.FinishAsync();
-        Assert.All(Latest().RowsAfter(null), row => Assert.NotSame(writer.File, row.Place!.File));
+        await Eventually.Holds(
+            () =>
+            {
+                state = copies.Apply(state);
+                return cleaner.FinishAsync().IsCompleted;
+            },
+            "the end of the round");
+        Assert.All(state.RowsAfter(null), row => Assert.NotSame(writer.File, row.Place!.File));
         Assert.Equal(hash, ValueReader.Hash(state));
-
-        StoreState Latest() => state = copies.Apply(state);
     }
 
-    /// <summary>A slow reader may keep a file through the first collection.</summary>
-    [Fact]
-    public async Task After_files_were_released_collections_follow_at_doubling_intervals()
-    {
-        await CheckAsync();
-        var calls = new List<int>();
-        for (var i = 0; i < 40; i++)
-        {
-            var before = _collections;
-            _cleaner.Release();
-            await _snapshots.FinishAsync();
-            calls.AddRange(Enumerable.Repeat(i, _collections - before));
-        }
-
-        Assert.Equal([0, 2, 4, 8, 16, 32], calls.Select(call => call - calls[0]));
-    }
+    private Task<string> CheckAsync() => RunAsync(_cleaner.Check, _cleaner.FinishAsync);
 
     /// <summary>Returns the files that the state does not refer to anymore.</summary>
-    private async Task<string> CheckAsync()
+    private async Task<string> RunAsync(Action start, Func<Task> finish)
     {
-        await _cleaner.FinishAsync();
-        _cleaner.Check();
-        await _cleaner.FinishAsync();
-        var applied = _copies.WhenAppliedAsync();
-        while (!applied.IsCompleted)
+        _reserve.Check(_snapshotBytes, isSaving: false);
+        start();
+        while (!finish().IsCompleted)
         {
             _state = _copies.Apply(_state);
+            await Task.Yield();
         }
 
+        await finish();
         return string.Join(' ', Enumerable.Range(1, UsedBytes.Length).Except(_state.RowsAfter(null).Select(row => (int)row.Place.File.Number)));
     }
 
-    /// <summary>Leaves time for several rounds, and checks that the cleaner has stopped taking snapshots by then.</summary>
+    /// <summary>Lets 30 seconds pass, and checks that the snapshots have stopped by then.</summary>
     private async Task<string> SettleAsync()
     {
         var indexes = new List<ulong>();
-        for (var i = 0; i < 20; i++)
+        for (var i = 0; i < 30; i++)
         {
-            _clock.Advance(_values.Options.ReleaseInterval);
-            _cleaner.Release();
+            _clock.Advance(TimeSpan.FromSeconds(1));
+            _reclaimer.Check();
+            await _reclaimer.FinishAsync();
             await _snapshots.FinishAsync();
             await CheckAsync();
             indexes.Add(_state.AppliedIndex);
         }
 
-        Assert.Single(indexes.TakeLast(5).Distinct());
+        Assert.Single(indexes.TakeLast(10).Distinct());
         return await CheckAsync();
     }
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
@@ -47,7 +46,7 @@ public sealed class ValueMoverTests
         state = await ConsiderAsync(state, 2_000);
 
         Assert.Equal(Enumerable.Range(0, Puts).Select(i => i < 15), Rows(state).Select(row => row.Place is not null));
-        Assert.Equal(2, _disk.Paths().Length);
+        Assert.Equal(2, _disk.List(Directory).Count);
         Assert.Equal(hash, ValueReader.Hash(state));
     }
 
@@ -164,35 +163,9 @@ public sealed class ValueMoverTests
         await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory);
 
-        var cleaner = new ValueCleaner(TestNode.Context(), values, _copies, _mover, snapshots: null!, () => State(0), write: null!);
-        cleaner.Check();
-        await cleaner.FinishAsync();
+        values.DeleteUnused(() => State(0));
 
-        Assert.Empty(_disk.Paths());
-    }
-
-    [Fact]
-    public void A_new_file_with_the_number_of_a_missing_one_is_not_deleted()
-    {
-        var values = new ValueDirectory(_disk, Directory, new ValueOptions { LargeBytes = 1 });
-        FindMissing(values);
-        var writer = values.NewWriter();
-        var place = writer.TryAdd(new byte[ValueBytes]);
-        writer.Flush();
-
-        GC.Collect();
-        GC.WaitForPendingFinalizers();
-        values.DeleteUnused();
-
-        Assert.Equal(1, place!.File.Number);
-        Assert.Single(_disk.Paths());
-    }
-
-    [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void FindMissing(ValueDirectory values)
-    {
-        Assert.Equal(0, values.Find(number: 1, end: 10).Length);
-        values.DeleteUnused();
+        Assert.Empty(_disk.List(Directory));
     }
 
     private static IEnumerable<Row> Rows(StoreState state) => state.RowsAfter(null);

@@ -125,7 +125,7 @@ public sealed class ValueScrubberTests
         var state = State(Values, ValueBytes);
         var moved = state.RowsAfter(null).Select(row => row.MovedTo(writer.TryAdd(ValueReader.Read(row).Span))).ToList();
         writer.Flush();
-        disk.Flip(disk.Paths().Single(), moved[^1].Place.Offset, mask: 1);
+        disk.Flip(writer.File!.Path, moved[^1].Place.Offset, mask: 1);
         return StoreMachine.MoveValues(state, moved);
     }
 

@@ -68,11 +68,11 @@ public sealed class FilesInUseTests
         _disk.Create("/values/0000000000000002.values").Dispose();
         _disk.InUse.Add(held);
         var values = new ValueDirectory(_disk, "/values");
-        values.DeleteUnused();
+        values.DeleteUnused(() => SnapshotFixture.State(0));
         Assert.Equal([held], _disk.Paths());
 
         _disk.InUse.Clear();
-        values.DeleteUnused();
+        values.DeleteUnused(() => SnapshotFixture.State(0));
         Assert.Empty(_disk.Paths());
     }
 

@@ -117,7 +117,7 @@ internal sealed class SimMember
         FileBytes = 1_000,
         WasteBytes = 1_000,
         CleanBytes = 100,
-        DeletesCollectedFiles = false,
+        ReleaseInterval = TimeSpan.FromSeconds(2),
     };
 
     // Use addresses, because names would need a lookup.
@@ -195,7 +195,6 @@ internal sealed class SimMember
         var host = new HostServices(Clock, process, _chance.Fork())
         {
             CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: Clock.GetUtcNow().Second % 10 == 9),
-            CollectGarbage = () => { },
         };
         var questions = new MemberQuestions(_world, this, process);
         NodeStorage storage;

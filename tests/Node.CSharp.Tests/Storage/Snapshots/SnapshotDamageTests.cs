@@ -63,7 +63,7 @@ public sealed class SnapshotDamageTests
         Assert.Equal(2, _disk.List("/values").Count);
 
         Assert.Single(new SnapshotStore(_disk, SnapDirectory, ClusterId, values).LoadNewest(_log).Damaged);
-        values.DeleteUnused();
+        values.DeleteUnused(() => State(10));
 
         Assert.Empty(_disk.List("/values"));
     }
