@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using Kv.Ctl.Connecting;
 using Kv.Node.Options;
@@ -41,10 +40,19 @@ internal static class RevisionTimes
         }
         catch (FormatException)
         {
-            return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
-                ? time
-                : throw new CtlException(
-                    ExitCode.BadArguments, $"invalid time \"{text}\": expected a time such as 2026-05-01T10:00:00Z, 10:00 or 15m (ago)");
+            return ParseTime(text);
+        }
+    }
+
+    private static DateTimeOffset ParseTime(string text)
+    {
+        try
+        {
+            return TimeText.Parse(text, TimeZoneInfo.Local, "2026-05-01T10:00:00Z, 10:00 or 15m (ago)");
+        }
+        catch (FormatException problem)
+        {
+            throw new CtlException(ExitCode.BadArguments, $"invalid time \"{text}\": {problem.Message}");
         }
     }
 }

@@ -33,6 +33,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>The time of the earlier state, with a precision of one second.</summary>
     [Parameter(Mandatory = true, ParameterSetName = ByTime)]
+    [TimeTransformation]
     public DateTime AsOf { get; set; }
 
     /// <summary>The revision of the earlier state.</summary>

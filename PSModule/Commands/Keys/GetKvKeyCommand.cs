@@ -23,6 +23,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     /// <summary>Reads the keys at this time, with a precision of one second. Kv members record times for at least a day and a
     /// half; etcd does not.</summary>
     [Parameter]
+    [TimeTransformation]
     public DateTime AsOf { get; set; }
 
     /// <summary>Reads from the contacted member without asking the leader. The result may be stale.</summary>

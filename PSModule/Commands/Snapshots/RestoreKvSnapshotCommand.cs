@@ -47,6 +47,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// state.</summary>
     [Parameter(ParameterSetName = BackupByNode)]
     [Parameter(ParameterSetName = BackupByDirectory)]
+    [TimeTransformation]
     public DateTime? At { get; set; }
 
     /// <summary>Restores this revision instead of a time.</summary>
