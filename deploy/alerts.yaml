@@ -45,6 +45,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} reports a late backup"}
+      - alert: KvBackupDamaged
+        expr: kv_backup_damaged_snapshots > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} reports damaged snapshots in the backup"}
       - alert: KvAuxiliaryFailures
         expr: increase(kv_auxiliary_failures_total[5m]) > 0
         for: 15m

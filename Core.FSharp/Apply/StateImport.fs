@@ -139,6 +139,38 @@ type StateImport() =
 
         isFitting
 
+    /// A state with everything but its rows, to be written as a snapshot. `AddTo` reverses this.
+    static member WithoutRows(state: StoreState) : StoreState =
+        let space = {
+            Keyspace.Empty with
+                Revision = state.Revision
+                CompactRevision = state.CompactRevision
+        }
+
+        StoreState { state.Data with Space = space }
+
+    /// Returns a state without rows with the added ones, or null if they do not fit it. Replaces `Complete`.
+    member _.AddTo(rest: StoreState) : StoreState =
+        let isLease (id: LeaseId) = not (isNull (rest.FindLease id))
+
+        let builder =
+            SpaceBuilder(rest.Revision, rest.CompactRevision, isLease, Forks.inTurn ())
+
+        Array.Sort(rows, 0, count, byKey)
+
+        match buildSpace builder with
+        | ValueNone -> null
+        | ValueSome space ->
+            let entries = [|
+                for lease in rest.Leases -> LeaseEntry(lease, builder.LeaseKeys lease.Id)
+            |]
+
+            StoreState {
+                rest.Data with
+                    Space = space
+                    Leases = LeaseTree.Build(entries, entries.Length)
+            }
+
     /// Continues an existing etcd cluster instead of starting a new one.
     member _.Follow
         (

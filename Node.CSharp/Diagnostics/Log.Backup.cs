@@ -18,4 +18,11 @@ internal static partial class Log
     [LoggerMessage(304, LogLevel.Warning,
         "the local log no longer has entry {Index}, which the backup needs: continuing it with a new snapshot. Points in time between the two cannot be restored")]
     public static partial void BackupLogDeleted(this ILogger logger, ulong index);
+
+    [LoggerMessage(305, LogLevel.Warning,
+        "the times of some writes after {Time} are unknown, so they can be restored only by revision or with a later time. If this repeats, check the clocks of the members")]
+    public static partial void BackupTimesUnknown(this ILogger logger, string time);
+
+    [LoggerMessage(306, LogLevel.Warning, "part {Part} of the backup was missing or damaged: {Outcome}")]
+    public static partial void BackupPartDamaged(this ILogger logger, string part, string outcome);
 }

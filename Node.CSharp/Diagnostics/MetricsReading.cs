@@ -80,6 +80,11 @@ internal sealed record MetricsReading
     /// <summary>Seconds since the latest restorable point of the backup; 0 without backups.</summary>
     public double BackupAge { get; init; }
 
+    /// <summary>Seconds since 1970.</summary>
+    public long BackupCheckedAt { get; init; }
+
+    public int DamagedBackupSnapshots { get; init; }
+
     public long Keys { get; init; }
 
     public long Revision { get; init; }

@@ -49,7 +49,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         var (identity, clock) = (storage.Identity, host.Clock);
         Context = new NodeContext(identity.MemberId, identity.ClusterId, options, host, metrics, logger, OnFault, _stopping.Token)
         {
-            AppendTimes = storage.Backup is null ? null : new AppendTimes(clock, new FaultBarrier("backup", metrics, clock, logger)),
+            AppendTimes = storage.Backup is null ? null : new AppendTimes(clock),
             Recorder = storage.Recording is { } files
                 ? new Recorder(files, RecordingIdentityOf(identity, options, clock), clock, logger, new FaultBarrier("recorder", metrics, clock, logger))
                 : null,
@@ -66,7 +66,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, quotas);
         _integrity = new(Context, network, _pipeline, _replication, Transfer);
         _etcd = new(Context, network, _pipeline, _replication, _membership, quotas, Hashes);
-        _backups = new(Context, storage, network, _pipeline, _replication, _snapshots.Keeper.Pins);
+        _backups = new(Context, storage, _pipeline, _replication, _snapshots.Keeper.Pins);
         PeerHandler = new PeerHandler(Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard, Roster);
 
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
@@ -188,6 +188,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         Store.FailAll();
         await Context.Timers.DiskWork.DisposeAsync();
         _replication.Finish();
+        Backups?.Dispose();
         await _snapshots.FinishAsync();
         await _values.FinishAsync();
         await _membership.FinishAsync();
@@ -232,6 +233,8 @@ internal sealed class NodeEngine : IAsyncDisposable
             StoreMemoryBytes = state.MemoryBytes,
             MemoryLimitBytes = Quota.Effective.MemoryBytes,
             BackupAge = Backups?.Age.TotalSeconds ?? 0,
+            BackupCheckedAt = Backups?.Report.Checked ?? 0,
+            DamagedBackupSnapshots = Backups?.Report.Damaged ?? 0,
             Keys = state.KeyCount,
             Revision = state.Revision,
             CompactRevision = state.CompactRevision,

@@ -24,6 +24,12 @@ internal sealed record BackupOptions
     /// <summary>How long one snapshot per day is kept.</summary>
     public TimeSpan KeepDaily { get; init; } = TimeSpan.FromDays(30);
 
+    /// <summary>Time between two checks of all parts.</summary>
+    public TimeSpan CheckInterval { get; init; } = TimeSpan.FromDays(1);
+
+    /// <summary>Size of the parts of snapshots before compression.</summary>
+    public int PartBytes { get; init; } = 4_000_000;
+
     /// <summary>Maximum size of the local log that is kept while the destination is unreachable.</summary>
     public long BacklogBytes { get; init; } = 4L << 30;
 }

@@ -28,6 +28,9 @@ internal static class DataDirectory
     /// <summary>The id of the cluster's backup.</summary>
     public static string Backup(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup");
 
+    /// <summary>When log entries were written, for the backup.</summary>
+    public static string BackupTimes(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup-times");
+
     public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
 
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");

@@ -13,6 +13,8 @@ public sealed class KvBackup
         Destination = status.Destination;
         Uploader = uploader;
         Problem = status.Problem;
+        LastCheck = status.Checked?.ToLocalTime();
+        DamagedSnapshots = status.Damaged;
     }
 
     /// <summary>The latest time to which the cluster can be restored; null if there is none yet.</summary>
@@ -29,6 +31,12 @@ public sealed class KvBackup
 
     /// <summary>The reason why the backup does not progress; empty if it does.</summary>
     public string Problem { get; }
+
+    /// <summary>When the cluster last finished reading the data of all snapshots; null if it has not yet.</summary>
+    public DateTime? LastCheck { get; }
+
+    /// <summary>The number of retained snapshots that are known to be damaged.</summary>
+    public int DamagedSnapshots { get; }
 
     /// <summary>The latest restore point, its age and the problem.</summary>
     public override string ToString() => (Age is null ? "no restore point yet" : FormattableString.Invariant($"{LatestRestorePoint:s} ({Age})"))

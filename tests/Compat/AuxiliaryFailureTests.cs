@@ -37,12 +37,7 @@ public sealed class AuxiliaryFailureTests : IAsyncLifetime, IDisposable
     public async Task InitializeAsync()
     {
         await _server.StartAsync();
-        // The SDK must neither find this machine's credentials nor contact anything but the test's server.
-        Node.Launcher = [
-            "/usr/bin/env",
-            .. Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("AWS_", StringComparison.Ordinal)).Select(name => $"-u{name}"),
-            $"HOME={_cluster.Directory}", $"AWS_CONFIG_FILE={AwsConfig}", "AWS_EC2_METADATA_DISABLED=true", $"AWS_ENDPOINT_URL={ServerUrl}",
-        ];
+        Node.Launcher = [.. ObjectStore.Isolated(_cluster.Directory, ServerUrl), $"AWS_CONFIG_FILE={AwsConfig}"];
     }
 
     public Task DisposeAsync() => _server.DisposeAsync().AsTask();

@@ -26,6 +26,14 @@ internal sealed class ObjectStore : IDisposable
         ["AWS_EC2_METADATA_DISABLED"] = "true",
     };
 
+    /// <summary>A launcher with which the SDK neither finds this machine's credentials nor contacts anything but one server.</summary>
+    public static string[] Isolated(string home, string url) =>
+    [
+        "/usr/bin/env",
+        .. Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("AWS_", StringComparison.Ordinal)).Select(name => $"-u{name}"),
+        $"HOME={home}", "AWS_EC2_METADATA_DISABLED=true", $"AWS_ENDPOINT_URL={url}",
+    ];
+
     public static async Task<ObjectStore> StartAsync(string directory)
     {
         Directory.CreateDirectory(directory);

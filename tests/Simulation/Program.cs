@@ -13,7 +13,7 @@ internal static class Program
           --lines L       trace lines to show for a failure (default 120)
           --record DIR    record the first seed that fails, or the first seed if none fails, for kvnode replay
           --etcd          simulate clusters whose etcd members are replaced by Kv members
-          --backup        simulate clusters with a backup, whose members are killed while they upload
+          --backup        simulate months of a backup with outages, clock jumps, new keys and pruning
         """;
 
     public static int Main(string[] words)

@@ -59,8 +59,17 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact]
     public void Backups_are_complete_and_exact()
     {
-        var total = MustPass(Enumerable.Range(0, BackupSeeds).Select(i => SwarmOptions.OfBackup(FirstSeed + (ulong)i)));
+        var total = MustPass(Enumerable.Range(0, BackupSeeds).Select(i => SwarmOptions.OfBackup(10 * (FirstSeed + (ulong)i))));
         Assert.True(total.UploadKills > 0, total.ToString());
+    }
+
+    [Fact]
+    public void Backups_stay_exact_for_months()
+    {
+        // These have found errors after pruning and with wrong clocks.
+        ulong[] known = [5, 31, 409, 433, 825];
+        var total = MustPass(Enumerable.Range(0, BackupSeeds).Select(i => (10 * (FirstSeed + (ulong)i)) + 1).Concat(known).Select(SwarmOptions.OfBackup));
+        Assert.True(TimeSpan.FromTicks(total.Time).TotalDays > 60 * BackupSeeds, total.ToString());
     }
 
     [Theory]

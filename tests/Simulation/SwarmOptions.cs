@@ -1,3 +1,4 @@
+using Kv.Node.Options;
 using Kv.Simulation.Faults;
 using Kv.Simulation.Time;
 
@@ -129,6 +130,11 @@ internal sealed record SwarmOptions
     /// <summary>Whether the cluster is backed up.</summary>
     public bool HasBackup { get; init; }
 
+    public BackupOptions Backup { get; init; } = new() { SnapshotInterval = TimeSpan.FromSeconds(15), PartBytes = 100_000 };
+
+    /// <summary>Whether the run is one of <see cref="Runs.BackupMonths"/>.</summary>
+    public bool LastsMonths { get; init; }
+
     public long StoreDelayMax { get; init; }
 
     /// <summary>How long the store does not work, once per run.</summary>
@@ -186,10 +192,28 @@ internal sealed record SwarmOptions
         };
     }
 
-    /// <summary>The options of a seed for a cluster with a backup, whose members are often killed while they upload.</summary>
+    /// <summary>The options of a seed for a cluster with a backup. Most last for months. Every tenth has all faults of the other
+    /// simulations instead, and its members are often killed while they upload.</summary>
     public static SwarmOptions OfBackup(ulong seed)
     {
         var chance = new Chance(seed ^ 0x6261636b7570);
+        if (seed % 10 != 0)
+        {
+            var usual = new BackupOptions { PartBytes = chance.Pick([300, 8_000]), CheckInterval = TimeSpan.FromDays(7) };
+            return new SwarmOptions
+            {
+                Seed = seed,
+                Members = chance.Pick([1, 3]),
+                HeartbeatMs = 250,
+                SnapshotCount = 30,
+                SegmentBytes = 4 << 10,
+                HasBackup = true,
+                LastsMonths = true,
+                StoreDelayMax = 20 * VirtualTime.Millisecond,
+                Backup = chance.Pick([usual, usual, usual with { KeepLog = TimeSpan.FromMinutes(1), KeepSnapshots = default, KeepDaily = default }]),
+            };
+        }
+
         return OfFaults(seed) with
         {
             HasBackup = true,

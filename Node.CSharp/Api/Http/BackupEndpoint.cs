@@ -25,6 +25,9 @@ internal sealed class BackupEndpoint(ReplicatedStore store, BackupKeeper? backup
             : TextResponses.JsonAsync(context.Response, Describe(backups)));
     }
 
+    private static string? Text(long milliseconds) =>
+        milliseconds > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture) : null;
+
     private string Describe(BackupKeeper keeper)
     {
         var report = keeper.Report;
@@ -36,19 +39,11 @@ internal sealed class BackupEndpoint(ReplicatedStore store, BackupKeeper? backup
             json.WriteStartObject();
             json.WriteString("destination", isOpen ? report.Destination : "");
             json.WriteString("uploader", report.Uploader);
-            if (report.Latest > 0)
-            {
-                json.WriteString(
-                    "latest",
-                    DateTimeOffset.FromUnixTimeMilliseconds(report.Latest).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture));
-            }
-            else
-            {
-                json.WriteNull("latest");
-            }
-
+            json.WriteString("latest", Text(report.Latest));
             json.WriteNumber("age", Math.Round(keeper.Age.TotalSeconds, 3));
             json.WriteString("problem", isOpen || report.Problem.Length == 0 ? report.Problem : "see the log of the member");
+            json.WriteString("checked", Text(report.Checked * 1_000));
+            json.WriteNumber("damaged", report.Damaged);
             json.WriteEndObject();
         }
 

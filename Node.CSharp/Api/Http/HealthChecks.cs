@@ -39,7 +39,8 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
     /// <summary>Whether this member makes backups.</summary>
     public bool HasBackup => backup is not null;
 
-    public string? Backup() => backup is { IsLate: true } ? BackupAge : null;
+    public string? Backup() =>
+        backup is { IsLate: true } ? BackupAge : backup is { Report.Problem.Length: > 0 } ? $"{BackupAge}, and {BackupEndpoint.Path} reports a problem" : null;
 
     /// <summary>Describes the latest point in time that can be restored.</summary>
     public string BackupAge =>

@@ -1,110 +1,123 @@
 using Kv.Core.Raft;
-using Kv.Node.Diagnostics;
+using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Engine.Backups;
 
-/// <summary>Remembers in which second log entries were written. Entries carry no time of their own.</summary>
-/// <remarks>The leader notes the time after a write has arrived and before it is acknowledged. So a state with all
-/// entries before a second contains every write that was acknowledged by then, and none that started later. Followers
-/// receive entries later, and use the leader's times if they can get them.</remarks>
-internal sealed class AppendTimes(TimeProvider clock, FaultBarrier barrier)
+/// <summary>Remembers in which second log entries were written, also across restarts. Entries carry no time of their own.</summary>
+/// <remarks>The leader notes the time after a write has arrived and before it is acknowledged. So a state with all entries before a
+/// second contains every write that was acknowledged by then, and none that started later. The time at which a follower receives an
+/// entry proves nothing, because it may be catching up.</remarks>
+internal sealed class AppendTimes(TimeProvider clock)
 {
     /// <summary>More than a day with writes in every second.</summary>
     private const int MarksMax = 100_000;
 
     private readonly Lock _lock = new();
+    private readonly Lock _saving = new();
     private readonly List<TimeMark> _marks = [];
 
-    /// <summary>Notes the time of new entries. Called by the Raft loop.</summary>
-    public void Note(Entry[] entries, bool isLeader)
-    {
-        try
-        {
-            Add(entries, isLeader);
-        }
-        catch (Exception fault)
-        {
-            barrier.Report(fault);
-        }
-    }
+    /// <summary>Number of marks that are in the file as they are here.</summary>
+    private int _saved;
 
-    private void Add(Entry[] entries, bool isLeader)
-    {
-        if (entries.Length == 0)
-        {
-            return;
-        }
+    /// <summary>Notes the time of the entries that this member appends as the leader. Called by the Raft loop.</summary>
+    public void Note(Entry[] entries) => Add(new TimeMark(clock.GetUtcNow().ToUnixTimeSeconds(), entries[0].Index, entries[^1].Index, entries[^1].Term));
 
-        var mark = new TimeMark(clock.GetUtcNow().ToUnixTimeSeconds(), entries[0].Index, isLeader ? entries[^1].Term : 0);
+    public void Add(TimeMark mark)
+    {
         lock (_lock)
         {
-            // New entries replace uncommitted ones.
-            while (_marks is [.., var replaced] && replaced.First >= mark.First)
+            if (_marks is [.., var last] && (last.Second, last.LeaderTerm, last.Last + 1) == (mark.Second, mark.LeaderTerm, mark.First))
             {
-                _marks.RemoveAt(_marks.Count - 1);
+                (_marks[^1], _saved) = (last with { Last = mark.Last }, Math.Min(_saved, _marks.Count - 1));
+                return;
             }
 
-            if (_marks is not [.., var last] || (last.Second, last.LeaderTerm) != (mark.Second, mark.LeaderTerm))
-            {
-                _marks.Add(mark);
-            }
-
-            if (_marks.Count > MarksMax)
+            if (_marks.Count >= MarksMax)
             {
                 _marks.RemoveRange(0, MarksMax / 8);
+                _saved = 0;
             }
+
+            _marks.Add(mark);
         }
     }
 
     /// <summary>Returns the marks for the entries after an index.</summary>
-    public TimeMark[] After(ulong index)
+    public List<TimeMark> After(ulong index)
     {
         lock (_lock)
         {
-            var start = _marks.FindLastIndex(mark => mark.First <= index + 1);
-            return [.. _marks.Skip(Math.Max(start, 0))];
+            return _marks.FindAll(mark => mark.Last > index);
+        }
+    }
+
+    public void Load(TimeMarkFile file) => file.Read(MarksMax).ForEach(Add);
+
+    /// <summary>Writes the new marks. The Raft loop does not wait for that.</summary>
+    public void Save(TimeMarkFile file, bool syncs)
+    {
+        using var saving = _saving.EnterScope();
+        int position;
+        List<TimeMark> added;
+        lock (_lock)
+        {
+            (position, added, _saved) = (_saved, _marks[_saved..], _marks.Count);
+        }
+
+        try
+        {
+            if (added.Count > 0)
+            {
+                file.Write(position, added, syncs);
+            }
+        }
+        catch
+        {
+            // After a failed sync, only a new file can be trusted.
+            lock (_lock)
+            {
+                _saved = 0;
+            }
+
+            throw;
         }
     }
 }
 
-/// <summary>The second in which an entry and those after it were written.</summary>
-/// <param name="Second">Seconds since 1970.</param>
-/// <param name="First">Index of the first entry.</param>
-/// <param name="LeaderTerm">The term, if this member wrote the entries as its leader; 0 if it received them.</param>
-internal readonly record struct TimeMark(long Second, ulong First, ulong LeaderTerm);
-
-/// <summary>Finds the times of entries in index order.</summary>
-/// <param name="own">The marks of this member.</param>
-/// <param name="others">The marks of the other members that can be reached.</param>
-internal sealed class EntryTimes(TimeMark[] own, IEnumerable<TimeMark> others)
+/// <summary>Finds the times of entries in the marks of all members that can be reached.</summary>
+internal sealed class EntryTimes(IEnumerable<TimeMark> marks)
 {
-    private readonly Dictionary<ulong, TimeMark[]> _byTerm = own.Concat(others)
-        .Where(mark => mark.LeaderTerm != 0)
-        .GroupBy(mark => mark.LeaderTerm)
-        .ToDictionary(term => term.Key, term => term.OrderBy(mark => mark.First).ToArray());
+    private readonly Dictionary<ulong, TimeMark[]> _byTerm =
+        marks.GroupBy(mark => mark.LeaderTerm).ToDictionary(term => term.Key, term => term.OrderBy(mark => mark.First).ToArray());
 
-    /// <summary>Returns the leader's time if it is known, otherwise the time at which this member received the
-    /// entry; null if that is unknown as well.</summary>
-    public long? SecondOf(EntryView entry) =>
-        (_byTerm.TryGetValue(entry.Term, out var marks) ? Find(marks, entry.Index) : null) ?? Find(own, entry.Index);
+    /// <summary>True if a leader's time did not fit this member's clock.</summary>
+    public bool IsSkewed { get; private set; }
 
-    private static long? Find(TimeMark[] marks, ulong index)
+    /// <param name="previous">The latest time in the backup.</param>
+    /// <returns>Null if the time is unknown. A time in the future is; one that is too early is not, because the previous one may be wrong.</returns>
+    public long? SecondOf(EntryView entry, long previous, long now)
     {
-        var (low, high) = (0, marks.Length);
+        var second = Find(entry.Term, entry.Index);
+        if (!(second >= previous - PieceWriter.SkewSeconds && second <= now + PieceWriter.SkewSeconds))
+        {
+            IsSkewed |= second is not null;
+            second = Find(term: 0, entry.Index) ?? second;
+        }
+
+        return second <= now + PieceWriter.SkewSeconds ? second : null;
+    }
+
+    private long? Find(ulong term, ulong index)
+    {
+        var sorted = _byTerm.GetValueOrDefault(term, []);
+        var (low, high) = (0, sorted.Length);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            if (marks[middle].First <= index)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                high = middle;
-            }
+            (low, high) = sorted[middle].First <= index ? (middle + 1, high) : (low, middle);
         }
 
-        return low == 0 ? null : marks[low - 1].Second;
+        return low > 0 && index <= sorted[low - 1].Last ? sorted[low - 1].Second : null;
     }
 }

@@ -55,21 +55,22 @@ internal sealed class BackupIdentity
     }
 
     /// <summary>Returns this cluster as the owner of a new backup; null if its log has no suitable entry yet.</summary>
-    public BackupOwner? NewOwner(StoreState state)
+    public BackupOwner? NewOwner(StoreState state, ulong member)
     {
+        var joined = state.Etcd is null ? 0 : member;
         if (Owner is { } known)
         {
             // Members that are down now recognize only this name.
-            return known;
+            return known with { Joined = joined };
         }
 
         foreach (var count in Searched)
         {
             var first = state.AppliedIndex > count ? state.AppliedIndex - count + 1 : 1;
             if (_log.Find(first, state.AppliedIndex, state.AppliedTerm, out var entries) == LogCoverage.Complete
-                && entries.Select(entry => entry.Copy()).LastOrDefault(IsUnique) is { } chosen)
+                && entries.Select(entry => entry.Copy()).LastOrDefault(entry => HistoryHash.IsUnique(entry.Kind, entry.Data.Span)) is { } chosen)
             {
-                return new BackupOwner(_cluster, NameOf(chosen));
+                return new BackupOwner(_cluster, NameOf(chosen), joined);
             }
         }
 
@@ -77,15 +78,35 @@ internal sealed class BackupIdentity
     }
 
     /// <summary>Returns true if a backup belongs to this cluster.</summary>
-    public bool Owns(BackupOwner owner)
+    public bool Owns(BackupOwner owner, StoreState state)
     {
-        if (owner.Cluster != _cluster || (owner != Owner && !_reported.Contains(owner.Backup) && !HasEntry(owner.Backup)))
+        var wasMember = state.RemovedMembers.Concat(state.Members.Select(member => member.Id)).Contains(owner.Joined);
+        if (owner.ClusterId != _cluster || !(owner.IsSame(Owner) || _reported.Contains(owner.Backup) || wasMember || HasEntry(owner.Backup)))
         {
             return false;
         }
 
         Remember(owner.Backup);
         return true;
+    }
+
+    /// <summary>Returns the hash of the local log at an entry, which is unknown if the log starts too late; null if it has no entry with
+    /// this term yet.</summary>
+    public HistoryHash? HistoryAt(ulong index, ulong term)
+    {
+        HistoryHash hash = default;
+        for (ulong count = 1; !hash.IsKnown && count <= Searched[0] && count < 2 * index; count *= 2)
+        {
+            var coverage = _log.Find(index - Math.Min(count, index) + 1, index, term, out var entries);
+            if (coverage != LogCoverage.Complete)
+            {
+                return coverage == LogCoverage.Deleted ? hash : null;
+            }
+
+            hash = entries.Aggregate(hash, (before, entry) => before.Next(entry.Term, entry.Kind, entry.Data.Span));
+        }
+
+        return hash;
     }
 
     /// <summary>Notes the name of the cluster's backup as another member reports it.</summary>
@@ -108,9 +129,6 @@ internal sealed class BackupIdentity
         _disk.Replace(_path, _path + ".new", Encoding.ASCII.GetBytes(backup));
         Backup = backup;
     }
-
-    /// <summary>Requests have random ids. Other entries can be equal in clusters that were created in the same way.</summary>
-    private static bool IsUnique(Entry entry) => entry.Kind == EntryKind.Normal && CommandCodec.RequestId(entry.Data.Span) != 0;
 
     private static string NameOf(Entry entry) => string.Create(
         CultureInfo.InvariantCulture, $"{entry.Index:x}-{entry.Term:x}-{Convert.ToHexStringLower(SHA256.HashData(entry.Data.Span)[..16])}");

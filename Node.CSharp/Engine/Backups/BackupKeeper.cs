@@ -1,21 +1,16 @@
-using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
-using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
-using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Backups;
 
 /// <summary>Keeps the cluster's backup up to date. One member uploads, preferably a follower; the others ask it for its
 /// progress and take over if it fails. Two members that upload at the same time do no harm.</summary>
-internal sealed class BackupKeeper
+internal sealed class BackupKeeper : IDisposable
 {
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -38,33 +33,33 @@ internal sealed class BackupKeeper
     /// <summary>Maximum time of the last upload before the node stops.</summary>
     private static readonly TimeSpan FinishTime = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan FinishPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>How long a stopping uploader waits for the read that completes the last second.</summary>
+    private static readonly TimeSpan LastReadTime = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan LateAfter = TimeSpan.FromMinutes(1);
-
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(2);
-
-    /// <summary>A hash reads all keys.</summary>
-    private static readonly TimeSpan HashTime = TimeSpan.FromSeconds(30);
-
-    /// <summary>Pause between log messages about the same problem.</summary>
-    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
     private readonly NodeContext _node;
     private readonly ReplicatedStore _store;
     private readonly Leadership _leadership;
-    private readonly PeerCalls _calls;
-    private readonly IPeerNetwork _network;
-    private readonly IBackupStore _destination;
-    private readonly AppendTimes _times;
+    private readonly TimeMarkFile _marks;
     private readonly BackupIdentity _identity;
+    private readonly BackupPeers _peers;
+    private readonly TimedReads _reads;
     private readonly BackupWriter _writer;
+    private readonly BackupUpkeep _upkeep;
     private readonly FaultBarrier _barrier;
+    private readonly BackupFailures _failures;
     private readonly BackgroundTask _round;
-    private readonly BackgroundTask _snapshot;
+    private readonly BackgroundTask _timing;
+
+    /// <summary>Ends the waits for a quorum when the node is about to stop.</summary>
+    private readonly CancellationTokenSource _finishing = new();
     private long _startedAt;
-    private long _snapshotFailedAt;
-    private long _warnedAt;
     private bool _isUploading;
     private long _uploadedAt;
+    private long _advancedAt;
     private int _missed;
     private int _unanswered;
     private BackupReport _report;
@@ -73,24 +68,40 @@ internal sealed class BackupKeeper
     private readonly LogPin _confirmed;
 
     public BackupKeeper(
-        NodeContext node, ReplicatedStore store, Leadership leadership, PeerCalls calls, IPeerNetwork network, IBackupStore destination,
-        AppliedLog log, BackupIdentity identity, LogPins pins)
+        NodeContext node, ReplicationSubsystem replication, IBackupStore destination, AppliedLog log, BackupIdentity identity, TimeMarkFile marks, LogPins pins)
     {
         // Nothing that gets this context can stop the node.
         node = node with { OnFault = Fail };
+        (_node, _store, _leadership, _identity, _marks) = (node, replication.Store, replication.Leadership, identity, marks);
         _barrier = node.NewBarrier("backup");
         _barrier.Run(identity.Load);
-        (_node, _store, _leadership, _calls, _network, _destination) = (node, store, leadership, calls, network, destination);
-        (_times, _identity) = (node.AppendTimes!, identity);
+        _barrier.Run(() => node.AppendTimes!.Load(marks));
         _confirmed = pins.AddBackup(log, node.Options.Backup.BacklogBytes, _barrier);
-        _writer = new BackupWriter(node, store, destination, log, identity, HashOfAsync);
-        _round = new BackgroundTask(Fail);
-        _snapshot = new BackgroundTask(Fail);
-        _report = new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", []);
+        _failures = new BackupFailures(node, _barrier);
+        _peers = new BackupPeers(node, _store, _leadership, replication.Calls, identity);
+        _reads = new TimedReads(node, _store);
+        _writer = new BackupWriter(node, destination, log, new BackupLocator(node, _store, destination, log, identity), _peers);
+        _upkeep = new BackupUpkeep(node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier));
+        (_round, _timing) = (new BackgroundTask(Fail), new BackgroundTask(_barrier.Report));
+        (_report, _advancedAt) = (new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", []), node.Clock.GetTimestamp());
     }
 
     /// <summary>The latest known progress, of this or another member.</summary>
-    public BackupReport Report => Volatile.Read(ref _report);
+    public BackupReport Report
+    {
+        get
+        {
+            var report = Volatile.Read(ref _report);
+            return _failures.Problem is { Length: > 0 } problem ? report with { Problem = problem }
+                : !_isUploading ? report
+                : report with
+                {
+                    Problem = _upkeep.Problem is { Length: > 0 } upkeep ? upkeep : report.Problem,
+                    Checked = _upkeep.CheckedAt > 0 ? _upkeep.CheckedAt : report.Checked,
+                    Damaged = _upkeep.Damaged,
+                };
+        }
+    }
 
     /// <summary>Time since the latest restorable point; since the start of the node if there is none.</summary>
     public TimeSpan Age
@@ -98,267 +109,233 @@ internal sealed class BackupKeeper
         get
         {
             var latest = Report.Latest > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(Report.Latest) : _node.StartedAt;
-            var age = _node.Clock.GetUtcNow() - latest;
-            return age > TimeSpan.Zero ? age : TimeSpan.Zero;
+
+            // A point that was stamped by a clock ahead also ages.
+            return TimeSpan.FromTicks(Math.Max((_node.Clock.GetUtcNow() - latest).Ticks, _node.Clock.GetElapsedTime(_advancedAt).Ticks));
         }
     }
 
     /// <summary>True if the backup is further behind than a few failed uploads explain.</summary>
     public bool IsLate => Age > LateAfter;
 
-    /// <summary>Reports the progress to another member.</summary>
-    /// <param name="after">The index after which it needs the times of entries.</param>
-    /// <returns>Null if the name of the backup is unreadable. An empty name would mean that the cluster has no backup.</returns>
-    public BackupReport? ReportTo(ulong after)
-    {
-        if (!_identity.IsLoaded)
-        {
-            return null;
-        }
+    /// <summary>True while this member has to find the times of entries by itself. During an outage, it does so in case the
+    /// leader is gone by the time of the upload.</summary>
+    private bool IsTiming => _isUploading && !_leadership.IsHere && (_peers.LacksLeaderTimes || _writer.IsSkewed || _failures.Problem.Length > 0);
 
-        var marks = _times.After(after).Where(mark => mark.LeaderTerm != 0);
-        return Report with
-        {
-            Backup = _identity.Backup,
-            IsUploading = _isUploading && Report.Problem.Length == 0
-                && _node.Clock.GetElapsedTime(Math.Max(_uploadedAt, _writer.ProgressAt)) < FailedAfter,
-            Times = [.. marks.SelectMany(mark => new[] { (ulong)mark.Second, mark.First, mark.LeaderTerm })],
-        };
-    }
+    /// <summary>Reports the progress to another member.</summary>
+    /// <param name="after">The index after which it needs the times of entries; null for none.</param>
+    /// <returns>Null if the name of the backup is unreadable. An empty name would mean that the cluster has no backup.</returns>
+    public BackupReport? ReportTo(ulong? after) => !_identity.IsLoaded ? null : Report.With(after is { } index ? _node.AppendTimes!.After(index) : []) with
+    {
+        Backup = _identity.Backup,
+        IsUploading = _isUploading && _failures.Problem.Length == 0
+            && _node.Clock.GetElapsedTime(Math.Max(_uploadedAt, Math.Max(_writer.ProgressAt, _upkeep.ProgressAt))) < FailedAfter,
+    };
 
     /// <summary>Starts the next upload if it is due. Called every second.</summary>
     public void Check() => _barrier.Run(() =>
     {
-        if (_startedAt == 0 || _node.Clock.GetElapsedTime(_startedAt) >= (_isUploading ? UploadInterval : AskInterval))
+        if (!_finishing.IsCancellationRequested
+            && (_startedAt == 0 || _node.Clock.GetElapsedTime(_startedAt) >= (_isUploading ? UploadInterval : AskInterval)))
         {
             _round.Start(() => _node.Host.Threads.Run(RunAsync));
         }
+
+        _timing.Start(TimeEntriesAsync);
+
+        // While uploads work, times reach the backup within seconds, and a sync would only compete with the log's.
+        _node.AppendTimes!.Save(_marks, syncs: Age > 2 * UploadInterval);
     });
 
-    /// <summary>Uploads the last entries before the node stops, because no other member may be left to do it.</summary>
+    /// <summary>Uploads the last entries before the node stops. Every member does so, because the uploader may have stopped before it
+    /// received them.</summary>
     public async Task FinishAsync()
     {
-        if (!_isUploading || Report.Problem.Length > 0 || _store.State.AppliedIndex <= Report.Index)
-        {
-            return;
-        }
-
+        _finishing.Cancel();
         var started = _node.Clock.GetTimestamp();
         var isDone = false;
         while (!isDone && _node.Clock.GetElapsedTime(started) < FinishTime)
         {
             // This has no effect while another upload is running.
-            _round.Start(async () =>
-            {
-                await _node.Host.Threads.Run(RunAsync);
-                isDone = true;
-            });
-            await Task.Delay(_node.Options.HeartbeatInterval, _node.Clock);
+            _round.Start(() => _node.Host.Threads.Run(async () => isDone = await UploadRestAsync()));
+            await Task.Delay(FinishPause, _node.Clock);
         }
+    }
+
+    /// <summary>Call this when no more entries are appended.</summary>
+    public void Dispose()
+    {
+        _barrier.Run(() => _node.AppendTimes!.Save(_marks, syncs: true));
+        _finishing.Dispose();
     }
 
     private async Task RunAsync()
     {
         _startedAt = _node.Clock.GetTimestamp();
-        try
+        _identity.Load();
+        var (mustUpload, other) = await _peers.FindUploaderAsync();
+
+        // At first, the other members may not have started yet.
+        _missed = mustUpload || other is not null ? 0 : _missed + 1;
+        if (other is not null)
         {
-            _identity.Load();
-            var (mustUpload, other) = await FindUploaderAsync();
-            if (other is not null)
+            _isUploading = false;
+            _writer.Detach();
+            _failures.Clear();
+            Advance(other.With([]) with { Destination = _report.Destination });
+        }
+        else if (mustUpload || _missed >= MissedMax || _isUploading)
+        {
+            if (!_isUploading)
             {
-                Advance(other with { Destination = _destination.Address, Times = [] });
+                (_isUploading, _uploadedAt) = (true, _node.Clock.GetTimestamp());
+                _node.Logger.BackupUploading(_report.Destination);
             }
 
-            // At first, the other members may not have started yet.
-            _missed = mustUpload || other is not null ? 0 : _missed + 1;
-            if (mustUpload || _missed >= MissedMax || (_isUploading && other is null))
+            try
             {
-                await UploadAsync();
+                await UploadAsync(_finishing.Token);
             }
-            else if (_isUploading)
+            catch (BackupStoreException failure) when (_writer.Position is { } position)
             {
-                _isUploading = false;
+                Fail(failure);
+                _upkeep.MakeRoom(position.Owner);
+            }
+            catch (OperationCanceledException) when (_finishing.IsCancellationRequested)
+            {
                 _writer.Detach();
             }
         }
-        catch (Exception problem)
-        {
-            Fail(problem);
-        }
     }
 
-    private async Task UploadAsync()
+    /// <param name="token">Ends the waits for a quorum.</param>
+    private async Task UploadAsync(CancellationToken token)
     {
-        if (!_isUploading)
-        {
-            (_isUploading, _uploadedAt) = (true, _node.Clock.GetTimestamp());
-            _node.Logger.BackupUploading(_destination.Address);
-        }
-
-        // Only after a linearizable read does the state include everything that was acknowledged by now. Without a quorum, upload
-        // what there is.
-        var (now, hasLeader) = (_node.Clock.GetUtcNow(), _leadership.Leader != 0);
-        if (hasLeader)
-        {
-            await _store.ReadAsync(_node.Stopping);
-        }
-
-        if (_identity.Owner is null || Report.Problem.Length > 0)
-        {
-            // A new member must not mistake a share that is not mounted for the cluster's first destination.
-            var hasMajority = await LearnFromOthersAsync();
-            if (_identity.Owner is null && !hasMajority && !(hasLeader && ++_unanswered > UnansweredMax))
-            {
-                return;
-            }
-        }
-
-        if (await _writer.UploadAsync(TimesAfterAsync, _node.Stopping) is not { } state)
+        if (!await MayUploadAsync() || await _writer.AttachAsync(() => _reads.ReadAsync().WaitAsync(token)) is not { } position)
         {
             return;
         }
 
-        if (Report.Problem.Length > 0 && _warnedAt != 0)
+        // Only a linearizable read includes everything that was acknowledged. Without a quorum, upload what there is.
+        var isAligned = IsTiming || _finishing.IsCancellationRequested || _upkeep.IsSnapshotDue(position.Snapshot, _store.State.AppliedIndex);
+        var read = _leadership.Leader == 0 ? null : await (isAligned ? _reads.ReadNextSecondAsync() : _reads.ReadAsync()).WaitAsync(token);
+        var state = read?.State ?? _store.State;
+        var coverage = await _writer.UploadAsync(state, read?.Complete);
+        if (coverage == LogCoverage.Complete)
         {
-            _node.Logger.BackupResumed(_destination.Address);
+            OnUploaded(position, read);
+        }
+        else if (coverage == LogCoverage.Deleted && read is not null && _identity.HistoryAt(state.AppliedIndex, state.AppliedTerm) is { } history)
+        {
+            await _upkeep.BeginAsync(position.Owner, read, history);
+            (_startedAt, _uploadedAt) = (0, _node.Clock.GetTimestamp());
+        }
+    }
+
+    /// <summary>Adopts the name of the backup from the other members, and their progress if it is ahead. Without that name, a new member
+    /// could mistake a share that is not mounted for the cluster's first destination.</summary>
+    private async Task<bool> MayUploadAsync()
+    {
+        if (_identity.Owner is null || _failures.Problem.Length > 0 || _peers.LacksLeaderTimes)
+        {
+            foreach (var other in await _peers.AskAllAsync(BackupQuery.WithoutTimes))
+            {
+                _identity.Learn(other.Backup);
+                if (other.IsUploading && other.Latest > _report.Latest)
+                {
+                    Advance(other.With([]) with { Destination = _report.Destination });
+                }
+            }
         }
 
-        (_warnedAt, _uploadedAt) = (0, _node.Clock.GetTimestamp());
-        Advance(new BackupReport(
-            _destination.Address, _identity.Backup, _node.MemberId.ToString("x"), true, _writer.Index,
-            hasLeader ? now.ToUnixTimeMilliseconds() : Report.Latest, "", []));
-        if (_writer.IsSnapshotDue && state.AppliedIndex == _writer.Index
-            && (_snapshotFailedAt == 0 || _node.Clock.GetElapsedTime(_snapshotFailedAt) >= TimeSpan.FromMinutes(1)))
+        return _identity.Owner is not null || _peers.HasMajority || (_leadership.Leader != 0 && ++_unanswered > UnansweredMax);
+    }
+
+    private void OnUploaded(BackupPosition position, TimedState? read)
+    {
+        var (end, lost) = (_writer.End, position.Snapshot?.Problem);
+        var hasSecond = read is not null && end.From < end.To;
+        Advance(Report with
         {
-            _snapshot.Start(() => UploadSnapshotAsync(state));
+            Uploader = _node.MemberId.ToString("x"),
+            Index = end.Last,
+            Latest = lost is not null ? 0 : hasSecond ? end.To * 1_000 : _report.Latest,
+            Problem = lost is null ? "" : $"the latest snapshot cannot be restored: {lost.Message}",
+        });
+        _uploadedAt = _node.Clock.GetTimestamp();
+        if (_failures.Problem.Length > 0)
+        {
+            _failures.Clear();
+            _upkeep.RetryNow();
+            _node.Logger.BackupResumed(_report.Destination);
+        }
+
+        if (read is not null && !_finishing.IsCancellationRequested)
+        {
+            _startedAt = hasSecond ? _startedAt : 0;
+            _upkeep.Consider(position, read, end.End);
+        }
+    }
+
+    /// <returns>False if the local log is not written yet.</returns>
+    private async Task<bool> UploadRestAsync()
+    {
+        try
+        {
+            // There may be no quorum any more. A member that is behind the backup has nothing to add.
+            if (_identity.Owner is not null && _store.State.AppliedIndex > _report.Index
+                && (await _writer.AttachAsync(() => throw new OperationCanceledException()) is null
+                    || await _writer.UploadAsync(_store.State, complete: null) == LogCoverage.Pending))
+            {
+                return false;
+            }
+
+            if (_isUploading && _failures.Problem.Length == 0)
+            {
+                using var limit = new CancellationTokenSource(LastReadTime, _node.Clock);
+                await UploadAsync(limit.Token);
+            }
+        }
+        catch (Exception failure)
+        {
+            if (failure is not (OperationCanceledException or EtcdException))
+            {
+                Fail(failure);
+            }
+        }
+
+        return true;
+    }
+
+    private async Task TimeEntriesAsync()
+    {
+        try
+        {
+            while (IsTiming)
+            {
+                await _reads.ReadNextSecondAsync();
+            }
+        }
+        catch (Exception failure) when (failure is EtcdException or OperationCanceledException)
+        {
+            // The backup records these times as unknown.
         }
     }
 
     private void Advance(BackupReport report)
     {
-        if (report.Index != Report.Index)
+        if (report.Index != _report.Index)
         {
-            _confirmed.Index = Math.Min(Report.Index, report.Index);
+            _confirmed.Index = Math.Min(_report.Index, report.Index);
         }
 
+        _advancedAt = report.Latest == _report.Latest ? _advancedAt : _node.Clock.GetTimestamp();
         Volatile.Write(ref _report, report);
     }
 
-    /// <summary>Adopts the name of the backup from the other members, and their progress if it is ahead.</summary>
-    /// <returns>True if a majority of the voters responded, including this member.</returns>
-    private async Task<bool> LearnFromOthersAsync()
-    {
-        var state = _store.State;
-        var answers = await Task.WhenAll(state.Members.Where(member => member.Id != _node.MemberId)
-            .Select(async member => (member.Id, Report: await AskAsync(member, ulong.MaxValue - 1))));
-        var voters = state.Configuration.Voters.Where(id => id == _node.MemberId || _network.IsOfEtcd(id) is not true).ToArray();
-        foreach (var other in answers.Select(answer => answer.Report).OfType<BackupReport>())
-        {
-            _identity.Learn(other.Backup);
-            if (other.IsUploading && other.Latest > Report.Latest)
-            {
-                Advance(Report with { Uploader = other.Uploader, Index = other.Index, Latest = other.Latest });
-            }
-        }
-
-        return voters.Count(id => id == _node.MemberId || answers.Any(answer => answer.Id == id && answer.Report is not null)) > voters.Length / 2;
-    }
-
-    /// <summary>Runs next to the uploads of the log, which must not wait for a large snapshot.</summary>
-    private async Task UploadSnapshotAsync(StoreState state)
-    {
-        try
-        {
-            await _writer.UploadSnapshotAsync(state, _node.Stopping);
-            _snapshotFailedAt = 0;
-        }
-        catch (Exception problem)
-        {
-            _snapshotFailedAt = _node.Clock.GetTimestamp();
-            Fail(problem);
-        }
-    }
-
-    /// <summary>Returns whether this member is the first that should upload, otherwise the report of the one that does.</summary>
-    private async Task<(bool MustUpload, BackupReport? Other)> FindUploaderAsync()
-    {
-        var voters = _store.State.Configuration.Voters;
-        foreach (var member in _store.State.Members.Where(member => voters.Contains(member.Id)).OrderBy(member => member.Id == _leadership.Leader))
-        {
-            if (member.Id == _node.MemberId)
-            {
-                return (true, null);
-            }
-
-            var report = await AskAsync(member, ulong.MaxValue - 1);
-            _identity.Learn(report?.Backup ?? "");
-            if (report is { IsUploading: true })
-            {
-                return (false, report);
-            }
-        }
-
-        return (false, null);
-    }
-
-    private async Task<EntryTimes> TimesAfterAsync(ulong index)
-    {
-        var answers = await Task.WhenAll(_store.State.Members.Where(member => member.Id != _node.MemberId).Select(member => AskAsync(member, index)));
-        var others = answers.OfType<BackupReport>().SelectMany(answer => answer.Times.Chunk(3))
-            .Where(mark => mark.Length == 3).Select(mark => new TimeMark((long)mark[0], mark[1], mark[2]));
-        return new EntryTimes(_times.After(index), others);
-    }
-
-    private Task<BackupReport?> AskAsync(Member member, ulong after) =>
-        LimitAsync(async token => (await _calls.AskAsync(member, PeerCatalog.Backup, new(after), token)).Value);
-
-    private Task<KeySpaceHash?> HashOfAsync(Member member, long revision) =>
-        LimitAsync(limit => HashQuestion.AskAsync(_node, _calls, member, revision, limit), HashTime);
-
-    /// <summary>Returns null if another member does not respond in time.</summary>
-    private async Task<T?> LimitAsync<T>(Func<CancellationToken, Task<T?>> ask, TimeSpan? time = null)
-        where T : class
-    {
-        using var limit = new CancellationTokenSource(_node.Options.PeerTimeout(time ?? AnswerTime), _node.Clock);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, _node.Stopping);
-        try
-        {
-            return await ask(both.Token);
-        }
-        catch (OperationCanceledException) when (!_node.Stopping.IsCancellationRequested)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Other exceptions are bugs, which are logged with their stack trace.</summary>
-    private static bool IsExpected(Exception problem) =>
-        problem is BackupStoreException or DamagedBackupException or InvalidDataException or DiskFailureException or DamagedValueException
-            or EtcdException or OperationCanceledException;
-
     private void Fail(Exception problem)
     {
-        if (_node.Stopping.IsCancellationRequested)
-        {
-            return;
-        }
-
-        if (IsExpected(problem))
-        {
-            _barrier.Count();
-        }
-        else
-        {
-            _barrier.Report(problem);
-        }
-
         _writer.Detach();
-        var isNew = Report.Problem != problem.Message;
-        Volatile.Write(ref _report, Report with { Problem = problem.Message });
-        if (isNew || _warnedAt == 0 || _node.Clock.GetElapsedTime(_warnedAt) >= WarningInterval)
-        {
-            _warnedAt = _node.Clock.GetTimestamp();
-            _node.Logger.BackupFailed(problem.Message);
-        }
+        _failures.Report(problem);
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Engine.Backups;
 
@@ -9,9 +10,11 @@ namespace Kv.Node.Engine.Backups;
 /// <param name="IsUploading">True if this member uploads, and its last upload succeeded.</param>
 /// <param name="Index">The last log entry in the backup.</param>
 /// <param name="Latest">The latest restorable point in milliseconds since 1970; 0 if there is none.</param>
-/// <param name="Problem">Why the backup does not progress; empty if it does.</param>
-/// <param name="Times">The seconds in which this member wrote entries as the leader: second, first index and term of
-/// each.</param>
+/// <param name="Problem">Why the log or the snapshots fail; empty if they do not.</param>
+/// <param name="Times">Second, first index and term of each <see cref="TimeMark"/>.</param>
+/// <param name="Ends">The last index of each mark; null from Kv 0.2.0, whose marks last until the next one.</param>
+/// <param name="Checked">When the last check of all parts ended, in seconds since 1970; 0 if unknown.</param>
+/// <param name="Damaged">Number of retained snapshots that are known to be damaged.</param>
 internal sealed record BackupReport(
     [property: JsonPropertyName("destination")] string Destination,
     [property: JsonPropertyName("backup")] string Backup,
@@ -20,4 +23,29 @@ internal sealed record BackupReport(
     [property: JsonPropertyName("index")] ulong Index,
     [property: JsonPropertyName("latest")] long Latest,
     [property: JsonPropertyName("problem")] string Problem,
-    [property: JsonPropertyName("times")] ulong[] Times);
+    [property: JsonPropertyName("times")] ulong[] Times,
+    [property: JsonPropertyName("ends")] ulong[]? Ends = null,
+    [property: JsonPropertyName("checked")] long Checked = 0,
+    [property: JsonPropertyName("damaged")] int Damaged = 0)
+{
+    public IEnumerable<TimeMark> Marks() => Times.Chunk(3).Where(mark => mark.Length == 3)
+        .Select((mark, i) => new TimeMark((long)mark[0], mark[1], Ends?.ElementAtOrDefault(i) ?? ulong.MaxValue, mark[2]));
+
+    public BackupReport With(List<TimeMark> marks) => this with
+    {
+        Times = [.. marks.SelectMany(mark => new[] { (ulong)mark.Second, mark.First, mark.LeaderTerm })],
+        Ends = [.. marks.Select(mark => mark.Last)],
+    };
+}
+
+/// <summary>A request for a <see cref="BackupReport"/>.</summary>
+/// <param name="After">The wire form of <see cref="TimesAfter"/>.</param>
+internal sealed record BackupQuery([property: JsonPropertyName("after")] ulong After)
+{
+    /// <summary>Kv 0.2.0 requires an index, and adds 1 to it.</summary>
+    public static BackupQuery WithoutTimes { get; } = new(ulong.MaxValue - 1);
+
+    /// <summary>The index after which the times of entries are needed; null for none.</summary>
+    [JsonIgnore]
+    public ulong? TimesAfter => this == WithoutTimes ? null : After;
+}

@@ -2,14 +2,14 @@ using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Storage;
+using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Engine.Backups;
 
 /// <summary>Uploads the continuous backup, if one is configured.</summary>
 internal sealed class BackupSubsystem
 {
-    public BackupSubsystem(
-        NodeContext node, NodeStorage storage, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication, LogPins pins)
+    public BackupSubsystem(NodeContext node, NodeStorage storage, PipelineSubsystem pipeline, ReplicationSubsystem replication, LogPins pins)
     {
         if (storage.Backup is not { } destination)
         {
@@ -18,7 +18,8 @@ internal sealed class BackupSubsystem
 
         var log = pipeline.OpenLog();
         var own = new BackupIdentity(node.ClusterId, storage.Disk, DataDirectory.Backup(node.Options), log);
-        Keeper = new BackupKeeper(node, replication.Store, replication.Leadership, replication.Calls, network, destination, log, own, pins);
+        var marks = new TimeMarkFile(storage.Disk, DataDirectory.BackupTimes(node.Options));
+        Keeper = new BackupKeeper(node, replication, destination, log, own, marks, pins);
         node.Timers.DiskWork.Every(BackupKeeper.CheckInterval, Keeper.Check);
     }
 

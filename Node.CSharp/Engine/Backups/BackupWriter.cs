@@ -1,18 +1,13 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Integrity;
-using Kv.Node.Engine.Replication;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Engine.Backups;
 
-/// <summary>Uploads snapshots and the log after them. Several members may do so at the same time: objects are named
-/// after their content, and committed entries are the same everywhere.</summary>
-/// <param name="hashOf">Returns the hash of another member's keys at a revision; null if it does not respond.</param>
-internal sealed class BackupWriter(
-    NodeContext node, ReplicatedStore store, IBackupStore destination, AppliedLog log, BackupIdentity identity,
-    Func<Member, long, Task<KeySpaceHash?>> hashOf)
+/// <summary>Uploads the log. Several members may do so at the same time: pieces are named after their content, and committed entries are
+/// the same everywhere.</summary>
+internal sealed class BackupWriter
 {
     /// <summary>How long other members may take to upload entries that this one no longer has.</summary>
     private static readonly TimeSpan WaitForOthers = TimeSpan.FromSeconds(40);
@@ -23,248 +18,147 @@ internal sealed class BackupWriter(
     /// <summary>An upload that takes longer than this no longer pauses, so that the backup does not fall behind.</summary>
     private static readonly TimeSpan PacedTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>True once the position in the backup is known.</summary>
-    private bool _isAttached;
-    private SnapshotName? _snapshot;
+    /// <summary>After a longer interruption, another member or a copy of this machine may have continued the backup.</summary>
+    private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(20);
 
-    /// <summary>The piece of the log that ends with <see cref="Index"/>; null if a snapshot does.</summary>
-    private LogPieceName? _newest;
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
+
+    private readonly NodeContext _node;
+    private readonly IBackupStore _destination;
+    private readonly AppliedLog _log;
+    private readonly BackupLocator _locator;
+    private readonly BackupPeers _peers;
+    private readonly PieceWriter _pieces;
+    private bool _isDetached;
+    private DateTimeOffset _usedAt;
+    private long _startedAt;
+    private long _warnedAt;
+
+    /// <summary>The last piece with entries, and the last piece of any kind, that this member has stored since it attached.</summary>
+    private (string? Entries, string? Any) _newest;
 
     /// <summary>The last entry in the backup whose successor is missing here, and since when this is known.</summary>
-    private ulong _missing = ulong.MaxValue;
-    private long _missingSince;
-    private ulong _term;
-    private long _second;
-    private readonly LogPiece _piece = new(node.ClusterId);
+    private (ulong Index, long Since)? _missing;
 
-    /// <summary>The backup contains all entries up to this one.</summary>
-    public ulong Index { get; private set; }
-
-    /// <summary>When the last object was stored, as a timestamp of the node's clock. A large snapshot has many objects.</summary>
-    public long ProgressAt { get; private set; }
-
-    /// <summary>True if no snapshot was started for the configured time, and there were writes since the last one.</summary>
-    public bool IsSnapshotDue =>
-        _snapshot is not null && Index > _snapshot.Index && _second - _snapshot.Second >= (long)node.Options.Backup.SnapshotInterval.TotalSeconds;
-
-    /// <summary>Looks up the position again before the next upload, because other members may have uploaded since.</summary>
-    public void Detach() => _isAttached = false;
-
-    /// <summary>Uploads everything that is applied.</summary>
-    /// <param name="times">Returns the times of the entries after an index.</param>
-    /// <returns>The state that the backup now ends with; null if the log's files do not contain it yet.</returns>
-    /// <exception cref="BackupStoreException">The destination failed or belongs to another cluster.</exception>
-    public async Task<StoreState?> UploadAsync(Func<ulong, Task<EntryTimes>> times, CancellationToken token)
+    public BackupWriter(NodeContext node, IBackupStore destination, AppliedLog log, BackupLocator locator, BackupPeers peers)
     {
-        // Even without new entries, notice if the destination is lost.
-        _isAttached = (_isAttached && await IsUnchangedAsync(token)) || await AttachAsync(token);
-        if (!_isAttached)
-        {
-            return null;
-        }
-
-        var state = store.State;
-        if (_snapshot is null)
-        {
-            await StartAgainAsync(state, token);
-            return state;
-        }
-
-        if (state.AppliedIndex <= Index)
-        {
-            return state;
-        }
-
-        switch (log.Find(Index + 1, state.AppliedIndex, state.AppliedTerm, out var entries))
-        {
-            case LogCoverage.Complete:
-                await UploadAsync(entries, await times(Index), token);
-                return state;
-            case LogCoverage.Deleted when state.Members.Count > 1 && !HasWaited():
-                throw new BackupStoreException($"the local log no longer has entry {Index + 1}, waiting for another member to upload it");
-            case LogCoverage.Deleted:
-                node.Logger.BackupLogDeleted(Index + 1);
-                await StartAgainAsync(state, token);
-                return state;
-            default:
-                return null;
-        }
-    }
-
-    /// <summary>Uploads a snapshot of a state that the backup already contains as log.</summary>
-    public async Task UploadSnapshotAsync(StoreState state, CancellationToken token)
-    {
-        var name = new SnapshotName(_second, state.AppliedIndex, state.AppliedTerm, state.Revision);
-        await BackupFiles.PutSnapshotAsync(name, state, store.Values, (part, content) => PutAsync(part, content, token), async parts =>
-        {
-            await CompareAsync(state);
-            // The destination may have lost a part, and another cluster may claim it until it has a snapshot.
-            if ((await destination.ListAsync(name.Parts, token)).Count < parts || await destination.ReadOwnerAsync(token) != identity.Owner)
-            {
-                throw new BackupStoreException($"snapshot not used: {destination.Address} lost a part of it or changed its owner during the upload");
-            }
-        });
-        _snapshot = name;
-        node.Logger.BackupSnapshotTaken(destination.Address, state.Revision);
-        await BackupRetention.PruneAsync(destination, node.Options.Backup, Now, token);
-    }
-
-    /// <summary>Returns true if the destination still belongs to this cluster and has the newest objects. Otherwise the next
-    /// piece would follow a gap.</summary>
-    private async Task<bool> IsUnchangedAsync(CancellationToken token) =>
-        await destination.ReadOwnerAsync(token) == identity.Owner
-        && (_snapshot is not { } snapshot || await destination.ExistsAsync(snapshot.Path, token))
-        && (_newest is null || await destination.ExistsAsync(_newest.Path, token));
-
-    /// <summary>Checks that this member has the same data as another one.</summary>
-    private async Task CompareAsync(StoreState state)
-    {
-        var (_, hash, compactRevision, revision) = state.HashKv(0);
-        foreach (var member in state.Members.Where(member => member.Id != node.MemberId))
-        {
-            if (await hashOf(member, revision) is { } theirs && (theirs.Revision, theirs.CompactRevision) == (revision, compactRevision))
-            {
-                if (theirs.Hash != hash)
-                {
-                    throw new BackupStoreException($"snapshot not used: this member's data at revision {revision} differs from that of {member.Name}");
-                }
-
-                return;
-            }
-        }
-    }
-
-    private long Now => node.Clock.GetUtcNow().ToUnixTimeSeconds();
-
-    /// <summary>Returns true if the other members had enough time to continue the backup without a gap.</summary>
-    private bool HasWaited()
-    {
-        if (_missing != Index)
-        {
-            (_missing, _missingSince) = (Index, node.Clock.GetTimestamp());
-        }
-
-        return node.Clock.GetElapsedTime(_missingSince) >= WaitForOthers;
-    }
-
-    /// <summary>Continues with a new snapshot, because the log before it is not available.</summary>
-    private async Task StartAgainAsync(StoreState state, CancellationToken token)
-    {
-        (Index, _term, _second, _newest) = (state.AppliedIndex, state.AppliedTerm, Math.Max(_second, Now), null);
-        _snapshot = null;
-        await UploadSnapshotAsync(state, token);
-    }
-
-    private async Task UploadAsync(IEnumerable<EntryView> entries, EntryTimes times, CancellationToken token)
-    {
-        _piece.Clear();
-        var (now, started) = (Now, node.Clock.GetTimestamp());
-        foreach (var entry in entries)
-        {
-            // Clocks of members differ, but the times in a backup never decrease.
-            var second = Math.Max(Math.Min(times.SecondOf(entry) ?? now, now), _second);
-            if (_piece.IsFullFor(entry, second))
-            {
-                await PutPieceAsync(token);
-                if (node.Clock.GetElapsedTime(started) < PacedTime)
-                {
-                    await Task.Delay(PiecePause, node.Clock, token);
-                }
-            }
-
-            _piece.Add(entry, second);
-            _second = second;
-        }
-
-        await PutPieceAsync(token);
-    }
-
-    private async Task PutPieceAsync(CancellationToken token)
-    {
-        var name = _piece.Name!;
-        await PutAsync(name.Path, _piece.Encode(), token);
-        _piece.Clear();
-        (Index, _term, _newest) = (name.Last, name.LastTerm, name);
-    }
-
-    private async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
-    {
-        await destination.PutVerifiedAsync(name, content, token);
+        (_node, _destination, _log, _locator, _peers) = (node, destination, log, locator, peers);
+        _pieces = new PieceWriter(node.ClusterId, destination.Key, PutAsync);
         ProgressAt = node.Clock.GetTimestamp();
     }
 
-    /// <summary>Finds the end of the backup, and checks that it belongs to this cluster.</summary>
-    /// <returns>False if this member has to wait for its own log.</returns>
-    private async Task<bool> AttachAsync(CancellationToken token)
+    /// <summary>What the last attempt to attach has found; null if it failed.</summary>
+    public BackupPosition? Position { get; private set; }
+
+    /// <inheritdoc cref="PieceWriter.End"/>
+    public LogPieceName End => _pieces.End;
+
+    /// <summary>When the last piece was stored, as a timestamp of the node's clock.</summary>
+    public long ProgressAt { get; private set; }
+
+    /// <inheritdoc cref="EntryTimes.IsSkewed"/>
+    public bool IsSkewed { get; private set; }
+
+    /// <summary>Looks up the position again before the next upload. Thread-safe.</summary>
+    public void Detach() => Volatile.Write(ref _isDetached, true);
+
+    /// <summary>Confirms or finds the position in the backup.</summary>
+    /// <inheritdoc cref="BackupLocator.FindAsync"/>
+    public async Task<BackupPosition?> AttachAsync(Func<Task> catchUp)
     {
-        var owner = await destination.ReadOwnerAsync(token);
-        if (owner is null)
+        if (!Interlocked.Exchange(ref _isDetached, false) && (_node.Clock.GetUtcNow() - _usedAt).Duration() < StaleAfter && await IsUnchangedAsync())
         {
-            // If there are snapshots, only the file with the owner is lost.
-            if (identity.Owner is not null && (await destination.ListAsync(BackupNames.Snapshots, token)).Count == 0)
+            return Position;
+        }
+
+        (Position, _newest) = (null, default);
+        Position = await _locator.FindAsync(catchUp, _node.Stopping);
+        if (Position is { Owner: var owner } && Position.Stored != owner.StoredWith(_destination.Key))
+        {
+            await _destination.ClaimAsync(owner, _node.Stopping, replaces: true);
+        }
+
+        if (Position?.End is { } end)
+        {
+            _pieces.ContinueAfter(end);
+        }
+
+        return Position;
+    }
+
+    /// <summary>Uploads the entries up to a state.</summary>
+    /// <param name="complete">See <see cref="TimedState"/>; null if the state may be stale.</param>
+    /// <returns><see cref="LogCoverage.Deleted"/> if the backup has to continue with a snapshot.</returns>
+    public async Task<LogCoverage> UploadAsync(StoreState state, long? complete)
+    {
+        IEnumerable<EntryView> entries = [];
+        var coverage = Position?.End is null ? LogCoverage.Deleted
+            : state.AppliedIndex < End.Last ? LogCoverage.Pending
+            : state.AppliedIndex == End.Last ? LogCoverage.Complete
+            : _log.Find(End.Last + 1, state.AppliedIndex, state.AppliedTerm, out entries);
+        if (coverage == LogCoverage.Complete)
+        {
+            (var now, _startedAt) = (_node.Clock.GetUtcNow().ToUnixTimeSeconds(), _node.Clock.GetTimestamp());
+            if (state.AppliedIndex > End.Last)
             {
-                throw BackupStoreException.Missing(destination.Address);
+                var times = await _peers.TimesAfterAsync(End.Last);
+                foreach (var entry in entries)
+                {
+                    await _pieces.AddAsync(entry, times.SecondOf(entry, _pieces.Second, now));
+                }
+
+                IsSkewed = times.IsSkewed;
             }
 
-            if (identity.NewOwner(store.State) is not { } own)
-            {
-                return false;
-            }
-
-            owner = await destination.ClaimAsync(own, token);
+            await (complete is { } second ? _pieces.CloseAsync(second, now) : _pieces.FlushAsync());
         }
-
-        var isOurs = identity.Owns(owner);
-        var archive = await BackupArchive.OpenAsync(destination, token);
-        if (!isOurs && archive.Snapshots.Count == 0 && identity.NewOwner(store.State) is { } next)
+        else if (coverage == LogCoverage.Deleted && Position?.End is not null)
         {
-            // An operator has prepared the destination, or the member that claimed it failed before it stored anything.
-            isOurs = identity.Owns(await destination.ClaimAsync(next, token, replaces: true));
+            GiveUpLog();
         }
 
-        _snapshot = archive.Snapshots is [.., var newest] ? newest : null;
-        ulong last = 0;
-        (Index, _term, _second, _newest) = (0, 0, 0, null);
-        if (_snapshot is not null)
-        {
-            var pieces = await archive.ListLogAsync(_snapshot.Index, _snapshot.Second, until: null, token);
-            last = pieces.Select(piece => piece.Last).Append(_snapshot.Index).Max();
-            (Index, _term, _second, _newest) = EndAfter(_snapshot, pieces);
-        }
+        _usedAt = _node.Clock.GetUtcNow();
+        return coverage;
+    }
 
-        // Every entry in the backup was committed before, so a linearizable read includes it.
-        var state = await store.ReadAsync(token);
-        if (log.Find(state.AppliedIndex, state.AppliedIndex, state.AppliedTerm, out _) == LogCoverage.Pending)
+    /// <summary>Returns true if the destination still belongs to this cluster, and has the newest objects and a random part.</summary>
+    private async Task<bool> IsUnchangedAsync()
+    {
+        if (Position is not { Snapshot: { } snapshot } || !Position.Owner.IsSame(await _destination.ReadOwnerAsync(_node.Stopping)))
         {
             return false;
         }
 
-        return isOurs
-            && state.AppliedIndex >= last
-            && (Index == 0 || log.Find(Index, Index, _term, out _) != LogCoverage.Pending)
-                ? await CloseGapAsync(archive, state, token)
-                : throw new BackupStoreException(
-                    $"{destination.Address} has the backup of another cluster, or of this one before it was restored: choose another directory "
-                    + "or prefix for --backup-to");
+        var part = snapshot.Manifest?.Rows is { Length: > 0 } rows ? BackupNames.Parts + rows[_node.Host.Random.Next(rows.Length)].Part.Name : null;
+        var paths = new[] { snapshot.Name.Path, part, _newest.Entries, _newest.Any }.OfType<string>().Distinct();
+        return Array.TrueForAll(await Task.WhenAll(paths.Select(path => _destination.ExistsAsync(path, _node.Stopping))), exists => exists);
     }
 
-    /// <summary>If another member took a snapshot because it no longer had the log before it, uploads that part if it is still here.</summary>
-    private async Task<bool> CloseGapAsync(BackupArchive archive, StoreState state, CancellationToken token)
+    /// <exception cref="BackupStoreException">The other members still have time to continue the backup without a gap.</exception>
+    private void GiveUpLog()
     {
-        if (archive.Snapshots is [.., var previous, var newest])
+        _missing = _missing?.Index == End.Last ? _missing : (End.Last, _node.Clock.GetTimestamp());
+        if (_peers.MayHaveOtherUploader && _node.Clock.GetElapsedTime(_missing.Value.Since) < WaitForOthers)
         {
-            var end = EndAfter(previous, await archive.ListLogAsync(previous.Index, previous.Second, until: null, token));
-            if (end.Index < newest.Index && log.Find(end.Index + 1, state.AppliedIndex, state.AppliedTerm, out _) == LogCoverage.Complete)
-            {
-                (Index, _term, _second, _newest) = end;
-            }
+            throw new BackupStoreException($"the local log no longer has entry {End.Last + 1}, waiting for another member to upload it");
         }
 
-        return true;
+        _node.Logger.BackupLogDeleted(End.Last + 1);
     }
 
-    private static (ulong Index, ulong Term, long Second, LogPieceName? Piece) EndAfter(SnapshotName snapshot, List<LogPieceName> pieces) =>
-        BackupArchive.Follow(pieces, snapshot.Index).LastOrDefault() is { } last
-            ? (last.Last, last.LastTerm, last.LastSecond, last)
-            : (snapshot.Index, snapshot.Term, snapshot.Second, null);
+    private async Task PutAsync(LogPieceName name, ReadOnlyMemory<byte> content)
+    {
+        if (!name.IsEmpty && ProgressAt > _startedAt && _node.Clock.GetElapsedTime(_startedAt) < PacedTime)
+        {
+            await Task.Delay(PiecePause, _node.Clock, _node.Stopping);
+        }
+
+        await (name.IsEmpty ? _destination.PutAsync(name.Path, content, _node.Stopping) : _destination.PutVerifiedAsync(name.Path, content, _node.Stopping));
+        (_newest, ProgressAt) = ((name.IsEmpty ? _newest.Entries : name.Path, name.Path), _node.Clock.GetTimestamp());
+        if (name.Kind == PieceKind.Untimed && (_warnedAt == 0 || _node.Clock.GetElapsedTime(_warnedAt) >= WarningInterval))
+        {
+            _warnedAt = ProgressAt;
+            _node.Logger.BackupTimesUnknown(BackupNames.Text(name.From));
+        }
+    }
 }

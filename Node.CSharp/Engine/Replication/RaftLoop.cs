@@ -117,7 +117,12 @@ internal sealed class RaftLoop : IWork, IEffectSink
             Volatile.Write(ref _lastLeaseChange, LeaseAuthority.LastChange(_lastLeaseChange, batch.Entries));
         }
 
-        _node.AppendTimes?.Note(batch.Entries, _leadership.IsHere);
+        // A step reports a change of leadership only after its entries.
+        if (_node.AppendTimes is { } times && batch.Entries is [.., var last] && _state.LeadsIn(last.Term))
+        {
+            times.Note(batch.Entries);
+        }
+
         _log.Enqueue(batch);
     }
 

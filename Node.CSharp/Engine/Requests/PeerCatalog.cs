@@ -74,7 +74,7 @@ internal static class PeerCatalog
 
     /// <summary>Declined by a member that makes no backups.</summary>
     public static readonly PeerRequest<BackupQuery, BackupReport> Backup = Add<BackupQuery, BackupReport>(new(
-        HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.After))));
+        HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.TimesAfter))));
 
     public static IReadOnlyList<PeerRequest> All => Rows;
 
@@ -112,9 +112,6 @@ internal sealed record HashQuery([property: JsonPropertyName("revision")] long R
 /// <summary>A request for the value of a row.</summary>
 internal sealed record ValueQuery(
     [property: JsonPropertyName("revision")] long Revision, [property: JsonPropertyName("sub")] long SubRevision);
-
-/// <param name="After">The index after which the times of entries are needed.</param>
-internal sealed record BackupQuery([property: JsonPropertyName("after")] ulong After);
 
 /// <summary>A request to make a member the leader.</summary>
 internal sealed record LeaderTransferRequest([property: JsonPropertyName("id")] ulong Id);

@@ -22,7 +22,7 @@ internal static class BackupCommand
         Usage: kvnode backup COMMAND DIR|s3://BUCKET/PREFIX [flags]
 
         Commands:
-          list      Show which points in time can be restored.
+          list      Show which points in time can be restored, and which keys they need.
           verify    Restore everything temporarily and compare it with the hashes of the cluster.
           keys      Print keys at a point in time as JSON.
           init      Let a cluster that already has a backup begin a new one in an empty destination.
@@ -66,7 +66,7 @@ internal static class BackupCommand
             Short = "w",
             Default = form,
         };
-        if (!TryParse(source, "list", "Shows which points in time can be restored.", [source.KeyFlag, format], arguments))
+        if (!TryParse(source, "list", "Shows which points in time can be restored, and which keys they need.", [source.KeyFlag, format], arguments))
         {
             return 0;
         }
@@ -90,10 +90,9 @@ internal static class BackupCommand
         }
 
         using var store = source.OpenStore();
-        var archive = await BackupArchive.OpenAsync(store, CancellationToken.None, Path.GetTempPath());
-        archive.RequireSnapshot();
+        var archive = await BackupArchive.OpenAsync(store, CancellationToken.None);
         var isWhole = true;
-        await foreach (var damage in BackupVerification.RunAsync(archive, CancellationToken.None))
+        await foreach (var damage in BackupVerification.RunAsync(archive, Path.GetTempPath(), CancellationToken.None))
         {
             isWhole = false;
             System.Console.Out.WriteLine($"damaged: {damage}");
@@ -120,7 +119,7 @@ internal static class BackupCommand
             return 0;
         }
 
-        var restored = await source.ReadAsync(Path.GetTempPath());
+        using var restored = await source.ReadAsync(Path.GetTempPath());
         var (_, found) = restored.State.Range(RangeRequest.OfPrefix(Encoding.UTF8.GetBytes(prefix)));
         await using var output = Terminal.OpenOutput();
         await using var json = new Utf8JsonWriter(output);

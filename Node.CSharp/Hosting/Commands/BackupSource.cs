@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using Kv.Core.Apply;
 using Kv.Node.Options;
 using Kv.Node.Platform;
@@ -63,8 +64,8 @@ internal sealed class BackupSource
         }
 
         using var store = OpenStore();
-        var archive = await BackupArchive.OpenAsync(store, CancellationToken.None, target);
-        var restored = await archive.RestoreAsync(new RestorePoint(_before, _revision), Warn, CancellationToken.None);
+        var archive = await BackupArchive.OpenAsync(store, CancellationToken.None);
+        var restored = await new BackupRestore(archive, target, Warn, CancellationToken.None).RunAsync(new RestorePoint(_before, _revision));
         if (restored.Note is { } note)
         {
             Warn(note);
@@ -77,11 +78,11 @@ internal sealed class BackupSource
     /// <param name="adjust">Changes the state before it is written.</param>
     public async Task WriteFileAsync(Func<StoreState, StoreState> adjust)
     {
-        var restored = await ReadAsync(File);
-        restored = restored with { State = adjust(restored.State) };
+        using var restored = await ReadAsync(File);
+        var state = adjust(restored.State);
         await using (var file = PrivateFiles.Replace(File))
         {
-            var pieces = EtcdFileWriter.Of(restored.State, CancellationToken.None).PiecesAsync(ValueReader.Local, CancellationToken.None);
+            var pieces = EtcdFileWriter.Of(state, CancellationToken.None).PiecesAsync(ValueReader.Local, CancellationToken.None);
             foreach (var piece in SnapshotTrailer.AppendAsync(pieces).ToBlockingEnumerable())
             {
                 await file.WriteAsync(piece);
@@ -92,32 +93,48 @@ internal sealed class BackupSource
         }
 
         System.Console.Out.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"wrote {File}: revision {restored.State.Revision} of {BackupNames.Text(restored.Second)}"));
+            CultureInfo.InvariantCulture, $"wrote {File}: revision {state.Revision} of {BackupNames.Text(restored.Second)}"));
     }
 
-    /// <summary>Prints the restore points.</summary>
+    /// <summary>Prints the restore points, and the keys that the backup needs.</summary>
     /// <param name="asJson">Whether to print one JSON object per line.</param>
     public async Task ListAsync(bool asJson = false)
     {
         using var store = OpenStore();
         var archive = await BackupArchive.OpenAsync(store, CancellationToken.None);
-        foreach (var range in await archive.ListRangesAsync(CancellationToken.None))
+        var timeline = await BackupTimeline.OfAsync(archive, CancellationToken.None);
+        var (ranges, keys) = (timeline.Ranges(), await archive.ListKeysAsync(CancellationToken.None));
+        var keyList = keys.Count == 0 ? "" : $",\"keys\":[{string.Join(',', keys.Select(use => $"\"{JsonEncodedText.Encode(use.Key)}\""))}]";
+        foreach (var range in ranges)
         {
             System.Console.Out.WriteLine(asJson
-                ? $"{{\"from\":\"{BackupNames.Text(range.From)}\",\"to\":\"{BackupNames.Text(range.To)}\"}}"
+                ? $"{{\"from\":\"{BackupNames.Text(range.From)}\",\"to\":\"{BackupNames.Text(range.To)}\"{keyList}}}"
                 : range.IsEverySecond
                 ? $"{BackupNames.Text(range.From)} to {BackupNames.Text(range.To)}, every second"
                 : BackupNames.Text(range.From));
         }
+
+        foreach (var key in asJson ? [] : store.Keys.Union(keys.Select(use => use.Key)))
+        {
+            var place = store.Keys.ToList().IndexOf(key) is >= 0 and var index ? $"number {index + 1} in the key file" : "not in the key file";
+            var need = keys.Find(use => use.Key == key) is { Key: not null } found ? $"needed, last used at {BackupNames.Text(found.Until)}" : "not needed";
+            System.Console.Out.WriteLine($"key {key} ({place}): {need}");
+        }
+
+        if (ranges.Count == 0)
+        {
+            throw new DamagedBackupException(timeline.ExplainEnd(timeline.Snapshots[^1]));
+        }
+
+        if (timeline.Snapshots.LastOrDefault(snapshot => snapshot.Problem is not null) is { } unusable)
+        {
+            Warn(timeline.ExplainEnd(unusable));
+        }
     }
 
-    /// <summary>Parses a time. Without an offset, it is local time.</summary>
-    private static long ParseTime(string text) =>
-        !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
-            ? throw new FormatException("expected a time such as 2026-12-22T13:05:00Z")
-        : time > DateTimeOffset.UtcNow
-            ? throw new FormatException("this time is in the future")
-        : time.ToUnixTimeSeconds();
+    private static long ParseTime(string text) => TimeText.Parse(text, TimeZoneInfo.Local) is var time && time <= DateTimeOffset.UtcNow
+        ? time.ToUnixTimeSeconds()
+        : throw new FormatException("this time is in the future");
 
     /// <exception cref="OptionsException">The address or the key file is invalid.</exception>
     public IBackupStore OpenStore()

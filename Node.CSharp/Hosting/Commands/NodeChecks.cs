@@ -120,14 +120,15 @@ internal static class NodeChecks
         try
         {
             using var store = BackupStores.Open(options.To, options.KeyFile);
-            var owner = await store.ReadOwnerAsync(token);
+            var owner = await store.ReadOwnerAsync(token)
+                ?? (await (await BackupArchive.OpenAsync(store, token)).NewestAsync(token))?.Manifest?.Owner;
             if (owner is null && hasBackup)
             {
                 return new(CheckGrade.Warning, What, BackupStoreException.Missing(options.ShownTo).Message);
             }
 
             return new(CheckGrade.Ok, What, owner is not null && owner != BackupOwner.None
-                ? $"{options.ShownTo} has the backup of cluster {owner.Cluster}"
+                ? $"{options.ShownTo} has the backup of cluster {owner.ClusterId}"
                 : $"{options.ShownTo} has no backup yet");
         }
         catch (FormatException problem)

@@ -22,6 +22,9 @@ internal sealed class RestoreCommand
         With --from, restores any point in time from a backup made with --backup-to, including users.
         """;
 
+    /// <summary>Leaves half of all revisions for the writes of the new cluster.</summary>
+    private static readonly long BumpMax = StateImport.RevisionMax / 2;
+
     private NodeOptions _options = new() { DataDir = "" };
     private bool _skipsHashCheck;
     private bool _marksCompacted;
@@ -99,7 +102,7 @@ internal sealed class RestoreCommand
         new CommandFlag("skip-hash-check", "", "Accept a file whose checksum is missing or wrong.",
             text => _skipsHashCheck = FlagValue.Boolean(text)),
         new CommandFlag("bump-revision", "N", "Increase the revision by N; requires --mark-compacted.",
-            text => _bump = FlagValue.Integer(text, 0, long.MaxValue)),
+            text => _bump = FlagValue.Integer(text, 0, BumpMax)),
         new CommandFlag("mark-compacted", "", "Compact everything before the increased revision.",
             text => _marksCompacted = FlagValue.Boolean(text)),
         new CommandFlag("if-missing", "", "Do nothing if the data directory already has data.",
@@ -155,7 +158,7 @@ internal sealed class RestoreCommand
 
         var asked = ClusterIdentity.OfNewCluster(options);
         RestoredDirectory.RequireEmpty(options);
-        var restored = await _backup.ReadAsync(options.DataDir);
+        using var restored = await _backup.ReadAsync(options.DataDir);
         // Members restored to different points in time must not form a cluster.
         var clusterId = ClusterIdentity.ClusterIdOf([asked.ClusterId, restored.State.ClusterId, restored.State.AppliedIndex]);
         var cluster = asked with { ClusterId = clusterId };

@@ -2,72 +2,65 @@ using Kv.Node.Options;
 
 namespace Kv.Node.Storage.Backups;
 
-/// <summary>Deletes what a backup no longer needs. Lists folders, never the log itself unless its day is deleted.</summary>
+/// <summary>Decides which snapshots and pieces a backup no longer needs. All times are seconds since 1970.</summary>
 internal static class BackupRetention
 {
-    /// <param name="now">Seconds since 1970.</param>
-    public static async Task PruneAsync(IBackupStore store, BackupOptions options, long now, CancellationToken token)
+    /// <summary>A longer period without uploads may be a clock that jumped ahead.</summary>
+    private const int SuspectSeconds = 3_600;
+
+    /// <summary>How long a redundant piece stays, because a copy in progress may not have its successor.</summary>
+    private const int RedundantSeconds = 600;
+
+    /// <summary>Returns the time from which ages are counted. A jump ahead is ignored for a day, so that there is time to notice it before
+    /// everything looks old.</summary>
+    /// <param name="stalled">How long this member has tried in vain to extend the log, by its monotonic clock.</param>
+    public static long TrustedTime(IEnumerable<LogPieceName> pieces, long now, long stalled)
     {
-        var archive = await BackupArchive.OpenAsync(store, token);
-        if (archive.Snapshots.Count == 0)
+        long? end = null;
+        foreach (var piece in pieces.Where(piece => piece.Kind != PieceKind.Leap && piece.From <= now).OrderBy(piece => piece.From))
         {
-            return;
-        }
-
-        if (archive.Snapshots is [.., var previous, _])
-        {
-            // If the clock jumps ahead, there is still time to notice it before everything looks old.
-            now = Math.Min(now, previous.Second + (2 * (long)options.SnapshotInterval.TotalSeconds));
-        }
-
-        var kept = Keep(archive.Snapshots, options, now);
-        foreach (var snapshot in archive.Snapshots.Where(snapshot => !kept.Contains(snapshot)))
-        {
-            // Without this object, nobody starts to read the parts.
-            await store.DeleteAsync([snapshot.Path], token);
-        }
-
-        await DeletePartsAsync(store, kept, now, token);
-        foreach (var day in archive.Days.Where(day => string.CompareOrdinal(day, FirstDay(archive.Snapshots, options, now)) < 0))
-        {
-            var folder = $"{BackupNames.Log}{day}/";
-            var names = await store.ListAsync(folder, token);
-            await store.DeleteAsync([.. names.Select(name => folder + name)], token);
-        }
-    }
-
-    /// <summary>Returns the snapshots to keep: all recent ones, the last of each day, and those from which the log
-    /// continues.</summary>
-    internal static HashSet<SnapshotName> Keep(IReadOnlyList<SnapshotName> snapshots, BackupOptions options, long now)
-    {
-        var kept = snapshots.Where(snapshot => snapshot.Second >= now - (long)options.KeepSnapshots.TotalSeconds).ToHashSet();
-        kept.UnionWith(snapshots
-            .Where(snapshot => snapshot.Second >= now - (long)options.KeepDaily.TotalSeconds)
-            .GroupBy(snapshot => snapshot.Second / BackupNames.DaySeconds)
-            .Select(day => day.Last()));
-        kept.UnionWith(snapshots.Where(snapshot => snapshot.Second >= Base(snapshots, options, now).Second));
-        return kept;
-    }
-
-    /// <summary>Returns the first day whose log is needed.</summary>
-    internal static string FirstDay(IReadOnlyList<SnapshotName> snapshots, BackupOptions options, long now) =>
-        BackupNames.Text(Base(snapshots, options, now).Second, BackupNames.DayFormat);
-
-    /// <summary>The snapshot from which the oldest second is restored. In a cluster without writes, it may be much
-    /// older than that second.</summary>
-    private static SnapshotName Base(IReadOnlyList<SnapshotName> snapshots, BackupOptions options, long now) =>
-        snapshots.LastOrDefault(snapshot => snapshot.Second < now - (long)options.KeepLog.TotalSeconds) ?? snapshots[0];
-
-    /// <summary>Deletes the parts of deleted snapshots and of uploads that were interrupted more than a day ago.</summary>
-    private static async Task DeletePartsAsync(IBackupStore store, HashSet<SnapshotName> kept, long now, CancellationToken token)
-    {
-        foreach (var folder in await store.ListAsync(BackupNames.Parts, token))
-        {
-            if (SnapshotName.Parse(folder) is { } snapshot && !kept.Contains(snapshot) && snapshot.Second < now - BackupNames.DaySeconds)
+            if (piece.From > end + SuspectSeconds && piece.From > now - BackupNames.DaySeconds)
             {
-                var names = await store.ListAsync(snapshot.Parts, token);
-                await store.DeleteAsync([.. names.Select(name => snapshot.Parts + name)], token);
+                break;
             }
+
+            end = Math.Max(end ?? piece.To, piece.To);
         }
+
+        return Math.Min(now, (end ?? 0) + stalled);
+    }
+
+    /// <summary>Returns the snapshot from which the oldest second of the log is restored; null if no log has expired. In a cluster without
+    /// writes, it may be much older than that second.</summary>
+    /// <param name="trusted">See <see cref="TrustedTime"/>.</param>
+    public static SnapshotName? Base(IEnumerable<SnapshotName> intact, IReadOnlyList<LogPieceName> pieces, BackupOptions options, long trusted, long now) =>
+        intact.Reverse().FirstOrDefault(snapshot => snapshot.Second < trusted - (long)options.KeepLog.TotalSeconds
+            // It only looks old if it was taken while a clock was behind.
+            && !pieces.Any(piece => piece.After < snapshot.Index && piece.To > snapshot.Second + PieceWriter.LeapSeconds && piece.To <= now));
+
+    /// <summary>Returns the snapshots to keep apart from the log: all recent ones and the last of each day. The last one before each
+    /// period has the state at its start, however long the cluster was quiet.</summary>
+    public static HashSet<SnapshotName> Keep(IReadOnlyList<SnapshotName> snapshots, BackupOptions options, long trusted)
+    {
+        return [.. Within(options.KeepSnapshots), .. Within(options.KeepDaily).GroupBy(snapshot => snapshot.Second / BackupNames.DaySeconds).Select(day => day.Last())];
+
+        IEnumerable<SnapshotName> Within(TimeSpan period)
+        {
+            var isOld = snapshots.OrderBy(snapshot => snapshot.Second).ToLookup(snapshot => snapshot.Second < trusted - (long)period.TotalSeconds);
+            return isOld[true].TakeLast(1).Concat(isOld[false]);
+        }
+    }
+
+    /// <summary>Returns the pieces to delete, in an order that leaves no gap.</summary>
+    /// <param name="start">See <see cref="Base"/>.</param>
+    public static IEnumerable<LogPieceName> Expired(IReadOnlyList<LogPieceName> pieces, SnapshotName? start, long now)
+    {
+        var old = pieces.Where(piece => piece.After < start?.Index && piece.Last <= start.Index).OrderBy(piece => (piece.Last, piece.After)).ToArray();
+        var redundant = pieces.Where(piece => piece is { IsEmpty: true, Kind: PieceKind.Timed } && Math.Abs(now - piece.To) > RedundantSeconds)
+            .GroupBy(piece => (piece.Last, piece.From))
+            .SelectMany(period => period.SkipLast(1));
+
+        // Jumps go first, because they would look like quiet periods without the other pieces.
+        return BackupTimeline.ClockJumps(pieces).Where(_ => old.Length > 0).Union(old).Union(redundant).Take(pieces.Count - 1);
     }
 }

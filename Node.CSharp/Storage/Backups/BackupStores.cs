@@ -18,7 +18,7 @@ internal static class BackupStores
             : address.StartsWith(FileScheme, StringComparison.OrdinalIgnoreCase) ? new DirectoryStore(new Uri(address).LocalPath)
             : address.Contains("://", StringComparison.Ordinal) ? throw new FormatException("expected a directory or s3://bucket/prefix")
             : new DirectoryStore(Path.GetFullPath(address));
-        return new EncryptedStore(store, keyFile.Length > 0 ? EncryptedStore.ReadKeys(keyFile) : []);
+        return new EncryptedStore(new WatchedStore(store, TimeProvider.System), keyFile.Length > 0 ? EncryptedStore.ReadKeys(keyFile) : []);
     }
 
     /// <summary>A method of its own, so that the SDK is loaded only if it is used.</summary>

@@ -6,55 +6,92 @@ namespace Kv.Node.Storage.Backups;
 internal static class BackupVerification
 {
     /// <summary>Returns a description of each damage with the affected times.</summary>
-    public static async IAsyncEnumerable<string> RunAsync(BackupArchive archive, [EnumeratorCancellation] CancellationToken token)
+    /// <param name="target">See <see cref="RestoredState.LoadAsync"/>.</param>
+    /// <exception cref="IOException">The backup has no snapshot or cannot be read.</exception>
+    public static async IAsyncEnumerable<string> RunAsync(BackupArchive archive, string? target, [EnumeratorCancellation] CancellationToken token)
     {
-        RestoredState? replayed = null;
-        for (var i = 0; i < archive.Snapshots.Count; i++)
+        await foreach (var (message, remains) in FindAsync(archive, target, token))
         {
-            var name = archive.Snapshots[i];
-            var (loaded, damage) = await TryAsync(() => archive.LoadAsync(name, token));
+            // The cluster prunes and uploads while this runs.
+            if (remains(await BackupArchive.OpenAsync(archive.Store, token)))
+            {
+                yield return message;
+            }
+        }
+    }
+
+    private static async IAsyncEnumerable<Finding> FindAsync(BackupArchive archive, string? target, [EnumeratorCancellation] CancellationToken token)
+    {
+        var timeline = await BackupTimeline.OfAsync(archive, token);
+        if (timeline.Snapshots[^1].Problem is BackupStoreException keyMissing)
+        {
+            throw keyMissing;
+        }
+
+        var ends = archive.Pieces.Select(piece => (Index: piece.Last, Hash: piece.End, Second: piece.To))
+            .Concat(archive.Snapshots.Select(snapshot => (snapshot.Index, Hash: snapshot.History, snapshot.Second)));
+        if (ends.Where(end => end.Hash.IsKnown).GroupBy(end => end.Index).FirstOrDefault(same => same.Any(end => end.Hash != same.First().Hash)) is { } fork)
+        {
+            yield return new($"the backup has two histories at {BackupNames.Text(fork.First().Second)}: two clusters have written to it", _ => true);
+        }
+
+        RestoredState? state = null;
+        var last = archive.Pieces.Select(piece => piece.Last).Append(archive.Snapshots[^1].Index).Max();
+        foreach (var (name, next) in archive.Snapshots.Zip(archive.Snapshots.Skip(1).Select(snapshot => snapshot.Index).Append(last)))
+        {
+            RestoredState? loaded = null;
+            var damage = await archive.DescribeAsync(name, token) is { Problem: not null } listed
+                ? timeline.ExplainEnd(listed)
+                : await TryAsync(async () => loaded = await RestoredState.LoadAsync(archive, name, target, token));
             if (damage is not null)
             {
-                yield return $"the snapshot of {BackupNames.Text(name.Second)}: {damage}";
+                yield return new(damage, now => now.Snapshots.Contains(name));
             }
-
-            if (loaded is not null && replayed is not null && replayed.State.StateHash() != loaded.State.StateHash())
+            else if (state?.State.AppliedIndex == name.Index && state.State.StateHash() != loaded!.State.StateHash())
             {
-                yield return $"the log from {BackupNames.Text(archive.Snapshots[i - 1].Second)} to {BackupNames.Text(name.Second)} does not lead to the next snapshot";
-            }
-
-            if (loaded is not null)
-            {
-                replayed?.Values?.Dispose();
+                yield return new($"the log does not lead to the snapshot of {BackupNames.Text(name.Second)}", _ => true);
             }
 
             // Without this snapshot, the log may still continue from the one before.
-            var start = loaded ?? replayed;
-            var next = i + 1 < archive.Snapshots.Count ? archive.Snapshots[i + 1].Index : (ulong?)null;
-            (replayed, damage) = start is null ? default : await TryAsync(() => archive.ReplayAsync(start, new RestorePoint { Last = next }, token));
-            if (damage is not null)
+            if (loaded is not null || state?.State.AppliedIndex != name.Index)
             {
-                yield return damage;
+                state?.Dispose();
+                state = loaded;
             }
 
-            // After the log of a day is deleted, only the snapshots are left.
-            if (replayed is null || replayed.State.AppliedIndex != next)
+            bool HasGap(BackupArchive listing) => listing.IsLogLost ? name == archive.Snapshots[^1] : name.Index >= listing.LogStart && listing.EndAfter(name.Index) < next;
+            if (HasGap(archive))
             {
-                start?.Values?.Dispose();
-                replayed = null;
+                yield return new(timeline.ExplainEnd(new(name, null, null)), HasGap);
+            }
+
+            var end = Math.Min(next, archive.EndAfter(name.Index));
+            foreach (var piece in archive.Pieces.Where(piece => piece.Last > name.Index && piece.After < end && archive.CanRead(piece)))
+            {
+                if (piece.After <= state?.State.AppliedIndex
+                    && await TryAsync(async () => state.Apply([.. (await state.ReadAsync(piece, token)).TakeWhile(entry => entry.Entry.Index <= next)])) is { } bad)
+                {
+                    yield return new(bad, now => piece.After >= now.LogStart);
+                }
             }
         }
+
+        state?.Dispose();
     }
 
-    private static async Task<(RestoredState? State, string? Damage)> TryAsync(Func<Task<RestoredState>> restore)
+    private static async Task<string?> TryAsync(Func<Task> restore)
     {
         try
         {
-            return (await restore(), null);
+            await restore();
+            return null;
         }
-        catch (Exception damage) when (damage is InvalidDataException or DamagedBackupException)
+        catch (InvalidDataException damage)
         {
-            return (null, damage.Message);
+            return damage.Message;
         }
     }
+
+    /// <param name="Remains">Whether it also applies to a later listing.</param>
+    private sealed record Finding(string Message, Func<BackupArchive, bool> Remains);
 }

@@ -10,6 +10,9 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     /// <summary>Prefix of incomplete files. <see cref="ListAsync"/> skips them.</summary>
     private const string PartPrefix = ".part-";
 
+    /// <summary>An incomplete file of this age was left by a process that ended.</summary>
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromHours(1);
+
     public string Address => directory;
 
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
@@ -20,7 +23,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         await PutAsync(name, content, token);
         try
         {
-            await using var stored = new FileStream(PathOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
+            await using var stored = OpenRead(name);
             if (await BackupFiles.MatchesAsync(stored, content, token))
             {
                 return;
@@ -41,7 +44,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     {
         try
         {
-            return await File.ReadAllBytesAsync(PathOf(name), token);
+            await using var stored = OpenRead(name);
+            return await BackupFiles.ReadAllAsync(stored, stored.Length, token);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -80,15 +84,10 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     {
         foreach (var name in names)
         {
-            var path = PathOf(name);
             try
             {
-                File.Delete(path);
-                var parent = Path.GetDirectoryName(path)!;
-                if (!Directory.EnumerateFileSystemEntries(parent).Any())
-                {
-                    Directory.Delete(parent);
-                }
+                File.Delete(PathOf(name));
+                WatchedStore.ReportProgress(token);
             }
             catch (DirectoryNotFoundException)
             {
@@ -100,6 +99,11 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             }
         }
 
+        foreach (var folder in names.Select(name => Path.GetDirectoryName(PathOf(name))!).Distinct())
+        {
+            Tidy(new DirectoryInfo(folder));
+        }
+
         return Task.CompletedTask;
     }
 
@@ -108,6 +112,26 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     }
 
     private static bool IsFailure(Exception error) => error is IOException or UnauthorizedAccessException;
+
+    private static void Tidy(DirectoryInfo folder)
+    {
+        try
+        {
+            foreach (var file in folder.GetFiles(PartPrefix + "*").Where(file => DateTime.UtcNow - file.LastWriteTimeUtc > AbandonedAfter))
+            {
+                file.Delete();
+            }
+
+            if (!folder.EnumerateFileSystemInfos().Any())
+            {
+                folder.Delete();
+            }
+        }
+        catch (Exception failure) when (IsFailure(failure))
+        {
+            // Another member has just deleted the folder or added a file.
+        }
+    }
 
     private async Task<bool> WriteAsync(string name, ReadOnlyMemory<byte> content, bool replaces, CancellationToken token)
     {
@@ -126,6 +150,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 DiskSync.File(file);
             }
 
+            // After a timeout, the caller may have reused the memory of the content.
+            token.ThrowIfCancellationRequested();
             RequireOwner(name);
             var exists = File.Exists(path);
             if (!replaces && exists)
@@ -192,6 +218,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             // It does not count as part of the backup.
         }
     }
+
+    private FileStream OpenRead(string name) => new(PathOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, bufferSize: 0);
 
     private string PathOf(string name) => Path.Combine(directory, name.Replace('/', Path.DirectorySeparatorChar));
 

@@ -23,6 +23,8 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
 
     public string Address => store.Address;
 
+    public IReadOnlyList<string> Keys { get; } = [.. keys.Select(key => $"{IdOf(key):x16}")];
+
     /// <summary>The last digit is the format version.</summary>
     private static ReadOnlySpan<byte> Magic => "kvcrypt1"u8;
 
@@ -70,6 +72,9 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     public async Task<byte[]?> GetAsync(string name, CancellationToken token) =>
         await store.GetAsync(name, token) is { } content ? Decrypt(name, content) : null;
 
+    public async Task<string> KeyOfAsync(string name, CancellationToken token) =>
+        await store.GetAsync(name, token) is { } bytes && IsEncrypted(bytes) ? $"{IdIn(bytes):x16}" : BackupNames.NoKey;
+
     public Task<bool> ExistsAsync(string name, CancellationToken token) => store.ExistsAsync(name, token);
 
     public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) => store.ListAsync(folder, token);
@@ -90,6 +95,10 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     /// <summary>Identifies a key without revealing it.</summary>
     private static ulong IdOf(byte[] key) => BinaryPrimitives.ReadUInt64LittleEndian(HMACSHA256.HashData(key, Magic));
 
+    private static ulong IdIn(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes[KeyIdAt..]);
+
+    private static bool IsEncrypted(ReadOnlySpan<byte> bytes) => bytes.Length >= HeaderBytes && bytes.StartsWith(Magic);
+
     private ReadOnlyMemory<byte> Encrypt(string name, ReadOnlyMemory<byte> content) =>
         keys.Count == 0 ? content : Encrypt(name, content, new byte[HeaderBytes + content.Length]);
 
@@ -108,7 +117,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
 
     private byte[] Decrypt(string name, byte[] bytes)
     {
-        if (bytes.Length < HeaderBytes || !bytes.AsSpan().StartsWith(Magic))
+        if (!IsEncrypted(bytes))
         {
             return bytes;
         }
@@ -121,9 +130,8 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     /// <param name="content">May be the part of the object after its header.</param>
     private void Decrypt(string name, ReadOnlySpan<byte> bytes, Span<byte> content)
     {
-        var id = BinaryPrimitives.ReadUInt64LittleEndian(bytes[KeyIdAt..]);
-        var key = keys.FirstOrDefault(known => IdOf(known) == id) ?? throw new BackupStoreException(
-            keys.Count == 0 ? $"{name} is encrypted: --backup-key-file is required" : $"{name} is encrypted with a key that is not in the key file");
+        var id = IdIn(bytes);
+        var key = keys.FirstOrDefault(known => IdOf(known) == id) ?? throw BackupStoreException.KeyMissing(this, name, $"{id:x16}");
         using var cipher = new AesGcm(key, HeaderBytes - TagAt);
         try
         {

@@ -7,6 +7,18 @@ internal interface IBackupStore : IDisposable
     /// <summary>The destination as the user wrote it, without credentials.</summary>
     string Address { get; }
 
+    /// <summary>The ids of the available encryption keys.</summary>
+    IReadOnlyList<string> Keys => [];
+
+    /// <summary>The id of the key for new objects.</summary>
+    string Key => Keys is [var first, ..] ? first : BackupNames.NoKey;
+
+    /// <param name="key">An id from the name of an object; null if that has none.</param>
+    bool CanRead(string? key) => key is null or BackupNames.NoKey || Keys.Contains(key);
+
+    /// <summary>Downloads an object to find the id of its key.</summary>
+    Task<string> KeyOfAsync(string name, CancellationToken token) => Task.FromResult(BackupNames.NoKey);
+
     /// <summary>Stores an object. It becomes visible only when it is complete, and replaces an existing one.</summary>
     Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token);
 
@@ -28,13 +40,23 @@ internal interface IBackupStore : IDisposable
     /// <param name="folder">Ends with a slash; empty for the whole destination.</param>
     Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token);
 
-    /// <summary>Deletes objects. Names that do not exist are ignored.</summary>
+    /// <summary>Deletes objects in order. Names that do not exist are ignored.</summary>
     Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token);
 }
 
 /// <summary>Thrown when the destination of a backup cannot be used. The message is one line without credentials.</summary>
 internal sealed class BackupStoreException(string message, Exception? cause = null) : IOException(message, cause)
 {
+    /// <summary>True if the destination works, but an object cannot be decrypted.</summary>
+    public bool IsKeyMissing { get; private init; }
+
+    public static BackupStoreException KeyMissing(IBackupStore store, string name, string key) => new(store.Keys.Count == 0
+        ? $"{name} is encrypted: --backup-key-file is required"
+        : $"{name} is encrypted with a key that is not in the key file (key {key})")
+    {
+        IsKeyMissing = true,
+    };
+
     /// <summary>The error for an object that was read back with other content.</summary>
     public static BackupStoreException Changed(string address, string name) => new($"{address} did not return {name} as it was written");
 

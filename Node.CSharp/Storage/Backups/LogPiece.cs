@@ -26,29 +26,21 @@ internal sealed class LogPiece(ulong clusterId)
     private readonly ArrayBufferWriter<byte> _block = new();
     private byte[] _encoded = [];
     private ulong _first;
-    private long _firstSecond;
-    private (ulong Index, ulong Term, long Second) _last;
 
     /// <summary>The last digit is the format version.</summary>
     private static ReadOnlySpan<byte> Magic => "kvblog\n1"u8;
 
-    /// <summary>Null while the piece is empty.</summary>
-    public LogPieceName? Name => IsEmpty ? null : new LogPieceName(_firstSecond, _last.Second, _first, _last.Index, _last.Term);
-
-    private bool IsEmpty => _block.WrittenCount == 0;
+    public bool IsEmpty => _block.WrittenCount == 0;
 
     /// <summary>True if the entry belongs into the next piece.</summary>
-    public bool IsFullFor(EntryView entry, long second) =>
-        !IsEmpty
-        && (_block.WrittenCount + EntryHeaderBytes + entry.Data.Length > BytesMax
-            || second / BackupNames.DaySeconds != _firstSecond / BackupNames.DaySeconds);
+    public bool IsFullFor(EntryView entry) => !IsEmpty && _block.WrittenCount + EntryHeaderBytes + entry.Data.Length > BytesMax;
 
     /// <param name="second">When the entry was written, in seconds since 1970.</param>
     public void Add(EntryView entry, long second)
     {
         if (IsEmpty)
         {
-            (_first, _firstSecond) = (entry.Index, second);
+            _first = entry.Index;
         }
 
         var length = EntryHeaderBytes + entry.Data.Length;
@@ -59,7 +51,6 @@ internal sealed class LogPiece(ulong clusterId)
         BinaryPrimitives.WriteInt32LittleEndian(target[17..], entry.Data.Length);
         entry.Data.Span.CopyTo(target[EntryHeaderBytes..]);
         _block.Advance(length);
-        _last = (entry.Index, entry.Term, second);
     }
 
     /// <summary>Starts the next piece with the same memory.</summary>
@@ -101,7 +92,7 @@ internal sealed class LogPiece(ulong clusterId)
         Require(LZ4Codec.Decode(bytes[HeaderBytes..], block) == length, "it is malformed");
         var entries = DecodeBlock(block, BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]));
         Require(
-            entries is [.., var last] && entries[0].Entry.Index == name.First && last.Entry.Index == name.Last && last.Entry.Term == name.LastTerm,
+            entries is [.., var last] && entries[0].Entry.Index == name.After + 1 && last.Entry.Index == name.Last && last.Entry.Term == name.LastTerm,
             "its content does not match its name");
         return entries;
     }

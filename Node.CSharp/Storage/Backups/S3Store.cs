@@ -1,9 +1,15 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Amazon;
 using Amazon.Runtime;
+using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 using Amazon.S3.Model;
+using Amazon.SecurityToken;
+using Amazon.SSO;
+using Amazon.SSOOIDC;
 using Kv.Node.Options;
 using Microsoft.AspNetCore.WebUtilities;
 
@@ -13,9 +19,6 @@ namespace Kv.Node.Storage.Backups;
 /// all AWS tools. The address can also contain an endpoint and a region.</summary>
 internal sealed class S3Store : IBackupStore
 {
-    /// <summary>Limit of the API.</summary>
-    private const int DeletionsMax = 1_000;
-
     private readonly Lazy<AmazonS3Client> _client;
     private readonly string _bucket;
     private readonly string _prefix;
@@ -100,9 +103,7 @@ internal sealed class S3Store : IBackupStore
         try
         {
             using var response = await _client.Value.GetObjectAsync(_bucket, _prefix + name, token);
-            using var content = new MemoryStream((int)Math.Max(0, response.ContentLength));
-            await response.ResponseStream.CopyToAsync(content, token);
-            return content.ToArray();
+            return await BackupFiles.ReadAllAsync(response.ResponseStream, response.ContentLength, token);
         }
         catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
         {
@@ -140,18 +141,28 @@ internal sealed class S3Store : IBackupStore
 
             names.AddRange((page.CommonPrefixes ?? []).Concat((page.S3Objects ?? []).Select(found => found.Key)));
             request.ContinuationToken = page.NextContinuationToken;
+            WatchedStore.ReportProgress(token);
         }
         while (page.IsTruncated == true);
 
         return [.. names.Select(name => name[(_prefix.Length + folder.Length)..]).Where(name => name.Length > 0).Order(StringComparer.Ordinal)];
     });
 
+    /// <summary>One request per object: some stores have no batch deletion, and others reject the checksum that the SDK sends with it.</summary>
     public async Task DeleteAsync(IReadOnlyList<string> names, CancellationToken token)
     {
-        foreach (var part in names.Chunk(DeletionsMax))
+        foreach (var name in names)
         {
-            await TryAsync("delete", part[0], () => _client.Value.DeleteObjectsAsync(
-                new DeleteObjectsRequest { BucketName = _bucket, Objects = [.. part.Select(name => new KeyVersion { Key = _prefix + name })] }, token));
+            try
+            {
+                await TryAsync("delete", name, () => _client.Value.DeleteObjectAsync(_bucket, _prefix + name, token));
+            }
+            catch (BackupStoreException refused) when (refused.InnerException is AmazonS3Exception { ErrorCode: "NoSuchKey" })
+            {
+                // Unlike Amazon's, some stores report this.
+            }
+
+            WatchedStore.ReportProgress(token);
         }
     }
 
@@ -163,8 +174,21 @@ internal sealed class S3Store : IBackupStore
         }
     }
 
-    private static bool HasVariable(string name) => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name));
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
+    /// <summary>The region for a custom endpoint. The SDK's own search would also query the metadata service of EC2.</summary>
+    private static string ConfiguredRegion() =>
+        Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION")
+        ?? (new CredentialProfileStoreChain().TryGetProfile(Variable("AWS_PROFILE") ?? "default", out var profile) ? profile.Region?.SystemName : null)
+        ?? "us-east-1";
+
+    // The SDK creates these by reflection for roles, web identities and SSO profiles, so the native build must keep them.
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceClient))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSecurityTokenServiceConfig))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSSOClient))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSSOConfig))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSSOOIDCClient))]
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicConstructors, typeof(AmazonSSOOIDCConfig))]
     private static AmazonS3Client NewClient(string endpoint, string region, string address)
     {
         var config = new AmazonS3Config
@@ -176,11 +200,11 @@ internal sealed class S3Store : IBackupStore
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             // Other stores rarely have a host name for each bucket.
-            ForcePathStyle = endpoint.Length > 0 || HasVariable("AWS_ENDPOINT_URL") || HasVariable("AWS_ENDPOINT_URL_S3"),
+            ForcePathStyle = endpoint.Length > 0 || (Variable("AWS_ENDPOINT_URL") ?? Variable("AWS_ENDPOINT_URL_S3")) is not null,
         };
         if (endpoint.Length > 0)
         {
-            (config.ServiceURL, config.AuthenticationRegion) = (endpoint, region.Length > 0 ? region : "us-east-1");
+            (config.ServiceURL, config.AuthenticationRegion) = (endpoint, region.Length > 0 ? region : ConfiguredRegion());
         }
         else if (region.Length > 0)
         {
@@ -197,6 +221,7 @@ internal sealed class S3Store : IBackupStore
         }
     }
 
+    [SuppressMessage("Security", "CA5351", Justification = "Object Lock requires a checksum, and MD5 is the one that all stores accept.")]
     private PutObjectRequest Request(string name, ReadOnlyMemory<byte> content) => new()
     {
         BucketName = _bucket,
@@ -204,6 +229,7 @@ internal sealed class S3Store : IBackupStore
         InputStream = MemoryMarshal.TryGetArray(content, out var bytes)
             ? new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false)
             : new MemoryStream(content.ToArray(), writable: false),
+        MD5Digest = Convert.ToBase64String(MD5.HashData(content.Span)),
         UseChunkEncoding = false,
     };
 

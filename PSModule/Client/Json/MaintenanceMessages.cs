@@ -126,6 +126,12 @@ internal sealed class BackupStatus
     [JsonProperty("age")]
     public double Age { get; set; }
 
+    [JsonProperty("checked")]
+    public DateTime? Checked { get; set; }
+
+    [JsonProperty("damaged")]
+    public int Damaged { get; set; }
+
     [JsonProperty("problem")]
     public string Problem { get; set; } = string.Empty;
 }

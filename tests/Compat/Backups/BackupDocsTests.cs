@@ -42,7 +42,7 @@ public sealed partial class BackupDocsTests : IDisposable
               # A backup does not contain the second in which it began.
               now=$(($(date +%s) + 1))
               until [ "$(date -d "$(curl -s http://127.0.0.1:2379/kv/backup | sed 's/.*latest":"\([^"]*\).*/\1/')" +%s)" -gt "$now" ]; do sleep 0.2; done
-              time=$(date -u +%FT%TZ)
+              time=${time:-$(date -u -d @$((now + 1)) +%FT%TZ)}
             }
             {{string.Join('\n', commands[..encryption])}}
             etcdutl snapshot restore kv.db --data-dir from-file.etcd

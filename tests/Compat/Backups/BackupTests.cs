@@ -128,15 +128,16 @@ public sealed partial class BackupTests : IDisposable
         {
             await EtcdCtl.RunAsync(cluster.Endpoints, "put", "k", $"{i}");
             await WhenUploadedAsync(node);
-            times.Add(DateTimeOffset.UtcNow);
+            times.Add((DateTimeOffset)(await StatusAsync(node))!["latest"]!);
         }
 
         node.Kill();
-        var pieces = Directory.GetFiles(Path.Combine(backup, "log"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).ToArray();
+        var files = Directory.GetFiles(Path.Combine(backup, "log"), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).ToArray();
+        var pieces = Array.FindAll(files, file => new FileInfo(file).Length > 0);
         Assert.True(pieces.Length >= 3, string.Join('\n', pieces));
 
-        // Without the newest file and a cluster that uploads it again, the backup ends earlier.
-        File.Delete(pieces[^1]);
+        // Without the newest files and a cluster that uploads them again, the backup ends earlier.
+        Array.ForEach(files[Array.IndexOf(files, pieces[^1])..], File.Delete);
         Assert.Contains("ok: ", await KvNodeAsync("backup", "verify", backup), StringComparison.Ordinal);
 
         var bytes = await File.ReadAllBytesAsync(pieces[^2]);

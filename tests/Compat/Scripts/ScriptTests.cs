@@ -57,7 +57,12 @@ public sealed class ScriptTests
         umask 077
         {script}
         kvctl put greeting hello
+        mount -t tmpfs share /mnt
+        documented docs/backups.md '-o kvnode' | sed 's/^sudo //' | sh -e
+        echo 'backup-to: /mnt/backup/kv' >>/etc/kvnode/kvnode.yaml
         {script} {config} /etc/kvnode/kvnode.yaml
+        until curl -s --noproxy '*' http://127.0.0.1:2379/kv/backup | grep -E '"latest":"|Read-only'; do sleep 0.2; done
+        kvnode backup verify /mnt/backup/kv
         kvctl get greeting | grep hello
         {script} {uninstall}
         for gone in /run/kvnode.pid /usr/local/lib/kvnode /etc/systemd/system/kvnode.service; do test ! -e $gone; done

@@ -27,10 +27,11 @@ public sealed class BackupCommandTests : IDisposable
     [Fact]
     public async Task The_status_has_the_name_of_the_uploader()
     {
-        await using var gateway = Gateway("{\"destination\":\"/mnt/b\",\"uploader\":\"a2\",\"latest\":\"2026-12-23T03:50:01.123Z\",\"age\":2.1,\"problem\":\"\"}");
+        await using var gateway = Gateway("{\"destination\":\"/mnt/b\",\"uploader\":\"a2\",\"latest\":\"2026-12-23T03:50:01.123Z\",\"age\":2.1,\"checked\":\"2026-12-23T00:00:00.000Z\",\"damaged\":2,\"problem\":\"\"}");
         var backup = _shell.Run("$null = Connect-KvCluster $a; Get-KvBackup", gateway.Url).WithoutErrors().Single<KvBackup>();
         Assert.Equal(new DateTime(2026, 12, 23, 3, 50, 1, 123, DateTimeKind.Utc), backup.LatestRestorePoint!.Value.ToUniversalTime());
         Assert.Equal((TimeSpan.FromSeconds(3), "n1", "/mnt/b", ""), (backup.Age, backup.Uploader, backup.Destination, backup.Problem));
+        Assert.Equal((new DateTime(2026, 12, 23, 0, 0, 0, DateTimeKind.Utc), 2), (backup.LastCheck!.Value.ToUniversalTime(), backup.DamagedSnapshots));
     }
 
     [Fact]
@@ -64,6 +65,15 @@ public sealed class BackupCommandTests : IDisposable
         Assert.Equal(
             KvErrorId.ParameterConflict,
             _shell.Run("Restore-KvSnapshot -From x -At 2026-12-22 -Revision 3 -DataDirectory $a -NodePath $b -Confirm:$false", _folder, program).ErrorId);
+    }
+
+    [Fact]
+    public void A_time_may_end_in_UTC_but_must_not_be_ambiguous()
+    {
+        const string restore = "try { Restore-KvSnapshot -From x -At $a -DataDirectory $b -NodePath $c -Confirm:$false -Verbose } catch { \"$_\" }";
+        var program = FakeProgram.Create("echo \"$@\"");
+        Assert.Contains(_shell.Run(restore, "2026-12-11 13:05 UTC", _folder, program).Verbose, static line => line.Contains("--at=2026-12-11T13:05:00Z", StringComparison.Ordinal));
+        Assert.Contains("is ambiguous", _shell.Run(restore, "11.12.2026 13:05", _folder, program).Single<string>(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -44,16 +44,17 @@ internal static class BackupCheck
         }
     }
 
-    /// <summary>Returns null if the backup reports that the log of this time is missing. That happens if all members that had these
-    /// entries were killed or replaced before they uploaded them.</summary>
-    private static RestoredState? Restore(World world, BackupArchive archive, RestorePoint point)
+    /// <summary>Restores a state that has existed. Returns null if the backup names other points instead, as it does if the members that had
+    /// some entries or their times were killed or replaced before the upload.</summary>
+    public static RestoredState? Restore(World world, BackupArchive archive, RestorePoint point)
     {
         RestoredState restored;
         try
         {
-            restored = Wait(archive.RestoreAsync(point, warning => throw new Violation("backup-damage", warning), CancellationToken.None));
+            restored = Wait(new BackupRestore(archive, null, warning => throw new Violation("backup-damage", warning), default).RunAsync(point));
         }
-        catch (DamagedBackupException gap) when (gap.Message.Contains("is missing", StringComparison.Ordinal))
+        catch (DamagedBackupException gap) when (gap.Message.Contains("the nearest exact point", StringComparison.Ordinal)
+            && !gap.Message.Contains(" is damaged", StringComparison.Ordinal))
         {
             return null;
         }
@@ -70,5 +71,5 @@ internal static class BackupCheck
             : throw new Violation("backup-exact", $"revision {restored.State.Revision} has {expected.Count} keys, but its restored state has {actual.Length} or others");
     }
 
-    private static T Wait<T>(Task<T> task) => task.IsCompleted ? task.GetAwaiter().GetResult() : throw new InvalidOperationException("reading the bucket takes no time");
+    public static T Wait<T>(Task<T> task) => task.IsCompleted ? task.GetAwaiter().GetResult() : throw new InvalidOperationException("reading the bucket takes no time");
 }

@@ -53,7 +53,7 @@ internal sealed class SimMember
             MaxLearners = 2,
             StrictReconfigCheck = swarm.StrictReconfig,
             RecorderBytes = 0,
-            Backup = new BackupOptions { SnapshotInterval = TimeSpan.FromSeconds(15) },
+            Backup = swarm.Backup,
         };
     }
 

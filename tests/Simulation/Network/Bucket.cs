@@ -23,6 +23,20 @@ internal sealed class Bucket(World world, Chance chance)
     /// <summary>The name of the object that was read last.</summary>
     public string LastRead { get; set; } = "";
 
+    /// <summary>The encryption keys of processes that start from now on.</summary>
+    public IReadOnlyList<byte[]> Keys { get; set; } = [];
+
+    public bool IsDown { get; set; }
+
+    /// <summary>Selects the names for which there is no space.</summary>
+    public Func<string, bool> Refuses { get; set; } = _ => false;
+
+    public long Requests { get; private set; }
+
+    public long LastRequestAt { get; private set; }
+
+    public SimProcess? LastCaller { get; private set; }
+
     /// <summary>Probability that an upload kills its process.</summary>
     public int KillPermille { get; set; } = world.Swarm.UploadKillPermille;
 
@@ -35,7 +49,8 @@ internal sealed class Bucket(World world, Chance chance)
     {
         var done = new TaskCompletionSource<T>();
         var isHealed = world.Links.IsHealed;
-        var isDown = world.Events.Now >= _downFrom && world.Events.Now < DownUntil;
+        (Requests, LastRequestAt, LastCaller) = (Requests + 1, world.Events.Now, process);
+        var isDown = IsDown || (world.Events.Now >= _downFrom && world.Events.Now < DownUntil);
         var isKilled = isUpload && !isHealed && !isDown && chance.Permille(KillPermille);
         var isFailed = isDown || (!isHealed && chance.Permille(world.Swarm.UploadKillPermille));
         var hasEffect = !(isKilled || isFailed) || (!isDown && chance.Permille(500));
@@ -75,16 +90,18 @@ internal sealed class BucketStore(
     public string Address => "bucket";
 
     /// <summary>Reads without delays and faults.</summary>
-    public static BucketStore Of(Bucket bucket) => new(bucket, () => bucket.Objects, (_, work) => Task.FromResult(work()));
+    public static EncryptedStore Of(Bucket bucket) => new(new BucketStore(bucket, () => bucket.Objects, (_, work) => Task.FromResult(work())), bucket.Keys);
 
-    public static BucketStore Of(Bucket bucket, SimMember member, SimProcess process) => new(
-        bucket, () => bucket.Unmounted.Contains(member) ? bucket.MountPoint : bucket.Objects,
-        (isUpload, work) => bucket.RequestAsync(member, process, isUpload, work));
+    public static EncryptedStore Of(Bucket bucket, SimMember member, SimProcess process) => new(
+        new BucketStore(
+            bucket, () => bucket.Unmounted.Contains(member) ? bucket.MountPoint : bucket.Objects,
+            (isUpload, work) => bucket.RequestAsync(member, process, isUpload, work)),
+        bucket.Keys);
 
     /// <summary>Like a directory, accepts other objects only after the one with the owner.</summary>
     public async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
-        var copy = content.ToArray();
+        var copy = bucket.Refuses(name) ? throw new BackupStoreException("no space left") : content.ToArray();
         _ = await requestAsync(true, () => name == BackupNames.Owner || objects().ContainsKey(BackupNames.Owner) ? objects()[name] = copy : null)
             ?? throw BackupStoreException.Missing(Address);
     }

@@ -44,7 +44,7 @@ internal sealed class BackupScenario
 
     public IReadOnlyList<SimMember> Members => _world.Members;
 
-    public SimMember Uploader => _world.Running.First(member => KeeperOf(member).ReportTo(0) is { IsUploading: true });
+    public SimMember Uploader => _world.Running.First(member => KeeperOf(member).ReportTo(null) is { IsUploading: true });
 
     public static BackupKeeper KeeperOf(SimMember member) => member.Engine!.Backups!;
 
@@ -62,6 +62,20 @@ internal sealed class BackupScenario
             Assert.True(_world.Events.Now < end, "the condition does not hold");
             Simulator.RunFor(_world, VirtualTime.Millisecond);
         }
+    }
+
+    public void StopWrites() => _clients.Stop();
+
+    public void Skip(TimeSpan time) => _world.Events.Skip(time.Ticks);
+
+    public string[] NamesIn(string folder) => [.. Bucket.Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal))];
+
+    public Task<BackupArchive> OpenAsync() => BackupArchive.OpenAsync(BucketStore.Of(Bucket), default);
+
+    public static void Restart(SimMember member)
+    {
+        member.Kill(cutsPower: false);
+        member.Start();
     }
 
     /// <summary>Adds a member to the cluster without starting it.</summary>
@@ -95,6 +109,7 @@ internal sealed class BackupScenario
     }
 
     /// <summary>Checks that the backup catches up, and has every second since its first snapshot.</summary>
+    /// <remarks>The only exceptions are those that the backup records: the times of a killed leader's last entries.</remarks>
     public async Task AssertCompleteAsync()
     {
         Run(20);
@@ -103,8 +118,17 @@ internal sealed class BackupScenario
         BackupCheck.Run(_world, Bucket);
         Assert.Null(_world.Observers.Broken);
         Assert.Empty(Bucket.MountPoint);
-        var archive = await BackupArchive.OpenAsync(BucketStore.Of(Bucket), default);
-        Assert.Single(await archive.ListRangesAsync(default));
-        Assert.Empty(await BackupVerification.RunAsync(archive, default).ToListAsync());
+        var archive = await OpenAsync();
+        var ranges = (await BackupTimeline.OfAsync(archive, default)).Ranges();
+        var unknown = archive.Pieces.Where(piece => piece.Kind == PieceKind.Untimed && Members.Any(member => member.Starts > 1));
+        Assert.NotEmpty(ranges);
+        foreach (var (before, after) in ranges.Zip(ranges.Skip(1)))
+        {
+            var first = archive.Pieces.Last(piece => piece.Kind == PieceKind.Timed && piece.To <= before.To).Last;
+            var last = archive.Pieces.First(piece => piece.To >= after.From).After;
+            Assert.Contains(unknown, piece => piece.Last > first && piece.After < last);
+        }
+
+        Assert.Empty(await BackupVerification.RunAsync(archive, null, default).ToListAsync());
     }
 }

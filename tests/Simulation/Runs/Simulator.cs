@@ -22,6 +22,12 @@ internal static class Simulator
     public static RunResult Run(SwarmOptions swarm, int lines = 0, string? recording = null)
     {
         var world = new World(swarm, lines, recording);
+        if (swarm.LastsMonths)
+        {
+            world.Observers.Guard(new BackupMonths(world).Run);
+            return ResultOf(world);
+        }
+
         var faults = new FaultInjector(world);
         var clients = new ClientGroup(world);
         var operators = new Operator(world);
@@ -52,17 +58,22 @@ internal static class Simulator
         if (world.Observers.Broken is null && world.Bucket is { } bucket)
         {
             world.Observers.Guard(() => BackupCheck.Run(world, bucket));
-            world.Observers.Statistics.UploadKills += bucket.Kills;
         }
 
+        return ResultOf(world);
+    }
+
+    private static RunResult ResultOf(World world)
+    {
         foreach (var member in world.Running)
         {
             member.Process!.Recorder?.RunOnce();
         }
 
         var statistics = world.Observers.Statistics;
-        (statistics.Runs, statistics.Events, statistics.Time) = (1, world.Events.Count, world.Events.Now);
-        return new RunResult(swarm, world.Trace.Hash, statistics, world.Observers.Broken, world.Trace.Lines);
+        (statistics.Runs, statistics.Events, statistics.Time) = (1, world.Events.Count, world.Events.Now + world.Events.Skipped);
+        statistics.UploadKills = world.Bucket?.Kills ?? 0;
+        return new RunResult(world.Swarm, world.Trace.Hash, statistics, world.Observers.Broken, world.Trace.Lines);
     }
 
     /// <summary>Describes a failure: how to reproduce it, and the end of the trace.</summary>

@@ -14,6 +14,15 @@ internal sealed class EventQueue
     /// <summary>Number of events so far.</summary>
     public long Count { get; private set; }
 
+    /// <summary>The time that clocks have shown in addition to <see cref="Now"/>.</summary>
+    public long Skipped { get; private set; }
+
+    /// <summary>The true time of day.</summary>
+    public DateTimeOffset UtcNow => MemberClock.Start.AddTicks(VirtualTime.Second + Now + Skipped);
+
+    /// <summary>Lets time pass on all clocks without any event, as if all machines were suspended.</summary>
+    public void Skip(long time) => Skipped += time;
+
     public void After(long delay, Action action)
     {
         if (Environment.CurrentManagedThreadId != _thread)

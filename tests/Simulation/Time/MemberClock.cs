@@ -6,7 +6,7 @@ namespace Kv.Simulation.Time;
 /// <param name="ratePermille">The speed of the clock; 1000 is correct.</param>
 internal sealed class MemberClock(EventQueue events, int ratePermille) : TimeProvider
 {
-    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    public static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>The process that owns new timers. Timers of an earlier process never fire.</summary>
     public SimProcess? Process { get; set; }
@@ -19,7 +19,7 @@ internal sealed class MemberClock(EventQueue events, int ratePermille) : TimePro
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
     // Never return 0, which some code interprets as "never".
-    public override long GetTimestamp() => VirtualTime.Second + (events.Now / 1000 * ratePermille);
+    public override long GetTimestamp() => VirtualTime.Second + events.Skipped + (events.Now / 1000 * ratePermille);
 
     public override DateTimeOffset GetUtcNow() => Start + Offset + TimeSpan.FromTicks(GetTimestamp());
 

@@ -165,8 +165,9 @@ function findAttention(view, names) {
     found.push({ text: 'The store is nearly full.', todo: 'Compact the history, delete keys, or raise --quota-backend-bytes before the cluster rejects writes.' });
   }
 
-  if (view.backup?.isLate) {
-    found.push({ text: 'The backup is late.', todo: view.backup.problem || 'The log of the member that uploads it shows the reason.' });
+  if (view.backup?.isLate || view.backup?.problem) {
+    const text = view.backup.isLate ? 'The backup is late.' : 'The backup has a problem.';
+    found.push({ text, todo: view.backup.problem || 'The log of the member that uploads it shows the reason.' });
   }
 
   for (const { id, isConnected, figures } of view.members) {

@@ -108,15 +108,17 @@ public sealed class AppliedLogTests
             var before = GC.GetAllocatedBytesForCurrentThread();
             new AppliedLog(_disk, WalDirectory, _written).Find(1, last, 1, out var entries);
             piece.Clear();
+            ulong added = 0;
             foreach (var entry in entries)
             {
-                if (!piece.IsFullFor(entry, 0))
+                if (!piece.IsFullFor(entry))
                 {
                     piece.Add(entry, 0);
+                    added = entry.Index;
                 }
             }
 
-            Assert.Equal(last, piece.Name!.Last);
+            Assert.Equal(last, added);
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }

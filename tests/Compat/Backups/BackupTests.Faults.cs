@@ -1,0 +1,147 @@
+// Restarts, rollbacks, migrations and upgrades of clusters with a backup.
+using System.Text.Json.Nodes;
+using Harness;
+using Xunit;
+
+namespace Compat.Backups;
+
+public sealed partial class BackupTests
+{
+    private string Backup => Path.Combine(_directory, "backup");
+
+    [Fact]
+    public async Task Times_survive_a_restart_during_an_outage_and_a_rolled_back_disk_is_refused()
+    {
+        using var cluster = await TestCluster.StartAsync(1, "--backup-to", Backup);
+        var node = cluster.Nodes[0];
+        await WhenUploadedAsync(node);
+        Directory.Move(Backup, Backup + ".away");
+        await EtcdCtl.RunAsync(node.ClientUrl, "put", "during", "outage");
+        var time = await NextSecondAsync();
+        await StopAsync(node);
+        Directory.Move(Backup + ".away", Backup);
+        Assert.Matches("the backup ends before .*; the nearest exact point is ", (await TryKvNodeAsync("backup", "keys", Backup, "--at", time)).Error);
+
+        await Command.RunAsync("/usr/bin/cp", "-a", node.DataDirectory, node.DataDirectory + ".image");
+        await node.Start().WhenReadyAsync();
+        await EtcdCtl.RunAsync(node.ClientUrl, "put", "first", "history");
+        await WhenUploadedAsync(node);
+        node.Kill();
+        Assert.Equal("1", await CountAsync("--at", time));
+
+        // The second history is longer before it meets the backup, and has the same terms.
+        node.Wipe();
+        Directory.Move(node.DataDirectory + ".image", node.DataDirectory);
+        Directory.Move(Backup, Backup + ".away");
+        await node.Start().WhenReadyAsync();
+        for (var i = 0; i < 5; i++)
+        {
+            await EtcdCtl.RunAsync(node.ClientUrl, "put", $"second/{i}", "history");
+        }
+
+        Directory.Move(Backup + ".away", Backup);
+        await node.Process!.WhenLoggedAsync("before it was restored or rolled back");
+        await StopAsync(node);
+        Assert.Equal("2", await CountAsync());
+    }
+
+    [Fact]
+    public async Task The_last_write_before_all_members_stop_is_in_the_backup()
+    {
+        using var cluster = await TestCluster.StartAsync(3, "--backup-to", Backup);
+        await Task.WhenAll(cluster.Nodes.Select(WhenUploadedAsync));
+        var leader = await cluster.LeaderAsync();
+        await EtcdCtl.RunAsync(leader.ClientUrl, "put", "last", "write");
+
+        // The uploader is a follower, and goes first.
+        Array.ForEach([.. cluster.Nodes.Except([leader])], node => node.Kill());
+        await StopAsync(leader);
+
+        Assert.Equal("1", await CountAsync());
+    }
+
+    [Fact]
+    public async Task Under_an_etcd_leader_times_are_exact_or_refused_and_a_second_migration_continues_the_backup()
+    {
+        using var cluster = TestCluster.Plan(1, "--snapshot-count", "5", "--experimental-snapshot-catchup-entries", "1");
+        var etcd = cluster.Nodes[0];
+        etcd.Program = Tools.Etcd;
+        await cluster.StartAllAsync();
+        var first = await JoinAsync();
+        await WhenUploadedAsync(first);
+        first.Kill();
+        await EtcdCtl.RunAsync(etcd.ClientUrl, "put", "missed", "1");
+        var missed = await NextSecondAsync();
+        await first.Start().WhenReadyAsync();
+        await WhenUploadedAsync(first);
+        Assert.Contains("the nearest exact points are", (await TryKvNodeAsync("backup", "keys", Backup, "--at", missed)).Error, StringComparison.Ordinal);
+        Assert.Equal("1", await CountAsync("--at", (string)(await StatusAsync(first))!["latest"]!));
+
+        first.Kill();
+        await Membership.RemoveAsync(etcd.ClientUrl, first);
+        cluster.Forget(first);
+        first.Wipe();
+        for (var i = 0; i < 15; i++)
+        {
+            await EtcdCtl.RunAsync(etcd.ClientUrl, "put", "later", $"{i}");
+        }
+
+        await WhenUploadedAsync(await JoinAsync());
+        Assert.Equal("2", await CountAsync());
+
+        async Task<Node> JoinAsync()
+        {
+            var node = cluster.PlanJoiner("--backup-to", Backup);
+            await Membership.AddAsync(etcd.ClientUrl, node);
+            await node.Start().WhenReadyAsync();
+            return node;
+        }
+    }
+
+    /// <summary>Kv 0.2.0 wrote the archive: k1 and k2 with the first key, k3 to k5 with the second, and k6 during an outage. The file with
+    /// the owner still has the first key.</summary>
+    [Fact]
+    public async Task A_backup_of_the_first_layout_restores_and_continues()
+    {
+        await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, "tests/testdata/backups/layout-1.tar.gz"), "-C", _directory);
+        string[] both = ["--backup-key-file", Path.Combine(_directory, "both.key")], second = ["--backup-key-file", Path.Combine(_directory, "second.key")];
+        var time = (await File.ReadAllTextAsync(Path.Combine(_directory, "after-k2"))).Trim();
+        Assert.Equal("5", await CountAsync(second));
+        Assert.Matches(@"\(number 1 in the key file\): needed.*\n.*\(not in the key file\): needed", await KvNodeAsync(["backup", "list", Backup, .. second]));
+        await File.WriteAllTextAsync(Path.Combine(Backup, "cluster.json"), "");
+        Assert.Equal("2", await CountAsync([.. both, "--at", time]));
+
+        using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, "--backup-snapshot-interval=1s", .. both]);
+        var node = cluster.Nodes[0];
+        Directory.Move(Path.Combine(_directory, "data"), node.DataDirectory);
+        await node.Start("--initial-cluster-state=existing").WhenReadyAsync();
+        await node.Process!.WhenLoggedAsync("uploaded to");
+        await WhenUploadedAsync(node);
+        node.Kill();
+
+        Assert.Equal("2", await CountAsync([.. both, "--at", time]));
+        Assert.Equal("6", await CountAsync(second));
+        Assert.StartsWith("ok: ", await KvNodeAsync(["backup", "verify", Backup, .. both]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--at", "11.12.2026 13:05", "ambiguous")]
+    [InlineData("--bump-revision", "4611686018427387900", "--bump-revision")]
+    public async Task Dangerous_arguments_are_refused(string flag, string value, string error) => Assert.Contains(
+        error, (await TryKvNodeAsync("snapshot", "restore", "--from", Backup, "--mark-compacted", "--bump-revision=1", flag, value)).Error, StringComparison.Ordinal);
+
+    private static async Task<string> NextSecondAsync()
+    {
+        var now = Text(DateTimeOffset.UtcNow);
+        await Eventually.Holds(() => Text(DateTimeOffset.UtcNow) != now, "the next second begins");
+        return Text(DateTimeOffset.UtcNow);
+    }
+
+    private static async Task StopAsync(Node node)
+    {
+        node.Process!.Terminate();
+        Assert.Equal(0, await node.Process.WhenExitedAsync());
+    }
+
+    private async Task<string?> CountAsync(params string[] flags) => (string?)JsonNode.Parse(await KvNodeAsync(["backup", "keys", Backup, .. flags]))!["count"];
+}

@@ -1,0 +1,52 @@
+// Other S3 stores, and other sources of credentials.
+using Harness;
+using Xunit;
+
+namespace Compat.Backups;
+
+public sealed partial class BackupTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_strict_store_is_written_and_pruned_with_a_web_identity_or_an_SSO_profile(bool isSso)
+    {
+        await using var store = new StrictStore();
+        await store.StartAsync();
+        var cache = Directory.CreateDirectory(Path.Combine(_directory, ".aws/sso/cache")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(_directory, "token"), "identity");
+        await File.WriteAllTextAsync(Path.Combine(_directory, ".aws/config"), $"""
+            [profile work]
+            region = {StrictStore.Region}
+            sso_session = test
+            sso_account_id = 000000000000
+            sso_role_name = backup
+            [sso-session test]
+            sso_region = us-east-1
+            sso_start_url = {store.Url}
+            """);
+
+        // The name is the SHA-1 hash of the session's.
+        await File.WriteAllTextAsync(
+            Path.Combine(cache, "a94a8fe5ccb19ba61c4c0873d391e987982fbbd3.json"),
+            $$"""{"startUrl":"{{store.Url}}","region":"us-east-1","accessToken":"token","expiresAt":"{{Text(DateTimeOffset.UtcNow.AddDays(1))}}"}""");
+        string[] identity = isSso
+            ? ["AWS_PROFILE=work"]
+            : [$"AWS_WEB_IDENTITY_TOKEN_FILE={_directory}/token", "AWS_ROLE_ARN=arn:aws:iam::000000000000:role/backup", $"AWS_REGION={StrictStore.Region}"];
+        using var cluster = TestCluster.Plan(
+            1, "--backup-to", $"s3://bucket/kv?endpoint={store.Url}", "--backup-snapshot-interval=0s", "--backup-keep-log=0s", "--backup-keep-snapshots=0s",
+            "--backup-keep-daily=0s");
+        var node = cluster.Nodes[0];
+        node.Launcher = [.. ObjectStore.Isolated(_directory, store.Url), .. identity];
+
+        await node.Start().WhenLoggedAsync("uploaded to");
+        var first = store.Names.First(name => name.StartsWith("kv/snapshots/", StringComparison.Ordinal));
+        await node.Process!.WhenReadyAsync();
+        await EtcdCtl.RunAsync(node.ClientUrl, "put", "k", "v");
+
+        await Eventually.Holds(() => !store.Names.Contains(first), "the first snapshot is pruned");
+        Assert.NotNull((string?)(await StatusAsync(node))!["checked"]);
+        using var http = new HttpClient();
+        Assert.True((await Scrape.OfAsync(http, node.ClientUrl))["kv_backup_checked_timestamp_seconds"] > 0);
+    }
+}

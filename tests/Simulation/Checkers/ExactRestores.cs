@@ -1,0 +1,125 @@
+using Kv.Node.Storage.Backups;
+using Kv.Simulation.Cluster;
+using Kv.Simulation.Network;
+using static Kv.Simulation.Checkers.BackupCheck;
+
+namespace Kv.Simulation.Checkers;
+
+/// <summary>A restore returns exactly the requested state, or fails and names the nearest exact points. Status, listing and verification
+/// promise only what a restore delivers. All times are true ones, in seconds since 1970.</summary>
+internal sealed class ExactRestores(World world)
+{
+    private readonly Chance _chance = world.Chance.Fork();
+    private readonly SnapshotCatalog _catalog = new();
+    private readonly List<(DateTimeOffset Sent, DateTimeOffset Acknowledged, long Revision)> _writes = [];
+    private readonly List<(long From, long To, long Offset)> _wrongClocks = [];
+    private readonly List<(long From, long To)> _quiet = [];
+    private readonly List<long> _reported = [];
+
+    /// <summary>True once a part was damaged, which may have cost some older points.</summary>
+    public bool IsDamaged { get; set; }
+
+    private long Now => world.Events.UtcNow.ToUnixTimeSeconds();
+
+    /// <summary>There is one write at a time.</summary>
+    public void OnAcknowledged(DateTimeOffset sent) => _writes.Add((sent, world.Events.UtcNow, world.Observers.Ledger.Last));
+
+    public void OnWrongClock(long from, long to, long offset) => _wrongClocks.Add((from, to, offset));
+
+    public void OnQuiet(long from, long to) => _quiet.Add((from, to));
+
+    /// <summary>Called with the latest restore point that a member reports.</summary>
+    public void OnReported(long second) => _reported.Add(second);
+
+    public IEnumerable<byte[]> NeededKeys()
+    {
+        var archive = Open();
+        var needed = Wait(archive.ListKeysAsync(default));
+        return world.Bucket!.Keys.Where((_, i) => needed.Exists(use => use.Key == archive.Store.Keys[i]));
+    }
+
+    public void AtRandomTimes()
+    {
+        var archive = Open();
+        var ranges = Wait(BackupTimeline.OfAsync(archive, default)).Ranges();
+        bool IsListed(long second) => ranges.Exists(range => range.From <= second && second <= range.To);
+        var promised = _reported.Where(second => second == _reported[^1] || (!IsDamaged && second > Now - world.Swarm.Backup.KeepLog.TotalSeconds));
+        foreach (var second in promised.Where(second => !OffsetsAt(second).Any()))
+        {
+            Require(IsListed(second), second, "was reported, but is not listed");
+        }
+
+        var range = _chance.Pick(ranges);
+        var writes = _writes.TakeLast(12).Select(write => write.Sent.ToUnixTimeSeconds()).Append(Now).ToArray();
+        long[] seconds =
+        [
+            Now, _chance.Pick([range.From, range.To]), _chance.Between(range.From, range.To), _chance.Between(_reported[0], Now),
+            _chance.Between(writes[0], Now), _chance.Pick(writes), _chance.Pick(writes) + 1, _chance.Pick(writes) + 2,
+        ];
+        foreach (var second in seconds.Where(second => second <= Now))
+        {
+            var restored = Check(archive, second);
+            Require(IsListed(second) == (restored is not null && (restored.Note is null || restored.Second + 1 == second)), second, "is listed wrongly");
+            Require(restored?.Note is null || IsListed(second) || second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds, second, "has no log");
+        }
+
+        foreach (var (from, to) in _quiet.Where(quiet => !IsDamaged && _wrongClocks.Count == 0 && quiet.To > Now - world.Swarm.Backup.KeepDaily.TotalSeconds))
+        {
+            var second = _chance.Between(from + 1, to);
+            Require(Check(archive, second) is { } restored && IsExact(restored, second), second, "was quiet, but its state is lost");
+        }
+    }
+
+    public void AtEnd()
+    {
+        var archive = Open();
+        var latest = Restore(world, archive, default);
+        Require(latest?.State.Revision == world.Observers.Ledger.Last, Now, "is not the latest state");
+        var snapshots = Wait(archive.DescribeAllAsync(default));
+        var findings = Wait(BackupVerification.RunAsync(archive, null, default).ToListAsync().AsTask());
+        Require(findings.Count == snapshots.Count(snapshot => IsDamaged && snapshot.Problem is not null), Now, $"fails verification: {string.Join("; ", findings)}");
+        var used = snapshots.SelectMany(snapshot => snapshot.Manifest!.Parts()).SelectMany(part => new[] { part.Name, part.Name + BackupNames.Damaged });
+        Require(!archive.Parts.Except(used).Any(), Now, "has unused parts");
+
+        // Pruning ignores the last skip of two days, and keeps the snapshot with the state at the start of the period.
+        var expired = archive.Snapshots.Count(snapshot => snapshot.Second < Now - world.Swarm.Backup.KeepDaily.TotalSeconds - (3 * BackupNames.DaySeconds));
+        Require(expired <= (IsDamaged ? 2 : 1) || _wrongClocks.Count > 0, Now, $"has {expired} expired snapshots");
+    }
+
+    private void Require(bool holds, long second, string otherwise)
+    {
+        if (!holds)
+        {
+            world.Log(world.Members[0], $"the backup has\n{string.Join('\n', world.Bucket!.Objects.Keys)}");
+            throw new Violation("backup-exact", $"the backup at {BackupNames.Text(second)} {otherwise}");
+        }
+    }
+
+    private BackupArchive Open() => Wait(BackupArchive.OpenAsync(BucketStore.Of(world.Bucket!), default, _catalog));
+
+    private RestoredState? Check(BackupArchive archive, long second)
+    {
+        var restored = Restore(world, archive, new RestorePoint(second, null));
+        world.Observers.Statistics.Count(restored is null ? "restores refused" : restored.Note is null ? "restores exact" : "restores of an earlier snapshot");
+        if (restored is not null)
+        {
+            // A snapshot that was delayed lacks the rest of its second.
+            long[] meant = restored.Note is null ? [second] : [restored.Second, restored.Second + 1];
+            var isRight = meant[^1] <= second && OffsetsAt(meant[^1]).Append(0).Any(offset => IsExact(restored, meant[0] - offset, meant[^1] - offset));
+            Require(isRight, second, $"has revision {restored.State.Revision} of {BackupNames.Text(restored.Second)} {restored.Note}");
+        }
+
+        return restored;
+    }
+
+    /// <summary>A second that a wrong clock has shown may also stand for the moment at which it did.</summary>
+    private IEnumerable<long> OffsetsAt(long second) =>
+        _wrongClocks.Where(wrong => second - wrong.Offset >= wrong.From && second - wrong.Offset <= wrong.To + 1).Select(wrong => wrong.Offset);
+
+    private bool IsExact(RestoredState restored, long second, long? until = null)
+    {
+        var acknowledged = _writes.FindLast(write => write.Acknowledged.ToUnixTimeSeconds() < second).Revision;
+        var sent = _writes.FindLast(write => (write.Sent - Node.Engine.Backups.TimedReads.PromptTime).ToUnixTimeSeconds() < (until ?? second)).Revision;
+        return acknowledged <= restored.State.Revision && restored.State.Revision <= Math.Max(sent, 1);
+    }
+}
