@@ -25,7 +25,8 @@ Describe 'A piped key' {
         $watch = @{ FromRevision = (Set-KvKey w0 1 -PassThru).ModRevision; First = 1; WarningAction = 'SilentlyContinue' }
         $row = Set-KvKey 'w[0]' 1 -PassThru
         ($row | Watch-KvKey @watch).Key | Should -Be 'w[0]'
-        ($row | Watch-KvKey @watch -AsJob | Receive-Job -Wait -AutoRemoveJob).Key | Should -Be 'w[0]'
+        # Without Wait-Job, Receive-Job can remove a job twice if that ends just as it begins to wait.
+        ($row | Watch-KvKey @watch -AsJob | Wait-Job | Receive-Job -Wait -AutoRemoveJob).Key | Should -Be 'w[0]'
     }
 
     It 'selects only itself on a drive' {
