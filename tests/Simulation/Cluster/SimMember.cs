@@ -93,7 +93,9 @@ internal sealed class SimMember
 
     /// <summary>The etcd release that it reports. A restart may upgrade it, and some members are upgraded later than
     /// others.</summary>
-    public string EtcdRelease => Starts > 1 + (Number % 3) ? _world.Swarm.EtcdUpgrade : _world.Swarm.EtcdRelease;
+    public string EtcdRelease => Starts > 1 + (Number % 3) && !IsUpgradeUndone ? _world.Swarm.EtcdUpgrade : _world.Swarm.EtcdRelease;
+
+    public bool IsUpgradeUndone { get; set; }
 
     public bool IsJoining => _options.JoinsExistingCluster;
 

@@ -73,8 +73,19 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         !self.IsOfEtcd && ConnectedFor(peerId) is not null && _peers[peerId] is { IsOfEtcd: true } peer ? peer.EtcdRelease : null;
 
     /// <summary>etcd members send every entry, whether the peer can read it or not.</summary>
-    public bool CanRead(ulong peerId, Entry[] entries) =>
-        self.IsOfEtcd || IsOfEtcd(peerId) is false || EtcdCompatibility.CanRead(EtcdReleaseOf(peerId), entries);
+    public bool CanRead(ulong peerId, Entry[] entries)
+    {
+        // Some runs upgrade from 3.5 straight to 3.7, which etcd does not support. No snapshot can replace an uncommitted entry
+        // of 3.5, so the operator has to go back.
+        if (world.Links.IsHealed && EtcdReleaseOf(peerId) is { } release && world.Swarm.EtcdRelease.StartsWith("3.5.", StringComparison.Ordinal)
+            && !EtcdCompatibility.CanRead(release, Array.FindAll(entries, entry => entry.Index > self.Engine!.Raft.State.Commit)))
+        {
+            _peers[peerId].IsUpgradeUndone = true;
+        }
+
+        return self.IsOfEtcd
+            || IsOfEtcd(peerId) is false || EtcdCompatibility.CanRead(EtcdReleaseOf(peerId), entries);
+    }
 
     public ulong? ClockOf(ulong peerId) =>
         !_peers.TryGetValue(peerId, out var peer) || ConnectedFor(peer) is not { } connected ? null
