@@ -83,8 +83,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
             _peers[peerId].IsUpgradeUndone = true;
         }
 
-        return self.IsOfEtcd
-            || IsOfEtcd(peerId) is false || EtcdCompatibility.CanRead(EtcdReleaseOf(peerId), entries);
+        return self.IsOfEtcd || IsOfEtcd(peerId) is false || EtcdCompatibility.CanRead(EtcdReleaseOf(peerId), entries);
     }
 
     public ulong? ClockOf(ulong peerId) =>
