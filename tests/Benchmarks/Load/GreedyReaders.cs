@@ -22,6 +22,8 @@ internal sealed class GreedyReaders(Node node, int count, CancellationToken end)
 
     public static async Task<int> RunAsync(int seconds, int megabytes, int memory)
     {
+        // A client that always has data never returns its thread. With too few, the others would stop reading and renewing.
+        ThreadPool.SetMinThreads(300, 300);
         using var group = new MemoryGroup((long)memory << 20);
         using var cluster = TestCluster.Plan(1, "--quota-backend-bytes", "1T");
         var (node, table, count) = (cluster.Nodes[0], new StepTable("MB"), (int)(megabytes * 1_000_000L / ValueBytes));
