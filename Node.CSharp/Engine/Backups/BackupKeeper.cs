@@ -282,7 +282,7 @@ internal sealed class BackupKeeper : IDisposable
     {
         try
         {
-            // There may be no quorum any more. A member that is behind the backup has nothing to add.
+            // The cluster may have lost its quorum. A member that is behind the backup has nothing to add.
             if (_identity.Owner is not null && _store.State.AppliedIndex > _report.Index
                 && (await _writer.AttachAsync(() => throw new OperationCanceledException()) is null
                     || await _writer.UploadAsync(_store.State, complete: null) == LogCoverage.Pending))
