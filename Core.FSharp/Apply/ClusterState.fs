@@ -40,7 +40,14 @@ type ChangeConditions = {
     Raft: RaftStatus
     /// For a promotion: the leader's last index when the request arrived.
     RequestedAt: LogIndex
-}
+} with
+
+    /// True for the leader, and for a member that has been connected to it for at least this time.
+    member internal this.IsConnected(id: NodeId, time: TimeSpan) : bool =
+        id = this.Self
+        || this.Connected
+           |> Array.exists (fun struct (other, since) ->
+               other = id && since.HasValue && since.Value >= time)
 
 /// Which kinds of commands are currently refused.
 [<Struct; NoEquality; NoComparison>]
@@ -269,15 +276,9 @@ module internal ClusterState =
         =
         let voters = Array.filter (fun (m: Member) -> not m.IsLearner) state.Members
 
-        let isConnected (time: TimeSpan) (id: NodeId) =
-            id = conditions.Self
-            || conditions.Connected
-               |> Array.exists (fun struct (other, since) ->
-                   other = id && since.HasValue && since.Value >= time)
-
         let count (test: Member -> bool) = (Array.filter test voters).Length
         let started = count (fun m -> m.Name.Length > 0)
-        let settled = count (fun m -> isConnected settledAfter m.Id)
+        let settled = count (fun m -> conditions.IsConnected(m.Id, settledAfter))
         let quorum members = members / 2 + 1
 
         match command with
@@ -297,7 +298,7 @@ module internal ClusterState =
             if count (fun m -> m.Id <> id && m.Name.Length > 0) < quorum others then
                 StoreError.NotEnoughStarted
             // A member that is down does not count towards the quorum and can always be removed.
-            elif isConnected TimeSpan.Zero id && settled - 1 < quorum others then
+            elif conditions.IsConnected(id, TimeSpan.Zero) && settled - 1 < quorum others then
                 StoreError.Unhealthy
             else
                 StoreError.None
