@@ -28,6 +28,8 @@ try
             return await CheckCommand.RunAsync(rest);
         case [CertificateCommand.Name, .. var rest]:
             return CertificateCommand.Run(rest);
+        case [ClusterKeyCommand.Name, .. var rest]:
+            return ClusterKeyCommand.Run(rest);
         case [ReplayCommand.Name, .. var rest]:
             return ReplayCommand.Run(rest);
         case [SalvageCommand.Name, .. var rest]:

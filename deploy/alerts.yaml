@@ -50,6 +50,15 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} reports damaged snapshots in the backup"}
+      - alert: KvCertificateExpiring
+        expr: kv_certificate_expiry_timestamp_seconds - time() < clamp_max(kv_certificate_lifetime_seconds / 5, 21 * 86400)
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }}: the {{ $labels.kind }} certificate {{ $labels.name }} of the {{ $labels.port }} port expires soon"}
+      - alert: KvCertificateExpired
+        expr: kv_certificate_expiry_timestamp_seconds{kind=~"server|outgoing"} < time()
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }}: the {{ $labels.kind }} certificate of the {{ $labels.port }} port has expired"}
       - alert: KvAuxiliaryFailures
         expr: increase(kv_auxiliary_failures_total[5m]) > 0
         for: 15m

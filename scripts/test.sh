@@ -93,7 +93,7 @@ tier_native() {
   needs+=' conda etcd compiler clients system'
   add packaging 'step "native programs" scripts/build-native.sh'
   add clusters 'KVNODE=$PWD/artifacts/kvnode-native/kvnode xunit Compat-native tests/Compat "$native" as_root'
-  native=$(named .{AuthReference,Backup,ConfigFile,Discovery,JsonReference,Metrics,Observing,Replay,Snapshot,Tls}Tests.)
+  native=$(named .{AuthReference,Backup,ClusterKey,ConfigFile,Discovery,JsonReference,Metrics,Observing,Replay,Snapshot,Tls}Tests.)
 }
 
 tier_windows() {

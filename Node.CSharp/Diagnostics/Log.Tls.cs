@@ -15,6 +15,18 @@ internal static partial class Log
     [LoggerMessage(603, LogLevel.Warning, "insecure TLS settings: {Problem}")]
     public static partial void TlsInsecure(this ILogger logger, string problem);
 
+    [LoggerMessage(604, LogLevel.Information, "signed a certificate for the {Port} port with the cluster key (pairs {Pairs}), valid until {End}")]
+    public static partial void TlsSigned(this ILogger logger, string port, string pairs, string end);
+
+    [LoggerMessage(605, LogLevel.Information, "closed {Count} connections of the {Port} port whose authority is no longer in the cluster key")]
+    public static partial void TlsConnectionsClosed(this ILogger logger, int count, string port);
+
+    [LoggerMessage(606, LogLevel.Error, "cannot renew the certificate of the {Port} port: {Problem}")]
+    public static partial void TlsRenewalFailed(this ILogger logger, string port, string problem);
+
+    [LoggerMessage(607, LogLevel.Warning, "the client certificate of \"{User}\" is valid only until {End}: replace it and reconnect the client")]
+    public static partial void UserCertificateExpiring(this ILogger logger, string user, string end);
+
     /// <summary>Logs a refused TLS handshake. The rate is limited, because anyone can cause these messages.</summary>
     public static void TlsRefused(this ILogger logger, string remote, string reason)
     {

@@ -38,7 +38,7 @@ internal sealed partial class NodeMetrics(CollectorRegistry registry, MetricFact
     }
 
     public Counter AuxiliaryFailures { get; } = factory.CreateCounter(
-        "kv_auxiliary_failures_total", "Failures of the backup, console, recorder and tracing, which do not stop the node.", "component");
+        "kv_auxiliary_failures_total", "Failures of the backup, console, recorder, tracing and certificate monitor, which do not stop the node.", "component");
 
     /// <summary>Creates the metrics for a process with a single node, without the default metrics of the library.</summary>
     public static NodeMetrics OfProcess()

@@ -93,9 +93,10 @@ internal static class NodeHost
         }
 
         var tls = NodeTls.Open(options, logger);
-        if (SharedAuthority.AdmitsClients(options, tls))
+        using var tlsMonitor = new TlsMonitor(tls, metrics, TimeProvider.System, logger);
+        foreach (var risk in tls.FindRisks(options))
         {
-            logger.TlsInsecure(SharedAuthority.Warning);
+            logger.TlsInsecure(risk);
         }
 
         var storage = await OpenStorageAsync(options, disk, tls, logger, stop.Token);

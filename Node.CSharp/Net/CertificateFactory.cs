@@ -5,12 +5,26 @@ using Kv.Node.Platform;
 
 namespace Kv.Node.Net;
 
-/// <summary>Creates certificate requests and writes certificates. All certificates have a P-256 key, their hosts as subject
-/// alternative names, and the key usages of both servers and clients. Keys are written to private files.</summary>
+/// <summary>Creates certificate requests and writes certificates. All certificates have a P-256 key, and their hosts as subject
+/// alternative names. Keys are written to private files.</summary>
 internal static class CertificateFactory
 {
+    private const int SerialBytes = 16;
+
+    public static byte[] NewSerial() => RandomNumberGenerator.GetBytes(SerialBytes);
+
+    public static X500DistinguishedName Subject(string commonName)
+    {
+        var name = new X500DistinguishedNameBuilder();
+        name.AddCommonName(commonName);
+        return name.Build();
+    }
+
     /// <summary>Creates the request for a certificate that a node can use as server and client.</summary>
-    public static CertificateRequest ForNode(X500DistinguishedName subject, ECDsa key, IEnumerable<string> hosts)
+    public static CertificateRequest ForNode(X500DistinguishedName subject, ECDsa key, IEnumerable<string> hosts) =>
+        ForUsages(subject, key, hosts, [CertificateValidator.ServerUsage, CertificateValidator.ClientUsage]);
+
+    public static CertificateRequest ForUsages(X500DistinguishedName subject, ECDsa key, IEnumerable<string> hosts, OidCollection usages)
     {
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
@@ -35,16 +49,15 @@ internal static class CertificateFactory
 
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(
-            [CertificateValidator.ServerUsage, CertificateValidator.ClientUsage], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
         return request;
     }
 
     /// <summary>Creates the request for the certificate of an authority (RFC 5280 §4.2.1.9).</summary>
-    public static CertificateRequest ForAuthority(X500DistinguishedName subject, ECDsa key)
+    public static CertificateRequest ForAuthority(X500DistinguishedName subject, ECDsa key, int? intermediatesMax = null)
     {
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(intermediatesMax));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));

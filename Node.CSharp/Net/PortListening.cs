@@ -2,6 +2,7 @@ using System.Net;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -77,6 +78,13 @@ internal static class PortListening
             listen.UseSanCheck(logger);
         }
 
+        listen.Use(next => async connection =>
+        {
+            using var registration = connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate
+                ? tls.Connections.Add(certificate, connection.Abort)
+                : null;
+            await next(connection);
+        });
         if (http2 is not null)
         {
             listen.Use(next => connection =>

@@ -12,7 +12,7 @@ internal static class SharedAuthority
 
     public static bool AdmitsClients(NodeOptions options, NodeTls tls)
     {
-        if (!options.ClientTls.DemandsCertificate
+        if (!options.ClientTls.RequestsCertificate
             || options.PeerTls is not { DemandsCertificate: true, AllowedCommonNames.Count: 0, AllowedHostNames.Count: 0 })
         {
             return false;

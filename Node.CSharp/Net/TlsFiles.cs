@@ -35,7 +35,7 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
         new[]
         {
             options.CertFile, options.KeyFile, options.ClientCertFile, options.ClientKeyFile, options.TrustedCaFile,
-            options.CrlFile,
+            options.CrlFile, options.ClusterKeyFile,
         }.Where(path => path.Length > 0);
 
     /// <summary>Parses the contents of the files.</summary>
@@ -49,6 +49,8 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
             ["1.2.840.113549.1.1.10"] = "RSA-PSS",
         };
 
+        private readonly List<X509Certificate2> _issuers = [];
+
         public TlsMaterial Parse()
         {
             var server = options.CertFile.Length > 0
@@ -57,7 +59,20 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
             var client = options.ClientCertFile.Length > 0
                 ? ReadPair("client-cert-file", options.ClientCertFile, "client-key-file", options.ClientKeyFile)
                 : server;
-            return new TlsMaterial(server, client, ReadAuthorities(), ReadRevocations());
+            return new TlsMaterial(server, client, ReadAuthorities(), ReadRevocations()) { Issuers = _issuers, Key = ReadClusterKey() };
+        }
+
+        private ClusterKey? ReadClusterKey()
+        {
+            if (!options.UsesClusterKey)
+            {
+                return null;
+            }
+
+            var (source, content) = ($"--cluster-key-file {options.ClusterKeyFile}", contents[options.ClusterKeyFile]);
+            return content.Problem is null
+                ? ClusterKey.Parse(TextFile.Decode(content.Bytes, source), source)
+                : throw new OptionsException($"{source}: {content.Problem.Message}");
         }
 
         private SslStreamCertificateContext ReadPair(string certificateFlag, string certificatePath, string keyFlag, string keyPath)
@@ -67,7 +82,9 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
             try
             {
                 using var own = FindOwn(chain, key);
-                return SslStreamCertificateContext.Create(TlsIdentity.Of(own), [.. chain.Where(other => !other.Equals(own))], offline: true);
+                X509Certificate2Collection issuers = [.. chain.Where(other => !other.Equals(own))];
+                _issuers.AddRange(issuers);
+                return SslStreamCertificateContext.Create(TlsIdentity.Of(own), issuers, offline: true);
             }
             catch (Exception problem) when (problem.IsKeyError())
             {
@@ -178,4 +195,13 @@ internal sealed record TlsMaterial(
     SslStreamCertificateContext? Server,
     SslStreamCertificateContext? Client,
     X509Certificate2Collection? Authorities,
-    RevocationList? Revoked);
+    RevocationList? Revoked)
+{
+    /// <summary>The other certificates in the files of <see cref="Server"/> and <see cref="Client"/>.</summary>
+    public IReadOnlyList<X509Certificate2> Issuers { get; init; } = [];
+
+    /// <summary>The key from which <see cref="NodeCertificates"/> creates the certificates; null if they come from files.</summary>
+    public ClusterKey? Key { get; init; }
+
+    public DateTimeOffset SignedAt { get; init; }
+}

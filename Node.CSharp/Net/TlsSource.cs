@@ -10,27 +10,38 @@ namespace Kv.Node.Net;
 /// handshake uses the new files. If they are invalid, the previous certificates remain in use.</summary>
 internal sealed class TlsSource
 {
+    private const string PeerPort = "peer";
+
     private readonly TlsOptions _options;
     private readonly NodeOptions _node;
     private readonly TlsFiles _files;
     private readonly ILogger _logger;
+    private readonly TimeProvider _clock;
     private readonly Lock _reading = new();
     private string _stamp;
     private string _lastProblem = "";
+    private string _lastRenewalProblem = "";
     private volatile TlsMaterial _material;
 
-    private TlsSource(TlsOptions options, NodeOptions node, TlsFiles files, ILogger logger)
+    private TlsSource(string name, TlsOptions options, NodeOptions node, TlsFiles files, ILogger logger, TimeProvider clock)
     {
-        (_options, _node, _files, _logger) = (options, node, files, logger);
-        _material = files.Read(out _stamp);
+        (Name, _options, _node, _files, _logger, _clock) = (name, options, node, files, logger, clock);
+        Connections = new TlsConnections(clock);
+        _material = Sign(files.Read(out _stamp));
     }
 
-    /// <summary>The current certificates and lists. Reads the files again if they have changed.</summary>
+    /// <summary><c>client</c> or <c>peer</c>.</summary>
+    public string Name { get; }
+
+    public TlsConnections Connections { get; }
+
+    /// <summary>The current certificates and lists. Reads changed files, and renews the certificates of a cluster key.</summary>
     public TlsMaterial Current
     {
         get
         {
             Refresh();
+            Renew();
             return _material;
         }
     }
@@ -40,13 +51,13 @@ internal sealed class TlsSource
 
     /// <summary>TLS of the client port; null if no files are configured.</summary>
     /// <exception cref="OptionsException">A file cannot be used.</exception>
-    public static TlsSource? OfClients(NodeOptions node, ILogger logger) =>
-        Open(node, node.ClientTls, "", "client", node.ListenClientUrls.Concat(node.ListenClientHttpUrls).Concat(node.ListenMetricsUrls), logger);
+    public static TlsSource? OfClients(NodeOptions node, ILogger logger, TimeProvider? clock = null) =>
+        Open(node, node.ClientTls, "", "client", node.ListenClientUrls.Concat(node.ListenClientHttpUrls).Concat(node.ListenMetricsUrls), logger, clock);
 
     /// <summary>TLS of the peer port; null if no files are configured.</summary>
     /// <exception cref="OptionsException">A file cannot be used.</exception>
-    public static TlsSource? OfPeers(NodeOptions node, ILogger logger) =>
-        Open(node, node.PeerTls, "peer-", "peer", node.ListenPeerUrls.Concat(node.InitialAdvertisePeerUrls), logger);
+    public static TlsSource? OfPeers(NodeOptions node, ILogger logger, TimeProvider? clock = null) =>
+        Open(node, node.PeerTls, "peer-", PeerPort, node.ListenPeerUrls.Concat(node.InitialAdvertisePeerUrls), logger, clock);
 
     /// <summary>Returns the options for an incoming handshake.</summary>
     public SslServerAuthenticationOptions ForServer(EndPoint? remote)
@@ -55,9 +66,9 @@ internal sealed class TlsSource
         return new SslServerAuthenticationOptions
         {
             ServerCertificateContext = material.Server,
-            ClientCertificateRequired = _options.DemandsCertificate,
+            ClientCertificateRequired = _options.RequestsCertificate,
             // A resumed session would not check the certificate again, which may have been revoked.
-            AllowTlsResume = !_options.DemandsCertificate,
+            AllowTlsResume = !_options.RequestsCertificate,
             EnabledSslProtocols = TlsVersions.Allowed(_node),
             CipherSuitesPolicy = CipherSuites.PolicyOf(_node.CipherSuites),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accept(
@@ -77,24 +88,25 @@ internal sealed class TlsSource
             CipherSuitesPolicy = CipherSuites.PolicyOf(_node.CipherSuites),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Accept(
                 certificate, chain, CertificateValidator.ServerUsage, material,
-                isNamed: (errors & SslPolicyErrors.RemoteCertificateNameMismatch) == 0, host),
+                // Every holder of a cluster key can sign any name, so comparing names would only reject aliases.
+                isNamed: _options.UsesClusterKey || (errors & SslPolicyErrors.RemoteCertificateNameMismatch) == 0, host),
         };
     }
 
     private static TlsSource? Open(
-        NodeOptions node, TlsOptions options, string prefix, string directory, IEnumerable<Uri> urls, ILogger logger)
+        NodeOptions node, TlsOptions options, string prefix, string name, IEnumerable<Uri> urls, ILogger logger, TimeProvider? clock)
     {
         options = options with { AutoTls = options.AutoTls && !options.HasCertificate };
         if (options.AutoTls)
         {
             var (certificate, key) = SelfSignedCertificate.Ensure(
-                Path.Combine(node.DataDir, "fixtures", directory), urls.Where(url => !url.IsSocket()).Select(url => url.DnsSafeHost).Append("localhost"),
+                Path.Combine(node.DataDir, "fixtures", name), urls.Where(url => !url.IsSocket()).Select(url => url.DnsSafeHost).Append("localhost"),
                 node.SelfSignedCertValidity, DateTimeOffset.UtcNow);
             options = options with { CertFile = certificate, KeyFile = key };
         }
 
         return options.IsAvailable || options.TrustedCaFile.Length > 0 || options.ClientCertFile.Length > 0 || options.CrlFile.Length > 0
-            ? new TlsSource(options, node, new TlsFiles(options, prefix), logger)
+            ? new TlsSource(name, options, node, new TlsFiles(options, prefix), logger, clock ?? TimeProvider.System)
             : null;
     }
 
@@ -114,7 +126,7 @@ internal sealed class TlsSource
 
             try
             {
-                _material = _files.Read(out var stamp);
+                _material = Sign(_files.Read(out var stamp));
                 Volatile.Write(ref _stamp, stamp);
                 _lastProblem = "";
                 _logger.TlsFilesReloaded();
@@ -131,11 +143,49 @@ internal sealed class TlsSource
         }
     }
 
+    /// <summary>Signs with the key in memory, so that it also works while the file is missing or damaged.</summary>
+    private void Renew()
+    {
+        if (!NodeCertificates.AreDue(_material, _clock.GetUtcNow()))
+        {
+            return;
+        }
+
+        lock (_reading)
+        {
+            try
+            {
+                _material = NodeCertificates.AreDue(_material, _clock.GetUtcNow()) ? Sign(_material) : _material;
+                _lastRenewalProblem = "";
+            }
+            catch (OptionsException problem)
+            {
+                if (problem.Message != _lastRenewalProblem)
+                {
+                    _lastRenewalProblem = problem.Message;
+                    _logger.TlsRenewalFailed(Name, problem.Message);
+                }
+            }
+        }
+    }
+
+    private TlsMaterial Sign(TlsMaterial material)
+    {
+        if (material.Key is { } key)
+        {
+            material = NodeCertificates.Sign(material, _node, Name == PeerPort, _clock.GetUtcNow());
+            var (pairs, term) = (string.Join(", ", key.Pairs.Select(pair => pair.Name)), CertificateTerm.Of(material).First());
+            _logger.TlsSigned(Name, pairs, term.ShownEnd);
+        }
+
+        return material;
+    }
+
     private bool Accept(
         X509Certificate? certificate, X509Chain? chain, System.Security.Cryptography.Oid usage, TlsMaterial material,
         bool isNamed, string remote)
     {
-        if (usage == CertificateValidator.ClientUsage && !_options.DemandsCertificate)
+        if (usage == CertificateValidator.ClientUsage && !(certificate is null ? _options.DemandsCertificate : _options.RequestsCertificate))
         {
             return true;
         }
@@ -165,8 +215,15 @@ internal sealed record NodeTls(TlsSource? Clients, TlsSource? Peers)
 {
     public static NodeTls None { get; } = new(null, null);
 
+    public TlsSource[] Ports => [.. new[] { Clients, Peers }.OfType<TlsSource>()];
+
     /// <summary>Reads the configured files, and creates self-signed certificates if required.</summary>
     /// <exception cref="OptionsException">A file cannot be used.</exception>
     public static NodeTls Open(NodeOptions options, ILogger logger) =>
         new(TlsSource.OfClients(options, logger), TlsSource.OfPeers(options, logger));
+
+    /// <summary>Returns a warning for each setting that lets others act as members.</summary>
+    public IEnumerable<string> FindRisks(NodeOptions options) =>
+        new[] { SharedAuthority.AdmitsClients(options, this) ? SharedAuthority.Warning : null, ClusterKey.FindExposure(options.ClusterKeyFile) }
+            .OfType<string>();
 }

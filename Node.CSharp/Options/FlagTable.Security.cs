@@ -5,8 +5,14 @@ namespace Kv.Node.Options;
 
 internal static partial class FlagTable
 {
+    public const string ClusterKeyFile = "cluster-key-file";
+
     private static IEnumerable<OptionFlag> SecurityRows() =>
     [
+        Text(ClusterKeyFile, Security, "PATH", "Key from kvnode cluster-key, with which the node signs the certificates of both ports.",
+            (o, v) => o with { ClusterKeyFile = v }, o => o.ClusterKeyFile),
+        Text("cluster-key-hosts", Security, "HOST,...", "Additional names and addresses in these certificates, such as a load balancer's.",
+            (o, v) => o with { ClusterKeyHosts = FlagValue.Hosts(v) }, o => string.Join(',', o.ClusterKeyHosts)),
         .. TlsRows(
             "", "clients", "client-crl-file", "client-cert-allowed-", "skip-client-san-verification",
             (o, change) => o with { ClientTls = change(o.ClientTls) }, o => o.ClientTls),

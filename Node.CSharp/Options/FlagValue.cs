@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 
 namespace Kv.Node.Options;
@@ -83,6 +84,13 @@ internal static partial class FlagValue
     /// <summary>Splits a comma-separated list, trims its items and removes empty ones.</summary>
     public static IReadOnlyList<string> List(string text) =>
         text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>Parses the host names and addresses of a certificate. Names may start with <c>*.</c>.</summary>
+    public static IReadOnlyList<string> Hosts(string text) =>
+        List(text).All(host => IPAddress.TryParse(host, out _)
+            || Uri.CheckHostName(host.StartsWith("*.", StringComparison.Ordinal) ? host[2..] : host) == UriHostNameType.Dns)
+            ? List(text)
+            : throw new FormatException("expected host names and addresses, separated by commas");
 
     /// <summary>Checks that a text is an http or https URL.</summary>
     /// <exception cref="FormatException">The text is not such a URL.</exception>

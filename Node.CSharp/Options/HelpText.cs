@@ -18,6 +18,7 @@ internal static class HelpText
         text.Append("       kvnode snapshot save|status|restore FILE [flags]\n");
         text.Append("       kvnode replay DIR [flags]                             explain what happened on a node\n");
         text.Append("       kvnode backup COMMAND URL [flags]                     list, verify, read or begin a backup\n");
+        text.Append("       kvnode cluster-key [COMMAND] FILE [flags]             create, use or rotate a cluster key\n");
         text.Append("       kvnode certificate FILE [flags]                       create a CA or a TLS certificate\n");
         text.Append("       kvnode reset-password DIR [flags]                     reset a forgotten root password\n");
         text.Append("       kvnode salvage DIR [flags]                            recover data from a damaged directory\n\n");

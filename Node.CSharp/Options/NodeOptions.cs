@@ -130,6 +130,11 @@ internal sealed record NodeOptions
 
     public TlsOptions PeerTls { get; init; } = new();
 
+    public string ClusterKeyFile { get; init; } = "";
+
+    /// <summary>Names in the certificates from the cluster key, in addition to the hosts of the node's URLs.</summary>
+    public IReadOnlyList<string> ClusterKeyHosts { get; init; } = [];
+
     /// <summary>Validity in years.</summary>
     public int SelfSignedCertValidity { get; init; } = 1;
 
@@ -252,6 +257,13 @@ internal sealed record NodeOptions
 
     /// <summary><c>console</c> or <c>json</c>.</summary>
     public string LogFormat { get; init; } = "console";
+
+    /// <summary>Applies the cluster key to each port that has no certificate settings of its own.</summary>
+    public NodeOptions WithClusterKey() => ClusterKeyFile.Length == 0 ? this : this with
+    {
+        ClientTls = ClientTls.OverridesClusterKey ? ClientTls : ClientTls with { ClusterKeyFile = ClusterKeyFile },
+        PeerTls = PeerTls.OverridesClusterKey ? PeerTls : PeerTls with { ClusterKeyFile = ClusterKeyFile, ClientCertAuth = true },
+    };
 }
 
 /// <summary>An entry of <c>--initial-cluster</c>: a member without an id.</summary>

@@ -72,9 +72,13 @@ internal static class OptionsLoader
             warnings.AddRange(flags.Concat(variables)
                 .Where(setting => setting.Flag != given.Flag)
                 .Select(setting => $"{setting.Source} is ignored because a configuration file is specified"));
-            return file is not null
+            var settings = file is not null
                 ? ConfigFile.Read(file.Text, warnings)
                 : CloudConfig.Read(given.Text, environment, warnings);
+            // A folder with the settings and the key works wherever it is copied. Other paths follow etcd.
+            return settings.ConvertAll(setting => setting.Flag.Name == FlagTable.ClusterKeyFile
+                ? setting with { Text = Path.Combine(Path.GetDirectoryName(given.Text) ?? "", setting.Text) }
+                : setting);
         }
 
         EnvironmentSettings.RefuseMisspelled(environment);

@@ -32,6 +32,7 @@ internal static class OptionsValidator
                 : [new InitialMember(options.Name, options.InitialAdvertisePeerUrls)],
         };
         CheckUrls(options, given);
+        options = options.WithClusterKey();
         TlsValidator.Check(options, warnings);
         CheckTimes(options);
         if (JwtOptions.Parse(options.AuthToken) is { } jwt)

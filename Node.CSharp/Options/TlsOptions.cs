@@ -36,13 +36,26 @@ internal sealed record TlsOptions
     /// <summary>Whether to skip comparing a client's address with the host names in its certificate.</summary>
     public bool SkipClientSanVerification { get; init; }
 
+    /// <summary>The cluster key, if it applies to this port (<see cref="NodeOptions.WithClusterKey"/>).</summary>
+    public string ClusterKeyFile { get; init; } = "";
+
+    public bool UsesClusterKey => ClusterKeyFile.Length > 0;
+
+    public bool OverridesClusterKey => HasCertificate || AutoTls || TrustedCaFile.Length > 0 || ClientCertFile.Length > 0;
+
     public bool HasCertificate => CertFile.Length > 0 || KeyFile.Length > 0;
 
     /// <summary>Whether the port can use TLS.</summary>
-    public bool IsAvailable => HasCertificate || AutoTls;
+    public bool IsAvailable => HasCertificate || AutoTls || UsesClusterKey;
 
     /// <summary>Whether every client must present a certificate.</summary>
     public bool DemandsCertificate => ClientCertAuth || TrustedCaFile.Length > 0;
+
+    /// <summary>Whether clients may present a certificate, which is then verified.</summary>
+    public bool RequestsCertificate => DemandsCertificate || UsesClusterKey;
+
+    /// <summary>Whether the common name of a client's certificate is its user name.</summary>
+    public bool LogsInByCertificate => ClientCertAuth || UsesClusterKey;
 }
 
 /// <summary>Names of TLS versions in flags.</summary>

@@ -9,6 +9,7 @@ internal static class TlsValidator
     {
         RequirePairs("", options.ClientTls);
         RequirePairs("peer-", options.PeerTls);
+        CheckClusterKey(options, warnings);
         CheckPort("", "listen-client-urls", options.ListenClientUrls, options.ClientTls, warnings);
         CheckPort("", "listen-client-http-urls", options.ListenClientHttpUrls, options.ClientTls, null);
         CheckPort("", "listen-metrics-urls", options.ListenMetricsUrls, options.ClientTls, null);
@@ -36,6 +37,28 @@ internal static class TlsValidator
         if (OperatingSystem.IsWindows())
         {
             throw new OptionsException("--cipher-suites is not supported on Windows; use a group policy to set the suites of all programs");
+        }
+    }
+
+    private static void CheckClusterKey(NodeOptions options, List<string> warnings)
+    {
+        var (clients, peers) = (options.ClientTls, options.PeerTls);
+        if (options.ClusterKeyHosts.Count > 0 && !clients.UsesClusterKey && !peers.UsesClusterKey)
+        {
+            warnings.Add("--cluster-key-hosts has no effect, because no port uses --cluster-key-file");
+        }
+
+        var problem = options.ClusterKeyFile.Length == 0 ? null
+            : !clients.IsAvailable ? "does not apply to a client port with certificate flags of its own: also set --cert-file and --key-file"
+            : !peers.IsAvailable || !peers.DemandsCertificate
+                ? "does not apply to a peer port with certificate flags of its own: set --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
+            : !options.ListenPeerUrls.Any(url => url.IsSecure()) ? "needs https:// in --listen-peer-urls"
+            : new[] { clients, peers }.Any(tls => tls is { UsesClusterKey: true, AllowedHostNames.Count: > 0 })
+                ? "signs client certificates without hosts, so --client-cert-allowed-hostname or --peer-cert-allowed-hostname would reject them all"
+            : null;
+        if (problem is not null)
+        {
+            throw new OptionsException($"--cluster-key-file {problem}");
         }
     }
 

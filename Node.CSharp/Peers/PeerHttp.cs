@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Kv.Node.Engine;
 using Kv.Node.Net;
 using Kv.Node.Options;
@@ -93,7 +94,7 @@ internal static class PeerHttp
             connected.TrySetResult();
         }
 
-        var plain = new NetworkStream(socket, ownsSocket: true);
+        var plain = new RevocableStream(socket);
         return options.Tls is { } tls && context.InitialRequestMessage.RequestUri?.Scheme == Uri.UriSchemeHttps
             ? await SecureAsync(plain, path is null ? context.DnsEndPoint.Host : SocketUrl.HostOf(path), tls, token)
             : plain;
@@ -179,12 +180,13 @@ internal static class PeerHttp
     }
 
     /// <summary>The HTTP client does not handle TLS, because it would keep using the certificates it was created with.</summary>
-    private static async ValueTask<Stream> SecureAsync(Stream plain, string host, TlsSource tls, CancellationToken token)
+    private static async ValueTask<Stream> SecureAsync(RevocableStream plain, string host, TlsSource tls, CancellationToken token)
     {
         var secure = new SslStream(plain);
         try
         {
             await secure.AuthenticateAsClientAsync(tls.ForClient(host), token);
+            plain.Register(tls.Connections, (X509Certificate2)secure.RemoteCertificate!);
             return secure;
         }
         catch (Exception problem)

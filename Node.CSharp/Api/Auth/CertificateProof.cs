@@ -11,12 +11,22 @@ namespace Kv.Node.Api.Auth;
 internal static class CertificateProof
 {
     /// <summary>Browsers do not let pages set headers that start with Sec-.</summary>
-    private const string Header = "Sec-Kv-Certificate-Proof";
+    public const string Header = "Sec-Kv-Certificate-Proof";
 
     /// <summary>The verified header of each connection's certificate. Verifying takes longer than most requests.</summary>
     private static readonly ConditionalWeakTable<X509Certificate2, byte[]> Verified = [];
 
     private static ReadOnlySpan<byte> SignedText => "Kv login by client certificate"u8;
+
+    /// <summary>Returns the header's value for a certificate with its private key; null if that is neither RSA nor ECDSA.</summary>
+    public static string? Of(X509Certificate2 certificate)
+    {
+        using var rsa = certificate.GetRSAPrivateKey();
+        using var ecdsa = certificate.GetECDsaPrivateKey();
+        var signature = rsa?.SignData(SignedText, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            ?? ecdsa?.SignData(SignedText, HashAlgorithmName.SHA256);
+        return signature is null ? null : Convert.ToBase64String(signature);
+    }
 
     public static bool IsIn(ICallMetadata call)
     {

@@ -144,7 +144,7 @@ internal sealed class RpcGate(
             return Logged(await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken, origin);
         }
 
-        if (!node.Options.ClientTls.ClientCertAuth || origin.CommonName is not { } name)
+        if (!node.Options.ClientTls.LogsInByCertificate || origin.CommonName is not { } name)
         {
             return Caller.Nobody;
         }

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Node.Net;
@@ -28,16 +26,13 @@ internal sealed class CertificateCommand
     // Some systems reject server certificates that are valid for longer.
     private const int SignedDays = 825;
 
-    private const int SerialBytes = 16;
-
+    private readonly CertificateOutput _output = new();
     private bool _isAuthority;
     private string _commonName = "";
     private IReadOnlyList<string> _hosts = [];
     private string _signer = "";
     private string _signerKey = "";
     private int _days;
-    private bool _withPfx;
-    private bool _mayReplace;
 
     private CertificateCommand()
     {
@@ -67,7 +62,7 @@ internal sealed class CertificateCommand
         new CommandFlag("signed-by-key", "KEY", "Private key of the authority, if it is in another directory.",
             text => _signerKey = FlagValue.NonEmpty(text)),
         new CommandFlag("host", "NAME,...", "Host names and IP addresses the certificate is valid for.",
-            text => _hosts = [.. FlagValue.List(text).Select(Host)]),
+            text => _hosts = FlagValue.Hosts(text)),
         new CommandFlag("common-name", "TEXT", "Common name of the certificate.", text => _commonName = FlagValue.NonEmpty(text))
         {
             Default = "the file name without its extension",
@@ -77,42 +72,25 @@ internal sealed class CertificateCommand
         {
             Default = $"{AuthorityDays} for an authority, otherwise {SignedDays}; never longer than its authority",
         },
-        new CommandFlag("pfx", "", "Also write both to a PFX file without a password, for .NET and Windows.",
-            text => _withPfx = FlagValue.Boolean(text)),
-        new CommandFlag("force", "", "Replace existing files.", text => _mayReplace = FlagValue.Boolean(text)),
+        .. _output.Flags,
     ]);
-
-    private static string Host(string text) =>
-        IPAddress.TryParse(text, out _) || Uri.CheckHostName(text.StartsWith("*.", StringComparison.Ordinal) ? text[2..] : text) == UriHostNameType.Dns
-            ? text
-            : throw new FormatException("expected host names and addresses, separated by commas");
 
     private void Make(string path, DateTimeOffset now)
     {
-        var (keyPath, pfxPath) = (Path.ChangeExtension(path, ".key"), Path.ChangeExtension(path, ".pfx"));
-        Check(path, keyPath, pfxPath);
-        var name = new X500DistinguishedNameBuilder();
-        name.AddCommonName(_commonName.Length > 0 ? _commonName : Path.GetFileNameWithoutExtension(path));
+        Check(path);
+        var name = CertificateFactory.Subject(_commonName.Length > 0 ? _commonName : Path.GetFileNameWithoutExtension(path));
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = _isAuthority
-            ? CertificateFactory.ForAuthority(name.Build(), key)
-            : CertificateFactory.ForNode(name.Build(), key, _hosts);
+            ? CertificateFactory.ForAuthority(name, key)
+            : CertificateFactory.ForNode(name, key, _hosts);
         var end = now.AddDays(_days > 0 ? _days : _isAuthority ? AuthorityDays : SignedDays);
 
         // Start in the past, for hosts whose clocks are slow.
         using var certificate = Sign(request, key, now.AddMinutes(-5), end);
-        CertificateFactory.Write(path, keyPath, certificate, key);
-        if (_withPfx)
-        {
-            CertificateFactory.WriteSecret(pfxPath, certificate.Export(X509ContentType.Pfx));
-        }
-
-        System.Console.Out.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"created {path} and {keyPath}: {certificate.Subject}, valid until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd}"));
+        _output.Write(path, certificate, key);
     }
 
-    private void Check(string path, string keyPath, string pfxPath)
+    private void Check(string path)
     {
         if (_isAuthority && (_signer.Length > 0 || _hosts.Count > 0))
         {
@@ -124,16 +102,7 @@ internal sealed class CertificateCommand
             throw new OptionsException("--signed-by-key requires --signed-by");
         }
 
-        string[] files = [path, keyPath, .. _withPfx ? [pfxPath] : Array.Empty<string>()];
-        if (files.Distinct().Count() < files.Length)
-        {
-            throw new OptionsException($"the certificate cannot be written to {path}, which is the name of its key file; use .crt or .pem");
-        }
-
-        if (!_mayReplace && files.FirstOrDefault(File.Exists) is { } existing)
-        {
-            throw new IOException($"{existing} already exists; use --force to replace it");
-        }
+        _output.Check(path);
     }
 
     /// <summary>Creates the certificate, self-signed or signed by the authority.</summary>
@@ -163,7 +132,7 @@ internal sealed class CertificateCommand
             generator,
             start > first ? start : first,
             end < last ? end : last,
-            RandomNumberGenerator.GetBytes(SerialBytes));
+            CertificateFactory.NewSerial());
         return bare.CopyWithPrivateKey(key);
     }
 

@@ -33,9 +33,9 @@ internal static class NodeChecks
         yield return new CheckResult(CheckGrade.Ok, "configuration", $"member \"{options.Name}\" with data in {options.DataDir}");
         var tls = OpenTls(options, out var certificates);
         yield return certificates;
-        if (tls is not null && SharedAuthority.AdmitsClients(options, tls))
+        foreach (var risk in tls?.FindRisks(options) ?? [])
         {
-            yield return new CheckResult(CheckGrade.Warning, "certificates", SharedAuthority.Warning);
+            yield return new CheckResult(CheckGrade.Warning, "certificates", risk);
         }
 
         if (LogProblem(options) is { } log)
@@ -93,16 +93,15 @@ internal static class NodeChecks
                 PeerTls = options.PeerTls with { AutoTls = false },
             };
             var tls = NodeTls.Open(given, NullLogger.Instance);
-            var ends = new[] { tls.Clients, tls.Peers }
-                .Select(source => source?.Current.Server?.TargetCertificate.NotAfter.ToUniversalTime())
-                .OfType<DateTime>()
-                .DefaultIfEmpty(DateTime.MaxValue)
-                .Min();
-            var now = DateTime.UtcNow;
-            result = ends == DateTime.MaxValue ? new(CheckGrade.Ok, What, "none required")
-                : ends < now ? new(CheckGrade.Warning, What, $"one expired on {Show(ends)}")
-                : ends < now.AddDays(30) ? new(CheckGrade.Warning, What, $"one expires soon, on {Show(ends)}")
-                : new(CheckGrade.Ok, What, $"valid until {Show(ends)}");
+            var (port, first) = tls.Ports.SelectMany(source => CertificateTerm.Of(source.Current).Select(term => (source.Name, Term: term)))
+                .OrderBy(one => one.Term.End).FirstOrDefault();
+            var which = $"the {first?.Kind} certificate \"{first?.Name}\" of the {port} port";
+            var now = DateTimeOffset.UtcNow;
+            result = first is null ? new(CheckGrade.Ok, What, "none required")
+                : first.End < now ? new(CheckGrade.Warning, What, $"one expired on {first.ShownEnd}: {which}")
+                : first.End < now.AddDays(30) ? new(CheckGrade.Warning, What, $"one expires soon, on {first.ShownEnd}: {which}")
+                : tls.Ports.All(source => source.Current.Key is not null) ? new(CheckGrade.Ok, What, "signed and renewed with the cluster key")
+                : new(CheckGrade.Ok, What, $"valid until {first.ShownEnd}");
             return tls;
         }
         catch (OptionsException problem)
@@ -259,8 +258,6 @@ internal static class NodeChecks
                 isNew ? $"not started yet ({reason})" : $"not reachable ({reason})");
         }
     }
-
-    private static string Show(DateTime time) => time.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
 }
 
 internal enum CheckGrade

@@ -39,6 +39,11 @@ internal static class SaveCommand
             return 0;
         }
 
+        if (secure.HasClusterKey)
+        {
+            endpoint = new Uri($"https://{endpoint.Host}:{endpoint.Port}");
+        }
+
         var path = PrivateFiles.Replaceable(named);
         var disk = new PhysicalDisk();
         try
@@ -67,7 +72,7 @@ internal static class SaveCommand
 
     private static async Task FetchAsync(ClientTlsFlags secure, ClientLoginFlags login, Uri endpoint, PhysicalDisk disk, string path)
     {
-        using var client = secure.Create();
+        using var client = secure.Create(endpoint);
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(endpoint, "/v3/maintenance/snapshot"))
         {
             Content = new StringContent("{}"),
