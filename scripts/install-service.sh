@@ -1,21 +1,27 @@
 #!/usr/bin/env bash
 # Installs kvnode as a systemd service: the program, a system user, a unit with a watchdog, and a configuration file if there
 # is none. Run it again to update the program; configuration and data are kept.
-# usage: install-service.sh [--from DIR] [--config FILE] [--root DIR] [--no-start]
+# usage: install-service.sh [--from DIR] [--config FILE|DIR] [--cluster-key-file FILE] [--join HOSTS] [--host HOST]
+#                           [--root DIR] [--no-start]
 #        install-service.sh --uninstall [--root DIR]
 #   --from      the directory with kvnode (default: artifacts/kvnode, or the directory of an unpacked archive)
-#   --config    a configuration file that replaces /etc/kvnode/kvnode.yaml
+#   --config    a configuration file that replaces /etc/kvnode/kvnode.yaml, or a machine's folder with kvnode.yaml and kv.key
+#   --cluster-key-file, --join, --host
+#               write these settings of kvnode to the configuration; the key is copied to /etc/kvnode/kv.key
 #   --root      install the files under DIR for a package, without changing the running system
 #   --no-start  do not start the service
 #   --uninstall remove the program and the unit, but keep configuration and data
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-usage() { sed -n '4,11s/^# \{0,1\}//p' "$0" >&2; exit 2; }
-from='' config='' root='' start=yes uninstall=no
+usage() { sed -n '4,14s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+from='' config='' key='' join='' host='' root='' start=yes uninstall=no
 while [ $# -gt 0 ]; do
   case $1 in
     --from) from=${2:?}; shift ;;
     --config) config=${2:?}; shift ;;
+    --cluster-key-file) key=${2:?}; shift ;;
+    --join) join=${2:?}; shift ;;
+    --host) host=${2:?}; shift ;;
     --root) root=${2:?}; shift ;;
     --no-start) start=no ;;
     --uninstall) uninstall=yes ;;
@@ -29,7 +35,7 @@ live() { [ -z "$root" ]; }
 
 library=/usr/local/lib/kvnode program=/usr/local/bin/kvnode client=/usr/local/bin/kvctl etcdctl=/usr/local/bin/etcdctl
 unit=/etc/systemd/system/kvnode.service
-settings=/etc/kvnode/kvnode.yaml state=/var/lib/kvnode
+settings=/etc/kvnode/kvnode.yaml installed_key=/etc/kvnode/kv.key installed_ca=/etc/kvnode/ca.crt state=/var/lib/kvnode
 
 if [ $uninstall = yes ]; then
   if live && [ -e $unit ]; then systemctl disable --now kvnode.service; fi
@@ -37,6 +43,7 @@ if [ $uninstall = yes ]; then
   if [ "$(readlink "$root$etcdctl")" = kvctl ]; then rm "$root$etcdctl"; fi
   if live; then systemctl daemon-reload; fi
   echo "kvnode is uninstalled; $settings and $state are kept"
+  [ ! -e "$root$installed_key" ] || echo "$installed_key is also kept: delete it before you give this machine away"
   exit 0
 fi
 
@@ -50,7 +57,29 @@ if [ ! -x "$from/kvnode" ]; then
   [ -r "$from/kvnode.dll" ] || fail "there is no kvnode in $from: build it with scripts/build.sh, or specify --from"
   dotnet=$(command -v dotnet) || fail "$from/kvnode.dll needs .NET, and dotnet is not in the PATH"
 fi
+if [ -d "$config" ]; then
+  key=${key:-$config/kv.key}
+  config=$config/kvnode.yaml
+fi
 [ -z "$config" ] || [ -r "$config" ] || fail "cannot read $config"
+[ -z "$key" ] || [ -r "$key" ] || fail "cannot read $key"
+case $join$host in
+  *[!][A-Za-z0-9._:,-]*) fail "--join and --host take host names or addresses, separated by commas" ;;
+esac
+base=${config:-$root$settings}
+if [ -n "$key$join$host" ]; then
+  if [ -e "$base" ]; then
+    grep -q '^[a-z-]*:' "$base" || fail "cannot add settings to $base: save it as YAML in UTF-8, with one key per line"
+  elif [ -z "$key" ] || [ -z "$join" ]; then
+    fail "a new installation needs both --cluster-key-file and --join, or --config"
+  fi
+fi
+if [ -n "$key" ]; then
+  # This also rejects an invalid key before it replaces the installed one.
+  ca=$(mktemp)
+  trap 'rm -f "$ca"' EXIT
+  ${dotnet:+"$dotnet"} "$from/kvnode${dotnet:+.dll}" cluster-key ca "$key" --ca-file "$ca" >/dev/null
+fi
 # Packages have the unit next to this script.
 template=$here/kvnode.service
 [ ! -e "$here/../deploy/kvnode.service" ] || template=$here/../deploy/kvnode.service
@@ -81,6 +110,9 @@ ln -sfn ../lib/kvnode/kvctl "$root$client"
 
 if [ -n "$config" ]; then
   [ "$config" -ef "$root$settings" ] || install -m 0640 "$config" "$root$settings"
+elif [ ! -e "$root$settings" ] && [ -n "$join" ]; then
+  echo '# Every flag in kvnode --help is a valid key here.' >"$root$settings"
+  chmod 0640 "$root$settings"
 elif [ ! -e "$root$settings" ]; then
   cat >"$root$settings" <<'YAML'
 # A single node that accepts only connections from this machine. Every flag in kvnode --help is a valid key here.
@@ -93,6 +125,27 @@ initial-advertise-peer-urls: http://127.0.0.1:2380
 initial-cluster: default=http://127.0.0.1:2380
 YAML
   chmod 0640 "$root$settings"
+fi
+
+# Replaces a top-level key, including the lines of its list, or appends it.
+set_setting() { # key, value
+  install -m 0640 /dev/null "$root$settings.new"
+  awk -v key="$1:" -v value="$2" '
+    /^[^ \t\r#-]/ { inside = index($0, key) == 1; if (inside && !found++) print key, value }
+    !inside || /^(#|\r?$)/
+    END { if (!found) print key, value }' "$root$settings" >"$root$settings.new"
+  mv "$root$settings.new" "$root$settings"
+}
+[ -z "$host" ] || set_setting host "\"$host\""
+[ -z "$join" ] || set_setting join "\"$join\""
+if [ -n "$key" ]; then
+  # A running node reads the key at any time.
+  install -m 0600 "$key" "$root$installed_key.new"
+  if live; then chown kvnode:kvnode "$root$installed_key.new"; fi
+  mv "$root$installed_key.new" "$root$installed_key"
+  install -m 0644 "$ca" "$root$installed_ca"
+  set_setting cluster-key-file $installed_key
+  grep -Eqi "^[^#]*data-dir[\"' ]*:" "$root$settings" || set_setting data-dir $state/data
 fi
 
 install -m 0644 "$template" "$root$unit"
