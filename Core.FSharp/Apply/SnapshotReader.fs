@@ -10,12 +10,22 @@ open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
 
-/// Restores a state from the blocks of a `SnapshotWriter`. `values` receives the large values and finds those that are
-/// already in files. If it is null, all values stay in memory, and none may be in a file. Rows that the state `known`
-/// or the `earlier` attempt also has are taken from there, so that their values are neither stored twice nor needed in the
-/// blocks; both can be null.
+/// A value in a snapshot that needs a place in one of the host's files.
+[<Struct; NoEquality; NoComparison; RequireQualifiedAccess>]
+type UnplacedValue = {
+    /// The file that had the value when the snapshot was written; 0 if the host has to store `Bytes`.
+    File: int64
+    Offset: int64
+    Length: int
+    Crc: uint32
+    Bytes: ReadOnlyMemory<byte>
+}
+
+/// Restores a state from the blocks of a `SnapshotWriter`. It pauses at each value that is in a file or has at least
+/// `largeBytes`, until the host has placed it. Rows that the state `known` or the `earlier` attempt also has are taken
+/// from there, so that their values are neither stored twice nor needed in the blocks; both can be null.
 [<Sealed>]
-type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnapshot) =
+type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot) =
     let leases = List<Lease>()
     let scratch = Row.Tombstone(KeySlice [||], 0L, 0L)
     let mutable data = Unchecked.defaultof<StoreData>
@@ -32,6 +42,9 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
     let mutable number = 0UL
     let mutable index = 0UL<index>
     let mutable term = 0UL<term>
+    // During a pause, `scratch` has the other fields of the row, and `rest` what follows it in the block.
+    let mutable unplaced: UnplacedValue voption = ValueNone
+    let mutable rest = Unchecked.defaultof<FieldReader>
 
     let hasLease (id: LeaseId) =
         let mutable low = 0
@@ -218,11 +231,17 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
                         null
                     elif file = 0L then
                         findKnown key main sub (int length) crc
-                    elif isNull values then
-                        null
                     else
-                        let place = values.Find(file, offset, int length, crc)
-                        Row(key, place, 0, int length, create, main, sub, version, lease)
+                        unplaced <-
+                            ValueSome {
+                                File = file
+                                Offset = offset
+                                Length = int length
+                                Crc = crc
+                                Bytes = ReadOnlyMemory.Empty
+                            }
+
+                        scratch.Reuse(key, ReadOnlyMemory.Empty, create, main, sub, version, lease)
 
                 if isNull row then
                     reader.Fail()
@@ -237,15 +256,9 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
                     else
                         findKnown key main sub value.Length (Crc32C.Append(0u, value.Span))
 
-                let place =
-                    if isNull values || not (isNull row) then
-                        null
-                    else
-                        values.TryAdd value.Span
-
                 if not (isNull row) then
                     row
-                elif isNull place then
+                elif value.Length < largeBytes then
                     // The state keeps the array of a large value, and the host reuses that of the block.
                     let bytes =
                         if RowBytes.isLarge value.Length then
@@ -255,12 +268,21 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
 
                     scratch.Reuse(key, bytes, create, main, sub, version, lease)
                 else
-                    Row(key, place, 0, value.Length, create, main, sub, version, lease)
+                    unplaced <-
+                        ValueSome {
+                            File = 0L
+                            Offset = 0L
+                            Length = value.Length
+                            Crc = 0u
+                            Bytes = value
+                        }
 
-    let readRows (reader: byref<FieldReader>) =
-        let mutable key = Unchecked.defaultof<KeySlice>
+                    scratch.Reuse(key, value, create, main, sub, version, lease)
 
-        while reader.Left > 0 do
+    let readRows (reader: byref<FieldReader>) (lastKey: KeySlice) =
+        let mutable key = lastKey
+
+        while reader.Left > 0 && unplaced.IsNone do
             let flags = reader.ByteUpTo 15uy
 
             if flags &&& SnapshotFormat.SameKey = 0uy then
@@ -270,7 +292,7 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
 
             let row = readRow &reader flags key
 
-            if not reader.IsFailed && not (builder.Add row) then
+            if not reader.IsFailed && unplaced.IsNone && not (builder.Add row) then
                 reader.Fail()
 
     let readV2Head (reader: byref<FieldReader>) =
@@ -358,7 +380,7 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
         | SnapshotFormat.Position -> readPosition &reader
         | SnapshotFormat.Cluster -> readCluster &reader
         | SnapshotFormat.Leases -> readLeases &reader
-        | SnapshotFormat.Rows -> readRows &reader
+        | SnapshotFormat.Rows -> readRows &reader Unchecked.defaultof<KeySlice>
         | V2Blocks.Head -> readV2Head &reader
         | V2Blocks.Nodes -> v2.ReadNodes &reader
         | V2Blocks.Events -> v2.ReadEvents &reader
@@ -366,27 +388,60 @@ type SnapshotReader(values: IValueStore, known: StoreState, earlier: PartialSnap
         | SnapshotFormat.Etcd -> readEtcd &reader
         | _ -> finish &reader
 
-    new(values) = SnapshotReader(values, null, null)
-    new() = SnapshotReader(null, null, null)
+    let endStep (reader: FieldReader) =
+        rest <- reader
+        isFailed <- reader.IsFailed || (unplaced.IsNone && reader.Left > 0)
+
+    /// Keeps all values in memory.
+    new() = SnapshotReader(Int32.MaxValue, null, null)
 
     /// Shares the work with another thread. Set it before the first block.
     member _.Fork
         with set (value: Fork) = fork <- value
 
     /// Reads the next block. Returns false if it is malformed or out of order; all later calls then also
-    /// fail. Keeps no reference to `block`.
+    /// fail. The host may reuse `block` when no value is `Unplaced`.
     member _.ReadBlock(block: ReadOnlyMemory<byte>) : bool =
         let mutable reader = FieldReader block
         let next = reader.Byte()
 
-        if isFailed || reader.Varint() <> number || not (follows next) then
+        if isFailed || unplaced.IsSome || reader.Varint() <> number || not (follows next) then
             isFailed <- true
         else
             number <- number + 1UL
             kind <- next
             readContent &reader
-            isFailed <- not reader.IsComplete
+            endStep reader
 
+        not isFailed
+
+    /// The value at which the reader has paused.
+    member _.Unplaced: UnplacedValue voption = if isFailed then ValueNone else unplaced
+
+    /// Continues the block, given the place of the `Unplaced` value or null if it has none. Returns as `ReadBlock`.
+    member this.Place(place: DiskValue) : bool =
+        let mutable reader = rest
+
+        let row =
+            Row(
+                scratch.KeyBytes,
+                place,
+                0,
+                this.Unplaced.Value.Length,
+                scratch.CreateRevision,
+                scratch.ModRevision,
+                scratch.SubRevision,
+                scratch.Version,
+                scratch.Lease
+            )
+
+        unplaced <- ValueNone
+
+        if isNull place || not (builder.Add row) then
+            reader.Fail()
+
+        readRows &reader row.KeyBytes
+        endStep reader
         not isFailed
 
     /// Ends the reading of blocks early. Returns what the next attempt can use; null if there is nothing.

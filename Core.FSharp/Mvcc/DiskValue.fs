@@ -1,8 +1,6 @@
 // Large values that the host has moved from memory to files.
 namespace Kv.Core.Mvcc
 
-open System
-
 /// A file with values. Only the host can read it.
 [<AllowNullLiteral>]
 type IValueFile =
@@ -18,12 +16,3 @@ type DiskValue(file: IValueFile, offset: int64, crc: uint32) =
     member _.File = file
     member _.Offset = offset
     member _.Crc = crc
-
-/// Provides the places of the large values in a snapshot, so that they never have to be in memory together.
-[<AllowNullLiteral>]
-type IValueStore =
-    /// Writes a value to a file. Returns null if it is small and should stay in memory.
-    abstract TryAdd: value: ReadOnlySpan<byte> -> DiskValue
-
-    /// Returns the place of a value that was already in a file when the snapshot was written.
-    abstract Find: file: int64 * offset: int64 * length: int * crc: uint32 -> DiskValue

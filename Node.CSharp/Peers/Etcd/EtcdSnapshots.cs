@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Google.Protobuf;
 using Kv.Core.Apply;
-using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Platform;

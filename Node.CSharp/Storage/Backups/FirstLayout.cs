@@ -30,8 +30,8 @@ internal static class FirstLayout
     public static async Task<StoreState> LoadAsync(IBackupStore store, SnapshotName name, TemporaryValues? values, CancellationToken token)
     {
         var content = await RequireAsync(store, name, token);
-        var reader = new SnapshotReader(values);
-        var decoder = new SnapshotDecoder(clusterId: null, reader.ReadBlock);
+        var reader = values.NewReader();
+        var decoder = new SnapshotDecoder(clusterId: null, block => values.ReadBlock(reader, block));
         var filled = 0;
         for (var number = 1; number <= content.Parts; number++)
         {

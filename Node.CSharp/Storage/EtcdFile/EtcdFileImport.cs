@@ -5,6 +5,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Node.Platform;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage.EtcdFile;
 

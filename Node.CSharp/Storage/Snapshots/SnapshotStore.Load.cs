@@ -95,13 +95,13 @@ internal sealed partial class SnapshotStore
 
     private static LoadedSnapshot Load(IDisk disk, string path, ulong term, ulong index, ulong? clusterId, ValueWriter? values, IThreads? threads)
     {
-        var reader = new SnapshotReader(values);
+        var reader = values.NewReader();
         if (threads is not null)
         {
             reader.Fork = threads.Fork;
         }
 
-        var decoder = new SnapshotDecoder(clusterId, reader.ReadBlock);
+        var decoder = new SnapshotDecoder(clusterId, block => values.ReadBlock(reader, block));
         long length;
         using (var file = disk.OpenRead(path))
         {

@@ -82,8 +82,8 @@ internal sealed partial class SnapshotStore
         PartialSnapshot? received = null;
         try
         {
-            var reader = new SnapshotReader(values, known, earlier?.Rows);
-            var decoder = new SnapshotDecoder(_clusterId, reader.ReadBlock);
+            var reader = values.NewReader(known, earlier?.Rows);
+            var decoder = new SnapshotDecoder(_clusterId, block => values.ReadBlock(reader, block));
             while (!decoder.IsComplete)
             {
                 try

@@ -22,10 +22,12 @@ internal sealed class TemporaryValues(string target) : IValueStore, IReadableFil
 
     public bool IsDeleted => false;
 
+    public int LargeBytes => DiskValue.LargeBytes;
+
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>
     public DiskValue? TryAdd(ReadOnlySpan<byte> value)
     {
-        if (value.Length < DiskValue.LargeBytes)
+        if (value.Length < LargeBytes)
         {
             return null;
         }

@@ -22,6 +22,8 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     /// <summary>False to only find values that are in files already, which needs no disk space.</summary>
     public bool AddsValues { get; init; } = true;
 
+    public int LargeBytes => AddsValues ? directory.Options.LargeBytes : int.MaxValue;
+
     /// <summary>True for many short syncs instead of a few long ones, which would delay those of the log.</summary>
     public bool SyncsEachFlush { get; init; }
 
@@ -45,7 +47,7 @@ internal sealed class ValueWriter(ValueDirectory directory) : IValueStore
     /// <exception cref="DiskFailureException">The disk is full or failed.</exception>
     public DiskValue? TryAdd(ReadOnlySpan<byte> value)
     {
-        if (!AddsValues || value.Length < directory.Options.LargeBytes)
+        if (value.Length < LargeBytes)
         {
             return null;
         }

@@ -158,10 +158,13 @@ let ``a put that keeps the value does not read it`` () =
 let ``large values of a snapshot go to files`` () =
     let store = filled 7
     let file = MemoryFile()
-    let reader = SnapshotReader file
+    let reader = SnapshotReader(3, null, null)
 
     for block in Snapshot.blocks store.State do
         Assert.True(reader.ReadBlock(ReadOnlyMemory<byte> block))
+
+        while reader.Unplaced.IsSome do
+            Assert.True(reader.Place(file.Add reader.Unplaced.Value.Bytes.Span))
 
     let state = reader.Complete()
     Assert.All(rows state, fun row -> Assert.Equal(row.ValueLength < 3, isNull row.Place))
@@ -181,7 +184,7 @@ let ``a receiver takes the values that it has from its own state`` () =
         store
 
     let read (known: StoreState) (blocks: byte[][]) =
-        let reader = SnapshotReader(null, known, null)
+        let reader = SnapshotReader(Int32.MaxValue, known, null)
 
         let areRead =
             blocks

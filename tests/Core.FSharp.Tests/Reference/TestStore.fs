@@ -38,12 +38,6 @@ type MemoryFile() =
     interface IValueFile with
         member _.Number = 1L
 
-    interface IValueStore with
-        member this.TryAdd value =
-            if value.Length < 3 then null else this.Add value
-
-        member this.Find(_, offset, _, crc) = DiskValue(this, offset, crc)
-
 /// The host's part in reading values.
 [<AutoOpen>]
 module Host =
