@@ -75,11 +75,6 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         let previous = if request.PreviousWanted then rows else Array.Empty<Row>()
         DeleteReply(space.VisibleRevision, rows.LongLength, previous)
 
-    let range (request: RangeRequest) : RangeReply =
-        let struct (error, reply) = RangeRead.read space.View request
-        check "txn.range" (error = StoreError.None) "a checked range failed"
-        reply
-
     /// Runs the selected branches. Ranges see the writes before them.
     let rec run (request: TxnRequest) : TxnReply =
         let succeeded = plan.Next()
@@ -89,7 +84,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         for i in 0 .. operations.Length - 1 do
             replies[i] <-
                 match operations[i] with
-                | Operation.Range request -> range request :> Reply
+                | Operation.Range request -> space.Range request :> Reply
                 | Operation.Put request -> put request :> Reply
                 | Operation.Delete request -> delete request :> Reply
                 | Operation.Txn nested -> run nested :> Reply

@@ -163,10 +163,7 @@ module internal TxnRead =
         for i in 0 .. operations.Length - 1 do
             replies[i] <-
                 match operations[i] with
-                | Operation.Range range ->
-                    let struct (error, reply) = RangeRead.read view range
-                    check "txn.range" (error = StoreError.None) "a checked range failed"
-                    reply :> Reply
+                | Operation.Range range -> RangeRead.readInTxn view range :> Reply
                 | Operation.Txn nested -> run view plan nested :> Reply
                 | Operation.Put _
                 | Operation.Delete _ -> broken "txn.read" "a write in a read-only transaction"

@@ -72,6 +72,7 @@ type private AppendEdit(row: RowRef, token: EditToken) =
 [<Sealed>]
 type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     let pages = PageWriter start.Pages
+    let mutable token = token
     let mutable keys = start.Keys
     let mutable history = start.History
     let mutable revision = start.Revision
@@ -109,6 +110,16 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     member _.VisibleRevision = if changes > 0L then revision + 1L else revision
 
     member this.View = KeyspaceView(keys, this.VisibleRevision, compactRevision)
+
+    /// Reads a checked interval, which later writes do not affect.
+    member this.Range(request: RangeRequest) : RangeReply =
+        let reply = RangeRead.readInTxn this.View request
+
+        // The reply refers to the current nodes, so stop changing them in place.
+        if not reply.IsRead then
+            token <- EditToken()
+
+        reply
 
     /// Puts a key. Returns the new row and sets `previous` to the replaced one (null if none). If the request
     /// keeps the value or lease of a key that does not exist, the new row has none; callers must check for

@@ -87,16 +87,55 @@ type private RangeVisitor =
 
             this.CountsAll || this.Length < this.RowsMax
 
+/// Measures the rows that a `RangeVisitor` would collect.
+[<Struct; NoEquality; NoComparison>]
+type private CostVisitor =
+    val Filter: RevisionFilter
+    val At: Revision
+    val RowsMax: int
+    val mutable Length: int
+    val mutable ValueBytes: int64
+    val mutable DiskBytes: int64
+    val mutable Largest: int
+
+    new(filter, at, rowsMax) =
+        {
+            Filter = filter
+            At = at
+            RowsMax = rowsMax
+            Length = 0
+            ValueBytes = 0L
+            DiskBytes = 0L
+            Largest = 0
+        }
+
+    interface ITreeVisitor<KeyEntry> with
+        member this.Visit entry =
+            let row = (Versions.at entry this.At).ReadLive()
+
+            if not (isNull row) && this.Filter.Passes row then
+                this.Length <- this.Length + 1
+                this.ValueBytes <- this.ValueBytes + int64 row.ValueLength
+                this.Largest <- max this.Largest row.ValueLength
+
+                if not (isNull row.Place) then
+                    this.DiskBytes <- this.DiskBytes + int64 row.ValueLength
+
+            this.Length < this.RowsMax
+
 [<RequireQualifiedAccess>]
 module internal RangeRead =
+    /// A read of up to this many rows is not worth measuring first.
+    [<Literal>]
+    let private ImmediateRowsMax = 16_384
+
     let private scan
         (view: KeyspaceView)
         (range: KeyRange)
         (isBackward: bool)
-        (visitor: byref<RangeVisitor>)
+        (isNewest: bool)
+        (visitor: byref<'Visitor>)
         : unit =
-        let isNewest = visitor.At = Int64.MaxValue
-
         if range.IsBounded then
             // An end that is not above the start makes the interval empty; it is not an error.
             if MemoryExtensions.SequenceCompareTo(range.Lower.Span, range.Upper.Span) < 0 then
@@ -141,12 +180,21 @@ module internal RangeRead =
 
         order |> Array.map (fun i -> rows[i])
 
-    let private rowsMaxOf (limit: int64) : int =
+    let private rowsMaxOf (request: RangeRequest) : int =
+        // The scan is in key order. Any other order needs all rows before the limit applies, and so does a
+        // filter with another sort target, even if no order is set.
+        let isSorted =
+            request.SortTarget <> SortTarget.Key
+            && (request.SortOrder <> SortOrder.None || (RevisionFilter request).IsSet)
+
         // One extra row shows whether there are more.
-        if limit <= 0L || limit >= int64 Int32.MaxValue then
+        if isSorted || request.Limit <= 0L || request.Limit >= int64 Int32.MaxValue then
             Int32.MaxValue
         else
-            int limit + 1
+            int request.Limit + 1
+
+    let private isBackward (request: RangeRequest) : bool =
+        request.SortTarget = SortTarget.Key && request.SortOrder = SortOrder.Descend
 
     let private trimmed (visitor: RangeVisitor) : Row[] =
         if visitor.Length = visitor.Rows.Length then
@@ -162,14 +210,7 @@ module internal RangeRead =
         =
         let filter = RevisionFilter request
         let isNewest = at = view.Revision
-        // The scan is in key order. Any other order needs all rows before the limit applies, and so does a
-        // filter with another sort target, even if no order is set.
-        let isByKey = request.SortTarget = SortTarget.Key
-
-        let isSorted = not isByKey && (request.SortOrder <> SortOrder.None || filter.IsSet)
-
-        let rowsMax = if isSorted then Int32.MaxValue else rowsMaxOf request.Limit
-        let isBackward = isByKey && request.SortOrder = SortOrder.Descend
+        let rowsMax = rowsMaxOf request
         let known = if isNewest then view.Count range else 0
         let capacity = if filter.IsSet then 0 else min known rowsMax
         let revision = if isNewest then Int64.MaxValue else at
@@ -177,7 +218,7 @@ module internal RangeRead =
         let mutable visitor =
             RangeVisitor(filter, revision, rowsMax, not isNewest, capacity)
 
-        scan view range isBackward &visitor
+        scan view range (isBackward request) isNewest &visitor
 
         let count = if isNewest then int64 known else visitor.Count
         let found = trimmed visitor
@@ -193,12 +234,44 @@ module internal RangeRead =
             RangeReply(view.Revision, null, count, more, ValueSort(found, isDescending, length))
         else
             let rows =
-                if isByKey then
+                if request.SortTarget = SortTarget.Key then
                     found
                 else
                     sorted found request.SortTarget isDescending
 
             RangeReply(view.Revision, (if more then Array.sub rows 0 length else rows), count, more)
+
+    let private measure
+        (view: KeyspaceView)
+        (request: RangeRequest)
+        (range: KeyRange)
+        (at: Revision)
+        : RangeCost =
+        let mutable visitor = CostVisitor(RevisionFilter request, at, rowsMaxOf request)
+        scan view range (isBackward request) (at = view.Revision) &visitor
+        let found, largest = int64 visitor.Length, int64 visitor.Largest
+
+        let returned =
+            if request.KeysOnly then 0L
+            elif request.Limit > 0L then min found request.Limit
+            else found
+
+        {
+            RowCount = visitor.Length
+            ValueBytes = min visitor.ValueBytes (returned * largest)
+            DiskBytes = max 0L (visitor.DiskBytes - (found - returned) * largest)
+            SortsValues = request.SortTarget = SortTarget.Value
+        }
+
+    let private defer
+        (view: KeyspaceView)
+        (request: RangeRequest)
+        (range: KeyRange)
+        (at: Revision)
+        =
+        let reply = RangeReply(view.Revision, null, 0L, false)
+        reply.Defer(lazy (measure view request range at), fun () -> readRows view request range at)
+        reply
 
     let private readCount
         (view: KeyspaceView)
@@ -210,7 +283,7 @@ module internal RangeRead =
             RangeReply(view.Revision, Array.Empty<Row>(), int64 (view.Count range), false)
         else
             let mutable visitor = RangeVisitor(RevisionFilter request, at, 0, true, 0)
-            scan view range false &visitor
+            scan view range false false &visitor
             RangeReply(view.Revision, Array.Empty<Row>(), visitor.Count, false)
 
     /// The most common read: one key, with one lookup.
@@ -233,8 +306,11 @@ module internal RangeRead =
         else
             RangeReply(view.Revision, [| row |], count, false)
 
-    /// Reads an interval. On an error, the reply is null.
-    let read (view: KeyspaceView) (request: RangeRequest) : struct (StoreError * RangeReply) =
+    let private readUpTo
+        (immediateMax: int)
+        (view: KeyspaceView)
+        (request: RangeRequest)
+        : struct (StoreError * RangeReply) =
         let at =
             if request.Revision <= 0L then
                 view.Revision
@@ -253,11 +329,27 @@ module internal RangeRead =
                     readSingle view request range.Lower at
                 elif request.CountOnly then
                     readCount view request range at
-                else
+                elif
+                    rowsMaxOf request <= immediateMax
+                    || (at = view.Revision && view.Count range <= immediateMax)
+                then
                     readRows view request range at
+                else
+                    defer view request range at
 
             reply.KeysOnly <- request.KeysOnly
             struct (StoreError.None, reply)
+
+    /// Reads an interval. On an error, the reply is null.
+    let read (view: KeyspaceView) (request: RangeRequest) : struct (StoreError * RangeReply) =
+        readUpTo ImmediateRowsMax view request
+
+    /// Reads a checked interval of a transaction, which can have thousands of them. The view must not change
+    /// until the reply has been read.
+    let readInTxn (view: KeyspaceView) (request: RangeRequest) : RangeReply =
+        let struct (error, reply) = readUpTo 2 view request
+        check "txn.range" (error = StoreError.None) "a checked range failed"
+        reply
 
     /// The newest rows of the live keys in an interval, in key order.
     let living (view: KeyspaceView) (range: KeyRange) : Row[] =
@@ -275,5 +367,5 @@ module internal RangeRead =
                     view.Count range
                 )
 
-            scan view range false &visitor
+            scan view range false true &visitor
             trimmed visitor

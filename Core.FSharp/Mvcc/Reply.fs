@@ -57,21 +57,68 @@ type Reply(revision: Revision) =
 type EmptyReply(revision: Revision) =
     inherit Reply(revision)
 
+/// What reading an interval will take.
+[<Struct; NoEquality; NoComparison; RequireQualifiedAccess>]
+type RangeCost = {
+    /// Includes the rows that a limit removes after sorting.
+    RowCount: int
+    /// Size of the values in the result, at most.
+    ValueBytes: int64
+    /// The part of it that is in files, at least.
+    DiskBytes: int64
+    SortsValues: bool
+}
+
+/// A reply that may be large creates its rows on first use. So the host can reserve memory for them, and members
+/// that do not respond never create them. Use it on one thread at a time.
 [<Sealed; AllowNullLiteral>]
 type RangeReply(revision: Revision, rows: Row[], count: int64, more: bool, sort: ValueSort) =
     inherit Reply(revision)
+    let mutable rows = rows
+    let mutable count = count
+    let mutable more = more
+    let mutable sort = sort
+    let mutable unread: (Lazy<RangeCost> * (unit -> RangeReply)) option = None
     new(revision, rows, count, more) = RangeReply(revision, rows, count, more, null)
 
-    /// If not null, the host has to complete this sort before it reads `Rows`.
-    member _.Sort = sort
+    member internal _.Defer(cost: Lazy<RangeCost>, read: unit -> RangeReply) : unit =
+        unread <- Some(cost, read)
 
-    member _.Rows = if isNull sort then rows else sort.Result
+    member _.IsRead = unread.IsNone
+
+    /// Only for a reply that has not been read.
+    member _.Cost: RangeCost = (fst unread.Value).Value
+
+    /// Creates the rows, and releases the state that they are from.
+    member _.Read() : unit =
+        match unread with
+        | None -> ()
+        | Some(_, read) ->
+            let result = read ()
+            sort <- result.Sort
+            rows <- if isNull sort then result.Rows else null
+            count <- result.Count
+            more <- result.More
+            unread <- None
+
+    /// If not null, the host has to complete this sort before it reads `Rows`.
+    member this.Sort: ValueSort =
+        this.Read()
+        sort
+
+    member this.Rows: Row[] = if isNull this.Sort then rows else sort.Result
     /// True if the response omits the values.
     member val KeysOnly = false with get, set
+
     /// Number of keys in the interval at that revision, regardless of the limit and the revision filters.
-    member _.Count = count
+    member this.Count: int64 =
+        this.Read()
+        count
+
     /// True if the limit removed rows.
-    member _.More = more
+    member this.More: bool =
+        this.Read()
+        more
 
 [<Sealed; AllowNullLiteral>]
 type PutReply(revision: Revision, previous: Row) =

@@ -10,7 +10,7 @@ namespace Kv.Node.Api.Responses;
 internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
 {
     /// <summary>Protobuf cannot encode much more.</summary>
-    private const long MessageBytesMax = 2_000_000_000;
+    public const long MessageBytesMax = 2_000_000_000;
 
     private readonly Lock _gate = new();
     private readonly Share[] _shares = [new(sixteenths: 1, 128 << 10), new(sixteenths: 2, 4 << 20), new(sixteenths: 13, MessageBytesMax)];

@@ -72,13 +72,14 @@ internal sealed class ResponseLoader(ValueReader reader, ResponseBudget budget, 
                 }
             }
 
-            using var pin = claim is null || size.Sorts is not null ? reader.Pin() : null;
+            using var pin = claim is null || size.Unfinished is not null ? reader.Pin() : null;
             claim ??= await budget.ClaimAsync(size.Bytes, token);
-            if (size.Sorts is { } sorts)
+            if (size.Unfinished is { } ranges)
             {
-                foreach (var sort in sorts)
+                foreach (var range in ranges)
                 {
-                    await reader.SortAsync(sort, token);
+                    range.Read();
+                    await (range.Sort is { } sort ? reader.SortAsync(sort, token) : ValueTask.CompletedTask);
                 }
 
                 size = Checked(plan.Measure(source));
@@ -123,7 +124,7 @@ internal sealed class ResponseLoader(ValueReader reader, ResponseBudget budget, 
         }
     }
 
-    private ResponseSize Checked(ResponseSize size) => size.DiskBytes <= budget.ClaimBytesMax ? size : throw EtcdErrors.ResponseTooLarge;
+    private ResponseSize Checked(ResponseSize size) => size.NewBytes <= budget.ClaimBytesMax ? size : throw EtcdErrors.ResponseTooLarge;
 
     private async ValueTask<T> HandOverAsync<T>(ValueTask<Loaded<T>> loading, IRecipient? recipient)
     {

@@ -11,14 +11,19 @@ internal struct ResponseSize
     /// <summary>The buffers of a call are about as large.</summary>
     private const int TrivialBytes = 64 << 10;
 
+    private long _rows;
+
     /// <summary>Includes values that are in memory, because the response keeps them there after the store has let them go.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The values to load, without those of <see cref="Sorts"/>.</summary>
+    /// <summary>The values to load. Those of <see cref="Unfinished"/> ranges may be missing.</summary>
     public long DiskBytes { get; private set; }
 
-    /// <summary>The sorts to complete before the rows are known; null if there are none.</summary>
-    public List<ValueSort>? Sorts { get; private set; }
+    /// <summary>The memory to allocate for the response. Values that are in memory need none.</summary>
+    public readonly long NewBytes => DiskBytes + (RowBytes * _rows);
+
+    /// <summary>The ranges to read or sort before their rows are known; null if there are none.</summary>
+    public List<RangeReply>? Unfinished { get; private set; }
 
     /// <summary>True if the response needs neither the budget nor the disk.</summary>
     public readonly bool IsTrivial => Bytes <= TrivialBytes && DiskBytes == 0;
@@ -41,9 +46,15 @@ internal struct ResponseSize
     {
         if (row is not null)
         {
-            Bytes += RowBytes + row.ValueLength;
-            DiskBytes += row.Place is null ? 0 : row.ValueLength;
+            Add(rows: 1, row.ValueLength, row.Place is null ? 0 : row.ValueLength);
         }
+    }
+
+    private void Add(long rows, long valueBytes, long diskBytes)
+    {
+        _rows += rows;
+        Bytes += (RowBytes * rows) + valueBytes;
+        DiskBytes += diskBytes;
     }
 
     private void Add(Row[] rows)
@@ -61,13 +72,17 @@ internal struct ResponseSize
             case PutReply put:
                 Add(put.Previous);
                 break;
+            case RangeReply { IsRead: false } range when range.Cost is var cost && Bytes + ((long)RowBytes * cost.RowCount) > TrivialBytes:
+                (Unfinished ??= []).Add(range);
+                Add(cost.RowCount, cost.ValueBytes + (cost.SortsValues ? ResponseLoader.ScanBytes : 0), cost.DiskBytes);
+                break;
             case RangeReply { Sort: { IsDone: false } sort } range:
-                (Sorts ??= []).Add(sort);
-                Bytes += ResponseLoader.ScanBytes + (RowBytes * sort.Candidates.LongLength);
+                (Unfinished ??= []).Add(range);
+                Add(sort.Candidates.Length, ResponseLoader.ScanBytes, diskBytes: 0);
                 Bytes += range.KeysOnly ? 0 : sort.Candidates.Select(static row => (long)row.ValueLength).OrderDescending().Take(sort.Count).Sum();
                 break;
             case RangeReply { KeysOnly: true } range:
-                Bytes += RowBytes * range.Rows.LongLength;
+                Add(range.Rows.Length, valueBytes: 0, diskBytes: 0);
                 break;
             case RangeReply range:
                 Add(range.Rows);
@@ -76,9 +91,10 @@ internal struct ResponseSize
                 Add(delete.Previous);
                 break;
             case TxnReply txn:
-                foreach (var inner in txn.Replies)
+                // Each range takes a scan, so stop when no budget can hold the response.
+                for (var i = 0; i < txn.Replies.Length && NewBytes <= ResponseBudget.MessageBytesMax; i++)
                 {
-                    Add(inner);
+                    Add(txn.Replies[i]);
                 }
 
                 break;
