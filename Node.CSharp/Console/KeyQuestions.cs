@@ -32,9 +32,6 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     /// <summary>Number of changes after which a response ends.</summary>
     private const int ChangesMax = 1_000;
 
-    /// <summary>Number of rows read from the history at a time.</summary>
-    private const int RowsAtOnce = 1_000;
-
     /// <summary>Limits for one response to a search, which take about ten milliseconds. The client continues from there, so other
     /// requests never wait for a search.</summary>
     private const int SearchedKeysMax = 40_000;
@@ -188,28 +185,26 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
             : StoreError.None);
 
         List<KeyChange> changes = [];
-        List<Row> rows = [];
-        var next = Math.Max(question.From + 1, question.Next);
-        for (var seen = 0; next <= question.To && changes.Count < ChangesMax && seen < RowsMax; seen += rows.Count)
+        var rows = state.RowsFrom(Math.Max(question.From + 1, question.Next), question.NextChange);
+        foreach (var (seen, row) in rows.TakeWhile(row => row.ModRevision <= question.To).Index())
         {
-            rows.Clear();
-            next = state.ReadHistory(next, RowsAtOnce, rows);
-            foreach (var row in rows)
+            if (changes.Count >= ChangesMax || seen >= RowsMax)
             {
-                // If a key changed several times, report only the last change.
-                if (row.ModRevision <= question.To
-                    && Array.Exists(readable, part => IsWithin(row.Key.Span, part.Key.Span, part.RangeEnd.Span))
-                    && state.Get(row.Key, question.To) is var after
-                    && (after?.ModRevision ?? row.ModRevision) == row.ModRevision
-                    && state.Get(row.Key, question.From) is var before
-                    && (before is not null || after is not null))
-                {
-                    changes.Add(new KeyChange(row.Key.ToArray(), RowFacts.Of(before), RowFacts.Of(after)));
-                }
+                return new ChangesAnswer(changes, row.ModRevision, row.SubRevision);
+            }
+
+            // If a key changed several times, report only the last change.
+            if (Array.Exists(readable, part => IsWithin(row.Key.Span, part.Key.Span, part.RangeEnd.Span))
+                && state.Get(row.Key, question.To) is var after
+                && (after?.ModRevision ?? row.ModRevision) == row.ModRevision
+                && state.Get(row.Key, question.From) is var before
+                && (before is not null || after is not null))
+            {
+                changes.Add(new KeyChange(row.Key.ToArray(), RowFacts.Of(before), RowFacts.Of(after)));
             }
         }
 
-        return new ChangesAnswer(changes, next <= question.To ? next : null);
+        return new ChangesAnswer(changes, Next: null, NextChange: 0);
     }
 
     /// <summary>Finds locks and elections by the format of their keys: a name, a slash and the ID of the key's own

@@ -80,11 +80,14 @@ internal sealed record ChangesQuestion : KeyQuestion
 
     /// <summary>The position at which the previous response ended; 0 for the first request.</summary>
     public long Next { get; init; }
+
+    /// <summary>The position within that revision.</summary>
+    public long NextChange { get; init; }
 }
 
 /// <param name="Changes">The changed keys. A key that was deleted several times may appear more than once.</param>
 /// <param name="Next">The position to continue from; null at the end.</param>
-internal sealed record ChangesAnswer(IReadOnlyList<KeyChange> Changes, long? Next);
+internal sealed record ChangesAnswer(IReadOnlyList<KeyChange> Changes, long? Next, long NextChange);
 
 /// <summary>A key before and after the change; null if it did not exist.</summary>
 internal sealed record KeyChange(byte[] Key, RowFacts? Before, RowFacts? After);

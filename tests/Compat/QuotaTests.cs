@@ -189,6 +189,34 @@ public sealed class QuotaTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Many_ranges_or_lagging_watchers_over_many_small_keys_do_not_exhaust_the_memory()
+    {
+        const int Keys = 64_000;
+        using var server = await SingleServer.StartAsync(
+            Tools.KvNode, Path.Combine(_directory.FullName, "small"), new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{192 << 20:X}" });
+        var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l") };
+        static RequestOp Put(int i) => new() { RequestPut = new() { Key = ByteString.CopyFromUtf8($"k{i}") } };
+        async Task<TxnResponse> TxnAsync(IEnumerable<RequestOp> operations) => await server.Client.Kv.TxnAsync(new() { Success = { operations } });
+        await Task.WhenAll(Enumerable.Range(0, Keys).Select(Put).Chunk(128).Select(TxnAsync));
+        RequestOp[] ranges = [.. Enumerable.Repeat(new RequestOp { RequestRange = all }, 127)];
+
+        foreach (var operations in new[] { ranges, [Put(0), .. ranges] })
+        {
+            var refused = await Assert.ThrowsAsync<RpcException>(() => TxnAsync(operations));
+            Assert.Contains("not enough memory for the response", refused.Status.Detail, StringComparison.Ordinal);
+        }
+
+        var deleted = await TxnAsync([ranges[0], new() { RequestDeleteRange = new() { Key = all.Key, RangeEnd = all.RangeEnd } }, ranges[0]]);
+        Assert.Equal((Keys, 0), (deleted.Responses[0].ResponseRange.Kvs.Count, deleted.Responses[2].ResponseRange.Kvs.Count));
+        await Task.WhenAll(Enumerable.Range(0, 40).Select(async _ =>
+        {
+            using var watch = server.Client.Watch.Watch();
+            await watch.RequestStream.WriteAsync(new() { CreateRequest = new() { Key = all.Key, RangeEnd = all.RangeEnd, StartRevision = deleted.Header.Revision } });
+            Assert.Equal(Keys, (await watch.ResponseStream.ReadAllAsync().ElementAtAsync(1)).Events.Count);
+        }));
+    }
+
     private static async Task CompactAsync(string url)
     {
         using var client = new Client(url);

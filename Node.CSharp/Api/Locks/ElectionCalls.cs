@@ -13,6 +13,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Kv.Node.Protos.Elections;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Locks;
 
@@ -21,9 +22,6 @@ namespace Kv.Node.Api.Locks;
 internal sealed class ElectionCalls(
     ReplicatedStore store, LockQueue queue, WatchHub hub, LeaseKeeper keeper, LeaseCalls leases, ResponseHeaders headers, ResponseLoader loader)
 {
-    /// <summary>Maximum number of changes read from the history at a time.</summary>
-    private const int SliceRows = 1024;
-
     /// <summary>Waits until the candidate becomes the leader.</summary>
     public async ValueTask<CampaignResponse> CampaignAsync(CampaignRequest request, Caller caller, CallToken token)
     {
@@ -139,28 +137,25 @@ internal sealed class ElectionCalls(
     private async Task<Row> FollowAsync(
         Row leader, long next, IAsyncStreamWriter<LeaderResponse> responses, CallToken call)
     {
-        var (key, rows) = (leader.Key, new List<Row>());
+        var key = leader.Key;
         while (true)
         {
             using var change = hub.Expect(WatchRange.Of(key, default), WatcherFlags.None);
-            for (var state = store.State; next <= state.Revision; rows.Clear())
+            var state = store.State;
+            if (next < state.CompactRevision)
             {
-                if (next < state.CompactRevision)
+                return leader;
+            }
+
+            foreach (var row in state.RowsFrom(next).Where(row => row.Key.Span.SequenceEqual(key.Span)))
+            {
+                if (row.IsTombstone)
                 {
                     return leader;
                 }
 
-                next = state.ReadHistory(next, SliceRows, rows);
-                foreach (var row in rows.Where(row => row.Key.Span.SequenceEqual(key.Span)))
-                {
-                    if (row.IsTombstone)
-                    {
-                        return leader;
-                    }
-
-                    await SendAsync(row, row.ModRevision, responses, call);
-                    leader = row;
-                }
+                await SendAsync(row, row.ModRevision, responses, call);
+                leader = row;
             }
 
             next = await change.Revision.WaitAsync(call);

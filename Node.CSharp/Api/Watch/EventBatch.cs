@@ -8,8 +8,16 @@ using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Watch;
 
-/// <summary>The changes of one watch response. Batches are equal if they result in the same events.</summary>
-internal readonly record struct EventBatch(RowBuffer Rows, int Start, int Count, bool HasPrevious)
+/// <summary>The changes of one watch response. Equal sources result in the same events.</summary>
+internal interface IEventSource
+{
+    ResponseSize Measure(StoreState state);
+
+    Event[] ToProto(StoreState state, ResponseValues values);
+}
+
+/// <summary>Changes from the queue of a watcher.</summary>
+internal readonly record struct EventBatch(RowBuffer Rows, int Start, int Count, bool HasPrevious) : IEventSource
 {
     private Row this[int index] => Rows[Start + index];
 
@@ -24,8 +32,8 @@ internal readonly record struct EventBatch(RowBuffer Rows, int Start, int Count,
     }
 
     /// <returns>Null if it is not wanted, if there was none, or if it has been compacted.</returns>
-    public Row? PreviousOf(Row row, StoreState state) =>
-        HasPrevious && (row.IsTombstone || row.Version > 1) ? state.Get(row.Key, row.ModRevision - 1) : null;
+    public static Row? PreviousOf(Row row, StoreState state, bool isWanted) =>
+        isWanted && (row.IsTombstone || row.Version > 1) ? state.Get(row.Key, row.ModRevision - 1) : null;
 
     public ResponseSize Measure(StoreState state)
     {
@@ -33,7 +41,7 @@ internal readonly record struct EventBatch(RowBuffer Rows, int Start, int Count,
         for (var i = 0; i < Count; i++)
         {
             size.Add(this[i]);
-            size.Add(PreviousOf(this[i], state));
+            size.Add(PreviousOf(this[i], state, HasPrevious));
         }
 
         return size;
@@ -49,7 +57,7 @@ internal readonly record struct EventBatch(RowBuffer Rows, int Start, int Count,
             events[i] = row.IsTombstone
                 ? new() { Type = Event.Types.EventType.Delete, Kv = new() { Key = Bytes.Wrap(row.Key), ModRevision = row.ModRevision } }
                 : new() { Kv = KvMessages.ToProto(row, values.Of(row)) };
-            events[i].PrevKv = PreviousOf(row, state) is { } previous ? KvMessages.ToProto(previous, values.Of(previous)) : null;
+            events[i].PrevKv = PreviousOf(row, state, HasPrevious) is { } previous ? KvMessages.ToProto(previous, values.Of(previous)) : null;
         }
 
         return events;

@@ -9,10 +9,10 @@ namespace Kv.Node.Api.Watch;
 /// <summary>Loads a batch of events once for all watchers that send it at the same time. Thread-safe.</summary>
 internal sealed class SharedEvents(ResponseLoader loader, Func<StoreState> newest)
 {
-    private readonly Dictionary<EventBatch, Entry> _entries = [];
+    private readonly Dictionary<IEventSource, Entry> _entries = [];
 
     /// <param name="send">Sends the events, which are valid until it completes.</param>
-    public async ValueTask SendAsync(EventBatch batch, Func<Event[], ValueTask> send, CallToken token)
+    public async ValueTask SendAsync(IEventSource batch, Func<Event[], ValueTask> send, CallToken token)
     {
         Entry? entry;
         bool isFirst;
@@ -49,7 +49,7 @@ internal sealed class SharedEvents(ResponseLoader loader, Func<StoreState> newes
         }
     }
 
-    private async Task LoadAsync(EventBatch batch, Entry entry, CallToken unused)
+    private async Task LoadAsync(IEventSource batch, Entry entry, CallToken unused)
     {
         try
         {

@@ -9,6 +9,7 @@ using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
+using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Api.Watch;
 
@@ -116,6 +117,15 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
                 return false;
             }
 
+            // If memory is short, return a large revision to the history instead. The loop has not taken any of it yet.
+            if (watcher.Pending.Count > _settings.PendingRowsMax && _hub.QueuedBytes >= _settings.QueuedBytesMax)
+            {
+                var earlier = watcher.Pending.TakeUpTo(row.ModRevision - 1);
+                CountPendingLocked(-watcher.Pending.Count, -watcher.Pending.Bytes);
+                watcher.Pending = earlier;
+                return false;
+            }
+
             AddPendingLocked(watcher, row);
             return true;
         }
@@ -170,7 +180,11 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 
         if (AdoptDropped())
         {
-            await CatchUpAsync(token);
+            foreach (var part in await CatchUpAsync(token))
+            {
+                await SendOrCancelAsync(part.Watcher, _writer.WriteEventsAsync(part, token), token);
+            }
+
             return true;
         }
 
@@ -183,14 +197,26 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         return false;
     }
 
-    /// <summary>Sends changes, or cancels their watcher if that is impossible. Other errors end the stream.</summary>
     private async ValueTask SendAsync(Watcher watcher, RowBuffer rows, CancellationToken token)
     {
         var bytes = rows.Bytes;
         _hub.CountQueued(bytes);
         try
         {
-            await _writer.WriteEventsAsync(watcher, rows, token);
+            await SendOrCancelAsync(watcher, _writer.WriteEventsAsync(watcher, rows, token), token);
+        }
+        finally
+        {
+            _hub.CountQueued(-bytes);
+        }
+    }
+
+    /// <summary>Waits until changes are sent, or cancels their watcher if that is impossible. Other errors end the stream.</summary>
+    private async ValueTask SendOrCancelAsync(Watcher watcher, ValueTask sending, CancellationToken token)
+    {
+        try
+        {
+            await sending;
         }
         catch (EtcdException error) when (error.Message == EtcdErrors.Compacted.Message)
         {
@@ -201,10 +227,6 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
             Remove(watcher);
             _ended.Add(watcher.Id);
             await _writer.WriteCanceledAsync(_hub.Newest.Revision, watcher.Id, TooLargeReason, token);
-        }
-        finally
-        {
-            _hub.CountQueued(-bytes);
         }
     }
 
@@ -299,13 +321,16 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     }
 
     /// <summary>Reads one slice of history and queues its changes.</summary>
-    private async ValueTask CatchUpAsync(CancellationToken token)
+    /// <returns>The changes of a revision that is too large for that. Send them before anything else.</returns>
+    private async ValueTask<IEnumerable<RevisionPart>> CatchUpAsync(CancellationToken token)
     {
         var state = _hub.Newest;
         await CancelCompactedAsync(state, token);
-        if (_lagging.Count == 0)
+
+        // A watcher that the hub has just dropped may still have earlier changes to send.
+        if (_lagging.Count == 0 || _lagging.Exists(static watcher => watcher.Pending.Count > 0))
         {
-            return;
+            return [];
         }
 
         var next = _lagging[0].Next;
@@ -314,23 +339,26 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
             next = Math.Min(next, watcher.Next);
         }
 
+        IEnumerable<RevisionPart> large = [];
         if (next <= state.Revision)
         {
-            next = ReadSlice(state, next);
+            next = ReadSlice(state, next, out large);
         }
 
         if (next > state.Revision)
         {
             Join(next);
         }
+
+        return large;
     }
 
     /// <summary>Queues a slice of history for its watchers.</summary>
     /// <returns>The revision to continue from.</returns>
-    private long ReadSlice(StoreState state, long from)
+    private long ReadSlice(StoreState state, long from, out IEnumerable<RevisionPart> large)
     {
-        _slice.Clear();
-        var next = state.ReadHistory(from, SliceRowsOf(state), _slice);
+        var next = FillSlice(state, from);
+        large = next == from ? RevisionPart.Find(state, next++, LaggingIndex) : [];
         foreach (var row in _slice)
         {
             _matches.Clear();
@@ -352,6 +380,26 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         }
 
         return next;
+    }
+
+    /// <summary>Reads whole revisions, and stops before one that is larger than a slice.</summary>
+    /// <returns>The first revision that was not read.</returns>
+    private long FillSlice(StoreState state, long from)
+    {
+        var wanted = SliceRowsOf(state);
+        foreach (var row in state.RowsFrom(from))
+        {
+            if (row.SubRevision >= _settings.SliceRows || (_slice.Count >= wanted && row.ModRevision != _slice[^1].ModRevision))
+            {
+                var revision = row.ModRevision;
+                _slice.RemoveAll(read => read.ModRevision == revision);
+                return revision;
+            }
+
+            _slice.Add(row);
+        }
+
+        return state.Revision + 1;
     }
 
     /// <summary>Passes the lagging watchers to the hub. They have received all changes before <paramref name="next"/>. If the hub

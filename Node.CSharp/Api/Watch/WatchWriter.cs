@@ -61,6 +61,25 @@ internal sealed class WatchWriter(
         }
     }
 
+    /// <summary>Sends the changes of a large revision.</summary>
+    public async ValueTask WriteEventsAsync(RevisionPart rest, CancellationToken token)
+    {
+        var (watcher, revision) = (rest.Watcher, hub.Newest.Revision);
+        watcher.IsQuiet = false;
+        while (rest.First <= rest.Last)
+        {
+            var response = new WatchResponse { Header = header(revision), WatchId = watcher.Id };
+            var part = watcher.Has(WatcherFlags.Fragment) ? rest.Take(hub.Newest, settings.FragmentBytes - FragmentOverhead(response)) : rest;
+            response.Fragment = part.Last < rest.Last;
+            await WriteSharedAsync(response, part, token);
+            hub.Metrics.WatchEvents.Inc(response.Events.Count);
+            rest = rest with { First = part.Last + 1 };
+        }
+    }
+
+    /// <summary>The flag of a fragment takes two bytes.</summary>
+    private static long FragmentOverhead(WatchResponse empty) => empty.CalculateSize() + 2L;
+
     /// <summary>Sends complete revisions until the response is large enough, or one fragment of them. Each call takes the previous
     /// values from the latest state, so that a client that does not read keeps no state and no files.</summary>
     /// <param name="index">The first row that has not been sent.</param>
@@ -70,11 +89,10 @@ internal sealed class WatchWriter(
         var (state, size) = (hub.Newest, default(ResponseSize));
         var batch = new EventBatch(rows, index, Count: 0, watcher.Has(WatcherFlags.PreviousWanted));
         var maySplit = watcher.Has(WatcherFlags.Fragment);
-        // The flag of a fragment takes two bytes.
-        var encoded = maySplit ? response.CalculateSize() + 2L : 0;
+        var encoded = maySplit ? FragmentOverhead(response) : 0;
         for (; index < rows.Count && (bytes < settings.ResponseBytes || rows[index].ModRevision == rows[index - 1].ModRevision); index++)
         {
-            var (row, previous) = (rows[index], batch.PreviousOf(rows[index], state));
+            var (row, previous) = (rows[index], EventBatch.PreviousOf(rows[index], state, batch.HasPrevious));
             if (maySplit && (encoded += EventBatch.EncodedSize(row, previous)) >= settings.FragmentBytes && index > batch.Start)
             {
                 response.Fragment = true;
@@ -90,7 +108,7 @@ internal sealed class WatchWriter(
         return size.IsTrivial ? WriteAsync(response, batch.ToProto(state, ResponseValues.None), token) : WriteSharedAsync(response, batch, token);
     }
 
-    private ValueTask WriteSharedAsync(WatchResponse response, EventBatch batch, CancellationToken token) =>
+    private ValueTask WriteSharedAsync(WatchResponse response, IEventSource batch, CancellationToken token) =>
         hub.Events.SendAsync(batch, events => WriteAsync(response, events, token), new CallToken(token) { Recipient = recipient });
 
     private ValueTask WriteAsync(WatchResponse response, Event[] events, CancellationToken token)

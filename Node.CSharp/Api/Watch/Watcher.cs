@@ -35,6 +35,8 @@ internal sealed class Watcher(IWatcherOwner owner, long id, WatchRange range, Wa
     public bool StartsAfter(long revision) => Next - 1 > revision;
 
     public bool Has(WatcherFlags flag) => (Flags & flag) != 0;
+
+    public bool Wants(Row row) => !Has(row.IsTombstone ? WatcherFlags.NoDelete : WatcherFlags.NoPut) && Range.Contains(row.Key.Span);
 }
 
 [Flags]
@@ -61,7 +63,7 @@ internal enum WatcherFlags : byte
 internal interface IWatcherOwner
 {
     /// <summary>Queues a change.</summary>
-    /// <returns>False if the hub must drop the watcher, which then misses this change.</returns>
+    /// <returns>False if the hub must drop the watcher, which then misses this revision.</returns>
     bool TryOffer(Watcher watcher, Row row);
 
     /// <summary>Called after the hub has dropped a watcher.</summary>
@@ -103,6 +105,11 @@ internal readonly struct WatchRange
         var isOpen = rangeEnd.Length == 1 && rangeEnd.Span[0] == 0;
         return new WatchRange(start, isOpen ? default : rangeEnd, isSingle: rangeEnd.IsEmpty);
     }
+
+    public bool Contains(ReadOnlySpan<byte> key) =>
+        IsSingle ? key.SequenceEqual(Start.Span) : key.SequenceCompareTo(Start.Span) >= 0 && (IsOpen || key.SequenceCompareTo(End.Span) < 0);
+
+    public bool IsSame(WatchRange other) => IsSingle == other.IsSingle && Start.Span.SequenceEqual(other.Start.Span) && End.Span.SequenceEqual(other.End.Span);
 }
 
 /// <summary>A queue of changes for one watcher, in revision order. It usually has at most one element, and then needs no list.

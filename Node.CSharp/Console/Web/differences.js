@@ -15,6 +15,7 @@ export async function showDifferences(element, prefix, from, to, onpick, signal)
   const more = make('button', { type: 'button', onclick: read }, 'Show more');
   const seen = new Set();
   let next = 0;
+  let nextChange = 0;
   fill(element, said, list);
   await read();
 
@@ -22,8 +23,8 @@ export async function showDifferences(element, prefix, from, to, onpick, signal)
     more.remove();
     try {
       do {
-        const answer = await call('/console/api/changes', { key: btoa(prefix || '\0'), rangeEnd: btoa(after(prefix)), from, to, next }, signal);
-        next = answer.next;
+        const answer = await call('/console/api/changes', { key: btoa(prefix || '\0'), rangeEnd: btoa(after(prefix)), from, to, next, nextChange }, signal);
+        ({ next, nextChange } = answer);
         list.append(...answer.changes.filter(({ key }) => !seen.has(key) && seen.add(key)).map(drawChange));
       } while (next && list.childElementCount === 0);
       fill(said, `${list.childElementCount === 0 ? 'No key differs' : `${list.childElementCount.toLocaleString('en')} keys differ`}`

@@ -51,10 +51,11 @@ export async function restoreFolder(folder, revision, signal) {
   async function readChanges() {
     const found = new Map();
     let next = 0;
+    let nextChange = 0;
     do {
-      const answer = await call('/console/api/changes', { key: btoa(folder), rangeEnd: btoa(after(folder)), from: revision, to: now, next }, signal);
+      const answer = await call('/console/api/changes', { key: btoa(folder), rangeEnd: btoa(after(folder)), from: revision, to: now, next, nextChange }, signal);
       answer.changes.forEach(change => found.set(change.key, change));
-      next = answer.next;
+      ({ next, nextChange } = answer);
     } while (next && found.size <= keysPerTransaction());
     const all = [...found.values()];
     const { leases = [] } = all.some(({ before }) => before?.lease) ? await call('/v3/lease/leases', {}, signal) : {};

@@ -33,6 +33,9 @@ internal static class StateRows
         while (rows.Count > 0);
     }
 
+    /// <summary>Returns the retained rows from a position on.</summary>
+    public static IEnumerable<Row> RowsFrom(this StoreState state, long revision, long subRevision = 0) => state.RowsAfter(Position(revision, subRevision - 1));
+
     /// <summary>Returns the rows whose values are in these files; a slice can be empty. Each slice comes from the latest state: the
     /// caller can take minutes, and an old state would keep deleted rows in memory.</summary>
     /// <param name="sliceBytes">Returns the size of the values in the next slice.</param>

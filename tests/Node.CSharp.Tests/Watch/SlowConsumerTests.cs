@@ -33,6 +33,38 @@ public sealed class SlowConsumerTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_revision_stays_in_the_history_when_memory_is_short(bool fragments)
+    {
+        await using var fixture = new WatchFixture(Tight with { QueuedBytesMax = 100, FragmentBytes = 200 }, isRunning: false);
+        var session = fixture.Open();
+        await session.CreateAsync("a", "b", more: create => create.Fragment = fragments);
+        session.Writer.Block();
+        string[] watched = [.. Enumerable.Range(0, 300).Select(i => $"a{i}")];
+
+        fixture.Store.Put("a-before");
+        fixture.Store.PutAll([.. watched.SelectMany(key => new[] { key, "b" + key })]);
+        fixture.Store.Put("a-after");
+        fixture.Hub.Advance();
+
+        Assert.InRange(fixture.Hub.QueuedBytes, 0, 100);
+        session.Writer.Unblock();
+        foreach (var expected in new[] { ["a-before"], watched, ["a-after"] })
+        {
+            var parts = new[] { await session.NextAsync() }.ToList();
+            while (parts[^1].Fragment)
+            {
+                Assert.InRange(parts[^1].CalculateSize(), 170, 199);
+                parts.Add(await session.NextAsync());
+            }
+
+            Assert.Equal(expected, parts.SelectMany(part => part.Events).Select(change => change.Kv.Key.ToStringUtf8()));
+            Assert.Equal(fragments && expected == watched, parts.Count > 1);
+        }
+    }
+
     [Fact]
     public async Task A_stuck_client_gets_everything_once_it_reads_again()
     {
