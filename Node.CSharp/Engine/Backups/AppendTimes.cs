@@ -7,7 +7,7 @@ namespace Kv.Node.Engine.Backups;
 /// <summary>Remembers in which second log entries were written, also across restarts. Entries carry no time of their own.</summary>
 /// <remarks>The leader notes the time after a write has arrived and before it is acknowledged. So a state with all entries before a
 /// second contains every write that was acknowledged by then, and none that started later. The time at which a follower receives an
-/// entry proves nothing, because it may be catching up.</remarks>
+/// entry is only an upper bound, because it may be catching up.</remarks>
 internal sealed class AppendTimes(TimeProvider clock)
 {
     /// <summary>More than a day with writes in every second.</summary>
@@ -20,8 +20,32 @@ internal sealed class AppendTimes(TimeProvider clock)
     /// <summary>Number of marks that are in the file as they are here.</summary>
     private int _saved;
 
-    /// <summary>Notes the time of the entries that this member appends as the leader. Called by the Raft loop.</summary>
-    public void Note(Entry[] entries) => Add(new TimeMark(clock.GetUtcNow().ToUnixTimeSeconds(), entries[0].Index, entries[^1].Index, entries[^1].Term));
+    /// <summary>The last entries that arrived, and the last ones of an earlier second.</summary>
+    private (TimeMark Latest, TimeMark Earlier) _arrived;
+
+    /// <summary>Notes the time of the entries that this member appends. Called by the Raft loop.</summary>
+    public void Note(Entry[] entries, bool isLeader)
+    {
+        var mark = new TimeMark(clock.GetUtcNow().ToUnixTimeSeconds(), entries[0].Index, entries[^1].Index, entries[^1].Term);
+        lock (_lock)
+        {
+            _arrived = (mark, mark.Second == _arrived.Latest.Second ? _arrived.Earlier : _arrived.Latest);
+            if (isLeader)
+            {
+                Add(mark);
+            }
+        }
+    }
+
+    /// <summary>Returns the last entry that this member had before the current second; zeros if that is unknown.</summary>
+    public (ulong Index, ulong Term) ArrivedBefore(long second)
+    {
+        lock (_lock)
+        {
+            var mark = _arrived.Latest.Second < second ? _arrived.Latest : _arrived.Earlier;
+            return mark.Second < second ? (mark.Last, mark.LeaderTerm) : default;
+        }
+    }
 
     public void Add(TimeMark mark)
     {
@@ -95,17 +119,19 @@ internal sealed class EntryTimes(IEnumerable<TimeMark> marks)
     public bool IsSkewed { get; private set; }
 
     /// <param name="previous">The latest time in the backup.</param>
-    /// <returns>Null if the time is unknown. A time in the future is; one that is too early is not, because the previous one may be wrong.</returns>
-    public long? SecondOf(EntryView entry, long previous, long now)
+    /// <returns>No second if the time is unknown. A time in the future is; one that is too early is not, because the previous one may be wrong.</returns>
+    public (long? Second, bool IsEstimated) SecondOf(EntryView entry, long previous, long now)
     {
-        var second = Find(entry.Term, entry.Index);
+        var (second, isEstimated) = (Find(entry.Term, entry.Index), false);
         if (!(second >= previous - PieceWriter.SkewSeconds && second <= now + PieceWriter.SkewSeconds))
         {
             IsSkewed |= second is not null;
-            second = Find(term: 0, entry.Index) ?? second;
+            (second, isEstimated) = Find(TimeMark.Read, entry.Index) is { } read ? (read, false)
+                : Find(TimeMark.Estimated, entry.Index) is { } estimated ? (estimated, true)
+                : (second, false);
         }
 
-        return second <= now + PieceWriter.SkewSeconds ? second : null;
+        return second <= now + PieceWriter.SkewSeconds ? (second, isEstimated) : default;
     }
 
     private long? Find(ulong term, ulong index)

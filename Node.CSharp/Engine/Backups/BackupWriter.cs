@@ -104,7 +104,8 @@ internal sealed class BackupWriter
                 var times = await _peers.TimesAfterAsync(End.Last);
                 foreach (var entry in entries)
                 {
-                    await _pieces.AddAsync(entry, times.SecondOf(entry, _pieces.Second, now));
+                    var (written, isEstimated) = times.SecondOf(entry, _pieces.Second, now);
+                    await _pieces.AddAsync(entry, written, isEstimated);
                 }
 
                 IsSkewed = times.IsSkewed;

@@ -8,9 +8,6 @@ namespace Kv.Node.Engine.Backups;
 /// entries, which a leader that runs etcd does not provide.</summary>
 internal sealed class TimedReads(NodeContext node, ReplicatedStore store)
 {
-    /// <summary>A read that ends this early in a second counts as the state at its beginning.</summary>
-    public static readonly TimeSpan PromptTime = TimeSpan.FromMilliseconds(500);
-
     private readonly Lock _lock = new();
     private Task<TimedState>? _next;
     private (long Complete, ulong Index) _previous;
@@ -18,10 +15,12 @@ internal sealed class TimedReads(NodeContext node, ReplicatedStore store)
     public async Task<TimedState> ReadAsync()
     {
         var complete = node.Clock.GetUtcNow().ToUnixTimeSeconds();
+        var arrived = node.AppendTimes!.ArrivedBefore(complete);
         var state = await store.ReadAsync(node.Stopping);
-        var now = node.Clock.GetUtcNow();
-        var isPrompt = (now - DateTimeOffset.FromUnixTimeSeconds(complete)).Duration() < PromptTime;
-        return new TimedState(state, complete, isPrompt ? complete - 1 : now.ToUnixTimeSeconds());
+
+        // Entries of another term may have been replaced.
+        var earlier = arrived.Term == state.AppliedTerm ? Math.Min(arrived.Index, state.AppliedIndex) : 0;
+        return new TimedState(state, complete, earlier == state.AppliedIndex ? complete - 1 : node.Clock.GetUtcNow().ToUnixTimeSeconds(), earlier);
     }
 
     /// <summary>Reads when the next second begins. Concurrent callers share the read.</summary>
@@ -30,6 +29,14 @@ internal sealed class TimedReads(NodeContext node, ReplicatedStore store)
         lock (_lock)
         {
             return _next = _next is { IsCompleted: false } ? _next : WaitAndReadAsync();
+        }
+    }
+
+    private void Note(TimeMark mark)
+    {
+        if (mark.First <= mark.Last)
+        {
+            node.AppendTimes!.Add(mark);
         }
     }
 
@@ -46,9 +53,10 @@ internal sealed class TimedReads(NodeContext node, ReplicatedStore store)
             while (node.Clock.GetUtcNow().ToUnixTimeSeconds() == start);
 
             var read = await ReadAsync();
-            if (read.Second == _previous.Complete && read.State.AppliedIndex > _previous.Index)
+            if (read.Complete == _previous.Complete + 1 && read.Second <= read.Complete)
             {
-                node.AppendTimes!.Add(new TimeMark(read.Second, _previous.Index + 1, read.State.AppliedIndex, LeaderTerm: 0));
+                Note(new TimeMark(_previous.Complete, _previous.Index + 1, read.Earlier, TimeMark.Read));
+                Note(new TimeMark(read.Complete, Math.Max(_previous.Index, read.Earlier) + 1, read.State.AppliedIndex, TimeMark.Estimated));
             }
 
             _previous = (read.Complete, read.State.AppliedIndex);
@@ -68,4 +76,5 @@ internal sealed class TimedReads(NodeContext node, ReplicatedStore store)
 /// <summary>A state, with times in seconds since 1970.</summary>
 /// <param name="Complete">It has every write that was acknowledged before this second.</param>
 /// <param name="Second">It has no write of a later second.</param>
-internal sealed record TimedState(StoreState State, long Complete, long Second);
+/// <param name="Earlier">Its entries up to this index were written before <paramref name="Complete"/>.</param>
+internal sealed record TimedState(StoreState State, long Complete, long Second, ulong Earlier);

@@ -118,9 +118,9 @@ internal sealed class RaftLoop : IWork, IEffectSink
         }
 
         // A step reports a change of leadership only after its entries.
-        if (_node.AppendTimes is { } times && batch.Entries is [.., var last] && _state.LeadsIn(last.Term))
+        if (_node.AppendTimes is { } times && batch.Entries is [.., var last])
         {
-            times.Note(batch.Entries);
+            times.Note(batch.Entries, isLeader: _state.LeadsIn(last.Term));
         }
 
         _log.Enqueue(batch);

@@ -60,6 +60,9 @@ internal enum PieceKind
     /// <summary>The times of its entries are known.</summary>
     Timed = 't',
 
+    /// <summary>The first entries of each of its seconds may belong to the previous one.</summary>
+    Estimated = 'e',
+
     /// <summary>The times of its entries are unknown, so it covers no second.</summary>
     Untimed = 'u',
 

@@ -45,6 +45,12 @@ internal sealed class BackupRestore(BackupArchive archive, string? target, Actio
             {
                 await AdvanceAsync(restored, piece.After);
                 restored.Apply([.. (await restored.ReadAsync(piece, token)).TakeWhile(entry => entry.Second < second)]);
+                if (piece.Kind == PieceKind.Estimated)
+                {
+                    throw Refusal(
+                        $"writes were in progress at {BackupNames.Text(second)}, and the backup does not have their exact times",
+                        $"the nearest exact point is revision {restored.State.Revision}, just before them");
+                }
             });
         }
 

@@ -39,7 +39,7 @@ internal sealed class BackupTimeline
     /// <summary>True if the states at these indexes and all between them can be restored.</summary>
     public bool Reaches(ulong first, ulong last) => _reach.Exists(reach => reach.First <= first && last <= reach.Last);
 
-    /// <summary>Returns the piece with the state at the beginning of a second; null if there is none.</summary>
+    /// <summary>Returns the piece with the state at the beginning of a second, or an estimate of it; null if there is none.</summary>
     public LogPieceName? PieceAt(long second) => PeriodAt(second).Piece;
 
     /// <summary>Returns the snapshot from which a second of a piece is restored; null if there is none.</summary>
@@ -68,8 +68,9 @@ internal sealed class BackupTimeline
     public List<RestoreRange> Ranges()
     {
         var ranges = new List<RestoreRange>();
-        var single = Intact.Select(snapshot => snapshot.Second + 1).Where(second => !PeriodAt(second).IsAmbiguous);
-        foreach (var range in _periods.Where(period => period.Piece is not null).Select(period => new RestoreRange(period.From + 1, period.To))
+        var single = Intact.Select(snapshot => snapshot.Second + 1)
+            .Where(second => PeriodAt(second) is { IsAmbiguous: false, Piece: null });
+        foreach (var range in _periods.Where(period => period.Piece is { Kind: not PieceKind.Estimated }).Select(period => new RestoreRange(period.From + 1, period.To))
             .Concat(single.Select(second => new RestoreRange(second, second))).OrderBy(range => range.From))
         {
             if (ranges is [.., var last] && range.From <= last.To + 1)
@@ -162,7 +163,7 @@ internal sealed class BackupTimeline
             // The pieces of two uploaders have a state in common. Those before and after a clock was set back have none.
             var isAmbiguous = current.Count > 1 && current.Max(piece => piece.After) > current.Min(piece => piece.Last);
             var usable = current.Where(piece => !isAmbiguous && _archive.CanRead(piece) && StartOf(piece, from + 1) is not null);
-            _periods.Add((from, to, usable.MaxBy(piece => (piece.Last, piece.After)), isAmbiguous));
+            _periods.Add((from, to, usable.MaxBy(piece => (piece.Kind != PieceKind.Estimated, piece.Last, piece.After)), isAmbiguous));
         }
     }
 

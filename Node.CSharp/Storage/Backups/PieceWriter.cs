@@ -17,6 +17,7 @@ internal sealed class PieceWriter(ulong clusterId, string key, Func<LogPieceName
     private (ulong Index, ulong Term, HistoryHash History) _last;
     private long _from;
     private bool _isTimed;
+    private bool _isEstimated;
 
     /// <summary>The last piece in the backup.</summary>
     public LogPieceName End { get; private set; } = new(0, 0, 0, 0, 0);
@@ -24,15 +25,19 @@ internal sealed class PieceWriter(ulong clusterId, string key, Func<LogPieceName
     /// <summary>The latest known time, including the entries that are not stored yet.</summary>
     public long Second { get; private set; }
 
+    private PieceKind Kind => !_isTimed ? PieceKind.Untimed : _isEstimated ? PieceKind.Estimated : PieceKind.Timed;
+
     /// <summary>Call this first, and after any failure.</summary>
     public void ContinueAfter(LogPieceName end)
     {
         _piece.Clear();
+        _isEstimated = false;
         (End, _last, _from, Second, _isTimed) = (end, (end.Last, end.LastTerm, end.End), end.To, end.To, end.Kind != PieceKind.Untimed);
     }
 
     /// <param name="second">When the entry was written; null if unknown.</param>
-    public async ValueTask AddAsync(EntryView entry, long? second)
+    /// <param name="isEstimated">True if it may have been written in the second before.</param>
+    public async ValueTask AddAsync(EntryView entry, long? second, bool isEstimated = false)
     {
         if (_piece.IsFullFor(entry) || (second is null && _isTimed))
         {
@@ -42,6 +47,11 @@ internal sealed class PieceWriter(ulong clusterId, string key, Func<LogPieceName
         if (second is not { } known)
         {
             _isTimed = false;
+        }
+        else if (isEstimated && _isTimed && known > Second)
+        {
+            await MoveToAsync(known - 1);
+            await AdvanceAsync(known, isEstimated: true);
         }
         else if (known != Second || !_isTimed)
         {
@@ -53,7 +63,7 @@ internal sealed class PieceWriter(ulong clusterId, string key, Func<LogPieceName
     }
 
     /// <summary>Stores the added entries.</summary>
-    public Task FlushAsync() => _piece.IsEmpty ? Task.CompletedTask : PutAsync(_isTimed ? PieceKind.Timed : PieceKind.Untimed);
+    public Task FlushAsync() => _piece.IsEmpty ? Task.CompletedTask : PutAsync(Kind);
 
     /// <summary>Stores the added entries, and records that there are no others.</summary>
     /// <param name="complete">They include everything that was acknowledged before this second.</param>
@@ -67,7 +77,7 @@ internal sealed class PieceWriter(ulong clusterId, string key, Func<LogPieceName
             _from = End.From;
         }
 
-        await PutAsync(PieceKind.Timed);
+        await PutAsync(Kind);
     }
 
     private async Task MoveToAsync(long second)
@@ -83,10 +93,20 @@ internal sealed class PieceWriter(ulong clusterId, string key, Func<LogPieceName
             Second = second;
             await PutAsync(PieceKind.Leap);
         }
-        else
+        else if (second > Second)
         {
-            Second = Math.Max(Second, second);
+            await AdvanceAsync(second, isEstimated: false);
         }
+    }
+
+    private async Task AdvanceAsync(long second, bool isEstimated)
+    {
+        if (isEstimated != _isEstimated && _from < Second)
+        {
+            await PutAsync(Kind);
+        }
+
+        (Second, _isEstimated) = (second, isEstimated);
     }
 
     private async Task PutAsync(PieceKind kind)

@@ -6,8 +6,15 @@ namespace Kv.Node.Storage.Backups;
 
 /// <summary>The second in which some log entries were written.</summary>
 /// <param name="Second">Seconds since 1970.</param>
-/// <param name="LeaderTerm">The term in which a member appended them as the leader; 0 if it found them by reading.</param>
-internal readonly record struct TimeMark(long Second, ulong First, ulong Last, ulong LeaderTerm);
+/// <param name="LeaderTerm">The term in which a member appended them as the leader, or one of the constants.</param>
+internal readonly record struct TimeMark(long Second, ulong First, ulong Last, ulong LeaderTerm)
+{
+    /// <summary>The member found them by reading.</summary>
+    public const ulong Read = 0;
+
+    /// <summary>They arrived during the read at the beginning of the second, and may belong to the previous one.</summary>
+    public const ulong Estimated = long.MaxValue;
+}
 
 /// <summary>Stores marks as records with checksums. Each is true by itself, so a lost one only makes some times unknown. Not
 /// thread-safe.</summary>

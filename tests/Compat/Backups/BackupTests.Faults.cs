@@ -98,6 +98,43 @@ public sealed partial class BackupTests
         }
     }
 
+    [Fact]
+    public async Task Under_a_busy_etcd_leader_a_restore_has_no_later_write()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var etcd = cluster.Nodes[0];
+        etcd.Program = Tools.Etcd;
+        await cluster.StartAllAsync();
+        var node = cluster.PlanJoiner("--backup-to", Backup);
+        await Membership.AddAsync(etcd.ClientUrl, node);
+        await node.Start().WhenReadyAsync();
+        await WhenUploadedAsync(node);
+        using var client = new Client(etcd.ClientUrl);
+        static long Now() => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        var (start, writes) = (Now(), new List<(long Sent, long Acknowledged)>());
+        for (var sent = start; sent < start + 4; sent = Now())
+        {
+            await client.Kv.PutAsync(new() { Key = Google.Protobuf.ByteString.CopyFromUtf8($"k{writes.Count}") });
+            writes.Add((sent, Now()));
+        }
+
+        await WhenUploadedAsync(node);
+
+        for (var second = start + 1; second < start + 4; second++)
+        {
+            var restored = await TryKvNodeAsync("backup", "keys", Backup, "--at", $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z");
+            if (restored.ExitCode == 0)
+            {
+                var keys = JsonNode.Parse(restored.Output)!["kvs"]?.AsArray().Count ?? 0;
+                Assert.InRange(keys, writes.Count(write => write.Acknowledged < second), writes.Count(write => write.Sent < second));
+            }
+            else
+            {
+                Assert.Contains("the nearest exact point", restored.Error, StringComparison.Ordinal);
+            }
+        }
+    }
+
     /// <summary>Kv 0.2.0 wrote the archive: k1 and k2 with the first key, k3 to k5 with the second, and k6 during an outage. The file with
     /// the owner still has the first key.</summary>
     [Fact]

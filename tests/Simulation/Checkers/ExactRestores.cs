@@ -119,7 +119,7 @@ internal sealed class ExactRestores(World world)
     private bool IsExact(RestoredState restored, long second, long? until = null)
     {
         var acknowledged = _writes.FindLast(write => write.Acknowledged.ToUnixTimeSeconds() < second).Revision;
-        var sent = _writes.FindLast(write => (write.Sent - Node.Engine.Backups.TimedReads.PromptTime).ToUnixTimeSeconds() < (until ?? second)).Revision;
+        var sent = _writes.FindLast(write => write.Sent.ToUnixTimeSeconds() < (until ?? second)).Revision;
         return acknowledged <= restored.State.Revision && restored.State.Revision <= Math.Max(sent, 1);
     }
 }

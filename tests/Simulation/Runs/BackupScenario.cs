@@ -120,7 +120,7 @@ internal sealed class BackupScenario
         Assert.Empty(Bucket.MountPoint);
         var archive = await OpenAsync();
         var ranges = (await BackupTimeline.OfAsync(archive, default)).Ranges();
-        var unknown = archive.Pieces.Where(piece => piece.Kind == PieceKind.Untimed && Members.Any(member => member.Starts > 1));
+        var unknown = archive.Pieces.Where(piece => piece.Kind is PieceKind.Untimed or PieceKind.Estimated && Members.Any(member => member.Starts > 1));
         Assert.NotEmpty(ranges);
         foreach (var (before, after) in ranges.Zip(ranges.Skip(1)))
         {

@@ -61,6 +61,25 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_second_whose_first_writes_may_be_earlier_is_refused_with_the_revision_before_them()
+    {
+        foreach (var (seconds, isEstimated) in new[] { (1, false), (2, true), (0, false), (1, true), (1, false) })
+        {
+            _backup.Clock.Pass(TimeSpan.FromSeconds(seconds));
+            await _backup.WriteAsync("a", isEstimated: isEstimated);
+        }
+
+        await _backup.PassAsync(1);
+
+        Assert.Equal([new(Start + 1, Start + 3), new(Start + 6, Start + 7)], await _backup.RangesAsync());
+        Assert.Equal(2, (await _backup.RestoreAsync(Start + 3)).State.Revision);
+        Assert.Contains("the nearest exact point is revision 2,", await _backup.RefusalAsync(Start + 4), StringComparison.Ordinal);
+        Assert.Contains("the nearest exact point is revision 4,", await _backup.RefusalAsync(Start + 5), StringComparison.Ordinal);
+        Assert.Equal(5, (await _backup.RestoreAsync(Start + 6)).State.Revision);
+        Assert.Empty(await _backup.VerifyAsync());
+    }
+
+    [Fact]
     public async Task A_time_that_occurred_twice_is_refused()
     {
         await _backup.PassAsync(30);

@@ -49,15 +49,15 @@ internal sealed class TestBackup : IBackupStore
 
     public long Now => Clock.GetUtcNow().ToUnixTimeSeconds();
 
-    public ValueTask ApplyAsync(Command command, bool isTimed = true)
+    public ValueTask ApplyAsync(Command command, bool isTimed = true, bool isEstimated = false)
     {
         var entry = new EntryView(State.AppliedIndex + 1, 1, EntryKind.Normal, CommandCodec.Encode(++_ids, command, Caller.Node));
         State = StoreMachine.CompactSlice(ValueReader.Apply(State, [entry.Copy()]), int.MaxValue);
-        return Log.AddAsync(entry, isTimed ? Now : null);
+        return Log.AddAsync(entry, isTimed ? Now : null, isEstimated);
     }
 
-    public ValueTask WriteAsync(string key, byte[]? value = null, bool isTimed = true) =>
-        ApplyAsync(Command.NewPut(new PutRequest(Encoding.UTF8.GetBytes(key), value ?? new byte[100], 0)), isTimed);
+    public ValueTask WriteAsync(string key, byte[]? value = null, bool isTimed = true, bool isEstimated = false) =>
+        ApplyAsync(Command.NewPut(new PutRequest(Encoding.UTF8.GetBytes(key), value ?? new byte[100], 0)), isTimed, isEstimated);
 
     /// <summary>Lets time pass, and uploads the log.</summary>
     public Task PassAsync(long seconds)
