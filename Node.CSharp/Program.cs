@@ -20,6 +20,8 @@ try
     };
     switch (args)
     {
+        case [InitCommand.Name, .. var rest]:
+            return await InitCommand.RunAsync(rest);
         case [SnapshotCommand.Name, .. var rest]:
             return await SnapshotCommand.RunAsync(rest);
         case [BackupCommand.Name, .. var rest]:

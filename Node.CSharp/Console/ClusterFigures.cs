@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Kv.Core.Apply;
+using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Backups;
@@ -75,6 +76,7 @@ internal sealed class ClusterFigures(
             ClientUrls: member.ClientUrls,
             IsLearner: state.Configuration.Learners.Contains(member.Id),
             IsConnected: IsConnected(member.Id),
+            IsJoining: JoinRules.IsJoining(member),
             IsReporting: isSelf || (_others.TryGetValue(member.Id, out var known) && Environment.TickCount64 - known.AnsweredAt < CurrentFor),
             EtcdRelease: network.EtcdReleaseOf(member.Id),
             Figures: isSelf ? own.Read(since) : Ask(member, since));

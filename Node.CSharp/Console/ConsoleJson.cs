@@ -50,7 +50,7 @@ internal sealed record AlarmView(string Member, string Kind);
 /// <param name="Figures">The member's last statistics; null if its release has no console or the console is disabled.</param>
 internal sealed record MemberView(
     string Id, string Name, IReadOnlyList<string> PeerUrls, IReadOnlyList<string> ClientUrls, bool IsLearner, bool IsConnected,
-    bool IsReporting, string? EtcdRelease, MemberFigures? Figures);
+    bool IsJoining, bool IsReporting, string? EtcdRelease, MemberFigures? Figures);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ConsoleSettings))]

@@ -4,6 +4,7 @@ using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Compaction;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
@@ -58,12 +59,13 @@ internal sealed class NodeEngine : IAsyncDisposable
         var repair = new ValueRepair(Context, storage.Values, peers, () => Applier.State);
         _pipeline = new(Context, storage, network, repair, () => _etcd!.IsUnproven());
         _snapshots = new(Context, storage, network, peers, _pipeline, () => Raft.State);
-        _values = new(Context, storage, peers, repair, _pipeline, _snapshots, () => _ = _membership!.TryPublishAsync(Context.Stopping));
+        _values = new(Context, storage, peers, repair, _pipeline, _snapshots, PublishAgain);
         _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values);
         Leases = new LeaseSubsystem(Context, _pipeline, _replication).Keeper;
         AutoCompactor.Schedule(Context, Store, Leadership);
         var quotas = new QuotaSubsystem(Context, network, _replication).Members;
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, quotas);
+        Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer);
         _etcd = new(Context, network, _pipeline, _replication, _membership, quotas, Hashes);
         _backups = new(Context, storage, _pipeline, _replication, _snapshots.Keeper.Pins);
@@ -97,6 +99,8 @@ internal sealed class NodeEngine : IAsyncDisposable
 
     /// <summary>Membership changes; requests are forwarded to the leader.</summary>
     public MembershipKeeper Membership => _membership.Keeper;
+
+    public JoinSubsystem Joins { get; }
 
     public UnansweredChanges UnansweredChanges => _membership.Unanswered;
 
@@ -153,6 +157,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     /// <inheritdoc cref="MembershipSubsystem.PublishAsync"/>
     public async Task PublishAsync(CancellationToken token)
     {
+        await Joins.FinishJoinAsync(token);
         await _membership.PublishAsync(token);
         if (_recoveredBytes > RecoveredBytesMax && HeapGuard.IsQuickToCollect(Store.State.MemoryBytes))
         {
@@ -199,6 +204,14 @@ internal sealed class NodeEngine : IAsyncDisposable
     private static RecordingIdentity RecordingIdentityOf(WalIdentity identity, NodeOptions options, TimeProvider clock) =>
         new(identity.MemberId, identity.ClusterId, (ulong)clock.GetUtcNow().Ticks, (ulong)options.HeartbeatInterval.TotalMilliseconds,
             RecordingIdentity.ThisRelease);
+
+    private void PublishAgain()
+    {
+        if (!Joins.IsJoining)
+        {
+            _ = _membership.TryPublishAsync(Context.Stopping);
+        }
+    }
 
     private MetricsReading ReadMetrics()
     {

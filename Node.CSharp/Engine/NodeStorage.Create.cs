@@ -3,6 +3,7 @@
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Platform;
@@ -17,8 +18,9 @@ namespace Kv.Node.Engine;
 internal sealed partial class NodeStorage
 {
     private static async Task<NodeStorage> CreateAsync(
-        NodeOptions options, IClusterSearch search, IDisk disk, HostServices host, string logDirectory, string snapshotDirectory,
-        ValueDirectory values, ILogger logger, WalOptions? wal, IDisposable directoryLock, CancellationToken token)
+        NodeOptions options, IClusterSearch search, Func<IDisk, CancellationToken, Task<MemberOrigin>>? join, IDisk disk, HostServices host,
+        string logDirectory, string snapshotDirectory, ValueDirectory values, ILogger logger, WalOptions? wal, IDisposable directoryLock,
+        CancellationToken token)
     {
         BootstrapMarker.RequireUnused(options, disk);
         if (options.ForceNewCluster)
@@ -27,25 +29,25 @@ internal sealed partial class NodeStorage
                 $"--force-new-cluster requires the data directory of a member, but {options.DataDir} contains none");
         }
 
-        options = await search.DiscoverAsync(options, logger, token);
-        var cluster = await Bootstrap.IdentifyAsync(options, search, token);
-        var identity = new WalIdentity(cluster.ClusterId, cluster.MemberId);
-        // A joining member only knows the addresses of the others. It receives everything else from the leader.
-        Member[] members = [.. cluster.Members];
-        var state = cluster.EtcdRelease.Length > 0
-            ? StoreState.CreateJoining(cluster.ClusterId, members, EtcdReleases.RulesOf(cluster.EtcdRelease, options))
-            : options.JoinsExistingCluster
-            ? StoreState.CreateJoining(cluster.ClusterId, members)
-            : StoreState.Create(cluster.ClusterId, members);
+        using var origin = await (join?.Invoke(disk, token) ?? FindOriginAsync(options, search, logger, token));
+        var state = origin.State;
+        var identity = new WalIdentity(state.ClusterId, origin.MemberId);
+        if (state.AppliedIndex > 0)
+        {
+            RestoredDirectory.WriteLocked(disk, options, new ClusterIdentity(state.ClusterId, origin.MemberId, state.Members), state, wal);
+            return Recover(options, disk, host, logDirectory, snapshotDirectory, values, logger, wal, directoryLock, token);
+        }
+
         BootstrapMarker.Create(options, disk);
         // If only the log and the snapshots were deleted, the directory must not keep its old id.
         new RosterFile(disk, options).Delete();
-        var snapshots = new SnapshotStore(disk, snapshotDirectory, cluster.ClusterId, values);
+        var snapshots = new SnapshotStore(disk, snapshotDirectory, state.ClusterId, values);
         snapshots.Save(state);
         var log = WriteAheadLog.Create(disk, logDirectory, identity, wal, host, directoryLock);
         BootstrapMarker.Remove(options, disk);
+        LearnerMarker.Remove(options, disk);
         var (member, name) = (identity.MemberId.ToString("x"), identity.ClusterId.ToString("x"));
-        if (options.JoinsExistingCluster)
+        if (state.Configuration.Voters.Length == 0)
         {
             logger.Joining(member, name, options.DataDir);
         }
@@ -67,5 +69,20 @@ internal sealed partial class NodeStorage
             RevisionTimes = RevisionTimesFile.Open(disk, DataDirectory.RevisionTimes(options)),
             Recording = OpenRecording(options, disk),
         };
+    }
+
+    private static async Task<MemberOrigin> FindOriginAsync(NodeOptions options, IClusterSearch search, ILogger logger, CancellationToken token)
+    {
+        options = await search.DiscoverAsync(options, logger, token);
+        var cluster = await Bootstrap.IdentifyAsync(options, search, token);
+
+        // A joining member only knows the addresses of the others. It receives everything else from the leader.
+        Member[] members = [.. cluster.Members];
+        var state = cluster.EtcdRelease.Length > 0
+            ? StoreState.CreateJoining(cluster.ClusterId, members, EtcdReleases.RulesOf(cluster.EtcdRelease, options))
+            : options.JoinsExistingCluster
+            ? StoreState.CreateJoining(cluster.ClusterId, members)
+            : StoreState.Create(cluster.ClusterId, members);
+        return new(cluster.MemberId, state);
     }
 }

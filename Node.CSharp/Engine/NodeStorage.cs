@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Platform;
@@ -54,13 +55,14 @@ internal sealed partial class NodeStorage : IDisposable
     /// <param name="search">Finds the cluster of a new member.</param>
     /// <param name="wal">Log settings; null for the defaults.</param>
     /// <param name="values">Settings for the values on disk; null for the defaults.</param>
+    /// <param name="join">Replaces the search if the node has --join.</param>
     /// <exception cref="DataDirectoryException">The directory belongs to another cluster or is incomplete.</exception>
     /// <exception cref="StorageException">The disk failed, data is damaged, or another process uses the directory.</exception>
     /// <exception cref="OptionsException">A new node's options do not describe a cluster that includes it, or the
     /// existing cluster cannot be reached.</exception>
     public static async Task<NodeStorage> OpenAsync(
         NodeOptions options, IClusterSearch search, IDisk disk, HostServices host, ILogger logger, CancellationToken token,
-        WalOptions? wal = null, ValueOptions? values = null)
+        WalOptions? wal = null, ValueOptions? values = null, Func<IDisk, CancellationToken, Task<MemberOrigin>>? join = null)
     {
         RestoredDirectory.RequireFinished(options, disk);
         SalvagedDirectory.RequireFinished(disk, options);
@@ -80,7 +82,7 @@ internal sealed partial class NodeStorage : IDisposable
 
             return WriteAheadLog.Exists(disk, logDirectory)
                 ? Recover(options, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token)
-                : await CreateAsync(options, search, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token);
+                : await CreateAsync(options, search, join, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token);
         }
         catch
         {
@@ -125,6 +127,7 @@ internal sealed partial class NodeStorage : IDisposable
                 },
                 () => early = SnapshotStore.LoadEarly(disk, snapshotDirectory, values, host.Threads));
             BootstrapMarker.Remove(options, disk);
+            LearnerMarker.Remove(options, disk);
             if (recovered.Repair is { } torn)
             {
                 logger.TornTailCut(

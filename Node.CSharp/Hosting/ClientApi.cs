@@ -87,6 +87,7 @@ internal static class ClientApi
             .AddSingleton<VersionEndpoint>()
             .AddSingleton<RevisionEndpoint>()
             .AddSingleton(new BackupEndpoint(engine.Store, engine.Backups))
+            .AddSingleton(new JoinsEndpoint(engine.Joins))
             .AddSingleton<ClientHttp>();
     }
 

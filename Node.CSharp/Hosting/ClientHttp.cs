@@ -20,6 +20,7 @@ internal sealed class ClientHttp(
     VersionEndpoint version,
     RevisionEndpoint revision,
     BackupEndpoint backup,
+    JoinsEndpoint joins,
     DebugVarsEndpoint variables,
     CallLog calls,
     ConsoleHttp? console = null,
@@ -79,6 +80,7 @@ internal sealed class ClientHttp(
             "/version" => version.ServeAsync(context),
             RevisionEndpoint.Path => revision.ServeAsync(context),
             BackupEndpoint.Path => backup.ServeAsync(context),
+            JoinsEndpoint.Path => joins.ServeAsync(context),
             "/debug/vars" => variables.ServeAsync(context),
             _ => monitoring.TryServe(context, path) ?? TextResponses.NotFoundAsync(context.Response),
         };

@@ -1,11 +1,14 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Joining;
+using Kv.Node.Hosting.Commands;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;
@@ -99,20 +102,32 @@ internal static class NodeHost
             logger.TlsInsecure(risk);
         }
 
-        var storage = await OpenStorageAsync(options, disk, tls, logger, stop.Token);
+        using var manager = new ServiceManager(onReady);
+        await using var waiting = new WaitingPorts(options, tls, metrics, loggers);
+        var storage = await OpenStorageAsync(options, disk, tls, waiting, manager, logger, stop.Token);
         inUse.EndStart();
         storage.Backup = OpenBackup(options.Backup);
         await using var node = new NodeParts(options, tls, storage, metrics, loggers);
+        await waiting.DisposeAsync();
         await node.StartPeersAsync(stop.Token);
         node.Engine.Start();
         await node.StartMonitoringAsync(stop.Token);
+        if (options.Joins)
+        {
+            // A join can take any time, and may need machines that are started only after this one.
+            manager.Ready(() => node.Engine.Context.Heartbeats.SinceLast);
+        }
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        using var manager = new ServiceManager(onReady);
         var serving = ServeAsync(node, options, warmUp, manager, logger, end.Token);
         var ended = await Task.WhenAny(serving, node.Engine.Fault, node.Engine.Removed);
         if (ended == node.Engine.Removed)
         {
             logger.RemovedFromCluster(PeerHeaders.Hex(node.Engine.Context.MemberId), options.DataDir);
+            if (options.Joins)
+            {
+                logger.HowToRejoin(DataDirectory.Describe(options));
+            }
+
             await end.CancelAsync();
         }
 
@@ -154,7 +169,7 @@ internal static class NodeHost
     }
 
     private static async Task<NodeStorage> OpenStorageAsync(
-        NodeOptions options, IDisk disk, NodeTls tls, ILogger logger, CancellationToken token)
+        NodeOptions options, IDisk disk, NodeTls tls, WaitingPorts waiting, ServiceManager manager, ILogger logger, CancellationToken token)
     {
         // A member without data has no ID yet.
         using var search = new PeerClient(new PeerOptions
@@ -166,7 +181,22 @@ internal static class NodeHost
             WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
         });
         return await NodeStorage.OpenAsync(
-            options, search, disk, HostServices.OfProcess, logger, token, WalOptions.Of(options.Tuning), ValueOptions.Of(options.Tuning));
+            options, search, disk, HostServices.OfProcess, logger, token, WalOptions.Of(options.Tuning), ValueOptions.Of(options.Tuning),
+            options.Joins ? JoinAsync : null);
+
+        async Task<MemberOrigin> JoinAsync(IDisk locked, CancellationToken stop)
+        {
+            // Report invalid settings now, instead of after a member has been added for this node.
+            OpenBackup(options.Backup)?.Dispose();
+            LogOutputs.Check(options);
+            var joiner = new Joiner(options, search, HostServices.OfProcess, logger)
+            {
+                Restore = (source, cluster) => RestoreCommand.ReadAsync(source, options, cluster, logger),
+            };
+            await waiting.OpenAsync(joiner, stop);
+            manager.Ready(static () => TimeSpan.Zero);
+            return await joiner.WaitAsync(locked, stop);
+        }
     }
 
     /// <summary>Serves until the token is cancelled.</summary>

@@ -1,3 +1,4 @@
+using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Console;
 using Kv.Node.Diagnostics;
@@ -83,6 +84,7 @@ internal sealed class NodeParts : IAsyncDisposable
         await _clients.StartAsync(token);
         await (_clientHttp?.StartAsync(token) ?? Task.CompletedTask);
         _monitoringChecks.IsClientPortOpen = true;
+        Engine.Joins.IsServing = true;
     }
 
     public Task StopClientsAsync(CancellationToken token) =>
@@ -158,6 +160,7 @@ internal sealed class NodeParts : IAsyncDisposable
 
         builder.WebHost.ConfigureKestrel(kestrel => _clientPorts.AddRange(kestrel.ListenClients(options, tls.Clients, LoggerOf(loggers))));
         var app = builder.Build();
+        Engine.Joins.Keeper.Changed += app.Services.GetRequiredService<CallLog>().WriteJoin;
         app.MapClientApi(isGrpcOnly: options.ListenClientHttpUrls.Count > 0);
         return app;
     }
@@ -199,9 +202,9 @@ internal sealed class NodeParts : IAsyncDisposable
     private ConnectionDelegate NewHttp2(NodeOptions options, ILoggerFactory loggers, RequestDelegate serve) =>
         ClientApi.NewHttp2(options, Engine.Context.Metrics, serve, LoggerOf(loggers), unary: [], streams: []);
 
-    private static ILogger LoggerOf(ILoggerFactory loggers) => loggers.CreateLogger("Kv.Node.Listeners");
+    public static ILogger LoggerOf(ILoggerFactory loggers) => loggers.CreateLogger("Kv.Node.Listeners");
 
-    private static WebApplicationBuilder NewBuilder(NodeOptions options, ILoggerFactory loggers, bool isInternal)
+    public static WebApplicationBuilder NewBuilder(NodeOptions options, ILoggerFactory loggers, bool isInternal)
     {
         // An empty builder ignores appsettings files and ASPNETCORE_ variables, so only the node's own options apply.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -12,11 +12,17 @@ internal sealed class ServiceManager(Action? onReady) : IDisposable
 
     private readonly SystemdNotifier _notifier = new();
     private Timer? _watchdog;
+    private Func<TimeSpan>? _sinceLastTurn;
 
-    /// <summary>Reports that the node is ready, and starts notifying the watchdog.</summary>
+    /// <summary>Reports that the node is ready, and starts notifying the watchdog. Later calls only replace the function.</summary>
     /// <param name="sinceLastTurn">Returns the time since the Raft loop last made progress.</param>
     public void Ready(Func<TimeSpan> sinceLastTurn)
     {
+        if (Interlocked.Exchange(ref _sinceLastTurn, sinceLastTurn) is not null)
+        {
+            return;
+        }
+
         onReady?.Invoke();
         _notifier.Notify(ServiceState.Ready);
         if (WatchdogTime() is not { } time)
@@ -28,7 +34,7 @@ internal sealed class ServiceManager(Action? onReady) : IDisposable
         _watchdog = new Timer(
             _ =>
             {
-                if (sinceLastTurn() < time / 2)
+                if (_sinceLastTurn() < time / 2)
                 {
                     _notifier.Notify(WatchdogPing);
                 }

@@ -18,7 +18,7 @@ internal static class StartFailure
     /// <summary>Returns the reason as below. If the node's data is damaged, also suggests a command that recovers it.</summary>
     public static string? Explain(Exception error, NodeOptions options) =>
         error is CorruptLogException or DamagedSnapshotException or MissingSnapshotException or DamagedValueException
-            ? $"{Explain(error)}; if it is the only member, \"{SalvagedDirectory.CommandFor(options)}\" recovers the remaining data"
+            ? $"{Explain(error)}{HowToRejoin(options)}; if it is the only member, \"{SalvagedDirectory.CommandFor(options)}\" recovers the remaining data"
             : Explain(error);
 
     /// <summary>Returns the reason in one line; null if the exception is a bug.</summary>
@@ -36,6 +36,10 @@ internal static class StartFailure
             IOException or SocketException or UnauthorizedAccessException => OneLine(error.Message),
             _ => null,
         };
+
+    private static string HowToRejoin(NodeOptions options) => options.Joins
+        ? $"; if the other members have a quorum, move {DataDirectory.Describe(options)} away and start this node, which then joins again"
+        : "";
 
     private static string DescribeHeap(GCMemoryInfo heap) =>
         $"the heap uses {GoSize.Show(heap.TotalCommittedBytes)} of {GoSize.Show(heap.TotalAvailableMemoryBytes)}";

@@ -107,6 +107,10 @@ internal static partial class FlagTable
 
     private static IEnumerable<OptionFlag> ClusteringRows() =>
     [
+        Text("join", Clustering, "HOST[:PORT],...", "Hosts of the cluster, which a node without data joins by itself. kvnode init creates it.",
+            (o, v) => o with { Join = v.Length > 0 ? HostList.Parse(v) : [] }, o => string.Join(',', o.Join.Select(HostList.Show))),
+        Text("host", Clustering, "HOST[:PORT]", "With --join: this machine and its peer port. Sets the defaults of the name and the URLs.",
+            (o, v) => o with { Host = v }, o => o.Host) with { DependentDefault = "<machine name>" },
         Urls("advertise-client-urls", Clustering, "URLs that clients use to reach this member.",
             (o, v) => o with { AdvertiseClientUrls = v }, o => o.AdvertiseClientUrls),
         Urls("initial-advertise-peer-urls", Clustering, "URLs that other members use to reach this member.",

@@ -14,6 +14,7 @@ internal static class HelpText
         var text = new StringBuilder();
         text.Append("kvnode: a replicated key-value store that speaks etcd's protocols.\n\n");
         text.Append("Usage: kvnode [flags]\n");
+        text.Append("       kvnode init HOST,... [flags]                          create a cluster of nodes with --join\n");
         text.Append("       kvnode check [flags]                                  check whether a node would start\n");
         text.Append("       kvnode snapshot save|status|restore FILE [flags]\n");
         text.Append("       kvnode replay DIR [flags]                             explain what happened on a node\n");

@@ -36,6 +36,15 @@ internal sealed record NodeOptions
     /// <summary>True for <c>existing</c>, false for <c>new</c>.</summary>
     public bool JoinsExistingCluster { get; init; }
 
+    /// <summary>The peer URLs of the hosts in --join.</summary>
+    public IReadOnlyList<Uri> Join { get; init; } = [];
+
+    /// <summary>Whether this node joins by itself if it has no data, and admits others as the leader.</summary>
+    public bool Joins => Join.Count > 0;
+
+    /// <summary>--host as given. <see cref="JoinSettings"/> derives the name and the URLs from it.</summary>
+    public string Host { get; init; } = "";
+
     public DiscoveryOptions Discovery { get; init; } = new();
 
     /// <summary>Whether to serve as a discovery registry for other clusters.</summary>

@@ -20,6 +20,7 @@ internal static class OptionsValidator
     /// <exception cref="OptionsException">The settings cannot be combined.</exception>
     public static NodeOptions Complete(NodeOptions options, IReadOnlySet<string> given, List<string> warnings)
     {
+        options = JoinSettings.Complete(options, given, warnings);
         CheckName(options);
         DiscoveryValidator.Check(options, given, warnings);
         options = options with
@@ -33,6 +34,7 @@ internal static class OptionsValidator
         };
         CheckUrls(options, given);
         options = options.WithClusterKey();
+        JoinSettings.RequirePeerCertificates(options);
         TlsValidator.Check(options, warnings);
         CheckTimes(options);
         if (JwtOptions.Parse(options.AuthToken) is { } jwt)
@@ -92,7 +94,7 @@ internal static class OptionsValidator
 
     private static void CheckUrls(NodeOptions options, IReadOnlySet<string> given)
     {
-        if (given.Contains("listen-client-urls") && !given.Contains("advertise-client-urls"))
+        if (given.Contains("listen-client-urls") && !given.Contains("advertise-client-urls") && !options.Joins)
         {
             throw new OptionsException("--advertise-client-urls is required when --listen-client-urls is set explicitly");
         }

@@ -37,7 +37,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
         }
 
         var body = request.QueryType is { } type ? JsonSerializer.SerializeToUtf8Bytes(query, type) : [];
-        var outcome = PeerOutcome.Unreachable;
+        var (outcome, reason) = (PeerOutcome.Unreachable, "");
         foreach (var url in peer.Urls)
         {
             try
@@ -48,10 +48,11 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
                 problem.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError)
             {
                 // The request was not sent. Try the next URL.
+                reason = PeerHttp.Describe(problem);
             }
             catch (Exception problem) when (IsNoAnswer(problem, token))
             {
-                outcome = PeerOutcome.NoResponse;
+                (outcome, reason) = (PeerOutcome.NoResponse, problem is OperationCanceledException ? "" : PeerHttp.Describe(problem));
                 if (!request.IsIdempotent)
                 {
                     break;
@@ -59,7 +60,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
             }
         }
 
-        return new(outcome);
+        return new(outcome, Reason: reason);
     }
 
     public Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token) =>

@@ -47,6 +47,7 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         var refusal = access switch
         {
             PeerAccess.Anyone => null,
+            PeerAccess.Certified => CheckCertificate(http),
             PeerAccess.AnyHistory => CheckIds(headers, sender, isOfEtcd: false),
             _ => CheckIds(headers, sender, isOfEtcd: false) ?? CheckHistory(headers, sender) ?? CheckMembership(sender),
         };
@@ -64,11 +65,17 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         return true;
     }
 
+    /// <summary>The peer port requests a certificate only if it also verifies it.</summary>
+    public static (int Status, string Reason)? CheckCertificate(HttpContext http) =>
+        http.Connection.ClientCertificate is null ? (StatusCodes.Status403Forbidden, "joins require peer certificates") : null;
+
+    public Task RefuseAsync(HttpContext http, int status, string reason) => RefuseAsync(http, status, reason, logger);
+
     /// <summary>Responds with an error and logs it.</summary>
-    public async Task RefuseAsync(HttpContext http, int status, string reason)
+    public static async Task RefuseAsync(HttpContext http, int status, string reason, ILogger log)
     {
         var remote = http.Connection.RemoteIpAddress?.ToString() ?? "?";
-        logger.PeerRequestRefused(http.Request.Path, remote, status, reason);
+        log.PeerRequestRefused(http.Request.Path, remote, status, reason);
         http.Response.StatusCode = status;
         http.Response.ContentType = "text/plain; charset=utf-8";
         await http.Response.WriteAsync(reason + "\n", http.RequestAborted);

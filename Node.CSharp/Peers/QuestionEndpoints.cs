@@ -16,14 +16,19 @@ internal sealed class QuestionEndpoints(PeerServerContext context, PeerGate gate
     /// <param name="handle">Returns null to decline.</param>
     public async Task ServeAsync(HttpContext http, PeerRequest request, Func<object, Task<object?>> handle)
     {
-        if (!await gate.AdmitAsync(http, request.Access))
+        if (await gate.AdmitAsync(http, request.Access))
         {
-            return;
+            await AnswerAsync(http, request, handle, gate.RefuseAsync);
         }
+    }
 
+    /// <summary>Serves a request whose sender has been admitted.</summary>
+    public static async Task AnswerAsync(
+        HttpContext http, PeerRequest request, Func<object, Task<object?>> handle, Func<HttpContext, int, string, Task> refuse)
+    {
         if (request.QueryType is not null && http.Request.ContentLength is null or > RequestBytesMax)
         {
-            await gate.RefuseAsync(http, StatusCodes.Status413PayloadTooLarge, "the request body is too large or has no Content-Length");
+            await refuse(http, StatusCodes.Status413PayloadTooLarge, "the request body is too large or has no Content-Length");
             return;
         }
 
@@ -42,7 +47,7 @@ internal sealed class QuestionEndpoints(PeerServerContext context, PeerGate gate
         }
         catch (JsonException)
         {
-            await gate.RefuseAsync(http, StatusCodes.Status400BadRequest, "invalid request body");
+            await refuse(http, StatusCodes.Status400BadRequest, "invalid request body");
         }
         catch (EtcdException error)
         {

@@ -38,6 +38,9 @@ internal static class DataDirectory
     public static string Log(NodeOptions options) =>
         options.WalDir.Length > 0 ? options.WalDir : Path.Combine(options.DataDir, Member, "wal");
 
+    /// <summary>Names the directories that hold a member's data, for messages.</summary>
+    public static string Describe(NodeOptions options) => options.WalDir.Length > 0 ? $"{options.DataDir} and {options.WalDir}" : options.DataDir;
+
     /// <summary>The directories that only a node writes to, parents first.</summary>
     public static IEnumerable<string> Parts(NodeOptions options) =>
     [

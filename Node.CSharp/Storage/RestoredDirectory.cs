@@ -69,7 +69,9 @@ internal static class RestoredDirectory
     }
 
     /// <summary>Writes the directory durably.</summary>
-    public static void Write(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal = null)
+    /// <param name="directoryLock">Disposed with the log; null to lock its directory here.</param>
+    public static void Write(
+        IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal = null, IDisposable? directoryLock = null)
     {
         disk.CreateDirectory(options.DataDir);
         var mark = Path.Combine(options.DataDir, MarkName);
@@ -77,7 +79,7 @@ internal static class RestoredDirectory
         disk.SyncDirectory(options.DataDir);
         new SnapshotStore(disk, DataDirectory.Snapshots(options), cluster.ClusterId).Save(state);
         var identity = new WalIdentity(cluster.ClusterId, cluster.MemberId);
-        using (var log = WriteAheadLog.Create(disk, DataDirectory.Log(options), identity, wal))
+        using (var log = WriteAheadLog.Create(disk, DataDirectory.Log(options), identity, wal, directoryLock: directoryLock))
         {
             var hard = new HardState(state.AppliedTerm, 0, state.AppliedIndex);
             log.Append(new PersistBatch(1, FSharpValueOption<HardState>.Some(hard), [], state.Mark, true, []));
@@ -86,6 +88,18 @@ internal static class RestoredDirectory
 
         disk.Delete(mark);
         disk.SyncDirectory(options.DataDir);
+    }
+
+    /// <summary>Writes a directory that the caller keeps locked. It has no log, but may have the remains of an unfinished start.</summary>
+    public static void WriteLocked(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal)
+    {
+        new RosterFile(disk, options).Delete();
+        foreach (var name in disk.List(DataDirectory.Snapshots(options)).Where(name => SnapshotFormat.TryParseName(name, out _, out _)))
+        {
+            disk.Delete(Path.Combine(DataDirectory.Snapshots(options), name));
+        }
+
+        Write(disk, options, cluster, state, wal, directoryLock: Stream.Null);
     }
 
     private static bool IsInUse(string directory) => File.Exists(directory) || ContentOf(directory).Any();

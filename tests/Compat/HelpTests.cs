@@ -17,6 +17,7 @@ public sealed class HelpTests
     [InlineData("Usage: kvnode snapshot restore [FILE]", "help", "snapshot", "restore")]
     [InlineData("Usage: kvnode snapshot restore [FILE]", "snapshot", "restore", "-h")]
     [InlineData("Usage: kvnode certificate FILE", "certificate", "help")]
+    [InlineData("Usage: kvnode init HOST,...", "help", "init")]
     [InlineData("Usage: kvnode check", "help", "check")]
     [InlineData("Usage: kvnode replay DIR", "help", "replay")]
     [InlineData("Usage: kvnode salvage DIR", "salvage", "--help")]

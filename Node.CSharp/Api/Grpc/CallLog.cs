@@ -8,6 +8,7 @@ using Grpc.Core;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
@@ -116,6 +117,28 @@ internal sealed class CallLog : IDisposable
         End(json, took);
     }
 
+    /// <summary>Writes a membership change for a join to the audit log.</summary>
+    public void WriteJoin(JoinChange change)
+    {
+        if (_audit is null)
+        {
+            return;
+        }
+
+        var json = Begin();
+        WriteTime(json);
+        CallSubject.WriteText(json, "client", change.Sender);
+        json.WriteString("rpc", $"Join/Member{change.Action}");
+        CallSubject.Write(json, new MemberUpdateRequest { ID = change.Member.Id, PeerURLs = { change.Member.PeerUrls } }, null);
+        json.WriteString("result", (change.Error?.Code ?? StatusCode.OK).ToString());
+        if (change.Error is { } error)
+        {
+            CallSubject.WriteText(json, "error", error.Message);
+        }
+
+        End(json, change.Took);
+    }
+
     public void Dispose() => _audit?.Dispose();
 
     private static bool IsRead(in CallReport call) => call.Request switch
@@ -173,11 +196,16 @@ internal sealed class CallLog : IDisposable
         return json;
     }
 
-    private static void WriteWho(Utf8JsonWriter json, string? user, in CallOrigin origin)
+    private static void WriteTime(Utf8JsonWriter json)
     {
         Span<byte> time = stackalloc byte[32];
         DateTime.UtcNow.TryFormat(time, out var length, "O", CultureInfo.InvariantCulture);
         json.WriteString("time", time[..length]);
+    }
+
+    private static void WriteWho(Utf8JsonWriter json, string? user, in CallOrigin origin)
+    {
+        WriteTime(json);
         if (!string.IsNullOrEmpty(user))
         {
             CallSubject.WriteText(json, "user", user);

@@ -52,6 +52,7 @@ function memberHealth(view, member) {
   const figures = currentFigures(member);
   const hasAlarm = kind => view.alarms.some(alarm => alarm.member === member.id && alarm.kind === kind);
   return !cluster.isCurrent ? { text: 'unknown', grade: '' }
+    : member.isJoining && !figures ? joining(view, member)
     : member.name === '' ? { text: 'not started yet', grade: 'warn' }
     : !member.isConnected ? { text: 'not responding', grade: 'bad' }
     : hasAlarm('CORRUPT') ? { text: 'corrupt', grade: 'bad' }
@@ -62,7 +63,16 @@ function memberHealth(view, member) {
     : figures.valueProblem ? { text: 'incomplete data', grade: 'bad', detail: figures.valueProblem }
     : view.outage === 'quorum' ? { text: 'no quorum', grade: 'warn' }
     : !view.leader || figures.role === 'candidate' ? { text: 'no leader', grade: 'warn' }
+    : member.isJoining ? joining(view, member)
     : { text: 'healthy', grade: 'good' };
+}
+
+function joining(view, member) {
+  const leader = view.members.find(({ id }) => id === view.leader);
+  const lag = leader && currentFigures(leader)?.lags[member.id];
+  // Under load, even voters lag by some entries.
+  const stage = !member.isConnected ? 'not connected' : lag <= 1000 ? 'waiting for promotion' : 'catching up';
+  return { text: `joining: ${stage}`, grade: 'warn', detail: 'It becomes a voter once it has caught up and stayed connected for ten seconds.' };
 }
 
 export const statusHeadings = ['Role', 'Health', 'Version', 'Entries behind'];

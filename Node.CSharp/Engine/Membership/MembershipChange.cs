@@ -30,6 +30,9 @@ internal sealed record MembershipRequest(
     /// <summary>The user's token for an etcd leader; empty if not needed.</summary>
     public string Token { get; init; } = "";
 
+    /// <summary>The name of a learner that joins by itself; otherwise empty. Such requests are never forwarded.</summary>
+    public string Name { get; init; } = "";
+
     public static MembershipRequest Add(IReadOnlyList<string> peerUrls, bool isLearner) =>
         new(MembershipAction.Add, 0, peerUrls, isLearner);
 

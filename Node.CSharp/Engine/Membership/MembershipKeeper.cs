@@ -105,6 +105,10 @@ internal sealed class MembershipKeeper(
         }
     }
 
+    public ChangeConditions ConditionsOf(StoreState state, ulong requestedAt = 0) => new(
+        node.Options.StrictReconfigCheck, node.Options.MaxLearners, node.MemberId,
+        [.. state.Members.Select(member => (member.Id, network.ConnectedFor(member.Id)))], replication.Raft.State.Status, requestedAt);
+
     private async Task<MembershipResult> MakeAsync(MembershipRequest request, CallToken token)
     {
         using var bounded = node.BoundedBy(token);
@@ -279,14 +283,12 @@ internal sealed class MembershipKeeper(
     }
 
     private StoreError ErrorOf(StoreState state, Command change, ulong requestedAt) =>
-        StoreMachine.CheckChange(state, change, new ChangeConditions(
-            node.Options.StrictReconfigCheck, node.Options.MaxLearners, node.MemberId,
-            [.. state.Members.Select(member => (member.Id, network.ConnectedFor(member.Id)))], replication.Raft.State.Status, requestedAt));
+        StoreMachine.CheckChange(state, change, ConditionsOf(state, requestedAt));
 
     private Command CommandOf(MembershipRequest request) => request.Action switch
     {
         MembershipAction.Add => Command.NewMemberAdd(
-            new Member(request.Id != 0 ? request.Id : NewId(), "", [.. request.PeerUrls], [], request.IsLearner)),
+            new Member(request.Id != 0 ? request.Id : NewId(), request.Name, [.. request.PeerUrls], [], request.IsLearner)),
         MembershipAction.Remove => Command.NewMemberRemove(request.Id),
         MembershipAction.Update => Command.NewMemberUpdate(request.Id, [.. request.PeerUrls]),
         MembershipAction.Promote => Command.NewMemberPromote(request.Id),

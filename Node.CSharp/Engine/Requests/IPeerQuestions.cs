@@ -9,7 +9,7 @@ internal interface IPeerQuestions
 }
 
 /// <param name="Value">Null unless the request was answered.</param>
-/// <param name="Reason">The member's error message, if it sent one.</param>
+/// <param name="Reason">The member's error message, or that of the connection; may be empty.</param>
 internal readonly record struct PeerReply<T>(PeerOutcome Outcome, T? Value = null, string Reason = "")
     where T : class
 {

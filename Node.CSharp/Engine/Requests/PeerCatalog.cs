@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Integrity;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
@@ -75,6 +76,25 @@ internal static class PeerCatalog
     /// <summary>Declined by a member that makes no backups.</summary>
     public static readonly PeerRequest<BackupQuery, BackupReport> Backup = Add<BackupQuery, BackupReport>(new(
         HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.TimesAfter))));
+
+    /// <summary>On a node without data, <see cref="Joiner"/> serves it.</summary>
+    public static readonly PeerRequest<NoQuery, HostStatus> HostStatus = Add<NoQuery, HostStatus>(new(
+        HttpMethod.Get, "/join/status", static (engine, _, _) => new(engine.Joins.Status))
+    { Access = PeerAccess.Certified, Json = JoinJson.Default });
+
+    /// <summary>The timeout includes that of the leader's request to the sender.</summary>
+    public static readonly PeerRequest<JoinQuery, JoinReply> Join = Add<JoinQuery, JoinReply>(new(
+        HttpMethod.Post, "/join", static async (engine, query, token) => await engine.Joins.Keeper.JoinAsync(query, token))
+    { Access = PeerAccess.Certified, Json = JoinJson.Default, Timeout = TimeSpan.FromSeconds(15) });
+
+    /// <summary>Separate from <see cref="ChangeMembership"/>, which older leaders would accept without the checks of a join.</summary>
+    public static readonly PeerRequest<PromotionQuery, JoinReply> Promotion = Add<PromotionQuery, JoinReply>(new(
+        HttpMethod.Post, "/join/promote", static async (engine, query, token) => await engine.Joins.Keeper.PromoteAsync(query, token))
+    { Json = JoinJson.Default });
+
+    /// <summary>Only <see cref="Joiner"/> serves it. A restore can take any time.</summary>
+    public static readonly PeerRequest<InitRequest, InitReply> Init = Add<InitRequest, InitReply>(new(HttpMethod.Post, "/join/init", handle: null)
+    { Access = PeerAccess.Certified, Json = JoinJson.Default, Timeout = Timeout.InfiniteTimeSpan });
 
     public static IReadOnlyList<PeerRequest> All => Rows;
 

@@ -51,6 +51,9 @@ internal enum PeerAccess
     AnyHistory,
 
     Anyone,
+
+    /// <summary>Anyone with a certificate that the peer port has verified.</summary>
+    Certified,
 }
 
 /// <summary>The query of a request without a body.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Kv.Core.Apply;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Backups;
@@ -52,6 +53,12 @@ internal sealed class BackupSource
             text => _revision = FlagValue.Integer(text, 1, long.MaxValue)),
         KeyFlag,
     ];
+
+    /// <param name="keyFile">Used if the source names none.</param>
+    public static BackupSource Of(RestoreSource source, string keyFile) =>
+        new() { From = source.Backup, _keyFile = source.KeyFile.Length > 0 ? source.KeyFile : keyFile, _before = source.Before, _revision = source.Revision };
+
+    public RestoreSource ToSource(string snapshot, long bump) => new(snapshot, From, _keyFile, _before, _revision, bump);
 
     /// <summary>Restores the selected state.</summary>
     /// <param name="target">See <see cref="TemporaryValues"/>.</param>

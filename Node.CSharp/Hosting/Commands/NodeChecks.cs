@@ -69,6 +69,11 @@ internal static class NodeChecks
             }
         }
 
+        foreach (var url in options.Join.Except(options.InitialAdvertisePeerUrls))
+        {
+            yield return await PeerAsync(options, HostList.Show(url), url, client, isNew, token);
+        }
+
         await foreach (var comparison in EtcdChecks.CompareAsync(options, client))
         {
             yield return comparison;
@@ -236,7 +241,8 @@ internal static class NodeChecks
             var asked = DateTimeOffset.UtcNow;
             using var answer = await client.GetAsync(PeerSocket.Address(url, PeerPaths.Version), limit.Token);
             var answered = DateTimeOffset.UtcNow;
-            if (!answer.IsSuccessStatusCode)
+            var isWaiting = options.Joins && answer.StatusCode == HttpStatusCode.ServiceUnavailable;
+            if (!answer.IsSuccessStatusCode && !isWaiting)
             {
                 return new(CheckGrade.Warning, what, $"answers {(int)answer.StatusCode}");
             }
@@ -248,7 +254,7 @@ internal static class NodeChecks
                 ? new(CheckGrade.Warning, what, string.Create(
                     CultureInfo.InvariantCulture, $"reachable, but the clocks differ by {difference.TotalSeconds:F0} s"))
                 : new(CheckGrade.Ok, what, "reachable, and the clocks agree");
-            return EtcdChecks.Release(reachable, PeerDocuments.Read(await answer.Content.ReadAsByteArrayAsync(limit.Token), PeerJson.Default.PeerVersions), options);
+            return isWaiting ? reachable : EtcdChecks.Release(reachable, PeerDocuments.Read(await answer.Content.ReadAsByteArrayAsync(limit.Token), PeerJson.Default.PeerVersions), options);
         }
         catch (Exception problem) when (problem is HttpRequestException or IOException or OperationCanceledException or JsonException)
         {

@@ -1,6 +1,4 @@
-using System.Text;
 using Kv.Core.Auth;
-using Kv.Node.Api.Auth;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
@@ -49,12 +47,7 @@ internal static class ResetPasswordCommand
         var disk = new PhysicalDisk();
         using var directoryLock = MemberDirectory.Lock(disk, options);
         var password = SecretInput.ReadNewPassword(Names.RootUser);
-        if (Encoding.UTF8.GetByteCount(password) > Passwords.BytesMax)
-        {
-            throw new OptionsException($"the password is longer than {Passwords.BytesMax} bytes");
-        }
-
-        MemberDirectory.GiveToOwner([PendingPassword.Write(disk, options, BCrypt.Net.BCrypt.HashPassword(password, options.BcryptCost))]);
+        MemberDirectory.GiveToOwner([PendingPassword.Write(disk, options, SecretInput.Hash(password, options.BcryptCost))]);
         System.Console.Out.WriteLine(
             $"Saved a hash of the new password in {options.DataDir}.\n"
             + "Start the node: the cluster sets the password before this node serves clients, and the log confirms it.");

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Kv.Core.Apply;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
@@ -23,7 +25,7 @@ internal sealed class RestoreCommand
         """;
 
     /// <summary>Leaves half of all revisions for the writes of the new cluster.</summary>
-    private static readonly long BumpMax = StateImport.RevisionMax / 2;
+    public static readonly long BumpMax = StateImport.RevisionMax / 2;
 
     private NodeOptions _options = new() { DataDir = "" };
     private bool _skipsHashCheck;
@@ -67,6 +69,33 @@ internal sealed class RestoreCommand
 
         await (command._backup.IsGiven ? command.RestoreBackupAsync() : Task.Run(() => command.Restore(path)));
         return 0;
+    }
+
+    /// <summary>Reads the data that <c>kvnode init</c> has requested from a waiting node.</summary>
+    /// <exception cref="OptionsException">The data cannot be restored.</exception>
+    public static async Task<MemberOrigin> ReadAsync(RestoreSource source, NodeOptions options, ClusterIdentity cluster, ILogger logger)
+    {
+        var command = new RestoreCommand { _bump = source.Bump };
+        IDisposable? held = null;
+        try
+        {
+            logger.Restoring(UrlCredentials.Hide(source.File + source.Backup));
+            if (source.File.Length > 0)
+            {
+                var values = new TemporaryValues(options.DataDir);
+                held = values;
+                return new(cluster.MemberId, await Task.Run(() => command.ReadFile(new PhysicalDisk(), source.File, cluster, values)), held);
+            }
+
+            var restored = await Task.Run(() => BackupSource.Of(source, options.Backup.KeyFile).ReadAsync(options.DataDir));
+            held = restored;
+            return new(cluster.MemberId, command.Bumped(restored.State, cluster.ClusterId, cluster.Members), held);
+        }
+        catch (Exception error) when (StartFailure.Explain(error) is { } reason)
+        {
+            held?.Dispose();
+            throw new OptionsException(reason);
+        }
     }
 
     private CommandSyntax Syntax() => new("snapshot restore", Summary,
@@ -178,12 +207,17 @@ internal sealed class RestoreCommand
         var cluster = ClusterIdentity.OfNewCluster(options);
         var disk = new PhysicalDisk();
         RestoredDirectory.RequireEmpty(options);
+        Write(disk, options, cluster, ReadFile(disk, path, cluster, new TemporaryValues(options.DataDir)), path);
+    }
+
+    private StoreState ReadFile(IDisk disk, string path, ClusterIdentity cluster, TemporaryValues values)
+    {
         if (!_skipsHashCheck)
         {
             SnapshotTrailer.Check(disk, path);
         }
 
-        var import = Read(disk, path, new TemporaryValues(options.DataDir));
+        var import = Read(disk, path, values);
         var state = import.ToState(cluster.ClusterId, cluster.Members);
         foreach (var warning in import.Warnings)
         {
@@ -197,7 +231,7 @@ internal sealed class RestoreCommand
                 + "save a snapshot to get all writes");
         }
 
-        Write(disk, options, cluster, state, path);
+        return state;
     }
 
     private static void Write(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, string source)

@@ -1,4 +1,5 @@
 using System.Text;
+using Kv.Node.Api.Auth;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 
@@ -26,7 +27,7 @@ internal static class SecretInput
     /// <summary>Reads the only line of a stream. The encoding is UTF-8 unless there is another byte order mark, regardless of the
     /// console's code page.</summary>
     /// <exception cref="OptionsException">The password is empty or not valid, or there is more than one line.</exception>
-    internal static string ReadLine(Stream input)
+    internal static string ReadLine(Stream input, string source = "standard input")
     {
         using var text = new StreamReader(input, new UTF8Encoding(false, throwOnInvalidBytes: true));
         try
@@ -34,13 +35,18 @@ internal static class SecretInput
             var line = text.ReadLine();
             return text.ReadLine() is null
                 ? Require(line)
-                : throw new OptionsException("expected the password as the only line of standard input");
+                : throw new OptionsException($"expected the password as the only line of {source}");
         }
         catch (DecoderFallbackException)
         {
-            throw new OptionsException("the password on standard input is not valid UTF-8");
+            throw new OptionsException($"the password from {source} is not valid UTF-8");
         }
     }
+
+    /// <exception cref="OptionsException">The password is too long.</exception>
+    public static string Hash(string password, int cost) => Encoding.UTF8.GetByteCount(password) <= Passwords.BytesMax
+        ? BCrypt.Net.BCrypt.HashPassword(password, cost)
+        : throw new OptionsException($"the password is longer than {Passwords.BytesMax} bytes");
 
     private static string Require(string? password) =>
         string.IsNullOrEmpty(password) ? throw new OptionsException("the password is empty") : password;

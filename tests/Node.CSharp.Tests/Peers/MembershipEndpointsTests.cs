@@ -124,6 +124,22 @@ public sealed class MembershipEndpointsTests
     }
 
     [Fact]
+    public async Task Joins_require_a_peer_certificate()
+    {
+        await using var member = await TestMember.StartAsync(2);
+        using var client = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0 });
+
+        string[] reasons =
+        [
+            (await client.AskAsync(member.Address, PeerCatalog.HostStatus, NoQuery.Value, default)).Reason,
+            (await client.AskAsync(member.Address, PeerCatalog.Join, new(1, 2, "new", ["https://127.0.0.1:1"]), default)).Reason,
+            (await client.AskAsync(member.Address, PeerCatalog.Init, new(1, "hash"), default)).Reason,
+        ];
+
+        Assert.All(reasons, reason => Assert.Equal("joins require peer certificates", reason));
+    }
+
+    [Fact]
     public async Task Strangers_change_nothing()
     {
         await using var leader = await TestMember.StartAsync(2);

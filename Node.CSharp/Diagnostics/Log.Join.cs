@@ -1,0 +1,23 @@
+// Messages about joins (event IDs 640 to 659).
+namespace Kv.Node.Diagnostics;
+
+internal static partial class Log
+{
+    [LoggerMessage(640, LogLevel.Warning, "waiting to join a cluster: {Reason}")]
+    public static partial void WaitingToJoin(this ILogger logger, string reason);
+
+    [LoggerMessage(641, LogLevel.Information, "waiting for promotion: {Reason}")]
+    public static partial void WaitingForPromotion(this ILogger logger, string reason);
+
+    [LoggerMessage(642, LogLevel.Information, "promoted to voter")]
+    public static partial void Promoted(this ILogger logger);
+
+    [LoggerMessage(643, LogLevel.Information, "join of {Name}: {Change} {Member}")]
+    public static partial void JoinAdvanced(this ILogger logger, string name, string change, string member);
+
+    [LoggerMessage(644, LogLevel.Warning, "to join the cluster again as a new member, delete {Directories} and start this node")]
+    public static partial void HowToRejoin(this ILogger logger, string directories);
+
+    [LoggerMessage(645, LogLevel.Information, "restoring {Source} as a new cluster")]
+    public static partial void Restoring(this ILogger logger, string source);
+}

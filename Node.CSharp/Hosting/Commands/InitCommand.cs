@@ -1,0 +1,157 @@
+using Kv.Core.Auth;
+using Kv.Node.Engine.Joining;
+using Kv.Node.Net;
+using Kv.Node.Options;
+using Kv.Node.Peers;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Kv.Node.Hosting.Commands;
+
+/// <summary><c>kvnode init</c>: creates a cluster from nodes that were started with --join.</summary>
+internal sealed class InitCommand
+{
+    public const string Name = "init";
+
+    private const string Summary = """
+        Creates a cluster from nodes that were started with --join, and waits until all of them serve
+        clients. HOSTS is the same list as in --join. A cluster is created only if all hosts respond and
+        have no data, so the command is safe to repeat. The password of the user root is read from
+        --password-file, the terminal, or as one line from standard input.
+        With --snapshot or --from, the cluster starts with the saved keys and users instead. The node whose
+        name comes first reads them, so paths refer to its machine.
+        """;
+
+    private readonly BackupSource _backup = new();
+    private NodeOptions _options = new() { Name = Name };
+    private TlsOptions _tls = new();
+    private TimeSpan _timeout = TimeSpan.FromMinutes(5);
+    private string _passwordFile = "";
+    private string _snapshot = "";
+    private long _bump;
+
+    private InitCommand()
+    {
+    }
+
+    private bool Restores => _snapshot.Length > 0 || _backup.IsGiven;
+
+    /// <exception cref="OptionsException">The arguments are invalid, or the cluster did not become ready.</exception>
+    public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
+    {
+        var command = new InitCommand();
+        var syntax = command.Syntax();
+        if (syntax.Parse(arguments) is not { } hosts)
+        {
+            System.Console.Out.Write(syntax.Render());
+            return 0;
+        }
+
+        command.CheckFlags();
+        await command.InitAsync(ParseHosts(hosts));
+        return 0;
+    }
+
+    private static IReadOnlyList<Uri> ParseHosts(string text)
+    {
+        try
+        {
+            return HostList.Parse(text);
+        }
+        catch (FormatException problem)
+        {
+            throw new OptionsException(problem.Message);
+        }
+    }
+
+    private CommandSyntax Syntax() => new(Name, Summary,
+    [
+        new("cluster-key-file", "PATH", "The cluster key of the nodes.", text => _options = _options with { ClusterKeyFile = text }),
+        new("peer-cert-file", "PATH", "Without a cluster key: a certificate that the peer ports accept.", text => _tls = _tls with { CertFile = text }),
+        new("peer-key-file", "PATH", "Private key of this certificate.", text => _tls = _tls with { KeyFile = text }),
+        new("peer-trusted-ca-file", "PATH", "CA certificates to verify the peer ports with.", text => _tls = _tls with { TrustedCaFile = text }),
+        new("password-file", "PATH", "File whose only line is the password of root.", text => _passwordFile = FlagValue.NonEmpty(text)),
+        new("bcrypt-cost", "N", "Cost of hashing the password, like the node's flag.",
+            text => _options = _options with { BcryptCost = (int)FlagValue.Integer(text, 4, 31) })
+        {
+            Default = $"{_options.BcryptCost}",
+        },
+        new("timeout", "TIME", "How long to wait; 0: no limit.", text => _timeout = GoDuration.Parse(text)) { Default = GoDuration.Show(_timeout) },
+        new("snapshot", "FILE", "Restore this snapshot.", text => _snapshot = FlagValue.NonEmpty(text)),
+        new("from", "DIR|s3://BUCKET/PREFIX", "Restore this backup.", text => _backup.From = FlagValue.NonEmpty(text)),
+        .. _backup.PointFlags,
+        new("bump-revision", "N", "Increase the restored revision by N, and compact the history.",
+            text => _bump = FlagValue.Integer(text, 0, RestoreCommand.BumpMax)),
+    ])
+    {
+        Operand = "host,...",
+    };
+
+    private void CheckFlags()
+    {
+        var files = new[] { _tls.CertFile, _tls.KeyFile, _tls.TrustedCaFile }.Count(file => file.Length > 0);
+        var problem = files is 1 or 2 || (files == 0 && _options.ClusterKeyFile.Length == 0)
+                ? "kvnode init needs --cluster-key-file, or --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
+            : _snapshot.Length > 0 && _backup.IsGiven ? "--snapshot and --from cannot be used together"
+            : _backup.HasFlags && !_backup.IsGiven ? "--at, --revision and --backup-key-file require --from"
+            : _bump > 0 && !Restores ? "--bump-revision requires --snapshot or --from"
+            : _passwordFile.Length > 0 && Restores ? "--password-file cannot be used with --snapshot or --from: the saved users are restored"
+            : _timeout < TimeSpan.Zero || _timeout > TimeSpan.FromDays(24) ? "--timeout must be between 0 and 24 days"
+            : null;
+        if (problem is not null)
+        {
+            throw new OptionsException(problem);
+        }
+    }
+
+    private async Task InitAsync(IReadOnlyList<Uri> hosts)
+    {
+        var hash = _passwordFile.Length > 0 ? Hash(SecretInput.ReadLine(File.OpenRead(_passwordFile), _passwordFile)) : null;
+        var tls = TlsSource.OfPeers((_options with { PeerTls = _tls }).WithClusterKey(), NullLogger.Instance);
+        using var peers = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0, Tls = tls });
+        using var limit = new CancellationTokenSource(_timeout > TimeSpan.Zero ? _timeout : Timeout.InfiniteTimeSpan);
+        var isRequested = false;
+        var init = new ClusterInit(hosts, peers, () =>
+        {
+            isRequested = true;
+            return Restores
+                ? new(Restore: _backup.ToSource(_snapshot, _bump))
+                : new(PasswordHash: hash ?? Hash(SecretInput.ReadNewPassword(Names.RootUser)));
+        });
+        var member = await WaitAsync(init, limit.Token);
+        if (Restores && !isRequested)
+        {
+            System.Console.Error.WriteLine("kvnode: warning: the cluster already exists, so nothing was restored");
+        }
+
+        if (!member.RequiresLogin)
+        {
+            System.Console.Error.WriteLine("kvnode: warning: authentication is disabled in this cluster: add the user root, and run \"kvctl auth enable\"");
+        }
+    }
+
+    private async Task<MemberStatus> WaitAsync(ClusterInit init, CancellationToken limit)
+    {
+        var last = "waiting for the hosts";
+        var log = new WaitLog(TimeProvider.System, line => System.Console.Out.WriteLine(last = line));
+        try
+        {
+            while (true)
+            {
+                var progress = await init.StepAsync(limit);
+                log.Report(progress.Text);
+                if (progress.Ready is { } member)
+                {
+                    return member;
+                }
+
+                await Task.Delay(Joiner.RetryInterval / 2, limit);
+            }
+        }
+        catch (OperationCanceledException) when (limit.IsCancellationRequested)
+        {
+            throw new OptionsException($"the cluster is not ready after {GoDuration.Show(_timeout)} ({last}); the command is safe to repeat");
+        }
+    }
+
+    private string Hash(string password) => SecretInput.Hash(password, _options.BcryptCost);
+}
