@@ -146,6 +146,30 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public Task Joining_members_show_their_stage() => Chromium.VisitAsync(store.Page("members"), async page =>
+    {
+        // Real joins pass these stages too quickly.
+        await page.RouteAsync("**/console/api/cluster*", async route =>
+        {
+            var response = await route.FetchAsync();
+            var view = JsonNode.Parse(await response.TextAsync())!;
+            var leader = view["members"]![0]!;
+            foreach (var (id, isConnected, lag) in new[] { ("a", false, 0), ("b", true, 5_000), ("c", true, 3) })
+            {
+                var learner = leader.DeepClone();
+                (learner["id"], learner["name"], learner["isLearner"], learner["isJoining"], learner["isConnected"]) = (id, id, true, true, isConnected);
+                leader["figures"]!["lags"]![id] = lag;
+                view["members"]!.AsArray().Add(learner);
+            }
+
+            await route.FulfillAsync(new() { Response = response, Body = view.ToJsonString() });
+        });
+
+        await Expect(page.GetByText("joining:")).ToHaveTextAsync(["joining: not connected", "joining: catching up", "joining: waiting for promotion"]);
+        await page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
+    });
+
+    [Fact]
     public Task A_member_is_added_and_removed_and_a_snapshot_is_whole() => Chromium.VisitAsync(store.Page("members"), async page =>
     {
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a member" }).ClickAsync();
