@@ -77,7 +77,8 @@ internal sealed class TlsSource
     }
 
     /// <summary>Returns the options for a handshake with another member.</summary>
-    public SslClientAuthenticationOptions ForClient(string host)
+    /// <param name="refused">Called with the reason if the member's certificate is rejected.</param>
+    public SslClientAuthenticationOptions ForClient(string host, Action<string>? refused = null)
     {
         var material = Current;
         return new SslClientAuthenticationOptions
@@ -89,7 +90,7 @@ internal sealed class TlsSource
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) => Accept(
                 certificate, chain, CertificateValidator.ServerUsage, material,
                 // Every holder of a cluster key can sign any name, so comparing names would only reject aliases.
-                isNamed: _options.UsesClusterKey || (errors & SslPolicyErrors.RemoteCertificateNameMismatch) == 0, host),
+                isNamed: _options.UsesClusterKey || (errors & SslPolicyErrors.RemoteCertificateNameMismatch) == 0, host, refused),
         };
     }
 
@@ -183,7 +184,7 @@ internal sealed class TlsSource
 
     private bool Accept(
         X509Certificate? certificate, X509Chain? chain, System.Security.Cryptography.Oid usage, TlsMaterial material,
-        bool isNamed, string remote)
+        bool isNamed, string remote, Action<string>? refused = null)
     {
         if (usage == CertificateValidator.ClientUsage && !(certificate is null ? _options.DemandsCertificate : _options.RequestsCertificate))
         {
@@ -202,6 +203,7 @@ internal sealed class TlsSource
         if (refusal is not null)
         {
             _logger.TlsRefused(remote, refusal);
+            refused?.Invoke(_options.UsesClusterKey ? $"{refusal} (does it have another cluster key?)" : refusal);
         }
 
         return refusal is null;

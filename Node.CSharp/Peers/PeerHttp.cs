@@ -183,9 +183,10 @@ internal static class PeerHttp
     private static async ValueTask<Stream> SecureAsync(RevocableStream plain, string host, TlsSource tls, CancellationToken token)
     {
         var secure = new SslStream(plain);
+        string? refusal = null;
         try
         {
-            await secure.AuthenticateAsClientAsync(tls.ForClient(host), token);
+            await secure.AuthenticateAsClientAsync(tls.ForClient(host, reason => refusal = reason), token);
             plain.Register(tls.Connections, (X509Certificate2)secure.RemoteCertificate!);
             return secure;
         }
@@ -194,7 +195,7 @@ internal static class PeerHttp
             await secure.DisposeAsync();
             if (problem is AuthenticationException)
             {
-                throw new IOException($"TLS with {host} failed: {(problem.InnerException ?? problem).Message}", problem);
+                throw new IOException($"TLS with {host} failed: {refusal ?? (problem.InnerException ?? problem).Message}", problem);
             }
 
             throw;

@@ -26,6 +26,12 @@ public sealed class InitTests
             await early.WhenLoggedAsync("creates a cluster only if all hosts in its --join respond");
         }
 
+        await Command.RunAsync(Tools.KvNode, "cluster-key", hosts.PathOf("other.key"), "--ca-file", hosts.PathOf("other.crt"));
+        using (var stranger = ServerProcess.Start(Tools.KvNode, ["init", hosts.List(0), "--cluster-key-file", hosts.PathOf("other.key")]))
+        {
+            await stranger.WhenLoggedAsync("does it have another cluster key?");
+        }
+
         var impatient = await Command.TryAsync(Tools.KvNode, [.. hosts.InitArguments(0, 1), "--timeout=1s"]);
         Assert.Equal(1, impatient.ExitCode);
         Assert.Contains("the cluster is not ready after 1s", impatient.Error, StringComparison.Ordinal);
