@@ -22,12 +22,12 @@ internal sealed class ClusterInit(IReadOnlyList<Uri> hosts, IPeerQuestions peers
             InitAction.Create => await CreateAsync(host, token),
             InitAction.Exists when replies.Statuses.All(status => status?.Member is { IsServing: true, LeaderUrls.Length: > 0 }) =>
                 Ready(replies.Statuses.Select(status => status!.Member!).MaxBy(member => member.Voters)!),
-            _ => new($"waiting: {replies.Describe(withObstacles: true)}"),
+            _ => new(replies.DescribeProgress()),
         };
     }
 
     private static InitProgress Ready(MemberStatus member) =>
-        new($"cluster {member.ClusterId:x} is ready: {member.Voters} {(member.Voters == 1 ? "voter" : "voters")}", member);
+        new([$"cluster {member.ClusterId:x} is ready: {member.Voters} {(member.Voters == 1 ? "voter" : "voters")}"], member);
 
     private async Task<InitProgress> CreateAsync(HostAnswer founder, CancellationToken token)
     {
@@ -35,13 +35,13 @@ internal sealed class ClusterInit(IReadOnlyList<Uri> hosts, IPeerQuestions peers
         var reply = await peers.AskAsync(new(0, [new Uri(founder.Host)]), PeerCatalog.Init, _request with { Nonce = founder.Nonce }, token);
         return reply.Value switch
         {
-            null => new($"waiting: {founder.Name}: {JoinTexts.Failure(reply.Outcome, reply.Reason)}"),
+            null => new([$"{founder.Name}: {JoinTexts.Failure(reply.Outcome, reply.Reason)}"]),
             { IsFinal: true, Problem: var problem } => throw new OptionsException(problem),
-            { ClusterId: 0, Problem: var problem } => new($"waiting: {problem}"),
-            { ClusterId: var id } => new($"created cluster {id:x} on {founder.Name}"),
+            { ClusterId: 0, Problem: var problem } => new([problem]),
+            { ClusterId: var id } => new([$"created cluster {id:x} on {founder.Name}"]),
         };
     }
 }
 
 /// <param name="Ready">The status of a member once all hosts serve clients; null until then.</param>
-internal sealed record InitProgress(string Text, MemberStatus? Ready = null);
+internal sealed record InitProgress(string[] Lines, MemberStatus? Ready = null);

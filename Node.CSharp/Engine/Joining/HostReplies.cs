@@ -21,10 +21,14 @@ internal sealed class HostReplies(IReadOnlyList<(Uri Url, PeerReply<HostStatus> 
     public OptionsException DifferentClusters() => new(
         $"the hosts belong to different clusters ({Describe()}): correct the list of hosts, or stop the nodes of the cluster that you do not want");
 
-    /// <param name="withObstacles">Whether to add what each host is waiting for.</param>
-    public string Describe(bool withObstacles = false) => string.Join("; ", replies.Select(host =>
-        $"{HostList.Show(host.Url)}: {Describe(host.Reply)}"
-        + (withObstacles && host.Reply.Value is { Obstacle.Length: > 0 } status ? $", {status.Obstacle}" : "")));
+    public string Describe() => string.Join("; ", replies.Select(host => $"{HostList.Show(host.Url)}: {Describe(host.Reply)}"));
+
+    /// <summary>Returns one line for each host, with what it is waiting for.</summary>
+    public string[] DescribeProgress() =>
+    [
+        .. replies.Select(host =>
+            $"{HostList.Show(host.Url)}: {(host.Reply.Value is { Obstacle.Length: > 0 } status ? status.Obstacle : Describe(host.Reply))}"),
+    ];
 
     private static string Describe(PeerReply<HostStatus> reply) => reply.Value switch
     {

@@ -6,13 +6,15 @@ internal sealed class WaitLog(TimeProvider clock, Action<string> write)
     private string? _last;
     private long _writtenAt;
 
+    /// <summary>Parts of a reason come from other machines.</summary>
+    public static string Printable(string reason) => string.Concat(reason.Select(letter => char.IsControl(letter) ? ' ' : letter));
+
     public void Report(string reason)
     {
         if (reason != _last || clock.GetElapsedTime(_writtenAt) >= TimeSpan.FromMinutes(1))
         {
             (_last, _writtenAt) = (reason, clock.GetTimestamp());
-            // Parts of it come from other machines.
-            write(string.Concat(reason.Select(letter => char.IsControl(letter) ? ' ' : letter)));
+            write(Printable(reason));
         }
     }
 }

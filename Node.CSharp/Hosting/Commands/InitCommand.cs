@@ -131,14 +131,18 @@ internal sealed class InitCommand
 
     private async Task<MemberStatus> WaitAsync(ClusterInit init, CancellationToken limit)
     {
-        var last = "waiting for the hosts";
-        var log = new WaitLog(TimeProvider.System, line => System.Console.Out.WriteLine(last = line));
+        string[] last = ["no response yet"];
         try
         {
             while (true)
             {
                 var progress = await init.StepAsync(limit);
-                log.Report(progress.Text);
+                foreach (var line in progress.Lines.Except(last))
+                {
+                    System.Console.Out.WriteLine(WaitLog.Printable(line));
+                }
+
+                last = progress.Lines;
                 if (progress.Ready is { } member)
                 {
                     return member;
@@ -149,7 +153,8 @@ internal sealed class InitCommand
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
-            throw new OptionsException($"the cluster is not ready after {GoDuration.Show(_timeout)} ({last}); the command is safe to repeat");
+            throw new OptionsException(
+                $"the cluster is not ready after {GoDuration.Show(_timeout)} ({WaitLog.Printable(string.Join("; ", last))}); the command is safe to repeat");
         }
     }
 
