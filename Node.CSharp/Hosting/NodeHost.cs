@@ -108,6 +108,11 @@ internal static class NodeHost
         inUse.EndStart();
         storage.Backup = OpenBackup(options.Backup);
         await using var node = new NodeParts(options, tls, storage, metrics, loggers);
+        if (node.Engine.Joins.IsJoining)
+        {
+            RequireClientPorts(options);
+        }
+
         await waiting.DisposeAsync();
         await node.StartPeersAsync(stop.Token);
         node.Engine.Start();
@@ -155,6 +160,18 @@ internal static class NodeHost
         return 0;
     }
 
+    /// <summary>A joining node opens these ports only as a voter. A failure at that point could cost the cluster its quorum.</summary>
+    private static void RequireClientPorts(NodeOptions options)
+    {
+        foreach (var url in options.ListenClientUrls.Concat(options.ListenClientHttpUrls))
+        {
+            if (NodeChecks.Listen(url, options) is { Grade: CheckGrade.Failed } failure)
+            {
+                throw new IOException($"cannot {failure.What}: {failure.Text}");
+            }
+        }
+    }
+
     /// <exception cref="OptionsException">The destination or the key file is invalid.</exception>
     private static IBackupStore? OpenBackup(BackupOptions options)
     {
@@ -189,6 +206,7 @@ internal static class NodeHost
             // Report invalid settings now, instead of after a member has been added for this node.
             OpenBackup(options.Backup)?.Dispose();
             LogOutputs.Check(options);
+            RequireClientPorts(options);
             var joiner = new Joiner(options, search, HostServices.OfProcess, logger)
             {
                 Restore = (source, cluster) => RestoreCommand.ReadAsync(source, options, cluster, logger),

@@ -158,7 +158,7 @@ internal static class NodeChecks
         }
     }
 
-    private static CheckResult Listen(Uri url, NodeOptions options)
+    public static CheckResult Listen(Uri url, NodeOptions options)
     {
         foreach (var address in ListenUrls.Resolve(url))
         {

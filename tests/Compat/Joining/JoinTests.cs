@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Harness;
 using Xunit;
@@ -55,6 +56,19 @@ public sealed class JoinTests
             .. File.ReadAllLines(hosts.PathOf("audit")).Select(line => JsonNode.Parse(line)!).Where(line => (string?)line["result"] == "OK")
                 .Select(line => $"{line["client"]} {line["rpc"]} {line["member"]}"),
         ];
+    }
+
+    [Fact]
+    public async Task A_node_whose_client_port_is_taken_exits_before_it_joins()
+    {
+        using var hosts = await JoiningHosts.CreateAsync(1);
+        using var other = new TcpListener(IPAddress.Loopback, new Uri(hosts.ClientUrl(0)).Port);
+        other.Start();
+
+        var node = hosts.Start(0, [0]);
+
+        Assert.Equal(1, await node.WhenExitedAsync());
+        Assert.Contains($"cannot listen on {hosts.ClientUrl(0)}", node.Log, StringComparison.Ordinal);
     }
 
     [Fact]
