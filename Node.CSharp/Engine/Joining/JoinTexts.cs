@@ -7,7 +7,9 @@ namespace Kv.Node.Engine.Joining;
 /// <summary>Explains why a join waits, and what the operator can do.</summary>
 internal static class JoinTexts
 {
-    public const string NoCluster = "no host reports a cluster; to create one, run \"kvnode init\" once all hosts respond";
+    public const string NoCluster =
+        "no host reports a cluster: check that all hosts are running with the same cluster key or peer authority. "
+        + "For a new cluster, run \"kvnode init\" once all hosts respond";
 
     public const string QuorumAdvice =
         ": start its stopped members, or repair the network. If a majority has lost its data, "
