@@ -67,6 +67,13 @@ internal sealed class TlsSource
         {
             ServerCertificateContext = material.Server,
             ClientCertificateRequired = _options.RequestsCertificate,
+            // Accept verifies the chain. .NET builds one first, and would download issuers from any URL that a stranger's certificate names.
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                DisableCertificateDownloads = true,
+                RevocationMode = X509RevocationMode.NoCheck,
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+            },
             // A resumed session would not check the certificate again, which may have been revoked.
             AllowTlsResume = !_options.RequestsCertificate,
             EnabledSslProtocols = TlsVersions.Allowed(_node),

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Harness;
 using Xunit;
@@ -27,7 +29,10 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         var node = cluster.Nodes[0];
         await cluster.StartAllAsync();
         await RunAsync(Tools.KvNode, "cluster-key client @kv.key --user root --out @root.crt --days 10");
-        await RunAsync(Tools.KvNode, "certificate @foreign.crt --common-name root");
+        using var issuerSite = new TcpListener(IPAddress.Loopback, 0);
+        issuerSite.Start();
+        await RunAsync(Tools.KvNode, "certificate @other.crt --authority");
+        await SignAsync("foreign", "other.crt", "other.key", $"authorityInfoAccess=caIssuers;URI:http://{issuerSite.LocalEndpoint}/ca");
         Assert.Equal("600\n600\n", await RunAsync("stat", "-c %a @kv.key @root.key"));
         await CtlAsync(node, "user add root:secret");
         await CtlAsync(node, "auth enable");
@@ -39,6 +44,8 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         var anonymous = await Assert.ThrowsAsync<InvalidOperationException>(() => CtlAsync(node, "get k"));
         Assert.Contains("user name is empty", anonymous.Message, StringComparison.Ordinal);
         Assert.False(await OpensAsync(node.ClientUrl, "--cacert @ca.crt --cert @foreign.crt --key @foreign.key"));
+        Assert.False(issuerSite.Pending());
+        Assert.False(await OpensAsync(node.ClientUrl, $"--cacert @ca.crt {await SignThroughIntermediateAsync("kv.key", "kv.key")}"));
         Assert.False(await OpensAsync(node.PeerUrl, $"--insecure {Root}"));
         Assert.False(await OpensAsync(node.PeerUrl, "--insecure"));
 
@@ -123,6 +130,29 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         Assert.Equal(EndOf("ca.crt"), scrape.Sum(Expiry, "\"peer\",kind=\"authority\""));
         Assert.Equal(TimeSpan.FromDays(91).TotalSeconds, scrape.Sum("kv_certificate_lifetime_seconds", "outgoing"));
     }
+
+    [Fact]
+    public async Task Own_authorities_may_have_intermediates()
+    {
+        await RunAsync(Tools.KvNode, "certificate @own-ca.crt --authority");
+        using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key --auto-tls --trusted-ca-file @own-ca.crt"));
+        await cluster.StartAllAsync();
+        Assert.True(await OpensAsync(cluster.Endpoints, $"--insecure {await SignThroughIntermediateAsync("own-ca.crt", "own-ca.key")}"));
+    }
+
+    /// <summary>Returns curl's flags for the certificate.</summary>
+    private async Task<string> SignThroughIntermediateAsync(string authority, string key)
+    {
+        await SignAsync("middle", authority, key, "keyUsage=keyCertSign");
+        await SignAsync("leaf", "middle.crt", "middle.key", "extendedKeyUsage=clientAuth");
+        await File.AppendAllTextAsync(In("leaf.crt"), await File.ReadAllTextAsync(In("middle.crt")));
+        return "--cert @leaf.crt --key @leaf.key";
+    }
+
+    private Task<string> SignAsync(string name, string authority, string key, string extension) => RunAsync(
+        "openssl",
+        $"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN={name} -out @{name}.crt -keyout @{name}.key "
+        + $"-CA @{authority} -CAkey @{key} -addext {extension}");
 
     private string In(string name) => Path.Combine(_directory, name);
 
