@@ -1,4 +1,6 @@
+using System.Security.AccessControl;
 using System.Security.Cryptography.X509Certificates;
+using System.Security.Principal;
 using System.Text;
 using Kv.Node.Net;
 using Kv.Node.Options;
@@ -137,6 +139,20 @@ internal static class ClusterKeyCommand
         path, key.ClientAuthorities.ExportCertificatePems() + "\n",
         PrivateFiles.FilePermissions | UnixFileMode.GroupRead | UnixFileMode.OtherRead, replaces: File.Exists(path));
 
+    private static FileStream CreateFile(string path, UnixFileMode permissions)
+    {
+        if (!OperatingSystem.IsWindows() || permissions != PrivateFiles.FilePermissions)
+        {
+            return PrivateFiles.Open(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, permissions);
+        }
+
+        // Most folders outside a profile are open to all users. Admit only this user, the system and administrators.
+        using var identity = WindowsIdentity.GetCurrent();
+        var security = new FileSecurity();
+        security.SetSecurityDescriptorSddlForm($"D:P(A;;FA;;;{identity.User})(A;;FA;;;SY)(A;;FA;;;BA)", AccessControlSections.Access);
+        return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.Modify, FileShare.None, bufferSize: 1, FileOptions.None, security);
+    }
+
     /// <summary>Writes a file atomically. A replaced file keeps its owner and permissions, because a running node reads it.</summary>
     private static void Write(string path, string text, UnixFileMode permissions, bool replaces)
     {
@@ -144,7 +160,7 @@ internal static class ClusterKeyCommand
         var part = $"{target}.{Path.GetRandomFileName()}";
         try
         {
-            using (var file = PrivateFiles.Open(part, FileMode.CreateNew, FileAccess.Write, FileShare.None, permissions))
+            using (var file = CreateFile(part, permissions))
             {
                 if (replaces && !OperatingSystem.IsWindows())
                 {
