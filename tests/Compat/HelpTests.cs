@@ -16,6 +16,8 @@ public sealed class HelpTests
     [InlineData("Usage: kvnode snapshot COMMAND", "help", "snapshot")]
     [InlineData("Usage: kvnode snapshot restore [FILE]", "help", "snapshot", "restore")]
     [InlineData("Usage: kvnode snapshot restore [FILE]", "snapshot", "restore", "-h")]
+    [InlineData("Usage: kvnode cluster-key FILE", "cluster-key", "help")]
+    [InlineData("Usage: kvnode cluster-key client FILE", "cluster-key", "client", "--help")]
     [InlineData("Usage: kvnode certificate FILE", "certificate", "help")]
     [InlineData("Usage: kvnode init HOST,...", "help", "init")]
     [InlineData("Usage: kvnode check", "help", "check")]

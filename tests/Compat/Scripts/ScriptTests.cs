@@ -72,6 +72,38 @@ public sealed class ScriptTests
         """);
 
     [Fact]
+    public Task A_folder_with_a_cluster_key_works_for_the_installer_and_for_cloud_config() => RunAsync("""
+        PATH=$PATH:$PWD/artifacts/kvnode
+        eval "$(documented docs/security.md 'cluster-key kv.key')"
+        scripts/new-cluster-config.sh -o plan -k kv.key localhost
+        scripts/install-service.sh --no-start --config plan/localhost
+        scripts/install-service.sh --no-start --cluster-key-file ca.crt && exit 1
+        test "$(stat -c '%U %a' /etc/kvnode/kv.key)" = 'kvnode 600'
+        cp -r plan/localhost /var/lib/kvnode
+        chown -R kvnode /var/lib/kvnode
+        for unit in /etc/systemd/system/kvnode.service plan/localhost/kvnode.service; do
+          env -C / setpriv --reuid kvnode --regid kvnode --clear-groups $(sed -n 's/^ExecStart=//p' $unit) &
+          kvnode init --cluster-key-file kv.key localhost <<<secret
+          kvctl --endpoints https://localhost:2379 --cacert /etc/kvnode/ca.crt --user root:secret put k $unit --prev-kv >previous
+          kill $!
+          wait $!
+        done
+        grep /etc/systemd previous
+        """);
+
+    [Fact]
+    public Task The_installer_changes_only_the_given_settings() => RunAsync("""
+        artifacts/kvnode/kvnode cluster-key kv.key
+        scripts/install-service.sh --no-start --join a,b && exit 1
+        scripts/install-service.sh --no-start --join a,b --cluster-key-file kv.key
+        grep -x 'data-dir: /var/lib/kvnode/data' /etc/kvnode/kvnode.yaml
+        printf 'join:\n- a\n- b\n# A fast disk\ndata-dir: /srv/kv' >/etc/kvnode/kvnode.yaml
+        for _ in 1 2; do scripts/install-service.sh --no-start --join '[::1],c' --host c --cluster-key-file /etc/kvnode/kv.key; done
+        printf '%s\n' 'join: "[::1],c"' '# A fast disk' 'data-dir: /srv/kv' 'host: "c"' 'cluster-key-file: /etc/kvnode/kv.key' |
+          diff - /etc/kvnode/kvnode.yaml
+        """);
+
+    [Fact]
     public Task The_replay_demo_runs_and_deletes_no_other_files() => RunAsync("""
         scripts/show-replay.sh | grep 'all with the same result'
         scripts/show-replay.sh docs && exit 1
