@@ -258,6 +258,10 @@ module internal ClusterState =
     let private isLearner (state: ClusterState) (id: NodeId) : bool =
         Array.exists (fun (m: Member) -> m.Id = id && m.IsLearner) state.Members
 
+    /// See `JoinRules.IsJoining`.
+    let isJoining (known: Member) : bool =
+        known.IsLearner && known.Name.Length > 0 && known.ClientUrls.Length = 0
+
     /// A dead learner keeps its match index, and as a voter it could cost the quorum. Only an entry that is
     /// newer than the request proves that the learner is running, reachable and able to write.
     let private isReady (conditions: ChangeConditions) (id: NodeId) : bool =
@@ -316,6 +320,9 @@ module internal ClusterState =
             | Command.MemberPromote id when isNull (find state id) -> StoreError.MemberNotFound
             | Command.MemberPromote id when not (isReady conditions id) ->
                 StoreError.LearnerNotReady
+            // The other learner's entry may still have been pending when this join was decided.
+            | Command.MemberAdd added when isJoining added && Array.exists isJoining state.Members ->
+                StoreError.TooManyLearners
             | _ when conditions.IsStrict -> quorumError state conditions command
             | _ -> StoreError.None
 

@@ -53,7 +53,8 @@ type SeekAction =
     | Stop = 3
 
 type InitAction =
-    /// The host has not responded, and may have the only copy of a cluster.
+    /// The host may have the only copy of a cluster. It has not responded, or its name leads to the same process
+    /// as another host's, which outdated DNS records can cause.
     | WaitForHost = 0
     /// Create a cluster on the host.
     | Create = 1
@@ -85,12 +86,17 @@ type HostSurvey private () =
     /// so that concurrent runs agree however they spell and order the hosts.
     static member Init(answers: HostAnswer[]) : struct (InitAction * HostAnswer) =
         let members = having HostState.Member answers
-        let silent = having HostState.Silent answers
+
+        let isUnknown (answer: HostAnswer) =
+            let alike = answers |> Array.filter (fun other -> other.Nonce = answer.Nonce)
+            answer.State = HostState.Silent || alike.Length > 1
+
+        let unknown = Array.filter isUnknown answers
 
         match strangerAmong members with
         | Some stranger -> InitAction.Stop, stranger
         | None when members.Length > 0 -> InitAction.Exists, members[0]
-        | None when silent.Length > 0 -> InitAction.WaitForHost, silent[0]
+        | None when unknown.Length > 0 -> InitAction.WaitForHost, unknown[0]
         | None ->
             let first (a: HostAnswer) (b: HostAnswer) =
                 if b.Name < a.Name || (b.Name = a.Name && b.Nonce < a.Nonce) then
@@ -104,7 +110,15 @@ type HostSurvey private () =
     /// this nonce. The request may be old or name too few hosts, so the node collects `answers` from the hosts
     /// in its own --join after the request has arrived.
     static member MayCreate(self: HostAnswer, requested: uint64, answers: HostAnswer[]) : bool =
-        let struct (action, founder) = HostSurvey.Init(Array.append [| self |] answers)
+        let isListed = answers |> Array.exists (fun answer -> answer.Nonce = self.Nonce)
+
+        let all =
+            if isListed then
+                answers
+            else
+                Array.append [| self |] answers
+
+        let struct (action, founder) = HostSurvey.Init all
 
         requested = self.Nonce
         && action = InitAction.Create

@@ -43,8 +43,8 @@ type JoinAction =
     | Admit = 5
     /// The requested id has been removed or is taken. The node chooses a new nonce.
     | StartOver = 6
-    /// The node makes `StaysLearner` durable, and repeats its request. After the removal of the old learner,
-    /// the cluster has no record of its role.
+    /// The node makes `StaysLearner` durable, because the cluster forgets the role with the old learner. It
+    /// also chooses a new nonce, which invalidates its earlier requests.
     | StayLearner = 7
     | Promote = 8
     /// The member is a voter.
@@ -98,9 +98,6 @@ type JoinRules private () =
     static let wait obstacle subject = step JoinAction.Wait obstacle subject
     static let refuse obstacle subject = step JoinAction.Refuse obstacle subject
 
-    static let isJoining (known: Member) =
-        known.IsLearner && known.Name.Length > 0 && known.ClientUrls.Length = 0
-
     /// True if the connected voters are a majority. With a connected learner, they are also a majority after
     /// its promotion.
     static let hasQuorum (cluster: ClusterState) (leader: ChangeConditions) =
@@ -132,7 +129,7 @@ type JoinRules private () =
     static let learnerObstacle (cluster: ClusterState) (leader: ChangeConditions) =
         let learners = cluster.Members |> Array.filter (fun known -> known.IsLearner)
 
-        match Array.tryFind isJoining learners with
+        match Array.tryFind ClusterState.isJoining learners with
         | Some ahead -> Some(wait JoinObstacle.LearnerAhead ahead)
         | None when learners.Length >= leader.LearnersMax ->
             Some(refuse JoinObstacle.TooManyLearners (Option.toObj (Array.tryHead learners)))
@@ -169,7 +166,7 @@ type JoinRules private () =
         | _ when leader.IsConnected(old.Id, TimeSpan.Zero) -> wait JoinObstacle.StillConnected old
         // A voter stays until there is room for its successor.
         | Some obstacle when not old.IsLearner -> obstacle
-        | _ when old.IsLearner && not (isJoining old) && not request.StaysLearner ->
+        | _ when old.IsLearner && not (ClusterState.isJoining old) && not request.StaysLearner ->
             verified request check JoinAction.StayLearner old
         | _ when isSafe cluster leader (Command.MemberRemove old.Id) ->
             verified request check JoinAction.Remove old
@@ -181,7 +178,7 @@ type JoinRules private () =
     /// True for a learner that requests its own promotion. A join adds it with its name, and it publishes its
     /// client URLs only as a voter. A learner that was added by hand has both or neither. So the difference needs
     /// no new command, and survives the loss of the learner's disk.
-    static member IsJoining(known: Member) : bool = isJoining known
+    static member IsJoining(known: Member) : bool = ClusterState.isJoining known
 
     /// The next step for a node without data. `check` is the result of this request's latest `Verify`, or null.
     static member Next
@@ -242,7 +239,7 @@ type JoinRules private () =
         | None, Some learner ->
             if not learner.IsLearner then
                 take JoinAction.Done learner
-            elif not (isJoining learner) then
+            elif not (ClusterState.isJoining learner) then
                 refuse JoinObstacle.AddedByHand learner
             elif applied < recentCommit then
                 wait JoinObstacle.CatchingUp learner
