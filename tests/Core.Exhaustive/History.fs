@@ -26,6 +26,10 @@ type Fact =
     /// The holder may rely on the lease until this time.
     | Promised of UntilMs: int64
     | Revoked
+    /// No process or disk has this id any longer.
+    | Lost of NodeId
+    /// A join removes the member.
+    | Evicted of NodeId
     | TimePassed of Ms: int64
 
 type History = {
@@ -37,6 +41,7 @@ type History = {
     NowMs: int64
     PromisedMs: int64
     RevokedAtMs: int64 option
+    Lost: Set<NodeId>
 }
 
 [<RequireQualifiedAccess>]
@@ -49,6 +54,7 @@ module History =
         NowMs = 0L
         PromisedMs = 0L
         RevokedAtMs = None
+        Lost = Set.empty
     }
 
     let private elect term first log (history: History) =
@@ -127,6 +133,15 @@ module History =
                 history with
                     RevokedAtMs = Some(defaultArg history.RevokedAtMs history.NowMs)
             }
+        | Fact.Lost id -> {
+            history with
+                Lost = history.Lost.Add id
+          }
+        | Fact.Evicted id ->
+            if not (history.Lost.Contains id) then
+                violated "eviction" $"a join removes member {id}, which has not lost its data"
+
+            history
         | Fact.TimePassed time -> {
             history with
                 NowMs = history.NowMs + time

@@ -109,10 +109,13 @@ module Invariants =
         else
             None
 
-    /// A committed entry survives the crash of all members.
-    let checkCount (diskOf: NodeId -> Disk) (count: Count) =
+    /// A committed entry survives the crash of all members. A disk may be wiped just after it has confirmed one.
+    let checkCount (memberAt: int -> Member) (count: Count) =
         let copies voter =
-            if (diskOf voter).Holds(count.Last.Index, count.Last.Term) then
+            let present = memberAt (Machine.ofId voter)
+            let isWiped = present.Raft.Value.Node.Options.Id > voter
+
+            if isWiped || present.Disk.Holds(count.Last.Index, count.Last.Term) then
                 1
             else
                 0

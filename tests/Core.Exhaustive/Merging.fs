@@ -127,4 +127,5 @@ let lastTermOf (packet: Packet) : Term =
         | MessageBody.ReadIndexResponse _ -> message.Value.Term
         | _ -> never
     | Content.Snapshot _
+    | Content.Join _
     | Content.Position _ -> never

@@ -24,6 +24,7 @@ type Goal =
     | ReplacedEntry
     | ServedRead
     | NewMembers
+    | Promotion
     | RestoredSnapshot
     | SentLog
     | RenewedLease

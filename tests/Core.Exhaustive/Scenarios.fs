@@ -192,6 +192,53 @@ let private removeOfThree = {
         Goals = [ NewMembers; Election; ReplacedEntry ]
 }
 
+/// Before the wipe, the request is that of a copied configuration.
+let private replace = {
+    three with
+        Name = "replace"
+        PreVote = false
+        Chances = [
+            at 1 (Write 1)
+            at 3 Wipe
+            At([ 1; 2 ], Join 13)
+            at 2 Timeout
+            crash [ 1; 3 ]
+        ]
+        Goals = [ NewMembers; Election ]
+}
+
+/// A wiped learner restarts during its join, so the requests of two processes compete.
+let private rejoin = {
+    three with
+        Name = "rejoin"
+        Voters = 1
+        Learners = 1
+        Start = led @ [ Do(2, Wipe) ]
+        Chances =
+            List.replicate 2 (at 1 (Join 12))
+            @ List.replicate 3 (at 1 (Join 22))
+            @ [ crash [ 2 ]; at 1 Heartbeat; at 2 RequestPromotion ]
+        SlowDisks = [ 1 ]
+        SlowStores = [ 1 ]
+        Goals = [ RestoredSnapshot; Promotion ]
+}
+
+/// Member 3 has been wiped and removed. The leader changes at any point of its return.
+let private joinFailover = {
+    replace with
+        Name = "join-failover"
+        Start = led @ [ Do(3, Wipe); Do(1, Join 13); Settle everyone ]
+        Chances = [
+            At([ 1; 2 ], Join 13)
+            At([ 1; 2 ], Join 13)
+            at 1 (Transfer 2)
+            at 3 RequestPromotion
+            crash everyone
+        ]
+        InFlight = 3
+        Goals = [ Election; RestoredSnapshot; Promotion ]
+}
+
 let private snapshot = {
     three with
         Name = "snapshot"
@@ -276,6 +323,9 @@ let short = [
     promote
     removeOfTwo
     removeOfThree
+    replace
+    rejoin
+    joinFailover
     snapshot
     catchUp
     leases

@@ -83,7 +83,9 @@ type Successors
             let members = Vector128.WithElement(state.Members, id - 1, transition.Next)
 
             for count in transition.Counts do
-                Invariants.checkCount (fun voter -> diskOf members (int voter)) count
+                Invariants.checkCount
+                    (fun machine -> transitions.Members[members[machine - 1]])
+                    count
 
             let history =
                 if transition.Facts = 0 then

@@ -14,6 +14,7 @@ let private boot (options: RaftOptions) (disk: Disk) (lastContext: uint64) : Mem
     let entries = [| for entry in disk.Entries -> entry.Value |]
 
     {
+        IsWaiting = false
         Raft =
             Keyed.state (RaftMachine.Restore(options, disk.Hard, disk.Snapshot.Mark.Value, entries))
         Disk = disk
@@ -83,6 +84,15 @@ let private crash (turn: Turn) (surviving: int) =
     // The first step, whatever its input, releases the committed entries.
     turn.Step(Input.Applied disk.Snapshot.Index)
 
+let private startEmpty (turn: Turn) =
+    turn.Note "Restart without data"
+    turn.Facts.Add(Fact.Lost turn.Id)
+
+    turn.Set {
+        create turn.Scenario (Machine.nextId turn.Id) with
+            IsWaiting = true
+    }
+
 let private tick (turn: Turn) (raft: RaftState) =
     turn.Set {
         turn.Self with
@@ -94,6 +104,16 @@ let private tick (turn: Turn) (raft: RaftState) =
 
 let private start (turn: Turn) (action: Action) =
     match action with
+    | Receive {
+                  From = from
+                  Content = Content.Join message
+              } -> Joins.receive turn from message
+    | Wipe -> startEmpty turn
+    | Crash _ when turn.Self.IsWaiting -> startEmpty turn
+    | _ when turn.Self.IsWaiting -> ()
+    | Receive {
+                  Content = Content.Message message | Content.Snapshot(message, _)
+              } when message.Value.To <> turn.Id -> ()
     | Receive { Content = Content.Message message } -> turn.Step(Input.Received message.Value)
     | Receive {
                   Content = Content.Snapshot(message, store)
@@ -114,6 +134,8 @@ let private start (turn: Turn) (action: Action) =
         turn.Note $"{part} has stalled"
         Merging.afterStall part attempt turn.Raft |> Option.iter (tick turn)
     | Crash surviving -> crash turn surviving
+    | Join id -> Joins.decide turn (NodeId id) null
+    | RequestPromotion -> Joins.requestPromotion turn
     | Disconnect peer -> turn.Step(Input.PeerUnreachable(NodeId peer))
     | Write key ->
         turn.Propose(
@@ -137,7 +159,7 @@ let private start (turn: Turn) (action: Action) =
 
 let rec private settle (turn: Turn) =
     let before, scenario = turn.Self, turn.Scenario
-    let isIn = List.contains (int turn.Id)
+    let isIn = List.contains (Machine.ofId turn.Id)
     Readers.advance turn
     Leases.advance turn
     Transfers.advance turn

@@ -5,12 +5,27 @@ open Kv.Core
 open Kv.Core.Raft
 open Kv.Core.Rules
 
+/// Scenarios and packets name machines. Machine 3 runs member 3 and, after each start without data, 13, 23 and so on.
+[<RequireQualifiedAccess>]
+module Machine =
+    let ofId (id: NodeId) = int id % 10
+    let nextId (id: NodeId) = int id + 10
+
+/// `Id` is the joining node's, and also its nonce.
+[<RequireQualifiedAccess>]
+type JoinMessage =
+    | Verify of Id: NodeId * Called: NodeId
+    | Status of Id: NodeId * Called: NodeId * Nonce: uint64 option
+    | Admit of Id: NodeId
+    | Promote of Id: NodeId * Applied: LogIndex
+
 [<RequireQualifiedAccess>]
 type Content =
     | Message of Keyed<Message>
     | Snapshot of Keyed<Message> * Store
     /// The last committed entry of a follower that catches up from the log on disk.
     | Position of LogIndex * Term
+    | Join of JoinMessage
 
 type Packet = { From: int; To: int; Content: Content }
 
@@ -36,6 +51,8 @@ type Clearing = {
 }
 
 type Member = {
+    /// It has no data, and no leader has admitted it.
+    IsWaiting: bool
     Raft: Keyed<RaftState>
     Disk: Disk
     /// Written and reported, but not synced.
@@ -73,6 +90,11 @@ type Action =
     | Stalled of Part: Stall * Attempt: int
     /// The member restarts. This many of its pending records survive.
     | Crash of Surviving: int
+    /// The machine restarts with an empty disk.
+    | Wipe
+    /// A request to join with this id arrives. Its sender may have ended, or have a copied configuration.
+    | Join of Id: int
+    | RequestPromotion
     | Disconnect of Peer: int
     | Write of Key: int
     | Read

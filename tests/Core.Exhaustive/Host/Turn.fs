@@ -31,8 +31,8 @@ type Turn(scenario: Scenario, history: History, start: Member, trace: (string ->
 
     member this.Post(target: NodeId, content: Content) =
         this.Sent.Add {
-            From = int id
-            To = int target
+            From = Machine.ofId id
+            To = Machine.ofId target
             Content = content
         }
 
