@@ -6,7 +6,7 @@ namespace Kv.Simulation;
 internal static class Program
 {
     private const string Usage = """
-        usage: simulate [--seeds N] [--from S] [--threads T] [--lines L] [--record DIR] [--etcd | --backup]
+        usage: simulate [--seeds N] [--from S] [--threads T] [--lines L] [--record DIR] [--etcd | --backup | --join]
           --seeds N       number of seeds to run (default 1000)
           --from S        first seed (default: from the clock)
           --threads T     number of seeds to run in parallel (default: one per processor)
@@ -14,6 +14,7 @@ internal static class Program
           --record DIR    record the first seed that fails, or the first seed if none fails, for kvnode replay
           --etcd          simulate clusters whose etcd members are replaced by Kv members
           --backup        simulate months of a backup with outages, clock jumps, new keys and pruning
+          --join          simulate machines that join, lose their disks, and crash at each step of a join
         """;
 
     public static int Main(string[] words)

@@ -19,6 +19,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     private const int BackupSeeds = 30;
 
+    private const int JoinSeeds = 24;
+
     [Fact]
     public void Seeds_keep_all_rules()
     {
@@ -52,6 +54,20 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void Ours_replace_members_of_etcd_and_keep_all_rules()
     {
         MustPass(Enumerable.Range(0, EtcdSeeds).Select(i => SwarmOptions.OfEtcd(FirstSeed + (ulong)i)));
+    }
+
+    [Fact]
+    public void Machines_join_after_wipes_and_after_a_crash_at_every_step()
+    {
+        var total = MustPass(Enumerable.Range(0, JoinSeeds).Select(i => SwarmOptions.OfJoin(FirstSeed + (ulong)i)));
+        string[] events =
+        [
+            .. Enum.GetNames<JoinPoint>().Select(point => $"crashes at {point}"), "crashes of the node", "crashes of the leader", "crashes of all",
+            "wiped leaders", "wiped learners", "other wipes", "wipes during a join", "lost majorities", "new machines", "copied configurations",
+            "adoptions", "repeated requests", "promotions",
+        ];
+        Assert.All(events, what => Assert.NotEqual(0, total.CountOf(what)));
+        Assert.Equal(Simulator.Run(SwarmOptions.OfJoin(1)).Hash, Simulator.Run(SwarmOptions.OfJoin(1)).Hash);
     }
 
     /// <summary>The store is slow, fails at times or for ten minutes, clocks jump across midnight, and members are killed while they

@@ -22,6 +22,17 @@ internal sealed record SwarmOptions
 
     public int MembersMax { get; init; } = 7;
 
+    public int LearnersMax { get; init; } = 2;
+
+    /// <summary>Whether the run is a <see cref="Runs.JoinRun"/>.</summary>
+    public bool Joins { get; init; }
+
+    /// <summary>Whether such a run starts with a static cluster instead of empty machines.</summary>
+    public bool AdoptsJoin { get; init; }
+
+    /// <summary>Whether such a run ends with the loss of most disks.</summary>
+    public bool LosesMajority { get; init; }
+
     /// <summary>The first members, up to this number, are etcd's: Kv members have joined an etcd cluster.</summary>
     public int EtcdMembers { get; init; }
 
@@ -189,6 +200,29 @@ internal sealed record SwarmOptions
             EtcdRelease = release,
             EtcdUpgrade = upgrade,
             MembershipPermille = (int)chance.Between(50, 500),
+        };
+    }
+
+    /// <summary>The options of a seed for machines that start with --join. These runs last for minutes, so clients are slower.</summary>
+    public static SwarmOptions OfJoin(ulong seed)
+    {
+        var chance = new Chance(seed ^ 0x6a6f696e);
+        var usual = OfFaults(seed);
+        return usual with
+        {
+            Joins = true,
+            AdoptsJoin = chance.Permille(250),
+            LosesMajority = chance.Permille(400),
+            Members = chance.Pick([3, 3, 3, 5]),
+            MembersMax = 5,
+            LearnersMax = chance.Pick([1, 2, 2]),
+            HeartbeatMs = 200,
+            ElectionMs = 200 * usual.ElectionMs / usual.HeartbeatMs,
+            MembershipPermille = 0,
+            LostDiskPermille = 0,
+            Writers = chance.Pick([1, 3]),
+            Watchers = chance.Pick([0, 1]),
+            ThinkMax = chance.Pick([VirtualTime.Second / 2, VirtualTime.Second]),
         };
     }
 

@@ -19,6 +19,9 @@ internal sealed class Observers(World world)
 
     public AbandonedRequests AbandonedRequests { get; } = new(world);
 
+    /// <summary>Null in a run without joins.</summary>
+    public JoinSafety? Joins { get; } = world.Swarm.Joins ? new(world) : null;
+
     /// <summary>The first violation.</summary>
     public Violation? Broken { get; private set; }
 
@@ -33,6 +36,7 @@ internal sealed class Observers(World world)
         Statistics.Starts++;
         Guard(member, () =>
         {
+            Joins?.OnStarted(member, engine.Context.ClusterId);
             _persistent.OnStarted(member, engine.Raft.State.Status.Term);
             _states.OnStarted(member, engine.Store.State);
         });
@@ -100,6 +104,7 @@ internal sealed class Observers(World world)
         world.Trace.Note((ulong)state.Revision ^ (state.AppliedIndex << 20) ^ ((ulong)member.Number << 56));
         Guard(member, () =>
         {
+            Joins?.OnPublished(state);
             Ledger.OnPublished(state);
             _states.OnPublished(member, state);
         });

@@ -8,8 +8,8 @@ namespace Kv.Simulation.Checkers;
 
 internal sealed class PersistentState
 {
-    private readonly Dictionary<(int Member, ulong Term), ulong> _votes = [];
-    private readonly Dictionary<int, ulong> _terms = [];
+    private readonly Dictionary<(ulong Member, ulong Term), ulong> _votes = [];
+    private readonly Dictionary<ulong, ulong> _terms = [];
 
     /// <summary>Called when a member sends a message.</summary>
     /// <exception cref="Violation">The message breaks an earlier promise.</exception>
@@ -54,21 +54,21 @@ internal sealed class PersistentState
     private void OnVote(SimMember member, ulong term, ulong candidate)
     {
         OnTerm(member, term);
-        if (!_votes.TryAdd((member.Number, term), candidate) && _votes[(member.Number, term)] != candidate)
+        if (!_votes.TryAdd((member.Id, term), candidate) && _votes[(member.Id, term)] != candidate)
         {
             throw new Violation(
-                "vote-once", $"{member.Name} votes for {candidate:x} in term {term}, but had voted for {_votes[(member.Number, term)]:x}");
+                "vote-once", $"{member.Name} votes for {candidate:x} in term {term}, but had voted for {_votes[(member.Id, term)]:x}");
         }
     }
 
     private void OnTerm(SimMember member, ulong term)
     {
-        var promised = _terms.GetValueOrDefault(member.Number);
+        var promised = _terms.GetValueOrDefault(member.Id);
         if (term < promised)
         {
             throw new Violation("term-memory", $"{member.Name} is in term {term}, but made a promise in term {promised}");
         }
 
-        _terms[member.Number] = term;
+        _terms[member.Id] = term;
     }
 }

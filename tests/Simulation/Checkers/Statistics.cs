@@ -37,6 +37,8 @@ internal sealed class Statistics
 
     public void Count(string what, long times = 1) => _counts[what] = _counts.GetValueOrDefault(what) + times;
 
+    public long CountOf(string what) => _counts.GetValueOrDefault(what);
+
     public void Add(Statistics other)
     {
         foreach (var (what, times) in other._counts)

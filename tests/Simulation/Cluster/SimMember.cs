@@ -3,12 +3,14 @@ using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Disk;
+using Kv.Simulation.Faults;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;
 using Caller = Kv.Core.Auth.Caller;
@@ -50,7 +52,7 @@ internal sealed class SimMember
             CompactionBatchLimit = swarm.CompactionBatch,
             CompactionSleepInterval = TimeSpan.FromMilliseconds(swarm.CompactionPauseMs),
             WatchProgressNotifyInterval = TimeSpan.FromMilliseconds(swarm.ProgressMs),
-            MaxLearners = 2,
+            MaxLearners = swarm.LearnersMax,
             StrictReconfigCheck = swarm.StrictReconfig,
             RecorderBytes = 0,
             Backup = swarm.Backup,
@@ -75,6 +77,18 @@ internal sealed class SimMember
 
     /// <summary>Null until the data directory is open.</summary>
     public NodeEngine? Engine { get; private set; }
+
+    /// <summary>The member id on its disk; 0 before the first start with this disk.</summary>
+    public ulong Id { get; private set; }
+
+    /// <summary>Null unless it runs with --join.</summary>
+    public Joiner? Joiner { get; private set; }
+
+    /// <summary>True if it advertises the name and address of another machine.</summary>
+    public bool IsCopy => _options.Name != Name;
+
+    /// <summary>True for a machine with --join that an operator has added as a learner.</summary>
+    public bool StaysLearner { get; set; }
 
     /// <summary>Receives messages from the network.</summary>
     public IPeerHandler? Handler { get; set; }
@@ -134,6 +148,10 @@ internal sealed class SimMember
     /// <summary>Sets the members of the cluster that a new member joins.</summary>
     public void SetInitialCluster(IReadOnlyList<InitialMember> cluster) => _options = _options with { InitialCluster = cluster };
 
+    public void UseJoin() => _options = _options with { Join = _world.Hosts, InitialClusterGiven = false };
+
+    public void CopyConfiguration(SimMember original) => _options = original._options;
+
     /// <summary>Initializes its data as in a cluster with etcd members of this release.</summary>
     public void BeginWithEtcd(string release)
     {
@@ -149,7 +167,7 @@ internal sealed class SimMember
 
     public void Start()
     {
-        if (Process is not null || IsGone || _options.InitialCluster.Count == 0)
+        if (Process is not null || IsGone || (_options.InitialCluster.Count == 0 && !_options.Joins))
         {
             return;
         }
@@ -157,7 +175,11 @@ internal sealed class SimMember
         Starts++;
         var process = new SimProcess(_world.Events, _chance.Fork(), _world.Swarm, OnEscaped);
         (Process, StartedAt, Clock.Process) = (process, _world.Events.Now, process);
-        process.Ran = () => _world.Observers.OnRan(this);
+        process.Ran = () =>
+        {
+            _world.Observers.OnRan(this);
+            _world.JoinFaults?.OnRan(this);
+        };
         process.Run(() => _ = StartAsync(process));
     }
 
@@ -171,7 +193,7 @@ internal sealed class SimMember
 
         process.Recorder?.RunOnce();
         process.End();
-        (Process, Engine, Handler, Services) = (null, null, null, null);
+        (Process, Engine, Handler, Services, Joiner) = (null, null, null, null, null);
         if (cutsPower)
         {
             Disk.CutPower();
@@ -192,6 +214,22 @@ internal sealed class SimMember
         Start();
     }
 
+    /// <summary>Replaces the disk of a machine with --join by an empty one.</summary>
+    public void Wipe()
+    {
+        _world.Log(this, "now has an empty disk");
+        Kill(cutsPower: true);
+        (Disk, HasData, Id) = (new VirtualDisk(_chance.Fork()), false, 0);
+        _world.RestartLater(this);
+    }
+
+    private async Task<MemberOrigin> JoinAsync(IDisk disk, CancellationToken token)
+    {
+        var origin = await Joiner!.WaitAsync(disk, token);
+        _world.JoinFaults!.Reached(JoinPoint.Directory, this);
+        return origin;
+    }
+
     private async Task StartAsync(SimProcess process)
     {
         var host = new HostServices(Clock, process, _chance.Fork())
@@ -199,11 +237,12 @@ internal sealed class SimMember
             CheckHeap = () => new HeapAdvice(Defragment: true, SlowDown: Clock.GetUtcNow().Second % 10 == 9),
         };
         var questions = new MemberQuestions(_world, this, process);
+        Joiner = _options.Joins ? new Joiner(_options, questions, host, _world.LoggerOf(this)) : null;
         NodeStorage storage;
         try
         {
             storage = await NodeStorage.OpenAsync(
-                _options, questions, Disk, host, _world.LoggerOf(this), CancellationToken.None, Wal, Values);
+                _options, questions, Disk, host, _world.LoggerOf(this), CancellationToken.None, Wal, Values, Joiner is null ? null : JoinAsync);
         }
         catch (Exception error) when (Kv.Node.Hosting.StartFailure.Explain(error) is { } reason)
         {
@@ -217,7 +256,11 @@ internal sealed class SimMember
         Network = new MemberNetwork(_world, this, process);
         Engine = new NodeEngine(
             _options, storage, Network, questions, Metrics, host, _world.LoggerOf(this));
+        Id = Engine.Context.MemberId;
+        // The wait for a cluster does not count as connected time.
+        StartedAt = _options.Joins ? _world.Events.Now : StartedAt;
         _world.Observers.OnStarted(this, Engine);
+        _world.JoinFaults?.OnStarted(this, Engine);
         _ = WatchFaultAsync(Engine);
         _ = WatchRemovalAsync(Engine);
         Engine.Start();

@@ -4,6 +4,7 @@ using Kv.Node.Storage.Values;
 using Kv.Node.Protocol;
 using Kv.Node.Recording;
 using Kv.Simulation.Checkers;
+using Kv.Simulation.Faults;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;
 using Microsoft.Extensions.Logging;
@@ -34,6 +35,8 @@ internal sealed class World
         [
             .. Enumerable.Range(1, swarm.Members).Select(number => new InitialMember($"m{number}", [SimMember.UrlOf(number)])),
         ];
+        Hosts = [.. cluster.SelectMany(member => member.PeerUrls)];
+        JoinFaults = swarm.Joins ? new JoinFaults(this) : null;
         foreach (var _ in cluster)
         {
             var member = AddMember(cluster, isJoining: false);
@@ -42,7 +45,15 @@ internal sealed class World
                 member.BeginWithEtcd(swarm.EtcdRelease);
             }
 
-            member.Start();
+            if (swarm is { Joins: true, AdoptsJoin: false })
+            {
+                member.UseJoin();
+                RestartLater(member);
+            }
+            else
+            {
+                member.Start();
+            }
         }
     }
 
@@ -60,6 +71,12 @@ internal sealed class World
 
     /// <summary>The backup of the cluster; null for none.</summary>
     public Bucket? Bucket { get; }
+
+    /// <summary>The first machines, which --join lists.</summary>
+    public IReadOnlyList<Uri> Hosts { get; }
+
+    /// <summary>Null in a run without joins.</summary>
+    public JoinFaults? JoinFaults { get; }
 
     /// <summary>The process in which all clients run.</summary>
     public SimProcess Clients { get; }
@@ -94,7 +111,11 @@ internal sealed class World
     /// <param name="question">Runs in the called process.</param>
     /// <param name="answered">Receives the response.</param>
     public void Call<T>(
-        int from, SimMember to, bool isClient, Func<NodeServices?, Task<T>> question, Action<Answer<T>> answered)
+        int from, SimMember to, bool isClient, Func<NodeServices?, Task<T>> question, Action<Answer<T>> answered) =>
+        Call(from, to, () => to.Engine is not null && (!isClient || to.Services is not null), question, answered);
+
+    /// <param name="listens">Whether the port is open when the call arrives.</param>
+    public void Call<T>(int from, SimMember to, Func<bool> listens, Func<NodeServices?, Task<T>> question, Action<Answer<T>> answered)
     {
         void Back(Answer<T> answer)
         {
@@ -111,7 +132,7 @@ internal sealed class World
 
         Events.After(there, () =>
         {
-            if (to.Engine is null || (isClient && to.Services is null))
+            if (!listens())
             {
                 Back(new Answer<T>(AnswerKind.Refused));
                 return;

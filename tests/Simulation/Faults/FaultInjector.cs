@@ -15,6 +15,9 @@ internal sealed class FaultInjector(World world)
     private long _partitionEnds;
     private bool _isOver;
 
+    /// <summary>While true, no new faults begin.</summary>
+    public bool IsResting { get; set; }
+
     public void Begin() => world.Events.After(Period, Step);
 
     /// <summary>Ends all faults, and starts all members.</summary>
@@ -42,6 +45,23 @@ internal sealed class FaultInjector(World world)
         }
 
         Partitions();
+        if (IsResting)
+        {
+            foreach (var member in world.Members)
+            {
+                (member.Disk.MisreadPermille, member.Disk.HasBadValues) = (0, false);
+            }
+        }
+        else
+        {
+            Inject();
+        }
+
+        world.Events.After(Period, Step);
+    }
+
+    private void Inject()
+    {
         SlowLinks();
         FaultLeader();
         LostDisk();
@@ -52,8 +72,6 @@ internal sealed class FaultInjector(World world)
             Disks(member);
             Clocks(member);
         }
-
-        world.Events.After(Period, Step);
     }
 
     private void Partitions()
@@ -66,7 +84,7 @@ internal sealed class FaultInjector(World world)
                 SetCuts((_, _) => false);
             }
         }
-        else if (_chance.Permille(_swarm.PartitionPermille))
+        else if (!IsResting && _chance.Permille(_swarm.PartitionPermille))
         {
             _partitionEnds = world.Events.Now + _chance.Between(Period, _swarm.PartitionMax);
             Cut();

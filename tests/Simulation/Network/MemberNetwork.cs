@@ -58,7 +58,9 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
     }
 
     public TimeSpan? ConnectedFor(ulong peerId) =>
-        _peers.TryGetValue(peerId, out var peer) && peer.Process is { IsPaused: false } ? ConnectedFor(peer) : null;
+        _peers.TryGetValue(peerId, out var peer) && peer.Process is { IsPaused: false } && (!world.Swarm.Joins || peer.Id == peerId)
+            ? ConnectedFor(peer)
+            : null;
 
     /// <summary>An etcd member assumes that every other leader is an etcd member. If it is the leader itself, it does
     /// not know.</summary>

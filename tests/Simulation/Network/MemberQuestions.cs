@@ -23,6 +23,11 @@ internal sealed class MemberQuestions(World world, SimMember self, SimProcess pr
         where TQuery : class
         where TAnswer : class
     {
+        if (request.Access == PeerAccess.Certified)
+        {
+            return await new JoinCalls(world, self.Number, process).AskAsync(peer, request, query, token);
+        }
+
         if (query is ValueQuery value)
         {
             await DelayRepairAsync(value);

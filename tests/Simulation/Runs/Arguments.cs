@@ -18,6 +18,9 @@ internal sealed record Arguments
     /// <summary>Simulate clusters with a backup.</summary>
     public bool HasBackup { get; init; }
 
+    /// <summary>Simulate machines that start with --join.</summary>
+    public bool Joins { get; init; }
+
     /// <summary>The directory for a recording; null for none.</summary>
     public string? Recording { get; init; }
 
@@ -33,6 +36,7 @@ internal sealed record Arguments
                 "simulate" => arguments,
                 "--etcd" => arguments with { HasEtcd = true },
                 "--backup" => arguments with { HasBackup = true },
+                "--join" => arguments with { Joins = true },
                 "--seeds" when int.TryParse(value, CultureInfo.InvariantCulture, out var seeds) => arguments with { Seeds = seeds },
                 "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out var from) => arguments with { From = from },
                 "--threads" when int.TryParse(value, CultureInfo.InvariantCulture, out var threads) => arguments with { Threads = threads },
@@ -45,12 +49,16 @@ internal sealed record Arguments
                 return null;
             }
 
-            i += words[i] is "simulate" or "--etcd" or "--backup" ? 0 : 1;
+            i += words[i] is "simulate" or "--etcd" or "--backup" or "--join" ? 0 : 1;
             arguments = next;
         }
 
         return arguments;
     }
 
-    public SwarmOptions OptionsOf(ulong seed) => HasEtcd ? SwarmOptions.OfEtcd(seed) : HasBackup ? SwarmOptions.OfBackup(seed) : SwarmOptions.Of(seed);
+    public SwarmOptions OptionsOf(ulong seed) =>
+        HasEtcd ? SwarmOptions.OfEtcd(seed)
+        : HasBackup ? SwarmOptions.OfBackup(seed)
+        : Joins ? SwarmOptions.OfJoin(seed)
+        : SwarmOptions.Of(seed);
 }

@@ -34,7 +34,12 @@ internal static class Simulator
         faults.Begin();
         operators.Begin();
         clients.Begin();
-        if (swarm.Hardship == Hardship.None)
+        var joins = swarm.Joins ? new JoinRun(world, faults) : null;
+        if (joins is not null)
+        {
+            joins.Run();
+        }
+        else if (swarm.Hardship == Hardship.None)
         {
             RunFor(world, swarm.SafetyTime);
         }
@@ -53,6 +58,11 @@ internal static class Simulator
         if (world.Observers.Broken is null)
         {
             clients.Check();
+        }
+
+        if (world.Observers.Broken is null && swarm.LosesMajority)
+        {
+            joins!.LoseMajority();
         }
 
         if (world.Observers.Broken is null && world.Bucket is { } bucket)
@@ -80,7 +90,7 @@ internal static class Simulator
     public static string Explain(SwarmOptions swarm, int lines = LinesShown)
     {
         var (seed, result) = (swarm.Seed, Run(swarm, lines));
-        var mode = swarm.EtcdMembers > 0 ? "--etcd " : swarm.HasBackup ? "--backup " : "";
+        var mode = swarm.EtcdMembers > 0 ? "--etcd " : swarm.HasBackup ? "--backup " : swarm.Joins ? "--join " : "";
         return result.Broken is null
             ? $"seed {seed} passes"
             : $"seed {seed}: {result.Broken.Message}\n{swarm}\nto reproduce: scripts/simulate.sh {mode}--from {seed} --seeds 1"
