@@ -10,6 +10,9 @@ public enum SimulatorKind
     /// <summary>Whole nodes, some of which act as etcd members.</summary>
     Etcd,
 
+    /// <summary>Whole nodes that start with --join.</summary>
+    Join,
+
     /// <summary>Raft alone, for bugs that whole nodes hide because of additional checks, or reveal only rarely.</summary>
     Cores,
 

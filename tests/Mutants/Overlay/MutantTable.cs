@@ -15,8 +15,12 @@ internal static class MutantTable
             ? Print(arguments)
             : Program.Main(words);
 
-    public static SwarmOptions OptionsOf(Bug bug, ulong seed) =>
-        bug.Simulator == SimulatorKind.Etcd ? SwarmOptions.OfEtcd(seed) : SwarmOptions.Of(seed);
+    public static SwarmOptions OptionsOf(Bug bug, ulong seed) => bug.Simulator switch
+    {
+        SimulatorKind.Etcd => SwarmOptions.OfEtcd(seed),
+        SimulatorKind.Join => SwarmOptions.OfJoin(seed),
+        _ => SwarmOptions.Of(seed),
+    };
 
     /// <summary>Searches for a bug with whole nodes, including etcd members if the bug affects only these. Returns the first seed
     /// that finds it and the violated rule; null if there is none.</summary>
