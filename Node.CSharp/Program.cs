@@ -6,6 +6,12 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
+// .NET cannot verify certificates without a home directory, which a dynamic user of systemd may lack.
+if (!OperatingSystem.IsWindows() && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")))
+{
+    Environment.SetEnvironmentVariable("HOME", Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) is { Length: > 0 } home ? home : "/");
+}
+
 // For known terminals, the .NET runtime starts its output with escape sequences for line editing, which kvnode does not need.
 Environment.SetEnvironmentVariable("TERM", null);
 Terminal.UseUnicode();
