@@ -7,7 +7,13 @@ service and starts it. Run it again to update the programs; configuration and da
 .PARAMETER From
 The directory with kvnode. By default, artifacts/kvnode, or the directory of an unpacked archive.
 .PARAMETER Config
-A configuration file that replaces the installed one.
+A configuration file that replaces the installed one, or a machine's folder with kvnode.yaml and kv.key.
+.PARAMETER ClusterKeyFile
+The key from kvnode cluster-key. It is copied next to the configuration.
+.PARAMETER Join
+The hosts of the cluster that the node joins.
+.PARAMETER HostName
+The name or address at which others reach this machine.
 .PARAMETER Name
 The name of the Windows service. Each service has its own folders and account.
 .PARAMETER NoStart
@@ -27,7 +33,12 @@ param(
     [string] $Name = 'kvnode',
     [switch] $NoStart,
     [switch] $Uninstall,
-    [switch] $PassThru
+    [switch] $PassThru,
+    [string] $ClusterKeyFile,
+    [ValidatePattern('^[\[\]A-Za-z0-9._:,-]+$')]
+    [string[]] $Join,
+    [ValidatePattern('^[\[\]A-Za-z0-9._:-]+$')]
+    [string] $HostName
 )
 Set-StrictMode -Version 3
 $ErrorActionPreference = 'Stop'
@@ -36,6 +47,9 @@ if ($env:OS -ne 'Windows_NT') {
     $arguments = @(
         if ($From) { '--from', $From }
         if ($Config) { '--config', $Config }
+        if ($ClusterKeyFile) { '--cluster-key-file', $ClusterKeyFile }
+        if ($Join) { '--join', ($Join -join ',') }
+        if ($HostName) { '--host', $HostName }
         if ($NoStart) { '--no-start' }
         if ($Uninstall) { '--uninstall' }
     )
@@ -115,6 +129,16 @@ function Update-Path([switch] $Remove) {
     [Environment]::SetEnvironmentVariable('kvnode-path', $null, 'Machine')
 }
 
+# Replaces a top-level key, including the lines of its list, or appends it.
+function Set-Setting([string] $Key, [string] $Value) {
+    $rest = ([System.IO.File]::ReadAllText($settings).TrimEnd() + "`n") -replace "(?m)^${Key}:.*\n(([ \t]|- ).*\n)*"
+    [System.IO.File]::WriteAllText($settings, "$rest${Key}: `"$Value`"`n")
+}
+
+function Get-DataDirectory {
+    if ([System.IO.File]::ReadAllText($settings) -match '(?m)^data-dir: *["'']?(.*?)["'']?( +#.*)?\s*$') { $Matches[1] }
+}
+
 if ($Uninstall) {
     if ($PSCmdlet.ShouldProcess($Name, 'Uninstall')) {
         if ($service) {
@@ -135,11 +159,34 @@ if (-not $From) {
 if (-not ('kvnode.exe', 'kvnode.dll' | Where-Object { Test-Path -LiteralPath (Join-Path $From $_) })) {
     throw "There is no kvnode.exe in $From. Build it with scripts/build.ps1, or specify -From."
 }
+if ($Config -and (Test-Path -LiteralPath $Config -PathType Container)) {
+    if (-not $ClusterKeyFile) { $ClusterKeyFile = Join-Path $Config 'kv.key' }
+    $Config = Join-Path $Config 'kvnode.yaml'
+}
+$Config, $ClusterKeyFile | Where-Object { $_ -and -not (Test-Path -LiteralPath $_ -PathType Leaf) } | ForEach-Object { throw "There is no file $_." }
+if ($ClusterKeyFile -or $Join -or $HostName) {
+    $base = if ($Config) { $Config } else { $settings }
+    if (Test-Path -LiteralPath $base) {
+        if (-not (Select-String '^[a-z-]+:' -LiteralPath $base -Quiet)) { throw "Cannot add settings to $base. Save it as YAML, with one key per line." }
+    }
+    elseif (-not ($ClusterKeyFile -and $Join)) { throw 'A new installation needs both -ClusterKeyFile and -Join, or a configuration.' }
+}
 if (-not $PSCmdlet.ShouldProcess($Name, 'Install')) { return }
 
+if ($ClusterKeyFile) {
+    # This also rejects an invalid key before it replaces the installed one.
+    $temporary = [System.IO.Path]::GetTempFileName()
+    try {
+        $line = 'cluster-key ca "{0}" --ca-file "{1}"' -f (Convert-Path -LiteralPath $ClusterKeyFile), $temporary
+        $node = Join-Path (Convert-Path -LiteralPath $From) 'kvnode'
+        if (Test-Path -LiteralPath "$node.exe") { Invoke-Tool "$node.exe" $line } else { Invoke-Tool dotnet "`"$node.dll`" $line" }
+        $keyFiles = @{ 'kv.key' = [System.IO.File]::ReadAllBytes((Convert-Path -LiteralPath $ClusterKeyFile)); 'ca.crt' = [System.IO.File]::ReadAllBytes($temporary) }
+    }
+    finally { Remove-Item -LiteralPath $temporary }
+}
 if ($service) { Stop-Service -Name $Name -Force }
 New-Item -ItemType Directory -Force -Path $program, $data | Out-Null
-if (-not $service) { $data, $settings | Where-Object { Test-Path -LiteralPath $_ } | ForEach-Object { Assert-Owner $_ } }
+if (-not $service) { $data, $settings, "$data/kv.key" | Where-Object { Test-Path -LiteralPath $_ } | ForEach-Object { Assert-Owner $_ } }
 # All users can read ProgramData by default; restrict this directory to the system and administrators.
 Invoke-Tool icacls.exe "`"$data`" /inheritance:r /grant:r *S-1-5-18:(OI)(CI)F *S-1-5-32-544:(OI)(CI)F"
 [System.IO.File]::WriteAllText("$data/service-name", $Name)
@@ -149,6 +196,9 @@ if (Test-Path -LiteralPath "$program/kvctl.exe") { Copy-Item -LiteralPath "$prog
 Update-Path
 if ($Config) {
     Copy-Item -LiteralPath $Config -Destination $settings -Force
+}
+elseif ($Join -and -not (Test-Path -LiteralPath $settings)) {
+    [System.IO.File]::WriteAllText($settings, '# Every flag in kvnode --help is a valid key here.')
 }
 elseif (-not (Test-Path -LiteralPath $settings)) {
     $port = Find-Port
@@ -166,6 +216,14 @@ listen-peer-urls: http://127.0.0.1:$($port + 1)
 initial-advertise-peer-urls: http://127.0.0.1:$($port + 1)
 initial-cluster: default=http://127.0.0.1:$($port + 1)
 "@)
+}
+if ($HostName) { Set-Setting host $HostName }
+if ($Join) { Set-Setting join ($Join -join ',') }
+if ($ClusterKeyFile) {
+    foreach ($file in $keyFiles.Keys) { [System.IO.File]::WriteAllBytes("$data/$file", $keyFiles[$file]) }
+    Set-Setting cluster-key-file kv.key
+    # An existing member may have its data in the default folder, which earlier releases put in System32.
+    if (-not (Get-DataDirectory) -and -not (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })) { Set-Setting data-dir data }
 }
 if (-not $service) {
     $binary = '"{0}" --config-file "{1}"' -f (Join-Path $program 'kvnode.exe'), $settings
@@ -185,6 +243,16 @@ $output = & sc.exe failureflag $Name 1
 if ($LASTEXITCODE -ne 0) { Write-Warning "Windows will not retry a failed start of ${Name}: sc.exe failureflag failed. $output" }
 # The account exists only once the service does.
 Invoke-Tool icacls.exe "`"$data`" /grant `"NT SERVICE\${Name}:(OI)(CI)M`""
+$directory = Get-DataDirectory
+if ($directory -match '^([A-Za-z]:[\\/]|[\\/][^\\/])') {
+    # A path without a drive is on that of the configuration.
+    if ($directory[1] -ne ':') { $directory = [System.IO.Path]::GetPathRoot($data) + $directory.Substring(1) }
+    $directory = [System.IO.Path]::GetFullPath($directory).TrimEnd('\')
+    if (-not $directory.StartsWith((Join-Path $data '')) -and -not (Test-Path -LiteralPath $directory)) {
+        $null = [System.IO.Directory]::CreateDirectory($directory)
+        Invoke-Tool icacls.exe "`"$directory`" /inheritance:r /grant:r *S-1-5-18:(OI)(CI)F *S-1-5-32-544:(OI)(CI)F `"NT SERVICE\${Name}:(OI)(CI)M`""
+    }
+}
 # Event Viewer needs a message file. This one is part of Windows, and shows the text of any event.
 Invoke-Tool reg.exe ('add {0}\EventLog\Application\kvnode /f /v EventMessageFile /t REG_EXPAND_SZ /d "{1}"' -f
     $services.Replace(':', ''), "$env:SystemRoot\Microsoft.NET\Framework\v4.0.30319\EventLogMessages.dll")

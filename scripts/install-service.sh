@@ -35,11 +35,12 @@ live() { [ -z "$root" ]; }
 
 library=/usr/local/lib/kvnode program=/usr/local/bin/kvnode client=/usr/local/bin/kvctl etcdctl=/usr/local/bin/etcdctl
 unit=/etc/systemd/system/kvnode.service
+data_access=$unit.d/kvnode-data-dir.conf
 settings=/etc/kvnode/kvnode.yaml installed_key=/etc/kvnode/kv.key installed_ca=/etc/kvnode/ca.crt state=/var/lib/kvnode
 
 if [ $uninstall = yes ]; then
   if live && [ -e $unit ]; then systemctl disable --now kvnode.service; fi
-  rm -rf "$root${library:?}" "$root$program" "$root$client" "$root$unit"
+  rm -rf "$root${library:?}" "$root$program" "$root$client" "$root$unit" "$root$data_access"
   if [ "$(readlink "$root$etcdctl")" = kvctl ]; then rm "$root$etcdctl"; fi
   if live; then systemctl daemon-reload; fi
   echo "kvnode is uninstalled; $settings and $state are kept"
@@ -149,6 +150,15 @@ if [ -n "$key" ]; then
 fi
 
 install -m 0644 "$template" "$root$unit"
+
+# The unit can write only to its state directory. A directory that has files keeps its owner, since they may be etcd's.
+data=$(sed -nE "s/[[:space:]]+(#.*)?\$//; s/^data-dir: *[\"']?([^\"']*).*/\1/p" "$root$settings" | tail -n 1)
+rm -f "$root$data_access"
+if [[ $data == /?* && $data/ != $state/* ]]; then
+  install -d "$root$unit.d"
+  printf '[Service]\nReadWritePaths="-%s"\n' "${data//%/%%}" >"$root$data_access"
+  if live && [ -z "$(ls -AI lost+found "$data" 2>/dev/null)" ]; then install -d -m 0700 -o kvnode -g kvnode "$data"; fi
+fi
 
 if live; then
   chown root:kvnode "$settings"
