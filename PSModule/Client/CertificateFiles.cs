@@ -22,13 +22,14 @@ internal static class CertificateFiles
 
     /// <summary>Reads all certificates of a PEM or DER file.</summary>
     /// <exception cref="KvConnectionException">The file cannot be read or contains no certificate.</exception>
-    public static X509Certificate2[] Authorities(string path) => Read(path, () =>
+    public static X509Certificate2[] Authorities(string path) => Read(path, () => Authorities(File.ReadAllBytes(path)));
+
+    public static X509Certificate2[] Authorities(byte[] bytes)
     {
-        var bytes = File.ReadAllBytes(path);
         var found = Block.Matches(Encoding.ASCII.GetString(bytes)).Cast<Match>()
             .Select(static m => new X509Certificate2(Convert.FromBase64String(m.Groups["body"].Value))).ToArray();
         return found.Length > 0 ? found : [new X509Certificate2(bytes)];
-    });
+    }
 
     /// <summary>Reads a certificate with its private key from a PEM or PFX file. Without a key path, the same file contains the
     /// key.</summary>

@@ -3,6 +3,7 @@
 
 using System.Collections.Generic;
 using System.Threading.Tasks;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
@@ -47,6 +48,13 @@ internal static class KvPathCalls
         }
 
         return failures.Count < errors.Count ? (null, string.Join("; ", errors)) : throw failures[0];
+    }
+
+    /// <summary>Returns the members that are joining. etcd and older releases have none.</summary>
+    public static async Task<MemberJoin[]> JoinsAsync(this KvClient client, KvCall call)
+    {
+        var (response, _) = await client.GetFirstAsync("/kv/joins", "it does not support joins", call).ConfigureAwait(false);
+        return response?["joins"]?.ToObject<MemberJoin[]>() ?? [];
     }
 
     /// <summary>Returns the version of a kvnode; null for any other server.</summary>

@@ -145,6 +145,15 @@ public static class KvErrorId
     /// <summary>The service could not be installed or removed.</summary>
     public const string ServiceFailed = "KvServiceFailed";
 
+    /// <summary>A machine failed the checks before a cluster's installation, update or removal. Nothing was changed.</summary>
+    public const string MachineUnfit = "KvMachineUnfit";
+
+    /// <summary>A step failed on a machine, or its session was lost.</summary>
+    public const string MachineFailed = "KvMachineFailed";
+
+    /// <summary>Too many machines of an installed cluster have lost their data.</summary>
+    public const string QuorumLost = "KvQuorumLost";
+
     /// <summary>The file is not a snapshot, or it is damaged.</summary>
     public const string SnapshotInvalid = "KvSnapshotInvalid";
 

@@ -60,7 +60,7 @@ internal static class AtomicFile
 
     /// <summary>Resolves a link to its target, so that the target is replaced and not the link.</summary>
     /// <exception cref="IOException">The path is a device, which must not be replaced.</exception>
-    private static string Follow(string path)
+    public static string Follow(string path)
     {
         var resolved = new byte[UnixNative.PathBytes];
         if (NodeProcess.IsWindows || UnixNative.Resolve(path, resolved) == IntPtr.Zero)

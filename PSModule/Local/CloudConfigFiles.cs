@@ -9,8 +9,6 @@ namespace Kv.PowerShell.Local;
 
 internal static class CloudConfigFiles
 {
-    private const string UnitName = "kvnode.service";
-
     /// <summary>Replaces the command of the usual unit. No installer creates the service's user on these machines, so systemd
     /// does.</summary>
     private const string Start =
@@ -26,7 +24,7 @@ internal static class CloudConfigFiles
     public static List<string> Write(string folder, IReadOnlyList<string> names, string discovery)
     {
         Directory.CreateDirectory(folder);
-        List<string> written = [WriteFile(folder, UnitName, Unit())];
+        List<string> written = [WriteFile(folder, ServiceFiles.Unit, Unit())];
         foreach (var name in names)
         {
             written.Add(WriteFile(folder, name + ".user-data", UserData(name, discovery)));
@@ -35,11 +33,15 @@ internal static class CloudConfigFiles
         return written;
     }
 
-    private static string Unit()
+    /// <summary>Writes the user-data and the unit to the folder of one machine.</summary>
+    public static void WriteMachine(string folder, SettingsText settings)
     {
-        var module = Path.GetDirectoryName(typeof(CloudConfigFiles).Assembly.Location);
-        return Regex.Replace(File.ReadAllText(Path.Combine(module, "service", UnitName)), "^ExecStart=.*", Start, RegexOptions.Multiline);
+        WriteFile(folder, ServiceFiles.Unit, Unit());
+        WriteFile(folder, "user-data", "#cloud-config\netcd:\n" + Regex.Replace(settings.ToString(), ".+", "  $0"));
     }
+
+    private static string Unit() =>
+        Regex.Replace(File.ReadAllText(ServiceFiles.PathOf(ServiceFiles.Unit)), "^ExecStart=.*", Start, RegexOptions.Multiline);
 
     private static string UserData(string name, string discovery) =>
         $"""

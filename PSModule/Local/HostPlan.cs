@@ -44,6 +44,7 @@ internal sealed class HostPlan(
             PeerUrl = settings.AdvertisePeerUrl,
             DataDirectory = settings.DataDirectory,
             Arguments = settings.Arguments(),
+            ConfigurationPath = stem + ".env",
             EnvironmentFile = stem + ".env",
             ShellScript = stem + ".sh",
             PowerShellScript = stem + ".ps1",

@@ -37,9 +37,14 @@ internal static class NodeProgram
     public static IEnumerable<string> CommandLine(string program, IEnumerable<string> arguments) =>
         (IsAssembly(program) ? [FindDotNet(program), program] : new[] { program }).Concat(arguments);
 
-    private static bool IsAssembly(string program) => program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
+    /// <summary>Returns the folder with the program's files. The program in the PATH is usually a link.</summary>
+    public static string FolderOf(string program) => Path.GetDirectoryName(AtomicFile.Follow(program));
 
-    private static string FindFile(string? given)
+    /// <summary>Returns the default program, followed by the platform-independent one if the module has it.</summary>
+    public static IEnumerable<string> ForOtherMachines() => new[] { FindFile(null), Candidates().Last() }.Where(File.Exists).OfType<string>().Distinct();
+
+    /// <summary>Finds a program that need not run on this machine.</summary>
+    public static string FindFile(string? given)
     {
         if (given is not null)
         {
@@ -51,6 +56,8 @@ internal static class NodeProgram
             ? Existing(variable, Variable)
             : Candidates().FirstOrDefault(File.Exists) ?? throw NotFound("The kvnode program was not found.");
     }
+
+    private static bool IsAssembly(string program) => program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
     private static IEnumerable<string?> Candidates()
     {

@@ -16,6 +16,9 @@ internal static class UnixNative
     /// <summary>Mode 600.</summary>
     public const uint PrivateMode = 0x180;
 
+    /// <summary>Mode 700.</summary>
+    public const uint PrivateFolderMode = 0x1C0;
+
     /// <summary>The maximum length of a path, including its terminating zero.</summary>
     public const int PathBytes = 4096;
 

@@ -62,6 +62,24 @@ public sealed class KvMember : IEquatable<KvMember>
     /// 0.</summary>
     public long EqualToEtcdAt { get; internal set; }
 
+    /// <summary>The stage of a joining member: connecting, snapshot, log, promotion, or unknown if the leader did not respond.
+    /// Null for other members.</summary>
+    public string? JoinStage { get; internal set; }
+
+    /// <summary>The number of log entries that a joining member lacks; null if unknown, and for other members.</summary>
+    public long? EntriesBehind { get; internal set; }
+
+    /// <summary>The progress of a join in words; null for other members.</summary>
+    public string? JoinProgress => JoinStage switch
+    {
+        "snapshot" => "receiving a snapshot",
+        "log" when EntriesBehind is { } count => FormattableString.Invariant($"{count} {(count == 1 ? "entry" : "entries")} behind"),
+        "log" => "catching up",
+        "promotion" => "awaiting promotion",
+        "unknown" => "progress unknown",
+        _ => JoinStage,
+    };
+
     /// <summary>Leader, Follower, Learner, or empty if unknown.</summary>
     public string Role => IsLeader ? "Leader" : IsLearner ? "Learner"
         : Status is KvMemberStatus.Online ? "Follower" : string.Empty;
@@ -96,4 +114,7 @@ public enum KvMemberStatus
 
     /// <summary>The member has been added but never started, so its client URLs are unknown.</summary>
     NotStarted,
+
+    /// <summary>The member is a learner that becomes a voter by itself when it has caught up.</summary>
+    Joining,
 }

@@ -27,13 +27,19 @@ public sealed class KvNodePlan
     /// <summary>The command-line flags of the node.</summary>
     public string[] Arguments { get; internal init; } = [];
 
-    /// <summary>The file with the same settings as environment variables, for a service unit.</summary>
+    /// <summary>The settings for Install-KvService: the machine's folder with TLS, and otherwise the environment file.</summary>
+    public string ConfigurationPath { get; internal init; } = string.Empty;
+
+    /// <summary>The certificate authority that clients must trust; empty without TLS.</summary>
+    public string CACertificateFile { get; internal init; } = string.Empty;
+
+    /// <summary>The file with the same settings as environment variables, for a service unit; empty with TLS.</summary>
     public string EnvironmentFile { get; internal init; } = string.Empty;
 
-    /// <summary>The start script for sh.</summary>
+    /// <summary>The start script for sh; empty with TLS.</summary>
     public string ShellScript { get; internal init; } = string.Empty;
 
-    /// <summary>The start script for PowerShell.</summary>
+    /// <summary>The start script for PowerShell; empty with TLS.</summary>
     public string PowerShellScript { get; internal init; } = string.Empty;
 
     /// <summary>The name and the host.</summary>

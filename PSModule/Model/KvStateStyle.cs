@@ -23,6 +23,7 @@ public static class KvStateStyle
         ["Learner"] = Yellow,
         [nameof(KvMemberStatus.Online)] = Green,
         [nameof(KvMemberStatus.NotStarted)] = Yellow,
+        [nameof(KvMemberStatus.Joining)] = Yellow,
         [nameof(KvMemberStatus.NoLeader)] = Red,
         [nameof(KvMemberStatus.Unreachable)] = Red,
         [nameof(KvNodeState.Running)] = Green,

@@ -31,6 +31,17 @@ Describe 'The installer on Windows' -Tag Unix {
         "$env:ProgramData/kvnode/kvnode.yaml" | Should -Not -Exist
     }
 
+    It 'installs the folder of a machine, and changes single settings' {
+        $from = "$PSScriptRoot/../../artifacts/kvnode"
+        $plan = New-KvCluster windows -HostName a -Tls -Path "$TestDrive/plan"
+        { & $install -From $from -Join a } | Should -Throw '*needs both*'
+        & $install -From $from -Config $plan.ConfigurationPath -Join a, b -NoStart
+        Get-Content "$env:ProgramData/kvnode/kvnode.yaml" | Should -Be '# Cluster: windows', 'host: a', 'join: "a,b"', 'cluster-key-file: "kv.key"', 'data-dir: "data"'
+        'kv.key', 'ca.crt' | ForEach-Object { Get-Content "$env:ProgramData/kvnode/$_" | Should -Be (Get-Content "$TestDrive/plan/$_") }
+        & $install -Uninstall
+        Remove-Item "$env:ProgramData/kvnode" -Recurse
+    }
+
     It 'adds kvctl, also as etcdctl, to the Path, and removes both' {
         1..2 | ForEach-Object { & $install -From "$TestDrive/built" -NoStart -Confirm:$false }
         $program = "$env:ProgramFiles/kvnode"

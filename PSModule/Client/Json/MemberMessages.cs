@@ -23,6 +23,19 @@ internal sealed class Member
     public bool IsLearner { get; set; }
 }
 
+/// <summary>One joining member in the response of /kv/joins.</summary>
+internal sealed class MemberJoin
+{
+    [JsonProperty("id")]
+    public ulong Id { get; set; }
+
+    [JsonProperty("stage")]
+    public string? Stage { get; set; }
+
+    [JsonProperty("entriesBehind")]
+    public long? EntriesBehind { get; set; }
+}
+
 internal sealed class MemberListRequest
 {
     [JsonProperty("linearizable")]

@@ -56,8 +56,8 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
     public string? BackupTo { get; set; }
 
     /// <summary>Uses TLS on the client and peer ports, with certificates from a new certificate authority for this
-    /// cluster.</summary>
-    [Parameter(ParameterSetName = Local)]
+    /// cluster. With -HostName, writes one folder for each machine, with a cluster key.</summary>
+    [Parameter]
     public SwitchParameter Tls { get; set; }
 
     /// <summary>The client port on every host.</summary>
@@ -93,11 +93,31 @@ public sealed class NewKvClusterCommand : NodeProgramCommandBase
     protected override void EndProcessing()
     {
         var hosts = _hosts.Distinct(StringComparer.OrdinalIgnoreCase).ToList();
-        if (hosts.Count > 0)
+        if (hosts.Count > 0 && Tls)
+        {
+            Try(Name ?? Path, () => CreateMachines([.. hosts.Select(host => JoinHost.Parse(host, PeerPort)).GroupBy(static h => h.Name).Select(static g => g.First())]));
+        }
+        else if (hosts.Count > 0)
         {
             Create(hosts.Count, (folder, name) =>
                 WriteObject(new HostPlan(folder, name, ClientPort, PeerPort, DataDirectory, Discovery, BackupTo).Write(hosts), true));
         }
+    }
+
+    private void CreateMachines(List<JoinHost> hosts)
+    {
+        if (Discovery is not null)
+        {
+            throw new KvNodeException(
+                KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, "With -HostName and -Tls, the nodes join each other directly. Omit -Discovery.");
+        }
+
+        Create(hosts.Count, (folder, name) =>
+        {
+            var machines = new MachineFolders(PrivateFolder.Create(folder), name, ClientPort, DataDirectory, BackupTo);
+            RunProgram("Creating the cluster key", KvErrorId.CertificateNotMade, ["cluster-key", machines.KeyFile]);
+            WriteObject(machines.Write(hosts), true);
+        });
     }
 
     private void CreateLocal(string folder, string name)

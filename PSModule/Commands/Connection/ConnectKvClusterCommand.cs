@@ -134,6 +134,10 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [ValidateNotNull]
     public PSCredential? Credential { get; set; }
 
+    /// <summary>The login of a cluster that is piped from Install-KvCluster. -Credential and -Token take precedence.</summary>
+    [Parameter(ValueFromPipelineByPropertyName = true)]
+    public PSCredential? RootCredential { get; set; }
+
     /// <summary>A token from the cluster, or one signed for it (--auth-token jwt), instead of -Credential. It is not
     /// renewed.</summary>
     [Parameter]
@@ -298,7 +302,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         SkipCertificateCheck = SkipCertificateCheck
             || string.Equals(Environment.GetEnvironmentVariable("ETCDCTL_INSECURE_SKIP_TLS_VERIFY"), "true", StringComparison.OrdinalIgnoreCase),
         Token = Token,
-        Credential = Credential ?? (Token is null ? EnvironmentCredential() : null),
+        Credential = Credential ?? (Token is null ? RootCredential ?? EnvironmentCredential() : null),
         AllowsUnencryptedLogin = AllowUnencryptedAuthentication,
     };
 

@@ -16,7 +16,8 @@ internal static class MemberSurvey
     public static async Task<KvMember[]> AskAsync(KvClient client, KvCall call)
     {
         var members = (await client.MemberListAsync(call).ConfigureAwait(false)).Members;
-        var known = await Task.WhenAll(members.Select(m => AskAsync(client, m, call))).ConfigureAwait(false);
+        var joins = members.Any(static m => m.IsLearner) ? await client.JoinsAsync(call).ConfigureAwait(false) : [];
+        var known = await Task.WhenAll(members.Select(m => AskAsync(client, m, Array.Find(joins, join => join.Id == m.Id), call))).ConfigureAwait(false);
 
         // The member with the highest term has the newest information about the leader.
         var leader = known.Where(static k => k.Status is { Leader: not 0 })
@@ -71,9 +72,16 @@ internal static class MemberSurvey
             KvErrorId.EndpointUnavailable, System.Management.Automation.ErrorCategory.ConnectionError, $"The member {member} has not been started.");
     }
 
-    private static async Task<(KvMember Member, StatusResponse? Status)> AskAsync(KvClient client, Member member, KvCall call)
+    private static async Task<(KvMember Member, StatusResponse? Status)> AskAsync(KvClient client, Member member, MemberJoin? join, KvCall call)
     {
         var known = new KvMember(member);
+        if (join is not null)
+        {
+            // Its client port opens after the promotion.
+            (known.Status, known.JoinStage, known.EntriesBehind) = (KvMemberStatus.Joining, join.Stage, join.EntriesBehind);
+            return (known, null);
+        }
+
         if (known.ClientUrl.Length == 0)
         {
             known.Status = KvMemberStatus.NotStarted;

@@ -1,7 +1,6 @@
 using System;
 using System.Collections;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Runtime.InteropServices;
@@ -39,7 +38,6 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
     /// <exception cref="KvNodeException">The script failed, or the system has neither systemd nor Windows services.</exception>
     private protected KvService? RunScript(IEnumerable<KeyValuePair<string, string?>> options)
     {
-        var folder = Path.Combine(Path.GetDirectoryName(typeof(ServiceCommandBase).Assembly.Location)!, "service");
         if (NodeProcess.IsWindows)
         {
             if (Root is not null)
@@ -47,7 +45,7 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
                 throw Failure("-Root is only supported for systemd, not for Windows services.", ErrorCategory.InvalidArgument, null);
             }
 
-            return RunOnWindows(Path.Combine(folder, "install-service.ps1"), options);
+            return RunOnWindows(ServiceFiles.PathOf(ServiceFiles.WindowsInstaller), options);
         }
 
         if (!RuntimeInformation.IsOSPlatform(OSPlatform.Linux))
@@ -56,12 +54,20 @@ public abstract class ServiceCommandBase : NodeProgramCommandBase
         }
 
         var words = options.Concat(ResolvedRoot is { } root ? [new("Root", root)] : []).SelectMany(static o =>
-            new[] { "--" + (o.Key == "NoStart" ? "no-start" : o.Key.ToLowerInvariant()), o.Value }.OfType<string>());
-        string[] arguments = [Path.Combine(folder, "install-service.sh"), .. words];
+            new[] { Flag(o.Key), o.Value }.OfType<string>());
+        string[] arguments = [ServiceFiles.PathOf(ServiceFiles.LinuxInstaller), .. words];
         var bash = ProgramPath.Find("bash") ?? throw Failure("The installer needs bash, which is not in the PATH.", ErrorCategory.ObjectNotFound, null);
         WriteVerbose(Wait(NodeTool.RunAsync(bash, arguments, KvErrorId.ServiceFailed, Stop)).Text.Trim());
         return new KvService(ServiceName, ResolvedRoot + "/usr/local/bin/kvnode", ResolvedRoot + "/etc/kvnode/kvnode.yaml");
     }
+
+    private static string Flag(string parameter) => parameter switch
+    {
+        "NoStart" => "--no-start",
+        "ClusterKeyFile" => "--cluster-key-file",
+        "HostName" => "--host",
+        _ => "--" + parameter.ToLowerInvariant(),
+    };
 
     private KvService? RunOnWindows(string script, IEnumerable<KeyValuePair<string, string?>> options)
     {

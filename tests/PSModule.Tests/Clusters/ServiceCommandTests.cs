@@ -33,6 +33,29 @@ public sealed class ServiceCommandTests : IDisposable
     }
 
     [Fact]
+    public void Join_settings_are_installed_with_the_program_behind_a_link()
+    {
+        var link = File.CreateSymbolicLink(Path.Combine(_root, "kvnode"), TestPaths.NodeProgram).FullName;
+        var service = _shell.Run(
+            """
+            $null = New-KvCluster -HostName a -Tls -Path $a/plan -NodePath $b
+            Install-KvService -Join b, a -HostName a -ClusterKeyFile $a/plan/kv.key -Root $a -NodePath $b -PassThru
+            """,
+            _root, link).WithoutErrors().Single<KvService>();
+        Assert.Contains("host: \"a\"\njoin: \"a,b\"\ncluster-key-file: ", File.ReadAllText(service.ConfigurationPath));
+        Assert.Equal(File.ReadAllText($"{_root}/plan/a/kv.key"), File.ReadAllText($"{_root}/etc/kvnode/kv.key"));
+    }
+
+    [Fact]
+    public void A_foreign_variable_is_refused_without_its_value()
+    {
+        File.WriteAllText($"{_root}/a.env", "ETCD_NAME=a\nTOKEN=hidden\n");
+        var result = _shell.Run("Install-KvService $a/a.env -Root $a -NodePath $b", _root, TestPaths.NodeProgram);
+        Assert.Contains("a.env(2): expected ETCD_", result.Errors[0].ToString());
+        Assert.DoesNotContain("hidden", result.Errors[0].ToString());
+    }
+
+    [Fact]
     public void What_the_script_says_is_the_error()
     {
         var result = _shell.Run("Install-KvService /no/such.yaml -Root $a -NodePath $b", _root, TestPaths.NodeProgram);

@@ -52,7 +52,8 @@ public sealed class ConventionTests
     /// <summary>Remove-KvKey itself asks for confirmation before it removes several keys.</summary>
     [Theory]
     [InlineData(ConfirmImpact.High, "Remove-KvUser", "Remove-KvRole", "Remove-KvMember", "Remove-KvCluster", "Restore-KvKey", "Restore-KvSnapshot",
-        "Enable-KvAuthentication", "Disable-KvAuthentication", "Compress-KvHistory", "Optimize-KvStorage", "Uninstall-KvService", "Remove-KvNode")]
+        "Enable-KvAuthentication", "Disable-KvAuthentication", "Compress-KvHistory", "Optimize-KvStorage", "Uninstall-KvService", "Remove-KvNode",
+        "Uninstall-KvCluster")]
     [InlineData(ConfirmImpact.Low, "Set-KvKey", "Copy-KvKey", "Measure-KvPerformance")]
     public void What_destroys_asks_first_and_what_is_daily_work_does_not(ConfirmImpact impact, params string[] names) =>
         Assert.All(names, name => Assert.Equal(impact, Commands.Attribute(Commands.Types[name]).ConfirmImpact));

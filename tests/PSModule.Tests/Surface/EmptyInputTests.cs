@@ -2,7 +2,7 @@
 // cmdlet may accept it or report an error of its own or of the parameter binder, but no other exception may escape.
 //
 // The cmdlets really run. Every endpoint, including the default one, is a fake gateway, kvnode is a script that fails, and the
-// service cmdlets get -WhatIf.
+// service cmdlets get -WhatIf. Sessions are never opened.
 
 using System.Collections;
 using System.Management.Automation;
@@ -129,6 +129,8 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
             "ScriptBlock" => "{ $true }",
             "SecureString" => "[Net.NetworkCredential]::new('x', 'x').SecurePassword",
             "PSCredential" => "[pscredential]::new('x', [Net.NetworkCredential]::new('x', 'x').SecurePassword)",
+            "PSSession" => "[Management.Automation.Runspaces.PSSession]::Create("
+                + "[runspacefactory]::CreateRunspace([Management.Automation.Runspaces.NamedPipeConnectionInfo]::new('unused')), 'test', $null)",
             nameof(KvConnection) => "Get-KvConnection -Default",
             nameof(KvNode) => "$nodes",
             nameof(KvRow) => "Get-KvKey x",

@@ -36,6 +36,23 @@ public sealed class ViewTests
         Commands.MatchesFile(Commands.Source("tests", "PSModule.Tests", "Goldens", "members-table.txt"), Rendered(shell));
     }
 
+    [Theory]
+    [InlineData("""{"id":"10276657743932975437","stage":"log","entriesBehind":12}""", "Joining: 12 entries behind")]
+    [InlineData("""{"id":"10276657743932975437","stage":"snapshot"}""", "Joining: receiving a snapshot")]
+    [InlineData("", "NotStarted")]
+    public async Task A_learner_shows_the_progress_of_its_join(string join, string status)
+    {
+        await using var gateway = new FakeGateway(r => r.Path switch
+        {
+            "/v3/cluster/member/list" => FakeReply.Json($$"""{{{FakeGateway.Header}},"members":[{"ID":"10276657743932975437","name":"d","isLearner":true}]}"""),
+            "/kv/joins" => FakeReply.Json($$"""{"joins":[{{join}}]}"""),
+            _ => FakeGateway.Healthy(r),
+        });
+        using var shell = new Shell();
+        shell.Run("$null = Connect-KvCluster $a; Get-KvMember | Out-Default", gateway.Url).WithoutErrors();
+        Assert.EndsWith($"Learner {status}\n", Rendered(shell));
+    }
+
     [Fact]
     public async Task Keys_and_folders_of_a_drive_are_one_table()
     {

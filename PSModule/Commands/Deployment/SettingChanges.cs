@@ -1,0 +1,51 @@
+// Converts the table of -Setting to keys and values for kvnode.yaml.
+
+using System;
+using System.Collections;
+using System.Collections.Generic;
+using System.Linq;
+using System.Management.Automation;
+using System.Text.RegularExpressions;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Commands;
+
+internal static class SettingChanges
+{
+    private static readonly Regex Managed = new(
+        "^(name|host|join|(data|wal)-dir|cluster-key-file|force-new-cluster|initial-cluster.*|.*-(client|peer)-urls"
+        + "|(peer-)?((client-)?(cert|key)-file|trusted-ca-file|auto-tls|client-cert-auth))$",
+        RegexOptions.CultureInvariant | RegexOptions.IgnoreCase);
+
+    /// <summary>True for settings that identify a member or its data, or on which the cmdlets' own access depends.</summary>
+    public static bool IsManaged(string key) => Managed.IsMatch(key);
+
+    /// <exception cref="KvNodeException">A key or a value is not allowed.</exception>
+    public static SortedDictionary<string, string?> Read(IDictionary? table)
+    {
+        var changes = new SortedDictionary<string, string?>(StringComparer.Ordinal);
+        foreach (DictionaryEntry entry in table ?? new Hashtable())
+        {
+            var key = entry.Key.ToString().TrimStart('-').ToLowerInvariant();
+            changes[key] = !Regex.IsMatch(key, @"^[a-z0-9-]+\z") ? throw Invalid(key, "it is not a flag of kvnode")
+                : IsManaged(key) ? throw Invalid(key, "the cmdlet manages members, addresses, certificates and the data directory")
+                : Text(key, entry.Value);
+        }
+
+        return changes;
+    }
+
+    private static string? Text(string key, object? value) => KvValue.Plain(value) switch
+    {
+        null or "" => null,
+        bool flag => flag ? "true" : "false",
+        TimeSpan time => FormattableString.Invariant($"{time.TotalSeconds:0.###}s"),
+        IList list => string.Join(",", list.Cast<object>().Select(item => Text(key, item))),
+        var plain and (IConvertible or Uri) => FormattableString.Invariant($"{plain}"),
+        _ => throw Invalid(key, "its value must be text, a number, a Boolean, a time span or a list"),
+    };
+
+    private static KvNodeException Invalid(string key, string reason) =>
+        new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-Setting cannot set '{key}': {reason}.") { EndsCommand = true };
+}

@@ -1,0 +1,107 @@
+// Calls an installed cluster as root, with a certificate for one day that a machine issues from its cluster key.
+
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Management.Automation;
+using System.Security.Cryptography.X509Certificates;
+using System.Threading;
+using System.Threading.Tasks;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+
+namespace Kv.PowerShell.Remote;
+
+internal sealed class ClusterAccess : IDisposable
+{
+    private const int Ok = 200;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly X509Certificate2 _certificate;
+    private readonly KvClient _client;
+    private readonly CancellationToken _stop;
+
+    /// <param name="login">The result of the step Login.</param>
+    /// <param name="stop">Cancels all requests.</param>
+    public ClusterAccess(StepResult login, CancellationToken stop)
+    {
+        _stop = stop;
+        Authorities = login.Get<byte[]>("Authorities");
+        _certificate = new X509Certificate2(login.Get<byte[]>("Certificate"), string.Empty);
+        _client = Connect(null);
+    }
+
+    /// <summary>The content of ca.crt.</summary>
+    public byte[] Authorities { get; }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _certificate.Dispose();
+    }
+
+    /// <summary>Returns null if the member is a voter that has caught up and serves clients, and otherwise the reason.</summary>
+    public async Task<string?> ProblemAsync(string endpoint)
+    {
+        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
+        try
+        {
+            var (status, text) = await _client.Http.GetAsync(KvEndpoint.Parse(endpoint), "/readyz", limit.Token, _stop).ConfigureAwait(false);
+            return status == Ok ? null : Printable.Line(text.Trim());
+        }
+        catch (KvException failure)
+        {
+            return failure.Message.TrimEnd('.');
+        }
+    }
+
+    public async Task<bool> IsLeaderAsync(Machine machine)
+    {
+        var status = await _client.StatusAsync(KvEndpoint.Parse(machine.Endpoint), Call()).ConfigureAwait(false);
+        return status.Leader == status.Header?.MemberId;
+    }
+
+    /// <summary>Returns the voters by host, with their client URL if they have published one.</summary>
+    public async Task<Dictionary<string, string?>> VotersAsync(Machine machine)
+    {
+        var list = await _client.SendToAsync<MemberListResponse>(
+            KvEndpoint.Parse(machine.Endpoint), "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
+        return list.Members.Where(static m => !m.IsLearner)
+            .ToDictionary(static m => new JoinHost(new Uri(m.PeerUrls![0])).ToString(), static m => m.ClientUrls?.FirstOrDefault());
+    }
+
+    /// <exception cref="KvAuthorizationException">The password is wrong.</exception>
+    public async Task CheckLoginAsync(Machine machine, PSCredential credential)
+    {
+        using var client = Connect(credential);
+        await client.StatusAsync(KvEndpoint.Parse(machine.Endpoint), Call()).ConfigureAwait(false);
+    }
+
+    /// <summary>Downloads a snapshot, verifies its checksum, and returns its size.</summary>
+    public async Task<long> SaveSnapshotAsync(Machine machine, string path, TimeSpan timeout)
+    {
+        var call = new KvCall(timeout, _stop);
+        using var download = await SnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
+        using var file = File.Create(path);
+        while (await download.CopyNextAsync(file, call).ConfigureAwait(false) > 0)
+        {
+        }
+
+        return file.Length;
+    }
+
+    private KvCall Call() => new(RequestTimeout, _stop);
+
+    private KvClient Connect(PSCredential? credential) => new(new KvClientOptions
+    {
+        ConnectTimeout = RequestTimeout,
+        OperationTimeout = RequestTimeout,
+        Authorities = new X509Certificate2Collection(CertificateFiles.Authorities(Authorities)),
+        ClientCertificate = credential is null ? _certificate : null,
+        Credential = credential,
+    });
+}

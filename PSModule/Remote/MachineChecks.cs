@@ -1,0 +1,134 @@
+// Finds the problems that would make an installation fail. Each message names the machine and the remedy.
+
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+using Kv.PowerShell.Client;
+using static System.FormattableString;
+
+namespace Kv.PowerShell.Remote;
+
+internal static class MachineChecks
+{
+    private const long Mebibyte = 1 << 20;
+
+    /// <summary>Enough for the first log segments, snapshots and the node's reserve.</summary>
+    private const long DataSpaceMin = 1024 * Mebibyte;
+
+    /// <summary>The archive, its content, and the installed copy.</summary>
+    private const int ProgramCopies = 3;
+
+    private static readonly TimeSpan ClockDifferenceMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
+
+    public static IEnumerable<string> Ownership(Machine machine, string cluster)
+    {
+        if (machine.Settings?.Cluster is { } other)
+        {
+            if (!other.Equals(cluster, StringComparison.OrdinalIgnoreCase))
+            {
+                yield return $"{machine}: it belongs to the cluster '{other}', not '{cluster}'. Correct the name, or remove that cluster with Uninstall-KvCluster -RemoveData.";
+            }
+        }
+        else if (machine.Settings is not null || machine.HasService)
+        {
+            yield return $"{machine}: it has a kvnode that was installed in another way. Run Uninstall-KvService there, and move {machine.SettingsFolder} and the data away.";
+        }
+        else if (machine.HasData)
+        {
+            yield return $"{machine}: {machine.DataDirectory} has data of an unknown cluster. Restore {machine.SettingsFolder}, or move the data away.";
+        }
+    }
+
+    public static IEnumerable<string> UnfinishedRecovery(IEnumerable<Machine> machines) =>
+        from machine in machines
+        where machine.Settings?["force-new-cluster"] is not (null or "false")
+        select $"{machine}: its next start would drop all other members. Delete force-new-cluster from kvnode.yaml in {machine.SettingsFolder}.";
+
+    public static IEnumerable<string> Resources(Machine machine, ProgramPackage package)
+    {
+        if (package.System is { } system && system != machine.System)
+        {
+            yield return $"{machine}: the programs in {package.Folder} are for {system}. Add programs for {machine.System} to -NodePath.";
+        }
+        else if (package.Runtime is { } major && !machine.Runtimes.Any(line => line.StartsWith($"Microsoft.AspNetCore.App {major}.", StringComparison.Ordinal)))
+        {
+            yield return $"{machine}: the ASP.NET Core Runtime {major} is missing. Install it for all users with dotnet in the PATH, or select self-contained programs with -NodePath.";
+        }
+
+        if (machine.ProgramSpace < ProgramCopies * package.Size)
+        {
+            yield return Invariant($"{machine}: the disk for programs has {machine.ProgramSpace / Mebibyte} MiB free. Free at least {ProgramCopies * package.Size / Mebibyte} MiB.");
+        }
+
+        if (!machine.HasData && machine.DataSpace < DataSpaceMin)
+        {
+            yield return Invariant($"{machine}: the disk for {machine.DataDirectory} has {machine.DataSpace / Mebibyte} MiB free. Free at least {DataSpaceMin / Mebibyte} MiB.");
+        }
+    }
+
+    /// <summary>Compares each clock with the median. Slow responses widen the tolerance, so they cause no false report.</summary>
+    public static async Task<IEnumerable<string>> ClocksAsync(IReadOnlyList<Machine> machines)
+    {
+        var clocks = await Task.WhenAll(machines.Select(static async machine =>
+        {
+            var before = DateTime.UtcNow;
+            var time = new DateTime((await machine.RunAsync("Clock").ConfigureAwait(false)).Get<long>("Ticks"), DateTimeKind.Utc);
+            return (Machine: machine, Min: time - DateTime.UtcNow, Max: time - before);
+        })).ConfigureAwait(false);
+        var median = clocks.OrderBy(static clock => clock.Min).ElementAt(clocks.Length / 2);
+        return from clock in clocks
+               where clock.Min - median.Max > ClockDifferenceMax || median.Min - clock.Max > ClockDifferenceMax
+               select Invariant($"{clock.Machine}: its clock differs from that of {median.Machine} by {(clock.Min - median.Min).Duration().TotalSeconds:0} s. Synchronize the clocks with NTP.");
+    }
+
+    /// <summary>Checks that the ports are free, that the machines reach each other's peer port, and this computer their client port.</summary>
+    public static async Task<IEnumerable<string>> NetworkAsync(IReadOnlyList<Machine> machines, CancellationToken stop)
+    {
+        var ports = await Task.WhenAll(machines.Select(static async machine =>
+        {
+            int[] own = [machine.ClientUrl.Port, machine.Host.PeerUrl.Port];
+            var result = await machine.RunAsync("Listen", new() { ["Ports"] = own, ["IsRunning"] = machine.IsRunning }).ConfigureAwait(false);
+            return (Machine: machine, Used: own.Intersect(result.Get<int[]>("Used")).ToList());
+        })).ConfigureAwait(false);
+
+        // A node that is starting or joining has not opened all of its ports yet.
+        bool IsOpen(Machine machine, Uri url) => !machine.IsRunning || ports.Single(p => p.Machine == machine).Used.Contains(url.Port);
+
+        var problems = await Task.WhenAll(machines.Select(async machine =>
+        {
+            var peers = machines.Where(other => IsOpen(other, other.Host.PeerUrl)).Select(static other => other.Host.PeerUrl.ToString()).ToArray();
+            var reached = await machine.RunAsync("Reach", new() { ["Urls"] = peers, ["Milliseconds"] = (int)ConnectTimeout.TotalMilliseconds }).ConfigureAwait(false);
+            var failures = reached.Get<string[]>("Failures").Select(static failure => $"it cannot reach {failure}").ToList();
+            try
+            {
+                if (IsOpen(machine, machine.ClientUrl))
+                {
+                    await KvHttp.ConnectAsync(machine.ClientUrl, ConnectTimeout, stop).ConfigureAwait(false);
+                }
+            }
+            catch (SocketException exception)
+            {
+                failures.Add($"this computer cannot reach {machine.ClientUrl.Authority} ({exception.Message})");
+            }
+
+            return failures.Select(failure => $"{machine}: {failure}. Open the port in the firewall, or specify other addresses with -HostName.");
+        })).ConfigureAwait(false);
+        await Task.WhenAll(machines.Select(static machine => machine.RunAsync("StopListening"))).ConfigureAwait(false);
+        return ports.Where(static p => !p.Machine.IsRunning)
+            .SelectMany(static p => p.Used.Select(port => Invariant($"{p.Machine}: port {port} is in use. Stop the program that listens there.")))
+            .Concat(problems.SelectMany(static found => found));
+    }
+
+    /// <summary>Selects the problems in the output of kvnode check. The node only warns about a misspelled setting.</summary>
+    public static IEnumerable<string> Settings(Machine machine, IEnumerable<string> findings, IEnumerable<string> changed) =>
+        from line in findings
+        let text = line.Substring(line.IndexOf(' ') + 1).Trim()
+        where line.StartsWith("failed", StringComparison.Ordinal)
+            ? !(machine.HasService && text.StartsWith("listen on", StringComparison.Ordinal))
+            : changed.Any(key => text.Contains($"unrecognized key \"{key}\""))
+        select $"{machine}: {text.Replace("check.yaml", "kvnode.yaml")}. Correct it with -Setting.";
+}

@@ -1,0 +1,91 @@
+// Runs the steps of machine.ps1 in a session. They bypass the caller's pipeline, so its transcript does not see them.
+
+using System;
+using System.Collections;
+using System.IO;
+using System.Linq;
+using System.Management.Automation;
+using System.Management.Automation.Runspaces;
+using System.Threading;
+using System.Threading.Tasks;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+using Shell = System.Management.Automation.PowerShell;
+
+namespace Kv.PowerShell.Remote;
+
+internal sealed class MachineSession(PSSession session, TimeSpan timeout, CancellationToken stop)
+{
+    private readonly string _script = File.ReadAllText(ServiceFiles.PathOf("machine.ps1"));
+    private Task? _running;
+
+    public string Name => session.ComputerName;
+
+    /// <exception cref="KvNodeException">The step failed or timed out. The message names the machine.</exception>
+    public Task<StepResult> RunAsync(string step, Hashtable? with = null) => RunAsync(step, with, stop);
+
+    /// <summary>Unlocks the machine and deletes temporary files, also after Ctrl-C.</summary>
+    public async Task CloseAsync()
+    {
+        if (_running is not null)
+        {
+            await Task.WhenAny(_running).ConfigureAwait(false);
+            await RunAsync("Close", null, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<StepResult> RunAsync(string step, Hashtable? with, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        if (session.Runspace.RunspaceStateInfo.State is var state and not RunspaceState.Opened)
+        {
+            throw Failure($"the session's state is {state}. Create a new one with New-PSSession, and run the command again");
+        }
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
+        limit.CancelAfter(timeout);
+        var running = InvokeAsync(step, with, limit.Token);
+        _running = running;
+
+        // A machine that hangs does not confirm that the step has stopped.
+        await Task.WhenAny(running, Task.Delay(Timeout.Infinite, limit.Token)).ConfigureAwait(false);
+        token.ThrowIfCancellationRequested();
+        return limit.IsCancellationRequested
+            ? throw Failure($"the step {step} timed out. Check the machine or raise -TimeoutSec, and run the command again")
+            : await running.ConfigureAwait(false);
+    }
+
+    private async Task<StepResult> InvokeAsync(string step, Hashtable? with, CancellationToken token)
+    {
+        using var shell = Shell.Create();
+        try
+        {
+            shell.Runspace = session.Runspace;
+            var started = shell.AddScript(_script, true).AddArgument(step).AddArgument(with).BeginInvoke();
+            using var stopping = token.Register(() => shell.BeginStop(null, null));
+            var output = await Task.Factory.FromAsync(started, shell.EndInvoke).ConfigureAwait(false);
+            return new StepResult(output.LastOrDefault()?.BaseObject as Hashtable ?? []);
+        }
+        catch (RemoteException exception)
+        {
+            throw Failure(exception.Message, exception);
+        }
+        catch (Exception exception) when (exception is RuntimeException or InvalidRunspaceStateException or InvalidRunspacePoolStateException or InvalidOperationException or IOException)
+        {
+            throw Failure($"the session failed: {exception.Message} Create a new one with New-PSSession, and run the command again", exception);
+        }
+    }
+
+    private KvNodeException Failure(string message, Exception? inner = null) =>
+        new(KvErrorId.MachineFailed, ErrorCategory.InvalidOperation, $"{Name}: {message.TrimEnd('.')}.", inner);
+}
+
+/// <summary>The table that a step returns.</summary>
+internal sealed class StepResult(Hashtable values)
+{
+    public T? Find<T>(string name)
+        where T : class => KvValue.Plain(values[name]) as T;
+
+    public T Get<T>(string name) => LanguagePrimitives.ConvertTo<T>(KvValue.Plain(values[name]));
+}
