@@ -81,9 +81,10 @@ tier_interop() {
 }
 
 tier_system() {
-  needs+=' etcd compiler system'
+  needs+=' etcd compiler system machines'
   add packaging 'step packages tests/Compat/make-packages.sh'
   add clusters 'live system Compat as_root'
+  add alone 'with_nodes suite Remoting as_root tests/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/Remoting'
   add alone 'client_faults system'
   add alone 'xunit Torture tests/Torture "$standard" as_root'
 }

@@ -5,10 +5,11 @@
 #   conda     SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
 #   clients   etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
 #   system    tools for networks and file systems; as root or with sudo
+#   machines  systemd, ssh, and an SSH server in artifacts/sshd; as root or with sudo
 #   compiler  a C compiler; as root or with sudo
 #   wine      Wine 10, in artifacts/wine
 set -euo pipefail
-usage=$(sed -n '3,9s/^# //p' "$0")
+usage=$(sed -n '3,10s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -111,6 +112,12 @@ install_clients() {
 
 install_system() {
   packages btrfs-progs curl e2fsprogs iproute2 mount nftables openssl procps python3 util-linux vde-switch vde-wirefilter xfsprogs
+}
+
+# Installing the server's package would start it on this machine.
+install_machines() {
+  packages debian-archive-keyring iproute2 mount nftables openssh-client systemd util-linux
+  [ -x artifacts/sshd/usr/sbin/sshd ] || unpack artifacts/sshd bookworm openssh-server libwrap0 libnsl2
 }
 
 install_compiler() {

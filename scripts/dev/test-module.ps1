@@ -6,6 +6,8 @@
 param(
     [Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/Pester",
     [string] $ResultPath,
+    # For tests/Remoting, which installs its own clusters.
+    [switch] $NoCluster,
     # For tests/Windows/Wine/run.sh. There is no SDK under Wine.
     [switch] $Wine
 )
@@ -25,7 +27,7 @@ $configuration.Run.Path = $Path
 $configuration.Run.PassThru = $true
 $configuration.Filter.ExcludeTag = @(
     if ($IsWindows) { 'Unix' }
-    if ($Wine) { 'NotOnWine' }
+    if ($Wine) { 'NotOnWine' } else { 'OnlyOnWine' }
     if ($IsWindows -and -not $Wine -and -not [Environment]::IsPrivilegedProcess) { 'Administrator' }
 )
 if ($ResultPath) {
@@ -39,7 +41,8 @@ $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PI
 $env:ETCD_ELECTION_TIMEOUT = 10000
 $PSDefaultParameterValues['*-Kv*Node:TimeoutSec'] = 120
 try {
-    New-KvCluster spec -Count 3 | Start-KvNode
+    $nodes = New-KvCluster spec -Count 3
+    if (-not $NoCluster) { $nodes | Start-KvNode }
     $result = Invoke-Pester -Configuration $configuration
 }
 finally {

@@ -1,0 +1,261 @@
+# Follows a cluster through its life on the machines of run.sh. Each spec continues where the previous one ended.
+
+BeforeAll {
+    . "$PSScriptRoot/../Pester/common.ps1"
+    $repository = Convert-Path "$PSScriptRoot/../.."
+    $PSDefaultParameterValues = @{ 'Connect-KvCluster:ConnectionTimeoutSeconds' = 60; 'Connect-KvCluster:OperationTimeoutSeconds' = 120 }
+    $PSNativeCommandUseErrorActionPreference = $true
+    $secret = "$(New-Guid)"
+    $root = [pscredential]::new('root', (ConvertTo-SecureString " `"ä' $secret " -AsPlainText))
+
+    function Save-Journal {
+        $args | Where-Object { $env:TEST_NODE_LOGS -and (Test-Path "$env:MACHINES/$_") } | ForEach-Object { ssh $_ journalctl >> "$env:TEST_NODE_LOGS/$_.log" }
+    }
+
+    function New-Machine {
+        Save-Journal @args
+        $args | ForEach-Object { & "$PSScriptRoot/machine.sh" $_ }
+    }
+
+    function Get-Machine { $args | ForEach-Object { Get-PSSession | Where-Object ComputerName -EQ $_ } }
+
+    # Changes with every start of the service.
+    function Get-Start { $args | ForEach-Object { ssh $_ systemctl show kvnode --value -p ExecMainStartTimestampMonotonic } }
+
+    function Get-Failure([string] $Id, [scriptblock] $Command) { ($Command | Should -Throw -ErrorId "$Id,*" -PassThru).Exception.Message }
+
+    # Saves the time for the transfer, which leaves out installed files.
+    function Copy-Program { $args | ForEach-Object { cp -r "$repository/artifacts/kvnode" "$env:MACHINES/$_/local/lib" } }
+
+    function Assert-Empty { Get-ChildItem "$env:MACHINES/[abc]/local/lib/*", "$env:MACHINES/[abc]/etc/kvnode/*" | Should -BeNullOrEmpty }
+
+    function Assert-Cluster {
+        (Get-KvMember | Where-Object Status -EQ Online | Where-Object -Not IsLearner).Name | Sort-Object | Should -Be $args
+        (Get-KvKey greeting).Value | Should -Be hello
+    }
+
+    New-Machine a b c d
+}
+
+AfterAll {
+    Get-PSSession | Remove-PSSession
+    Save-Journal a b c d
+}
+
+Describe 'Before it changes anything, Install-KvCluster' {
+    BeforeAll { $machines = New-PSSession -HostName a, b, c }
+
+    AfterAll { Get-PSSession | Remove-PSSession }
+
+    It 'checks the rights, and that no other session is changing a machine' {
+        Invoke-Command (Get-Machine b) { $lock = [IO.File]::Open('/run/kvnode-setup.lock', 'Create', 'Write', 'None') }
+        $message = Get-Failure KvMachineUnfit { Install-KvCluster prod ($machines + (New-PSSession -HostName guest@d)) -Credential $root }
+        Invoke-Command (Get-Machine b) { $lock.Dispose() }
+        $message | Should -BeLike 'b: another session*d: *-UserName root.'
+    }
+
+    It 'reports all problems with runtime, disk, clocks, ports and firewalls at once' {
+        $runtime = '/opt/dotnet/shared/Microsoft.AspNetCore.App'
+        Invoke-Command (Get-Machine a) { ($listener = [Net.Sockets.TcpListener]::Create(2379)).Start() }
+        # Namespaces share the clock.
+        Invoke-Command (Get-Machine b) { function Get-Date { [datetime]::Now.AddHours(1) } }
+        'table ip wall { chain in { type filter hook input priority 0; iif eth0 tcp dport 2379-2380 reject with tcp reset; }; }' | ssh b nft -f -
+        ssh c "mount -t tmpfs none $runtime && mount -t tmpfs -o size=10m none /var/lib"
+        $message = Get-Failure KvMachineUnfit { Install-KvCluster prod $machines -Credential $root }
+        Invoke-Command (Get-Machine a) { $listener.Stop() }
+        Invoke-Command (Get-Machine b) { Remove-Item function:Get-Date; nft delete table ip wall }
+        ssh c umount $runtime /var/lib
+        'c: the ASP.NET Core Runtime 10 is missing. Install', 'c: the disk .* 10 MiB free', 'b: its clock .* NTP', 'a: port 2379 is in use. Stop',
+        'a: it cannot reach b:2380 .* firewall', 'b: this computer cannot reach b:2379' | ForEach-Object { $message | Should -Match $_ }
+        Assert-Empty
+    }
+
+    It 'stops with -WhatIf' {
+        $machines | Install-KvCluster prod -Credential $root -WhatIf | Should -BeNullOrEmpty
+        Assert-Empty
+    }
+}
+
+Describe 'A cluster' {
+    BeforeAll {
+        $null = Start-Transcript "$TestDrive/transcript"
+        $sampler = [Diagnostics.Process]::Start('sh', [string[]] ('-c', 'while sleep 1; do ps axeww >>"$0"; done', "$TestDrive/processes"))
+    }
+
+    AfterAll { $sampler.Kill() }
+
+    It 'is installed with the lines of the README' {
+        $lines = [regex]::Match((Get-Content "$repository/README.md" -Raw), '(?s)\$machines = .*?(?=\n```)').Value -split "`n"
+        $lines | Should -HaveCount 4
+        $time = Measure-Command {
+            $lines[0, 1] | Invoke-Expression
+            Set-KvKey greeting hello
+        }
+        Write-Host "From three empty machines to the first write: $([int] $time.TotalSeconds) s"
+        (Invoke-Expression $lines[2]).ClientUrl | Sort-Object | Should -Be https://a:2379, https://b:2379, https://c:2379
+        $cluster = Invoke-Expression $lines[3]
+        $cluster.Changed | Should -BeNullOrEmpty
+        Assert-Cluster a b c
+        { Get-KvKey greeting -Connection ($cluster | Connect-KvCluster -NoDefault) } | Should -Throw -ErrorId 'KvAuthFailed,*'
+    }
+
+    It 'is not changed by a second run, with the right or the wrong password or name' {
+        $machines, $starts = (Get-Machine a b c), (Get-Start a b c)
+        $null = Invoke-Command $machines { Start-Transcript /root/transcript }
+        (Install-KvCluster prod $machines -Credential $root -WarningAction Stop).Changed | Should -BeNullOrEmpty
+        $wrong = [pscredential]::new('root', (ConvertTo-SecureString wrong -AsPlainText))
+        Get-Failure KvAuthFailed { Install-KvCluster prod $machines -Credential $wrong } | Should -BeLike 'a: *current password*'
+        Get-Failure KvMachineUnfit { Uninstall-KvCluster test $machines -RemoveData -Confirm:$false } | Should -BeLike "a: it belongs to the cluster 'prod'*"
+        Get-Start a b c | Should -Be $starts
+    }
+
+    It 'is not changed by -WhatIf or a misspelled setting' {
+        $machines, $starts = (Get-Machine a b c), (Get-Start a b c)
+        Update-KvCluster prod $machines -Setting @{ 'max-txn-ops' = 200 } -WhatIf | Should -BeNullOrEmpty
+        Uninstall-KvCluster prod $machines -RemoveData -WhatIf
+        Get-Failure KvMachineUnfit { Update-KvCluster prod $machines[1] -Setting @{ 'max-txn-opps' = 200 } } | Should -BeLike 'b: *max-txn-opps*'
+        Get-Start a b c | Should -Be $starts
+    }
+
+    It 'stops an update at the first member that does not recover' {
+        $machines = Get-Machine a b c
+        # The check runs as root, but the service cannot write there.
+        $message = Get-Failure KvNodeExited { Update-KvCluster prod $machines -Setting @{ 'log-outputs' = '/var/log/kv.log' } }
+        $failed = $message.Substring(0, 1)
+        $message | Should -BeLike "${failed}: the node has exited*/var/log/kv.log*Updated: none. Unchanged: ?, ?. Snapshot: *.db"
+        Select-String log-outputs "$env:MACHINES/[abc]/etc/kvnode/kvnode.yaml" | Should -HaveCount 1
+        (Get-KvMember $failed).Status | Should -Be Unreachable
+        Get-Failure KvNodeNotReady {
+            $machines | Where-Object ComputerName -NE $failed | Update-KvCluster prod -Setting @{ 'max-txn-ops' = 200 } -NoSnapshot
+        } | Should -BeLike "${failed}: *would risk the quorum*Updated: none*"
+
+        # From here on, a busy machine causes no election.
+        (Update-KvCluster prod $machines -Setting @{ 'log-outputs' = $null; 'election-timeout' = 10000 }).Changed[0] | Should -Be $failed
+        Assert-Cluster a b c
+    }
+
+    It 'gets new programs after a snapshot, with the leader last' {
+        cp -r "$repository/artifacts/kvnode" "$TestDrive/next"
+        Add-Content "$TestDrive/next/kvnode", "$TestDrive/next/private.key" 'next release'
+        Add-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" 'max-txn-ops: 300 # by hand'
+        Move-KvLeader a
+        $cluster = Update-KvCluster prod (Get-Machine a b c) -NodePath "$TestDrive/next/kvnode"
+        $cluster.Changed | Should -Be b, c, a
+        'a', 'b', 'c' | Sort-Object { [long] (Get-Start $_) } | Should -Be $cluster.Changed
+        (Get-KvSnapshot $cluster.SnapshotPath).Revision | Should -Be (Get-KvKey greeting).ModRevision
+        'a', 'b', 'c' | ForEach-Object { ssh $_ 'tail -c 13 /proc/$(systemctl show kvnode --value -p MainPID)/exe' | Should -Be 'next release' }
+        "$env:MACHINES/a/local/lib/kvnode/private.key" | Should -Not -Exist
+        "$env:MACHINES/b/etc/kvnode/kvnode.yaml" | Should -FileContentMatch 'by hand'
+        Assert-Cluster a b c
+    }
+
+    It 'takes a reinstalled machine back, and adds a new one' {
+        $starts, $id = (Get-Start a b), (Get-KvMember c).Id
+        $lost = Get-Machine c
+        $lost | Remove-PSSession
+        New-Machine c
+        Get-Failure KvMachineUnfit { Install-KvCluster prod $lost -Credential $root } | Should -BeLike 'c: *New-PSSession*'
+        Copy-Program c d
+        $null = New-PSSession -HostName c, d
+        (Install-KvCluster prod (Get-Machine a b c d) -Credential $root -NodePath "$TestDrive/next/kvnode" -HostName @{ d = '192.0.2.4:2480' }).Changed | Should -Be c, d
+        Assert-Cluster 192.0.2.4-2480 a b c
+        (Get-KvMember c).Id | Should -Not -Be $id
+        Get-Start a b | Should -Be $starts
+        "$env:MACHINES/d/etc/kvnode/kvnode.yaml" | Should -FileContentMatch '^election-timeout: 10000'
+    }
+
+    It 'keeps its data when it is uninstalled' {
+        Uninstall-KvCluster prod (Get-Machine a b c d) -Confirm:$false
+        Get-ChildItem "$env:MACHINES/[a-d]/local/lib/*" | Should -BeNullOrEmpty
+        Get-Start a b c d | Should -Be 0, 0, 0, 0
+        Copy-Program a b c
+        $null = Install-KvCluster prod (Get-Machine a b c) -Credential $root | Connect-KvCluster
+        Assert-Cluster a b c
+    }
+
+    It 'is not created again over a wiped majority' {
+        'a', 'b' | ForEach-Object { ssh $_ 'systemctl stop kvnode && rm -r /var/lib/kvnode/data' }
+        Get-Failure KvQuorumLost { Install-KvCluster prod (Get-Machine a b c) -Credential $root } | Should -BeLike 'a, b: *from c with force-new-cluster*'
+        # Either this computer or a machine may be the only one that remembers the cluster.
+        foreach ($files in "$env:KV_CLUSTER_HOME/_installed/prod/members", "$env:MACHINES/[ab]/etc/kvnode/members") {
+            $hidden = Get-Item $files | Rename-Item -NewName hidden -PassThru
+            Get-Failure KvQuorumLost { Install-KvCluster prod (Get-Machine a b) -Credential $root } | Should -BeLike '*has run on *a, b, c.*'
+            $hidden | Rename-Item -NewName members
+        }
+        "$env:MACHINES/a/var/lib/kvnode/data" | Should -Not -Exist
+    }
+
+    It 'recovers as that error says' {
+        ssh c 'echo force-new-cluster: true >>/etc/kvnode/kvnode.yaml && systemctl restart kvnode'
+        Get-Failure KvMachineUnfit { Update-KvCluster prod (Get-Machine c) } | Should -BeLike 'c: *Delete force-new-cluster*'
+        ssh c sed -i /^force-new-cluster/d /etc/kvnode/kvnode.yaml
+        $null = Install-KvCluster prod (Get-Machine c) -Credential $root | Connect-KvCluster
+        Assert-Cluster c
+    }
+
+    It 'loses its data and key with -RemoveData' {
+        Copy-Item "$env:MACHINES/a/etc/kvnode/kv.key" "$TestDrive/first.key"
+        Uninstall-KvCluster prod (Get-Machine a b c d) -RemoveData -Confirm:$false
+        Assert-Empty
+        Get-ChildItem "$env:MACHINES/[a-d]/var/lib/kvnode/data/*" | Should -BeNullOrEmpty
+    }
+
+    It 'is completed after a failed run and an interrupted one' {
+        $machines = Get-Machine a b
+        Copy-Program a b
+        ssh b touch /usr/local/lib/kvnode.new
+        Get-Failure KvMachineFailed { Install-KvCluster prod $machines -Credential $root -Setting @{ 'election-timeout' = 10000 } } | Should -BeLike 'b: *kvnode.new*'
+        ssh b rm /usr/local/lib/kvnode.new
+        # Stops the pipeline, as Ctrl-C does.
+        Install-KvCluster prod $machines -Credential $root -Verbose 4>&1 | Where-Object Message -Like Waiting* | Select-Object -First 1 | Should -HaveCount 1
+        $null = Install-KvCluster prod $machines -Credential $root -Verbose -Debug | Connect-KvCluster
+        Set-KvKey greeting hello -IfAbsent
+        Assert-Cluster a b
+    }
+
+    It 'has left no secret in arguments, variables, logs, transcripts or temporary files' {
+        $null = Stop-Transcript
+        $null = Invoke-Command (Get-Machine a b) { Stop-Transcript }
+        'a', 'b', 'c', 'd' | ForEach-Object { ssh $_ journalctl } > "$TestDrive/journal"
+        "$TestDrive/processes" | Should -FileContentMatch 'kvnode init'
+        "$TestDrive/transcript" | Should -FileContentMatch 'Waiting for a, b'
+        "$TestDrive/journal" | Should -FileContentMatch 'ready to serve'
+        $keys = (Select-String 'BEGIN.* PRIVATE KEY' "$TestDrive/first.key", "$env:MACHINES/a/etc/kvnode/kv.key" -Context 0, 2).Context.PostContext
+        $keys | Should -HaveCount 8
+        Get-Item $TestDrive/processes, $TestDrive/transcript, $TestDrive/journal, "$env:MACHINES/[ab]/root/transcript", "$env:KV_CLUSTER_HOME/*/prod/*" |
+            Select-String ($keys + $secret) -SimpleMatch | Should -BeNullOrEmpty
+        Get-Item "$env:MACHINES/[a-d]/local/lib/*.stage" | Should -BeNullOrEmpty
+        ssh a stat -c %U:%a /etc/kvnode/kv.key | Should -Be kvnode:600
+    }
+}
+
+Describe 'The files of New-KvCluster' {
+    BeforeAll {
+        Get-PSSession | Remove-PSSession
+        New-Machine a b c d
+        'c', 'd' | ForEach-Object { cp -r "$repository/artifacts/kvnode" "$repository/artifacts/Kv" "$env:MACHINES/$_/root" }
+        Invoke-Command (New-PSSession -HostName c, d) { Import-Module /root/Kv }
+    }
+
+    It 'start a service from an environment file' {
+        $plan = New-KvCluster plain -HostName d -Path "$env:MACHINES/d/root/plan"
+        Invoke-Command (Get-Machine d) { Install-KvService /root/plan/d.env }
+        $null = $plan | Connect-KvCluster
+        Set-KvKey greeting hello
+        Assert-Cluster d
+        "$env:MACHINES/d$($plan.DataDirectory)/member" | Should -Exist
+    }
+
+    It 'form a cluster with TLS through Install-KvService and cloud-config' {
+        $plan = New-KvCluster secure -HostName b, c -Tls -Path "$TestDrive/plan" -ClientPort 4001
+        cp -r $plan[0].ConfigurationPath "$env:MACHINES/b/var/lib/kvnode"
+        Copy-Program b
+        ssh b 'ln -s ../lib/kvnode/kvnode /usr/local/bin && cp /var/lib/kvnode/kvnode.service /etc/systemd/system && systemctl enable -q --now kvnode'
+        cp -r $plan[1].ConfigurationPath "$env:MACHINES/c/root"
+        Invoke-Command (Get-Machine c) { Install-KvService /root/c }
+        $root.GetNetworkCredential().Password | & "$repository/artifacts/kvnode/kvnode" init --cluster-key-file "$TestDrive/plan/kv.key" 'b,c'
+        $null = $plan | Connect-KvCluster -Credential $root
+        Set-KvKey greeting hello
+        Assert-Cluster b c
+    }
+}

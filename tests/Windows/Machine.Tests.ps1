@@ -1,0 +1,56 @@
+# Runs the steps that Install-KvCluster sends to a Windows machine, in this process. They install the service kvnode, so this needs
+# a disposable machine. Wine cannot read a cluster key, so the installer gets only the settings.
+
+Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
+    BeforeAll {
+        . "$PSScriptRoot/../Pester/common.ps1"
+        $artifacts = Convert-Path "$PSScriptRoot/../../artifacts"
+        $step = "$artifacts/Kv/service/machine.ps1"
+        $folders = @{ DataDirectory = 'data'; LogDirectory = 'member/wal' }
+        $installer = @{
+            'service/install-service.ps1' = [Text.Encoding]::UTF8.GetBytes(
+                "param(`$Config) & '$artifacts/Kv/service/install-service.ps1' -Config `"`$Config/kvnode.yaml`" @args")
+        }
+        $urls = New-KvCluster machine -Count 1
+        $opened = & $step Open
+    }
+
+    AfterAll {
+        & $step Close
+        Remove-KvCluster machine -Force -Confirm:$false
+        Remove-Item "$env:ProgramData/kvnode" -Recurse -ErrorAction Ignore
+    }
+
+    It 'inspect an empty machine' {
+        $found = & $step Inspect $folders
+        $opened.Service, $found.System, $found.HasData, ($found.DataSpace -gt 0) | Should -Be None, win-x64, $false, $true
+        $null = & $step Listen @{ Ports = ([uri] $urls.PeerUrl).Port }
+        (& $step Reach @{ Urls = $urls.PeerUrl, $urls.ClientUrl; Milliseconds = 120000 }).Failures | Should -BeLike "$(([uri] $urls.ClientUrl).Authority) *"
+        & $step StopListening
+    }
+
+    It 'install and start the service' {
+        [IO.Compression.ZipFile]::CreateFromDirectory("$artifacts/kvnode", "$TestDrive/programs.zip", 'NoCompression', $false)
+        & $step Receive @{ Part = [IO.File]::ReadAllBytes("$TestDrive/programs.zip") }
+        $hash = (Get-FileHash "$artifacts/kvnode/kvnode.exe").Hash
+        & $step Unpack @{ Files = @{ 'kvnode.exe' = $hash } }
+        $settings = [Text.Encoding]::UTF8.GetBytes(
+            "data-dir: data`nlisten-client-urls: $($urls.ClientUrl)`nadvertise-client-urls: $($urls.ClientUrl)`nlisten-peer-urls: $($urls.PeerUrl)`n")
+        (& $step Configure @{ Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Findings -match '^ok +data in' | Should -HaveCount 1
+        & $step Install @{ Installer = $installer; Package = 'first' }
+        Wait-Spec { Test-Port ([uri] $urls.ClientUrl).Port }
+        Wait-Spec { (& $step Log).Text }
+        $found = & $step Inspect $folders
+        (& $step Status).Service, $found.HasData, $found.Package, $found.IsEdited, $found.Files['kvnode.exe'] | Should -Be Running, $true, first, $false, $hash
+    }
+
+    It 'remove the service, and then the data' {
+        & $step Uninstall @{ Installer = $installer }
+        $found = & $step Inspect $folders
+        $found.HasData, $found.Files.Count | Should -Be $true, 0
+        & $step RemoveData $found
+        (& $step Inspect $folders).HasData | Should -BeFalse
+        & $step Close
+        Get-ChildItem $env:ProgramFiles -Filter kvnode* | Should -BeNullOrEmpty
+    }
+}
