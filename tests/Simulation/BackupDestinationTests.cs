@@ -36,6 +36,25 @@ public sealed class BackupDestinationTests
     }
 
     [Fact]
+    public async Task A_share_that_returns_between_two_requests_is_not_claimed_again()
+    {
+        var (cluster, isClaimed) = (new BackupScenario(1, FirstSeed), false);
+        cluster.Bucket.Refuses = name => isClaimed |= name == BackupNames.Owner;
+        for (var requests = 1; requests <= 6; requests++)
+        {
+            cluster.Bucket.Unmounted.UnionWith(cluster.Members);
+            cluster.Run(12);
+            var end = cluster.Bucket.Requests + requests;
+            cluster.RunUntil(() => cluster.Bucket.Requests >= end);
+            cluster.Bucket.Unmounted.Clear();
+            cluster.Run(12);
+            Assert.False(isClaimed);
+        }
+
+        await cluster.AssertCompleteAsync();
+    }
+
+    [Fact]
     public async Task A_member_without_its_share_leaves_the_backup_to_another_and_reports_its_true_age()
     {
         var cluster = new BackupScenario(3, FirstSeed);

@@ -9,15 +9,23 @@ namespace Kv.Node.Engine.Backups;
 internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBackupStore destination, AppliedLog log, BackupIdentity identity)
 {
     /// <param name="catchUp">Waits for a linearizable read.</param>
-    /// <returns>Null if this member has to wait for its own log.</returns>
+    /// <returns>Null if this member has to wait for its own log, or look again.</returns>
     /// <exception cref="BackupStoreException">The destination failed, or this member must not write to it.</exception>
     public async Task<BackupPosition?> FindAsync(Func<Task> catchUp, CancellationToken token)
     {
+        var hadOwner = await destination.ExistsAsync(BackupNames.Owner, token);
         var stored = await destination.ReadOwnerAsync(token);
         var archive = await BackupArchive.OpenAsync(destination, token);
+
+        // If a share was mounted or unmounted meanwhile, some of these responses describe its empty mount point.
+        if (hadOwner != await destination.ExistsAsync(BackupNames.Owner, token))
+        {
+            return null;
+        }
+
         if (await archive.NewestAsync(token) is not { } newest)
         {
-            return await ClaimAsync(stored, token) is { } claimed ? new(claimed, claimed, null, null) : null;
+            return await ClaimAsync(stored, hadOwner, token) is { } claimed ? new(claimed, claimed, null, null) : null;
         }
 
         var owner = (stored == BackupOwner.None ? null : stored) ?? newest.Manifest?.Owner ?? identity.Owner;
@@ -57,15 +65,15 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
         + "or prefix for --backup-to");
 
     /// <summary>Takes a destination without snapshots.</summary>
-    private async Task<BackupOwner?> ClaimAsync(BackupOwner? stored, CancellationToken token)
+    /// <param name="replaces">True if it has the file for the owner: an operator has prepared it, or the member that claimed it failed
+    /// before it stored a snapshot.</param>
+    private async Task<BackupOwner?> ClaimAsync(BackupOwner? stored, bool replaces, CancellationToken token)
     {
         if (stored is not null && identity.Owns(stored, store.State))
         {
             return stored;
         }
 
-        // An operator has prepared the destination, or the member that claimed it failed before it stored a snapshot.
-        var replaces = stored is not null || await destination.ExistsAsync(BackupNames.Owner, token);
         if (!replaces && identity.Owner is not null)
         {
             throw BackupStoreException.Missing(destination.Address);
