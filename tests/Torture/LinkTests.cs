@@ -66,7 +66,7 @@ public sealed class LinkTests : IDisposable
     /// joins later, so that the start needs no election.</summary>
     private async Task<Cluster> StartAsync()
     {
-        var cluster = await Cluster.StartAsync(new ClusterSize(Voters: 1, Learners: 1), _directory, isEtcd: false, "--election-timeout=20000");
+        var cluster = await Cluster.StartAsync(new ClusterSize(Voters: 1, Learners: 1), _directory, prepare: null, "--election-timeout=20000");
         try
         {
             await new Operators(cluster).JoinAsync(cluster.Members[1], promote: true);

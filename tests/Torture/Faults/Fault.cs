@@ -10,7 +10,8 @@ internal sealed record Fault(FaultKind Kind, TimeSpan At, TimeSpan Lasts, int[] 
 {
     /// <summary>True if the fault ends processes.</summary>
     public bool EndsProcesses =>
-        Kind is FaultKind.Kill or FaultKind.KillAll or FaultKind.Restart or FaultKind.FailedSync or FaultKind.MemberChange;
+        Kind is FaultKind.Kill or FaultKind.KillAll or FaultKind.Restart or FaultKind.FailedSync or FaultKind.MemberChange
+            or FaultKind.Wipe or FaultKind.AdoptJoin;
 
     /// <summary>True if the fault makes system calls fail. This is not possible for etcd members, because Go does not use
     /// libc.</summary>

@@ -109,6 +109,8 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators, Worklo
             FaultKind.Misread => MisreadAsync(member, Math.Min(100, 10 + (int)(fault.Strength * 120)), last),
             FaultKind.ClockJump => JumpAsync(member, TimeSpan.FromHours((fault.Strength - 0.5) * 48), last),
             FaultKind.MemberChange => member.ApartAsync(() => operators.ReplaceAsync(member)),
+            FaultKind.Wipe => member.ApartAsync(() => WipeAsync(member, new Random((int)(fault.Strength * int.MaxValue)), end)),
+            FaultKind.AdoptJoin => AdoptJoinAsync(),
             _ => operators.TransferAsync(member, end),
         });
     }
@@ -128,6 +130,38 @@ internal sealed class FaultInjector(Cluster cluster, Operators operators, Worklo
         await member.StopAsync();
         await last();
         member.Start();
+    }
+
+    private static async Task WipeAsync(Member member, Random random, CancellationToken end)
+    {
+        member.Kill();
+        member.Wipe();
+        member.Start();
+        for (var kills = random.Next(1, 5); kills > 0; kills--)
+        {
+            // Most steps of a join happen in its first seconds; the promotion follows ten seconds later.
+            await WaitAsync(TimeSpan.FromSeconds((random.Next(4) == 0 ? 10 : 0.3) + (random.NextDouble() * 2.5)), end);
+            if (member.HasCrashed)
+            {
+                // The round reports it.
+                return;
+            }
+
+            member.Kill();
+            member.Start();
+        }
+    }
+
+    private async Task AdoptJoinAsync()
+    {
+        foreach (var member in cluster.Members)
+        {
+            await member.StopAsync();
+            member.Program = Harness.Tools.KvNode;
+            member.JoinHosts = string.Join(',', cluster.Members.Select(other => new Uri(other.PeerUrl).Host));
+            member.Start();
+            await member.Process!.WhenReadyAsync();
+        }
     }
 
     private static async Task PauseAsync(Member member, Func<Task> last)

@@ -57,6 +57,12 @@ internal enum FaultKind
     /// <summary>A member is removed, loses its data, is added as a learner, and promoted.</summary>
     MemberChange,
 
+    /// <summary>A member with --join loses its data, and is killed while it joins again.</summary>
+    Wipe,
+
+    /// <summary>All members restart one after another, with the program under test and --join.</summary>
+    AdoptJoin,
+
     /// <summary>The leader transfers its leadership.</summary>
     Transfer,
 }

@@ -31,6 +31,18 @@ internal sealed record FaultPlan(IReadOnlyList<Fault> Faults, int OccupiedMax)
         return new FaultPlan([new Fault(kind, at, length - at, [member], Strength: 1)], OccupiedMax: 1) { IsLasting = true };
     }
 
+    public static FaultPlan AdoptJoin(int members) =>
+        new([new Fault(FaultKind.AdoptJoin, TimeSpan.FromSeconds(1), TimeSpan.Zero, [.. Enumerable.Range(0, members)], Strength: 1)], members);
+
+    /// <summary>Starts the round with a wipe, and drops replacements by an operator. Two members without data could be a majority.</summary>
+    public FaultPlan WithWipe(int member, double strength) => this with
+    {
+        Faults = [new Fault(FaultKind.Wipe, TimeSpan.Zero, TimeSpan.Zero, [member], strength), .. Faults.Where(fault => fault.Kind != FaultKind.MemberChange)],
+
+        // The others must also fail during the join.
+        OccupiedMax = OccupiedMax + 1,
+    };
+
     /// <summary>Creates a random plan.</summary>
     /// <param name="random">The source of randomness.</param>
     /// <param name="members">The number of members.</param>

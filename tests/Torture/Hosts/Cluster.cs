@@ -31,9 +31,9 @@ internal sealed class Cluster : IDisposable
     /// <summary>Creates a cluster and starts its voters. The caller adds the learners.</summary>
     /// <param name="size">The number of members.</param>
     /// <param name="directory">The directory for their disks.</param>
-    /// <param name="isEtcd">Whether the members run etcd.</param>
+    /// <param name="prepare">Called for each member before its start.</param>
     /// <param name="flags">Additional flags for all members.</param>
-    public static async Task<Cluster> StartAsync(ClusterSize size, string directory, bool isEtcd = false, params string[] flags)
+    public static async Task<Cluster> StartAsync(ClusterSize size, string directory, Action<Member>? prepare = null, params string[] flags)
     {
         var library = await Interposer.BuildAsync(directory);
         var hosts = await TestHosts.MakeAsync(size.Members);
@@ -41,7 +41,7 @@ internal sealed class Cluster : IDisposable
         for (var i = 0; i < members.Length; i++)
         {
             members[i] = await Member.MakeAsync(hosts, i, size.Voters, directory, library, flags);
-            members[i].IsEtcd = isEtcd;
+            prepare?.Invoke(members[i]);
         }
 
         var cluster = new Cluster

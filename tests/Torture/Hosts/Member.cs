@@ -27,7 +27,13 @@ internal sealed class Member : IDisposable
 
     public string ClientUrl => ClientUrlOf(Host);
 
-    public string PeerUrl => PeerUrlOf(Host);
+    public string PeerUrl => PeerUrlOf(Host, _flags);
+
+    /// <summary>The kvnode for its next start.</summary>
+    public string Program { get; set; } = Tools.KvNode;
+
+    /// <summary>The value of --join for its next start.</summary>
+    public string? JoinHosts { get; set; }
 
     /// <summary>Whether its processes run etcd from the next start on.</summary>
     public bool IsEtcd { get; set; }
@@ -63,8 +69,8 @@ internal sealed class Member : IDisposable
         [
             "--name", name, "--data-dir", Path.Combine(directory, name, "data"),
             "--listen-client-urls", ClientUrlOf(host), "--advertise-client-urls", ClientUrlOf(host),
-            "--listen-peer-urls", PeerUrlOf(host), "--initial-advertise-peer-urls", PeerUrlOf(host),
-            "--initial-cluster", string.Join(',', Enumerable.Range(0, voters).Union([host]).Select(i => $"{NameOf(i)}={PeerUrlOf(i)}")),
+            "--listen-peer-urls", PeerUrlOf(host, moreFlags), "--initial-advertise-peer-urls", PeerUrlOf(host, moreFlags),
+            "--initial-cluster", string.Join(',', Enumerable.Range(0, voters).Union([host]).Select(i => $"{NameOf(i)}={PeerUrlOf(i, moreFlags)}")),
 
             // Creates several snapshots per round, and members that need one.
             "--snapshot-count", "3000", "--experimental-snapshot-catchup-entries", "300", "--experimental-watch-progress-notify-interval", "1s",
@@ -84,8 +90,9 @@ internal sealed class Member : IDisposable
         // With the default sizes, this workload moves hardly any value to a file. So two of three processes use small ones.
         var environment = new Dictionary<string, string>(System.Environment) { ["KVNODE_SMALL_FILES"] = (Host + _starts++) % 3 == 0 ? "0" : "1" };
         Process = _hosts.Start(
-            Host, IsEtcd ? Tools.Etcd : Tools.KvNode,
-            joins is null ? _flags : [.. _flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
+            Host, IsEtcd ? Tools.Etcd : Program,
+            JoinHosts is not null ? [.. _flags, "--join", JoinHosts]
+                : joins is null ? _flags : [.. _flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
             IsEtcd ? null : environment);
     }
 
@@ -137,7 +144,8 @@ internal sealed class Member : IDisposable
 
     private static string ClientUrlOf(int host) => $"http://{TestHosts.AddressOf(host)}:2379";
 
-    private static string PeerUrlOf(int host) => $"http://{TestHosts.AddressOf(host)}:2380";
+    private static string PeerUrlOf(int host, string[] flags) =>
+        $"{(flags.Contains("--peer-cert-file") ? "https" : "http")}://{TestHosts.AddressOf(host)}:2380";
 
     private void End(Action<ServerProcess> how)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Harness;
 using Torture.Faults;
 using Torture.Hosts;
 
@@ -30,12 +31,22 @@ internal sealed class Run(Options options, TextWriter output)
 
     private static int ShareOf(ClusterSize size) => size.Voters == 1 ? 1 : 2;
 
+    /// <summary>Joining requires peer certificates, and older releases have no cluster key.</summary>
+    private static string[] PeerTls(string directory, ClusterSize size)
+    {
+        using var authority = new TestCertificates(directory);
+        var peer = authority.Issue("peer", "peer", [.. Enumerable.Range(0, size.Members).Select(TestHosts.AddressOf)]);
+        return ["--peer-cert-file", peer.Certificate, "--peer-key-file", peer.Key, "--peer-trusted-ca-file", authority.AuthorityFile, "--peer-client-cert-auth"];
+    }
+
+    private void Prepare(Member member) => (member.IsEtcd, member.Program) = (options.Etcds > 0, options.From ?? Tools.KvNode);
+
     private async Task<bool> RunAsync(ClusterSize size, TimeSpan length)
     {
         var directory = Directory.CreateTempSubdirectory("kv-torture-").FullName;
-        string[] flags = size.Learners > 0 ? [$"--max-learners={size.Learners}"] : [];
+        string[] flags = options.Joins ? PeerTls(directory, size) : size.Learners > 0 ? [$"--max-learners={size.Learners}"] : [];
         bool isGood;
-        using (var cluster = await Cluster.StartAsync(size, directory, options.Etcds > 0, flags))
+        using (var cluster = await Cluster.StartAsync(size, directory, Prepare, flags))
         {
             foreach (var learner in cluster.Learners)
             {
@@ -99,6 +110,14 @@ internal sealed class Run(Options options, TextWriter output)
     /// because etcd does not promise the same availability; so do endurance runs, which must not kill an arbitrary member.</summary>
     private async Task<Round> PlanRoundAsync(Cluster cluster, Random random, TimeSpan left, Round? last)
     {
+        if (options.Joins)
+        {
+            var count = cluster.Members.Length;
+            return last is null
+                ? new Round(cluster, random, RoundLength / 4, FaultPlan.AdoptJoin(count), last)
+                : new Round(cluster, random, RoundLength, FaultPlan.Draw(random, count, RoundLength, null).WithWipe(random.Next(count), random.NextDouble()), last);
+        }
+
         if (options.Fault is null && (_statistics.Rounds % 4 < 2 || options.Etcds > 0 || options.IsEndurance))
         {
             var length = left < RoundLength ? left : RoundLength;

@@ -128,6 +128,8 @@ internal sealed class RunStatistics
         FaultKind.Misread => "misread values",
         FaultKind.ClockJump => "clock jump",
         FaultKind.MemberChange => "member replaced",
+        FaultKind.Wipe => "wipe, kills in the join",
+        FaultKind.AdoptJoin => "restart with --join",
         _ => "leadership transfer",
     };
 }
