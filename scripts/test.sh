@@ -4,7 +4,7 @@
 #   (none)     the standard tier, which needs only the .NET SDK
 #   --quick    a part of it, for use during development
 #   --interop  tests with etcd, other clients, Chromium and S3; installs them
-#   --system   tests that need root: networks, disks, services and packages
+#   --system   tests that need root: networks, disks, services, packages and the Helm chart
 #   --native   tests of the native build
 #   --windows  tests of the Windows build under Wine; installs it
 #   --mutants  planted bugs, which the simulators must find
@@ -81,9 +81,10 @@ tier_interop() {
 }
 
 tier_system() {
-  needs+=' etcd compiler system machines'
+  needs+=' etcd compiler system machines kubernetes'
   add packaging 'step packages tests/Compat/make-packages.sh'
   add clusters 'live system Compat as_root'
+  add clusters 'live system Torture as_root'
   add alone 'with_nodes suite Remoting as_root tests/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/Remoting'
   add alone 'client_faults system'
   add alone 'xunit Torture tests/Torture "$standard" as_root'

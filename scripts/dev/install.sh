@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Installs the programs that tests and benchmarks need, unless they exist. Needs Debian or Ubuntu.
 # usage: install.sh NAME...
-#   etcd      etcd 3.5 and 3.4 with their tools, in artifacts/etcd and artifacts/etcd34
-#   conda     SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
-#   clients   etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
-#   system    tools for networks and file systems; as root or with sudo
-#   machines  systemd, ssh, and an SSH server in artifacts/sshd; as root or with sudo
-#   compiler  a C compiler; as root or with sudo
-#   wine      Wine 10, in artifacts/wine
+#   etcd        etcd 3.5 and 3.4 with their tools, in artifacts/etcd and artifacts/etcd34
+#   conda       SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
+#   clients     etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
+#   system      tools for networks and file systems; as root or with sudo
+#   machines    systemd, ssh, and an SSH server in artifacts/sshd; as root or with sudo
+#   compiler    a C compiler; as root or with sudo
+#   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
+#   wine        Wine 10, in artifacts/wine
 set -euo pipefail
-usage=$(sed -n '3,10s/^# //p' "$0")
+usage=$(sed -n '3,11s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -84,16 +85,25 @@ install_wine() {
   ln -sf wineserver64 "$root/usr/lib/wine/wineserver"
 }
 
-install_conda() {
-  if [ -x artifacts/conda/bin/weed ] && [ -x artifacts/conda/bin/actionlint ]; then return; fi
+from_conda_forge() { # directory, packages...
   local tool
   for tool in micromamba mamba conda "${CONDA:-}/bin/conda"; do
     if command -v "$tool" >/dev/null; then
-      "$tool" create -y -q -p "$PWD/artifacts/conda" --override-channels -c conda-forge seaweedfs=4 actionlint
+      "$tool" create -y -q -p "$PWD/$1" --override-channels -c conda-forge "${@:2}"
       return
     fi
   done
-  fail "SeaweedFS and actionlint come from conda-forge. Install micromamba first (https://mamba.readthedocs.io)"
+  fail "${*:2} come from conda-forge. Install micromamba first (https://mamba.readthedocs.io)"
+}
+
+install_conda() {
+  if [ -x artifacts/conda/bin/weed ] && [ -x artifacts/conda/bin/actionlint ]; then return; fi
+  from_conda_forge artifacts/conda seaweedfs=4 actionlint
+}
+
+install_kubernetes() {
+  ls artifacts/kubernetes/bin/{helm,kubectl,kube-apiserver} &>/dev/null ||
+    from_conda_forge artifacts/kubernetes kubernetes-helm=4 kubernetes-client=1.34 kubernetes-server=1.34
 }
 
 install_clients() {

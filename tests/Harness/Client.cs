@@ -23,8 +23,8 @@ internal sealed class Client : IDisposable
     private AuthenticateRequest? _user;
     private Task _login = Task.CompletedTask;
 
-    public Client(string url)
-        : this(GrpcChannel.ForAddress(url, Settings()))
+    public Client(string url, HttpMessageHandler? handler = null)
+        : this(GrpcChannel.ForAddress(url, Settings(handler)))
     {
     }
 
@@ -142,8 +142,10 @@ internal sealed class Client : IDisposable
 
     public void Dispose() => _channel.Dispose();
 
-    private static GrpcChannelOptions Settings() => new()
+    private static GrpcChannelOptions Settings(HttpMessageHandler? handler = null) => new()
     {
+        HttpHandler = handler,
+        DisposeHttpClient = true,
         MaxReceiveMessageSize = null,
 
         // Reconnect quickly to a member that was down.

@@ -70,6 +70,10 @@ internal static class Tools
     public static string SeaweedFs => Find(
         "SEAWEEDFS", Path.Combine(Root, "artifacts/conda/bin/weed"), "run scripts/dev/install.sh conda");
 
+    /// <summary>The folder with Helm, kubectl and the control plane of Kubernetes.</summary>
+    public static string Kubernetes => Path.GetDirectoryName(Find(
+        "KUBE_APISERVER", Path.Combine(Root, "artifacts/kubernetes/bin/kube-apiserver"), "run scripts/dev/install.sh kubernetes"))!;
+
     private static string? FindInPath(string program) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
             .Select(folder => Path.Combine(folder, program))

@@ -1,0 +1,21 @@
+{{- /* Rejects combinations of values that the schema cannot explain. */}}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,44}$" .Release.Name) }}
+  {{- fail "the release name becomes part of host names: start it with a letter, and use no dots and at most 45 characters" }}
+{{- end }}
+{{- if and (or (hasPrefix "/" .Values.backup.to) (hasPrefix "/" .Values.restore.from)) (not .Values.backup.claim) }}
+  {{- fail "a backup below /backup requires backup.claim" }}
+{{- end }}
+{{- if .Values.restore.from }}
+  {{- if .Values.init }}
+    {{- fail "init and restore.from cannot be used together" }}
+  {{- end }}
+  {{- if eq .Values.restore.from .Values.backup.to }}
+    {{- fail "the restored cluster needs its own backup: set backup.to to a new directory or prefix" }}
+  {{- end }}
+  {{- /* The job restores nothing if a member has data. */}}
+  {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+    {{- if and $.Release.IsInstall (regexMatch (printf "^data-%s-[0-9]+$" $.Release.Name) .metadata.name) }}
+      {{- fail (printf "the claim %s still exists: delete the old members' claims, or restore under another release name" .metadata.name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

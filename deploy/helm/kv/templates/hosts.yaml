@@ -1,0 +1,8 @@
+# The list is not part of the pod template, so that changing replicas restarts no member.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-members
+  labels: {{- include "kv.labels" . | nindent 4 }}
+data:
+  hosts: {{ include "kv.hosts" . | quote }}

@@ -1,0 +1,86 @@
+using Harness;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Torture.Chart;
+
+[Trait("Tier", "system")]
+[Collection(nameof(TestHosts))]
+public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output) : IClassFixture<ControlPlane>
+{
+    private const string Chart = "./deploy/helm/kv --set image=kvnode,secret=kv";
+
+    [Theory]
+    [InlineData("init: true")]
+    [InlineData("""
+        replicas: 1
+        clusterDomain: example.test
+        imagePullSecrets: [{name: registry}]
+        storage: {size: 1Ti, className: fast}
+        service: {type: LoadBalancer, annotations: {a: "true"}, hosts: ["*.example.test", "::1"]}
+        backup: {to: "s3://bucket/a: #b?endpoint=https://s3.example.test", claim: "1", credentialsSecret: "2", keySecret: "3"}
+        restore: {from: /backup/kv, at: 2026-12-22T13:05:00Z}
+        oneMemberPerMachine: false
+        nodeSelector: {disk: ssd}
+        tolerations: [{operator: Exists}]
+        priorityClassName: high
+        serviceAccountName: kv
+        podAnnotations: {port: "2381"}
+        extraArgs: [--log-level=debug]
+        extraEnv: [{name: TZ, value: UTC}]
+        extraVolumes: [{name: tls, secret: {secretName: tls}}]
+        extraVolumeMounts: [{name: tls, mountPath: /tls}]
+        """)]
+    public async Task Helm_and_the_api_server_accept_the_chart(string values)
+    {
+        await File.WriteAllTextAsync($"{kubernetes.Home}/valid.yaml", values);
+
+        var created = await kubernetes.RunAsync($"""
+            helm lint --strict --quiet {Chart} -f valid.yaml >&2
+            helm template valid {Chart} -f valid.yaml | kubectl create --dry-run=server --validate=strict --warnings-as-errors -o name -f - | cut -d/ -f1 | sort | xargs
+            """);
+
+        Assert.Equal("configmap job.batch poddisruptionbudget.policy service service statefulset.apps\n", created);
+    }
+
+    [Theory]
+    [InlineData("kv", "image=", "set image")]
+    [InlineData("kv", "secret=", "set secret")]
+    [InlineData("kv", "replicaCount=5", "'replicaCount' not allowed")]
+    [InlineData("kv", "replicas=0", "/replicas")]
+    [InlineData("kv", "backup.to=/tmp/kv", "/backup/to")]
+    [InlineData("kv", "backup.to=/backup/kv", "requires backup.claim")]
+    [InlineData("kv", "init=true,restore.from=s3://b/kv", "cannot be used together")]
+    [InlineData("kv", "backup.to=s3://b/kv,restore.from=s3://b/kv", "needs its own backup")]
+    [InlineData("kv.prod", "init=true", "part of host names")]
+    public async Task Wrong_values_are_rejected(string release, string values, string error)
+    {
+        var result = await kubernetes.TryAsync($"helm template {release} {Chart} --set {values}");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains(error, result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_chart_has_the_version_of_the_programs() => Assert.Contains(
+        $"\nversion: {typeof(ChartTests).Assembly.GetName().Version!.ToString(3)}\n", await kubernetes.RunAsync("helm show chart ./deploy/helm/kv"), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_cluster_keeps_its_data_through_the_documented_operations()
+    {
+        using var hosts = await TestHosts.MakeAsync(Kubelet.Addresses);
+        using var kubelet = new Kubelet(kubernetes, hosts);
+        using var scenario = new Scenario(kubernetes, kubelet, output);
+        using var end = new CancellationTokenSource();
+        var pods = Task.Run(() => kubelet.RunAsync(end.Token));
+        try
+        {
+            await await Task.WhenAny(pods, Task.Run(scenario.RunAsync));
+        }
+        finally
+        {
+            await end.CancelAsync();
+            await pods;
+        }
+    }
+}
