@@ -164,12 +164,13 @@ Describe 'A cluster' {
         "$env:MACHINES/d/etc/kvnode/kvnode.yaml" | Should -FileContentMatch '^election-timeout: 10000'
     }
 
-    It 'keeps its data when it is uninstalled' {
+    It 'keeps its data when it is uninstalled, and returns with platform-independent programs' {
         Uninstall-KvCluster prod (Get-Machine a b c d) -Confirm:$false
         Get-ChildItem "$env:MACHINES/[a-d]/local/lib/*" | Should -BeNullOrEmpty
         Get-Start a b c d | Should -Be 0, 0, 0, 0
         Copy-Program a b c
-        $null = Install-KvCluster prod (Get-Machine a b c) -Credential $root | Connect-KvCluster
+        Remove-Item "$TestDrive/next/kvnode"
+        $null = Install-KvCluster prod (Get-Machine a b c) -Credential $root -NodePath "$TestDrive/next/kvnode.dll" | Connect-KvCluster
         Assert-Cluster a b c
     }
 
