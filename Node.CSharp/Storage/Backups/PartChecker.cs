@@ -54,7 +54,7 @@ internal sealed class PartChecker(TimeSpan interval, ValueReader values, TimePro
             {
                 await IncludeAsync(archive, part, token);
             }
-            else if (archive.Has(part)
+            else if (archive.Has(part) && await IsNeededAsync(store, part, snapshots, token)
                 && !(Repairable(archive, snapshots).FirstOrDefault(rows => rows.Part == part) is { } rows && await TryRepairAsync(archive, rows, state, token)))
             {
                 await store.PutAsync(MarkOf(part), default, token);
@@ -82,6 +82,13 @@ internal sealed class PartChecker(TimeSpan interval, ValueReader values, TimePro
     /// <summary>A part must keep the key that the names of its snapshots show.</summary>
     private static IEnumerable<RowsPart> Repairable(BackupArchive archive, IEnumerable<ListedSnapshot> snapshots) =>
         snapshots.Where(snapshot => snapshot.Name.Key == archive.Store.Key).SelectMany(snapshot => snapshot.Manifest?.Rows ?? []);
+
+    /// <summary>Another member may have pruned the part since the listing. It deletes the snapshots first.</summary>
+    private static async Task<bool> IsNeededAsync(IBackupStore store, Part part, List<ListedSnapshot> snapshots, CancellationToken token)
+    {
+        var left = await BackupArchive.ListSnapshotsAsync(store, token);
+        return snapshots.Exists(snapshot => left.Contains(snapshot.Name) && snapshot.Manifest?.Parts().Contains(part) is true);
+    }
 
     private static async Task IncludeAsync(BackupArchive archive, Part part, CancellationToken token)
     {
