@@ -24,7 +24,9 @@ internal sealed class ExactRestores(World world)
     /// <summary>There is one write at a time.</summary>
     public void OnAcknowledged(DateTimeOffset sent) => _writes.Add((sent, world.Events.UtcNow, world.Observers.Ledger.Last));
 
-    public void OnWrongClock(long from, long to, long offset) => _wrongClocks.Add((from, to, offset));
+    /// <summary>A clock that soon has the same error again looks as if it had kept it.</summary>
+    public void OnWrongClock(long from, long to, long offset) =>
+        _wrongClocks.Add((_wrongClocks is [.., var last] && last.Offset == offset && from - last.To <= PieceWriter.LeapSeconds ? last.To : from, to, offset));
 
     public void OnQuiet(long from, long to) => _quiet.Add((from, to));
 
@@ -46,7 +48,8 @@ internal sealed class ExactRestores(World world)
         var promised = _reported.Where(second => second == _reported[^1] || (!IsDamaged && second > Now - world.Swarm.Backup.KeepLog.TotalSeconds));
         foreach (var second in promised.Where(second => !OffsetsAt(second).Any()))
         {
-            Require(IsListed(second), second, "was reported, but is not listed");
+            var isSuperseded = second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds && ranges.Exists(range => range.To > second);
+            Require(IsListed(second) || isSuperseded, second, "was reported, but is not listed");
         }
 
         var range = _chance.Pick(ranges);

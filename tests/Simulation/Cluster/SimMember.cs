@@ -254,8 +254,16 @@ internal sealed class SimMember
         storage.Recording = _world.RecordingOf(this);
         storage.Backup = _world.Bucket is { } bucket ? BucketStore.Of(bucket, this, process) : null;
         Network = new MemberNetwork(_world, this, process);
-        Engine = new NodeEngine(
+        var engine = new NodeEngine(
             _options, storage, Network, questions, Metrics, host, _world.LoggerOf(this));
+
+        // The backup's fault barrier also catches a simulated crash.
+        if (process.HasEnded)
+        {
+            return;
+        }
+
+        Engine = engine;
         Id = Engine.Context.MemberId;
         // The wait for a cluster does not count as connected time.
         StartedAt = _options.Joins ? _world.Events.Now : StartedAt;
