@@ -81,7 +81,7 @@ internal sealed class BackupKeeper : IDisposable
         _peers = new BackupPeers(node, _store, _leadership, replication.Calls, identity);
         _reads = new TimedReads(node, _store);
         _writer = new BackupWriter(node, destination, log, new BackupLocator(node, _store, destination, log, identity), _peers);
-        _upkeep = new BackupUpkeep(node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier));
+        _upkeep = new BackupUpkeep(node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier), () => _advancedAt);
         (_round, _timing) = (new BackgroundTask(Fail), new BackgroundTask(_barrier.Report));
         (_report, _advancedAt) = (new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", []), node.Clock.GetTimestamp());
     }

@@ -6,8 +6,9 @@ namespace Kv.Node.Engine.Backups;
 
 /// <summary>Prunes the backup, takes snapshots and checks their parts, one after the other. The uploads of the log do not wait for
 /// that.</summary>
+/// <param name="advancedAt">Returns when any member last extended the backup, as a timestamp of the node's clock.</param>
 internal sealed class BackupUpkeep(
-    NodeContext node, IBackupStore destination, ValueReader values, BackupWriter writer, BackupPeers peers, BackupFailures failures)
+    NodeContext node, IBackupStore destination, ValueReader values, BackupWriter writer, BackupPeers peers, BackupFailures failures, Func<long> advancedAt)
 {
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
 
@@ -136,7 +137,8 @@ internal sealed class BackupUpkeep(
 
     private async Task PruneAsync(BackupOwner owner) => await PruneAsync(await OpenAsync(owner));
 
-    private Task<List<ListedSnapshot>> PruneAsync(BackupArchive archive) => _pruner.PruneAsync(archive, node.Clock.GetElapsedTime(writer.ProgressAt), node.Stopping);
+    private Task<List<ListedSnapshot>> PruneAsync(BackupArchive archive) =>
+        _pruner.PruneAsync(archive, node.Clock.GetElapsedTime(Math.Max(writer.ProgressAt, advancedAt())), node.Stopping);
 
     /// <param name="first">The piece with which the log begins; null if the backup has the log up to the snapshot.</param>
     private async Task UploadAsync(BackupArchive archive, BackupOwner owner, TimedState read, HistoryHash history, SnapshotName? previous, LogPieceName? first)
