@@ -216,9 +216,18 @@ internal sealed class BackupKeeper : IDisposable
             return;
         }
 
+        var attachedAt = _node.Clock.GetTimestamp();
+
         // Only a linearizable read includes everything that was acknowledged. Without a quorum, upload what there is.
         var isAligned = IsTiming || _finishing.IsCancellationRequested || _upkeep.IsSnapshotDue(position.Snapshot, _store.State.AppliedIndex);
         var read = _leadership.Leader == 0 ? null : await (isAligned ? _reads.ReadNextSecondAsync() : _reads.ReadAsync()).WaitAsync(token);
+        if (_node.Clock.GetElapsedTime(attachedAt).TotalSeconds > PieceWriter.LeapSeconds)
+        {
+            // Another member may have continued meanwhile. A leap over its pieces would look like a jump of a clock.
+            _writer.Detach();
+            return;
+        }
+
         var state = read?.State ?? _store.State;
         var coverage = await _writer.UploadAsync(state, read?.Complete);
         if (coverage == LogCoverage.Complete)
