@@ -122,6 +122,12 @@ internal sealed class S3Store : IBackupStore
         {
             return false;
         }
+        catch (AmazonS3Exception refusal) when (refusal.StatusCode < HttpStatusCode.InternalServerError)
+        {
+            // The response to HEAD has no body, so only GET returns the reason.
+            using var response = await _client.Value.GetObjectAsync(_bucket, _prefix + name, token);
+            return true;
+        }
     });
 
     public Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) => TryAsync<IReadOnlyList<string>>("list", folder, async () =>
