@@ -84,7 +84,7 @@ tier_system() {
   needs+=' etcd compiler system machines kubernetes'
   add packaging 'step packages tests/Compat/make-packages.sh'
   add clusters 'live system Compat as_root'
-  add clusters 'live system Torture as_root'
+  add alone 'live system Torture as_root'
   add alone 'with_nodes suite Remoting as_root tests/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/Remoting'
   add alone 'client_faults system'
   add alone 'xunit Torture tests/Torture "$standard" as_root'
