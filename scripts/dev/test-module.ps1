@@ -40,6 +40,8 @@ $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PI
 # A busy machine must not cause elections or timeouts.
 $env:ETCD_ELECTION_TIMEOUT = 10000
 $PSDefaultParameterValues['*-Kv*Node:TimeoutSec'] = 120
+$PSDefaultParameterValues['Connect-KvCluster:ConnectionTimeoutSeconds'] = 60
+$PSDefaultParameterValues['Connect-KvCluster:OperationTimeoutSeconds'] = 120
 try {
     $nodes = New-KvCluster spec -Count 3
     if (-not $NoCluster) { $nodes | Start-KvNode }

@@ -8,7 +8,7 @@ function Connect-SpecCluster {
     Get-KvConnection | Disconnect-KvCluster
     $nodes = Get-KvNode spec-n[123]
     $nodes | Start-KvNode
-    $connection = $nodes | Connect-KvCluster -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120
+    $connection = $nodes | Connect-KvCluster
     Remove-KvKey -From "`0" -Force
     Get-KvUser | Remove-KvUser -Confirm:$false
     Get-KvRole | Remove-KvRole -Confirm:$false

@@ -11,7 +11,7 @@ namespace PSModule.Tests.Connections;
 
 public sealed class CertificateLoginTests : IDisposable
 {
-    private const string Connect = "Connect-KvCluster $a -CACertificateFile $b -ConnectionTimeoutSeconds 120 -OperationTimeoutSeconds 120 -WaitSec 86400";
+    private const string Connect = "Connect-KvCluster $a -CACertificateFile $b -WaitSec 86400";
 
     private readonly string _folder = Directory.CreateDirectory(TestPaths.NewFolder()).FullName;
     private readonly string _url = $"https://127.0.0.1:{Ports.FreeOne()}";

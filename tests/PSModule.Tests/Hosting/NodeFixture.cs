@@ -24,7 +24,7 @@ public sealed class NodeFixture : IDisposable
     internal Shell Connect()
     {
         var shell = new Shell();
-        shell.Run("Connect-KvCluster $a -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120", (object)Endpoints).WithoutErrors();
+        shell.Run("Connect-KvCluster $a", (object)Endpoints).WithoutErrors();
         return shell;
     }
 

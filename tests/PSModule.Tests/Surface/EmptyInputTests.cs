@@ -40,7 +40,7 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
 
         File.WriteAllText(Path.Combine(_folder, "keys.json"), """{"x":1}""");
         _shell.Runspace.SessionStateProxy.Path.SetLocation(_folder);
-        _shell.Run("Connect-KvCluster $a -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120; $nodes = New-KvCluster x -Count 1", _gateway.Url).WithoutErrors();
+        _shell.Run("Connect-KvCluster $a; $nodes = New-KvCluster x -Count 1", _gateway.Url).WithoutErrors();
         return Task.CompletedTask;
     }
 
