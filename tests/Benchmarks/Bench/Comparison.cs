@@ -38,6 +38,7 @@ internal sealed class Comparison(Contender kvnode, Contender etcd, int runs, Tim
         {
             for (var i = 0; i < contenders.Length; i++)
             {
+                WaitUntilIdle();
                 outcomes[i].Add(experiments[i].Run(time));
                 Thread.Sleep(pause);
             }
@@ -67,6 +68,22 @@ internal sealed class Comparison(Contender kvnode, Contender etcd, int runs, Tim
         if (others > OthersShareMax)
         {
             Console.Error.WriteLine($"{row.Name}: other processes used up to {others:P0} of the CPU time: repeat this on an idle machine");
+        }
+    }
+
+    /// <summary>Servers continue to work after a run, which would slow down the other contender. Gives up after the time of five
+    /// runs, because the machine may never be idle.</summary>
+    private void WaitUntilIdle()
+    {
+        var interval = TimeSpan.FromMilliseconds(250);
+        for (var waited = TimeSpan.Zero; waited < 5 * time; waited += interval)
+        {
+            var before = Run.MachineTime();
+            Thread.Sleep(interval);
+            if (Run.MachineTime() - before <= OthersShareMax * Environment.ProcessorCount * interval)
+            {
+                return;
+            }
         }
     }
 

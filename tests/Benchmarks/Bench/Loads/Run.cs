@@ -58,7 +58,7 @@ internal sealed class Run
     }
 
     /// <summary>The CPU time of all processors so far.</summary>
-    private static TimeSpan MachineTime()
+    public static TimeSpan MachineTime()
     {
         // cpu, then the times in hundredths of a second: user, nice, system, idle, iowait, irq, softirq, steal.
         var fields = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..9];
