@@ -8,7 +8,7 @@ internal sealed class Options
         usage: bench.sh [--quick] [--all] [--only NAME]... [--runs N] [--etcd PATH] [--consoles N] [--backup] [--list] [--help]
           Compares kvnode and etcd in a table with ratios and targets.
           --only NAME   run only this row; can be repeated
-          --quick       run only the main rows with short runs, in about three minutes
+          --quick       run only the main rows with short runs, in a few minutes
           --all         also run the rows that take many minutes or need root
           --runs N      runs on each system, of which the median is shown (default: 5; with --quick 3)
           --etcd PATH   use this etcd instead of Debian 13's
