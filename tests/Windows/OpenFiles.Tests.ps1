@@ -6,7 +6,7 @@ Describe 'Nodes whose files are open in another program' {
         $env:KVNODE_SMALL_FILES = 1
         $env:KV_SNAPSHOT_COUNT = 8
         $nodes = New-KvCluster held -Count 3 | Start-KvNode -PassThru
-        $null = $nodes | Connect-KvCluster -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120
+        $null = $nodes | Connect-KvCluster
         $held = @{}
         $acknowledged = [System.Collections.Generic.List[string]]::new()
 
@@ -38,7 +38,7 @@ Describe 'Nodes whose files are open in another program' {
 
         function Assert-Acknowledged {
             foreach ($node in $nodes) {
-                $connection = $node | Connect-KvCluster -NoDefault -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120
+                $connection = $node | Connect-KvCluster -NoDefault
                 $rows = Get-KvKey kept/ -Prefix -Connection $connection
                 $rows.Key | Should -Be $acknowledged
                 $rows | Where-Object { $_.Value -cne $_.Key * 200 } | Should -BeNullOrEmpty

@@ -23,7 +23,7 @@ Describe 'The Windows service' -Tag Administrator {
 
         function Connect-Service([uri] $Url = $urls.ClientUrl) {
             Wait-Spec { Test-Port $Url.Port }
-            $null = Connect-KvCluster $Url -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120
+            $null = Connect-KvCluster $Url
         }
 
         function Reset-Service([string[]] $Extra) {
