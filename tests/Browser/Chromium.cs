@@ -56,7 +56,8 @@ internal static class Chromium
         }
         catch (TimeoutException timeout)
         {
-            var shown = await page.Locator("body, dialog[open]").Last.InnerTextAsync()
+            // Unlike the text, this shows disabled buttons and progress bars, so a lost click differs from a stalled action.
+            var shown = await page.Locator("body, dialog[open]").Last.AriaSnapshotAsync()
                 .ContinueWith(read => read.IsCompletedSuccessfully ? read.Result : "nothing, because it hangs", TaskScheduler.Default);
             throw new TimeoutException(
                 $"{timeout.Message}\nThe page shows: {shown.ReplaceLineEndings(" | ")}\nErrors: {string.Join("; ", complaints)}", timeout);
