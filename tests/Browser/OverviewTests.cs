@@ -140,6 +140,37 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
         },
         expected: ["net::ERR_", "WebSocket"]);
 
+    [Fact]
+    public Task A_warning_does_not_move_a_pressed_button() => Chromium.VisitAsync(
+        $"{cluster.Console(2)}#/members",
+        async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" }).ClickAsync();
+            var cancel = page.DialogButton("Cancel");
+            // On a busy machine, a warning may come and go before the button is pressed.
+            await Eventually.Holds(
+                async () =>
+                {
+                    await cancel.HoverAsync();
+                    await page.Mouse.DownAsync();
+                    return await cancel.EvaluateAsync<bool>("button => button.matches(':active')");
+                },
+                "a pressed button");
+            cluster.Nodes.Nodes[2].Process!.Pause();
+            try
+            {
+                await Assertions.Expect(page.Locator("header")).ToContainTextAsync("Not responding");
+                await page.Mouse.UpAsync();
+                await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+                await Assertions.Expect(page.GetByText("n3 is not responding.")).ToBeVisibleAsync();
+            }
+            finally
+            {
+                cluster.Nodes.Nodes[2].Process!.Resume();
+            }
+        },
+        expected: ["net::ERR_", "WebSocket"]);
+
     /// <summary>The page counts a node as dead after six seconds, which a response on a busy machine may also take. So the visit is
     /// repeated.</summary>
     [Fact]

@@ -124,6 +124,11 @@ function showFrame() {
 
 /** Reports an outage, or that the page is no longer live. Dialogs cover the page, so the report appears inside an open one. */
 function showSilence() {
+  // The report moves everything below it, so a click in progress would miss its target.
+  if (document.querySelector(':active') !== null) {
+    return;
+  }
+
   const { view, isLive, isDead } = cluster;
   const problem = outage();
   silence.hidden = isLive && !problem;
@@ -294,6 +299,7 @@ addEventListener('cluster', () => {
   // Load the other pages in advance, so that they also open while the node does not respond.
   Object.keys(pages).forEach(name => import(`./pages/${name}.js`).catch(() => {}));
 }, { once: true });
+addEventListener('pointerup', () => setTimeout(showSilence));
 document.querySelector('.scheme').addEventListener('click', switchScheme);
 document.querySelector('.help').addEventListener('click', showShortcuts);
 addShortcuts({
