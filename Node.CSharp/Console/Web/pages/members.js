@@ -13,6 +13,9 @@ import { save } from '../value.js';
 
 export const title = 'Members';
 
+/** Parts of 32 KiB in each blob of a snapshot. Browsers can store blobs on disk, but each costs a call to another process. */
+const partsPerBlob = 64;
+
 export async function show(element, parameters, signal) {
   let isRoot = false;
   const said = make('span', { class: 'muted' });
@@ -143,17 +146,19 @@ export async function show(element, parameters, signal) {
       what: () => `This saves all keys and their history as a file in etcd’s format. The database size is ${showBytes(size)}.`,
       lines: () => ({ kvctl: kvctl('snapshot save snapshot.db'), powershell: 'Save-KvSnapshot snapshot.db' }),
       async act() {
-        const parts = [];
+        const [blobs, parts] = [[], []];
         let length = 0;
         let isChecksumNext = false;
         const done = new AbortController();
         progress.hidden = false;
         await stream('/v3/maintenance/snapshot', [{}], ({ blob = '', remaining_bytes: left = '0' }) => {
           const part = toArray(atob(blob));
-          // Create a separate blob for each part, because browsers can store blobs on disk.
-          parts.push(new Blob([part]));
           length += part.length;
-          [progress.max, progress.value] = [length + Number(left), length];
+          if (parts.push(part) === partsPerBlob) {
+            blobs.push(new Blob(parts.splice(0)));
+            [progress.max, progress.value] = [length + Number(left), length];
+          }
+
           if (isChecksumNext) {
             done.abort();
           }
@@ -163,7 +168,7 @@ export async function show(element, parameters, signal) {
         }, AbortSignal.any([signal, done.signal]));
         // Leaving the page also ends the stream, and the snapshot is then incomplete.
         signal.throwIfAborted();
-        save(new Blob(parts), 'snapshot.db');
+        save(new Blob([...blobs, ...parts]), 'snapshot.db');
         return length;
       },
       done: length => `Snapshot saved (${showBytes(length)}).`,
