@@ -3,7 +3,6 @@
 BeforeAll {
     . "$PSScriptRoot/../Pester/common.ps1"
     $repository = Convert-Path "$PSScriptRoot/../.."
-    $PSDefaultParameterValues = @{ 'Connect-KvCluster:ConnectionTimeoutSeconds' = 60; 'Connect-KvCluster:OperationTimeoutSeconds' = 120 }
     $PSNativeCommandUseErrorActionPreference = $true
     $secret = "$(New-Guid)"
     $root = [pscredential]::new('root', (ConvertTo-SecureString " `"ä' $secret " -AsPlainText))

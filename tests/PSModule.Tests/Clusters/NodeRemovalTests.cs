@@ -29,10 +29,10 @@ public sealed class NodeRemovalTests : IDisposable
     [Fact]
     public async Task A_cluster_with_a_replaced_member_restarts_and_is_restored()
     {
-        Run("Start-KvNode swap-*; Stop-KvNode swap-n1; Connect-KvCluster -TimeoutSec 120; Set-KvKey kept yes");
+        Run("Start-KvNode swap-*; Stop-KvNode swap-n1; Connect-KvCluster; Set-KvKey kept yes");
         await Eventually.Holds(() => _shell.Run("Remove-KvMember swap-n1").Errors.Count == 0, "the member is removed");
         Assert.Equal(["swap-n1 Removed", "swap-n2 Running", "swap-n3 Running"], States());
-        Assert.Empty(Run("Add-KvClusterNode swap | Start-KvNode; Connect-KvCluster -TimeoutSec 120").Warnings);
+        Assert.Empty(Run("Add-KvClusterNode swap | Start-KvNode; Connect-KvCluster").Warnings);
 
         // Without this file, it is as if another program had removed the member: the node finds out when it starts.
         File.Delete(Path.Combine(_folder, "swap-n1.removed"));
@@ -44,7 +44,7 @@ public sealed class NodeRemovalTests : IDisposable
 
         Run("Save-KvSnapshot $a/saved.db; Stop-KvNode swap-* -Force; Remove-KvNode swap-n1");
         Assert.Empty(Directory.GetFileSystemEntries(_folder, "swap-n1*"));
-        Run("Get-KvNode swap-* | Restore-KvSnapshot $a/saved.db -Force -PassThru | Start-KvNode; Connect-KvCluster -TimeoutSec 120");
+        Run("Get-KvNode swap-* | Restore-KvSnapshot $a/saved.db -Force -PassThru | Start-KvNode; Connect-KvCluster");
 
         // The data of a member must stay if another cluster says that it is none.
         Assert.Equal(
