@@ -193,19 +193,15 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
         await DownloadAndRestoreAsync(page);
     });
 
-    /// <summary>The node sends the whole snapshot long before a slow reader has received it.</summary>
+    /// <summary>A megabyte fits into the node's socket buffer, but not into the browser's. So the node finishes sending long before
+    /// the page has received the snapshot. A larger one would make the node wait for the page.</summary>
     [Fact]
     public async Task A_snapshot_is_whole_for_a_slow_reader()
     {
-        for (var i = 0; i < 20; i++)
-        {
-            await store.PutAsync($"large/{i}", new string('x', 1_000_000));
-        }
-
+        await store.PutAsync("large/0", new string('x', 1_000_000));
         await Chromium.VisitAsync(store.Page("members"), async page =>
         {
             await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" }).ClickAsync();
-            // The page is busy for longer than the node used to wait.
             await page.EvaluateAsync(
                 """
                 () => {
@@ -218,6 +214,15 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
                   };
                 }
                 """);
+            await DownloadAndRestoreAsync(page);
+
+            // The page assembles a larger snapshot from several blobs.
+            for (var i = 1; i < 5; i++)
+            {
+                await store.PutAsync($"large/{i}", new string('x', 1_000_000));
+            }
+
+            await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" }).ClickAsync();
             await DownloadAndRestoreAsync(page);
         });
     }
