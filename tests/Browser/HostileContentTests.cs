@@ -108,7 +108,5 @@ public sealed class HostileContentTests(Store store) : IClassFixture<Store>
     private Task<string> InShellAsync(string line) =>
         Command.RunAsync("bash", "-c", $"kvctl() {{ ETCDCTL_API=3 '{Tools.NewEtcdCtl}' {string.Join(' ', EtcdCtl.Patience)} \"$@\"; }}; {line}");
 
-    internal static Task<string> InPowerShellAsync(string line) => Command.RunAsync(
-        "dotnet", "pwsh", "-NoProfile", "-Command",
-        $"$ErrorActionPreference = 'Stop'; Import-Module '{Path.Combine(Tools.Scripts, "../artifacts/Kv/Kv.psd1")}'; {line}");
+    internal static Task<string> InPowerShellAsync(string line) => Command.RunAsync("dotnet", Pwsh.Arguments(line));
 }

@@ -39,7 +39,8 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         await page.GetByRole(AriaRole.Button, new() { Name = "Release again" }).ClickAsync();
         // The equivalent command releases the first holder, and then has no effect either.
         var command = await page.GetByRole(AriaRole.Region, new() { Name = "Command for kvctl" }).InnerTextAsync();
-        Task RunAsync() => Command.RunAsync("sh", "-c", command.Replace("| kvctl", "| \"$0\"", StringComparison.Ordinal), Tools.KvCtl);
+        Task RunAsync() => Command.RunAsync(
+            "sh", ["-c", command.Replace("| kvctl", "| \"$0\" \"$@\"", StringComparison.Ordinal), Tools.KvCtl, .. EtcdCtl.Patience]);
         await RunAsync();
         Assert.Null(await store.GetAsync("again/3"));
         await CampaignAsync("again", "3", "second");

@@ -52,7 +52,7 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
         await Eventually.Holds(async () => await StatusAsync("latest") is not null, "the backup resumes");
 
         await File.WriteAllTextAsync($"{Root}.{kind}", IOError);
-        await AssertFailsAsync(Tools.KvCtl, "--endpoints", Node.ClientUrl, "snapshot", "save", $"{Root}/kvctl.db");
+        await AssertFailsAsync(Tools.KvCtl, [.. EtcdCtl.Patience, "--endpoints", Node.ClientUrl, "snapshot", "save", $"{Root}/kvctl.db"]);
         await AssertFailsAsync(Tools.KvNode, "snapshot", "save", $"{Root}/kvnode.db", "--endpoints", Node.ClientUrl);
         await AssertFailsAsync(Tools.KvNode, "snapshot", "restore", "--from", backup, "--to-file", $"{Root}/restored.db");
         await AssertFailsAsync(Tools.KvNode, "certificate", $"{Root}/node.crt");
@@ -63,9 +63,7 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
     {
         await Node.Start().WhenReadyAsync();
 
-        var result = await Command.TryAsync("dotnet", Node.Environment, "pwsh", "-NoProfile", "-Command", $$"""
-            $ErrorActionPreference = 'Stop'
-            Import-Module '{{DocsPage.Repository}}/artifacts/Kv/Kv.psd1'
+        var result = await Command.TryAsync("dotnet", Node.Environment, Pwsh.Arguments($$"""
             $null = Connect-KvCluster {{Node.ClientUrl}}
             Set-KvKey app/db/host one
             Set-Location '{{Root}}'
@@ -76,7 +74,7 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
                 }
                 Remove-Item "{{Root}}.$kind"
             }
-            """);
+            """));
 
         var lines = result.Output.Trim().Split('\n');
         Assert.True(lines.Length == 6, result.Output + result.Error);

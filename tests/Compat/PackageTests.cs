@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Harness;
 using Xunit;
 
@@ -53,7 +54,8 @@ public sealed class PackageTests : IDisposable
             await node.WhenReadyAsync();
             foreach (var client in new[] { "kvctl", "etcdctl" })
             {
-                var run = await Command.TryAsync($"{root}/usr/local/bin/{client}", WithoutDotnet, $"--endpoints=http://127.0.0.1:{ports[0]}", "put", "a", "1");
+                var run = await Command.TryAsync(
+                    $"{root}/usr/local/bin/{client}", WithoutDotnet, [.. EtcdCtl.Patience, $"--endpoints=http://127.0.0.1:{ports[0]}", "put", "a", "1"]);
                 Assert.True(run.ExitCode == 0, run.Error);
                 Assert.Equal("OK\n", run.Output);
             }
@@ -102,7 +104,8 @@ public sealed class PackageTests : IDisposable
         var walk = await Command.TryAsync(
             "dotnet", environment, "pwsh", "-NoProfile", "-File", Path.Combine(Tools.Scripts, "../tests/Compat/use-module.ps1"), Packages);
         Assert.True(walk.ExitCode == 0, walk.Error + walk.Output);
-        Assert.Matches("3 added, 0 changed, 0 removed.*\n.*nothing to do.*\nhello\nOK\n$", walk.Output);
+        // Assert.Matches would show only the start of the output.
+        Assert.True(Regex.IsMatch(walk.Output, "3 added, 0 changed, 0 removed.*\n.*nothing to do.*\nhello\nOK\n$"), walk.Error + walk.Output);
         Assert.DoesNotContain(
             Directory.EnumerateFiles(home, "*", SearchOption.AllDirectories), file => file.Contains("/Kv/", StringComparison.Ordinal));
     }
@@ -142,7 +145,7 @@ public sealed class PackageTests : IDisposable
             await node.WhenReadyAsync();
             await EtcdCtl.RunAsync(url, "put", "a", "1");
             Assert.Equal("a\n1\n", await Command.RunAsync(
-                "/usr/bin/env", ["-i", .. variables, "/usr/bin/unshare", "--root", root, "etcdctl", $"--endpoints={url}", "get", "a"]));
+                "/usr/bin/env", ["-i", .. variables, "/usr/bin/unshare", "--root", root, "etcdctl", .. EtcdCtl.Patience, $"--endpoints={url}", "get", "a"]));
             node.Terminate();
             Assert.Equal(0, await node.WhenExitedAsync());
             Assert.True(Directory.Exists(root + (data ?? Path.Combine((string)config["WorkingDir"]!, "default.kv")) + "/member"));

@@ -7,11 +7,13 @@ if (-not $Packages) {
     $Packages = Convert-Path "$PSScriptRoot/../../artifacts/packages"
 }
 Set-Location $HOME
+# The default time limits are too short for a busy machine.
+$env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = '1m'
 
 Register-PSResourceRepository local -Uri $Packages -Trusted
 Install-PSResource Kv -Repository local
 New-KvCluster -Count 1 | Start-KvNode -TimeoutSec 120
-$null = Connect-KvCluster
+$null = Connect-KvCluster -ConnectionTimeoutSeconds 60 -OperationTimeoutSeconds 120
 $null = New-Item -ItemType Directory config
 1..3 | ForEach-Object { Set-Content "config/$_" hello }
 Sync-KvKey config -Prefix greeting/
