@@ -12,9 +12,10 @@ const typingMs = 300;
  * Asks for confirmation, and then runs a change.
  * @param title describes the change
  * @param change { fields: input elements, what(): a sentence, lines(): { kvctl, powershell }, or null if there are no such
- *   commands, act(): runs the change, done: the message afterwards, or a function that returns it for the result of act(),
+ *   commands, act(closed): runs the change, done: the message afterwards, or a function that returns it for the result of act(),
  *   warning(): a problem that the user should know before, or null, button, isDangerous, isWide }. what() or lines() throws
  *   while the input is invalid, or Pending while it is incomplete. After an event "checked", they are called again.
+ *   The signal "closed" fires with the end of the dialog. It must not abort a write, whose outcome would then be unknown.
  * @param signal closes the dialog
  */
 export function proposeChange(
@@ -32,6 +33,7 @@ export function proposeChange(
       fields,
       sentence,
       commands);
+    const closed = new AbortController();
     let isDone = false;
     /** Why the last attempt failed, until the user types something. */
     let failure = null;
@@ -42,7 +44,10 @@ export function proposeChange(
     ], signal);
     dialog.classList.toggle('wide', isWide);
     apply.addEventListener('click', () => form.requestSubmit());
-    dialog.addEventListener('close', () => resolve(isDone));
+    dialog.addEventListener('close', () => {
+      closed.abort();
+      resolve(isDone);
+    });
     describe();
 
     function describeSoon() {
@@ -107,13 +112,17 @@ export function proposeChange(
 
       [apply.disabled, failure] = [true, null];
       try {
-        const result = await act();
+        const result = await act(closed.signal);
         isDone = true;
         dialog.close();
         notify(typeof done === 'function' ? done(result) : done);
       } catch (error) {
-        failure = explain(error);
-        describe();
+        if (dialog.open) {
+          failure = explain(error);
+          describe();
+        } else if (error !== closed.signal.reason) {
+          notify(`${title}: ${explain(error)}`, true);
+        }
       }
     }
   });

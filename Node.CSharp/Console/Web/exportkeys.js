@@ -27,14 +27,14 @@ export async function exportKeys(folder, { ranges, revision }, signal) {
     fields: progress,
     what: () => `This saves ${showCount(total)} ${folder === '' ? '' : `in “${label(folder)}” `}at revision ${at} as ${name}, a text file that Import and Import-KvKey can read.`,
     lines: () => revision > 0 ? null : exportLines(folder, name),
-    async act() {
+    async act(closed) {
       const parts = [headerLine(at, folder)];
       let count = 0;
       progress.hidden = false;
       for (const range of ranges) {
         let start = range.key;
         while (start !== null) {
-          const { kvs = [], more } = await call('/v3/kv/range', { ...range, key: start, revision: String(at), limit: String(pageSize), serializable: true }, signal);
+          const { kvs = [], more } = await call('/v3/kv/range', { ...range, key: start, revision: String(at), limit: String(pageSize), serializable: true }, closed);
           const rows = kvs.map(rowOf);
           // Browsers can store blobs on disk.
           parts.push(new Blob(rows.map(({ key, value }) => keyLine(key, value))));
@@ -132,10 +132,15 @@ export async function importKeys(folder, signal) {
   }
 
   /** Writes the keys in transactions, each only if none of its keys has changed since the preview. */
-  async function write() {
+  async function write(closed) {
     const rows = selected();
     [progress.hidden, progress.max] = [false, rows.length];
     for (let done = 0; done < rows.length;) {
+      const written = `${done.toLocaleString('en')} of ${showCount(rows.length)} were written.`;
+      if (closed.aborted) {
+        throw new Error(`Cancelled. ${written}`);
+      }
+
       let end = done;
       for (let bytes = 0; end < rows.length && end - done < settings.maxTxnOps && (end === done || bytes < bytesMax); end++) {
         bytes += rows[end].key.length + rows[end].value.length;
@@ -145,10 +150,10 @@ export async function importKeys(folder, signal) {
       const { succeeded, header } = await call('/v3/kv/txn', {
         compare: part.map(({ key }) => ({ key: btoa(key), target: 'MOD', mod_revision: String(known.keys.get(key) ?? 0) })),
         success: part.map(({ key, value }) => ({ request_put: { key: btoa(key), value: btoa(value) } })),
-      }, signal);
+      });
       if (!succeeded) {
         known = { folder: null };
-        throw new Error(`Someone else has changed one of these keys. ${showCount(done)} of ${rows.length.toLocaleString('en')} were written. Check the rest and try again.`);
+        throw new Error(`Someone else has changed one of these keys. ${written} Check the rest and try again.`);
       }
 
       // Another attempt also accepts the keys that this one has written.

@@ -145,7 +145,7 @@ export async function show(element, parameters, signal) {
       fields: progress,
       what: () => `This saves all keys and their history as a file in etcd’s format. The database size is ${showBytes(size)}.`,
       lines: () => ({ kvctl: kvctl('snapshot save snapshot.db'), powershell: 'Save-KvSnapshot snapshot.db' }),
-      async act() {
+      async act(closed) {
         const [blobs, parts] = [[], []];
         let length = 0;
         let isChecksumNext = false;
@@ -165,9 +165,9 @@ export async function show(element, parameters, signal) {
 
           // The checksum follows in a message of its own, and does not count as remaining.
           isChecksumNext = left === '0';
-        }, AbortSignal.any([signal, done.signal]));
-        // Leaving the page also ends the stream, and the snapshot is then incomplete.
-        signal.throwIfAborted();
+        }, AbortSignal.any([closed, done.signal]));
+        // Closing the dialog also ends the stream, and the snapshot is then incomplete.
+        closed.throwIfAborted();
         save(new Blob([...blobs, ...parts]), 'snapshot.db');
         return length;
       },

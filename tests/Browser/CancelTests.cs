@@ -1,0 +1,95 @@
+using Harness;
+using Microsoft.Playwright;
+using Xunit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Browser;
+
+/// <summary>Tests closing a dialog while its action is running.</summary>
+public sealed class CancelTests(Store store) : IClassFixture<Store>
+{
+    [Fact]
+    public async Task A_cancelled_import_stops_after_its_transaction_and_reports_what_it_wrote()
+    {
+        await store.FillAsync(2_500, i => $"source/{i:D4}");
+        await Chromium.VisitAsync(store.Page("keys?folder=source/"), async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            var download = await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
+            await page.GetByRole(AriaRole.Button, new() { Name = "Import", Exact = true }).ClickAsync();
+            await page.GetByRole(AriaRole.Dialog).GetByLabel("Folder").FillAsync("target/");
+            await page.GetByRole(AriaRole.Dialog).GetByLabel("File").SetInputFilesAsync(await download.PathAsync());
+            await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("This writes 2,500 keys");
+
+            page.Dialog += (_, question) => question.AcceptAsync();
+            await (await CancelDuringAsync(page, "Import", "/v3/kv/txn", "request_put")).ContinueAsync();
+
+            await Expect(page.Locator(".notices")).ToContainTextAsync("Import: Cancelled. 1,000 of 2,500 keys were written.");
+            Assert.Equal(("999", null), (await store.GetAsync("target/0999"), await store.GetAsync("target/1000")));
+        });
+    }
+
+    [Fact]
+    public async Task A_cancelled_export_aborts_its_request_without_an_error()
+    {
+        await store.PutAsync("export/a", "1");
+        await Chromium.VisitAsync(store.Page("keys?folder=export/"), async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            var held = await CancelDuringAsync(page, "Export", "/v3/kv/range", "\"limit\":\"1000\"");
+
+            await Eventually.Holds(() => held.Request.Failure is not null, "the end of the request");
+            await Expect(page.Locator(".notices")).ToBeEmptyAsync();
+        });
+    }
+
+    [Fact]
+    public Task A_cancelled_snapshot_closes_its_stream_and_saves_nothing() => Chromium.VisitAsync(store.Page("members"), async page =>
+    {
+        var (isRequested, isClosed) = (false, false);
+        await page.RouteWebSocketAsync("**/v3/maintenance/snapshot", socket =>
+        {
+            socket.OnMessage(_ => isRequested = true);
+            socket.OnClose((_, _) => isClosed = true);
+        });
+        // The route applies only to pages that are loaded later.
+        await page.ReloadAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Download a snapshot" }).ClickAsync();
+        await page.DialogButton("Download").ClickAsync();
+        await Eventually.Holds(() => isRequested, "the request for the snapshot");
+
+        await page.DialogButton("Cancel").ClickAsync();
+
+        await Eventually.Holds(() => isClosed, "the end of the stream");
+        await Expect(page.Locator(".notices")).ToBeEmptyAsync();
+    });
+
+    [Fact]
+    public async Task A_change_that_fails_after_its_dialog_is_closed_reports_the_failure()
+    {
+        await store.PutAsync("late", "old");
+        await Chromium.VisitAsync(store.Page("keys?key=late"), async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Delete");
+            var held = await CancelDuringAsync(page, "Delete", "/v3/kv/txn", "request_delete_range");
+            await store.PutAsync("late", "new");
+            await held.ContinueAsync();
+
+            await Expect(page.Locator(".notices")).ToContainTextAsync("This key was changed by someone else");
+            Assert.Equal("new", await store.GetAsync("late"));
+        });
+    }
+
+    /// <summary>Presses a button of the dialog, holds its first request that contains a text, and closes the dialog.</summary>
+    private static async Task<IRoute> CancelDuringAsync(IPage page, string button, string path, string text)
+    {
+        var held = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await page.RouteAsync($"**{path}", route =>
+            route.Request.PostData!.Contains(text, StringComparison.Ordinal) && held.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync());
+        await page.DialogButton(button).ClickAsync();
+        var request = await held.Task.WaitAsync(Eventually.Patience);
+        await page.DialogButton("Cancel").ClickAsync();
+        await Expect(page.Locator("dialog")).ToHaveCountAsync(0);
+        return request;
+    }
+}
