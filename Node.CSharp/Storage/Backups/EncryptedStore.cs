@@ -56,7 +56,21 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         // Not returned after a failure, because the store may still read it.
         var buffer = ArrayPool<byte>.Shared.Rent(HeaderBytes + content.Length);
         var bytes = Encrypt(name, content, buffer);
-        await store.PutVerifiedAsync(name, bytes, token);
+        try
+        {
+            await store.PutVerifiedAsync(name, bytes, token);
+        }
+        catch (BackupStoreException failure) when (failure.IsChanged)
+        {
+            // Another member may just have stored the same content, with its own nonce.
+            if (await store.GetAsync(name, token) is { } stored && DecryptsTo(name, stored, content.Span))
+            {
+                return;
+            }
+
+            throw;
+        }
+
         Decrypt(name, bytes.Span, bytes.Span[HeaderBytes..]);
         var isEqual = bytes.Span[HeaderBytes..].SequenceEqual(content.Span);
         ArrayPool<byte>.Shared.Return(buffer);
@@ -113,6 +127,19 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         cipher.Encrypt(
             nonce, content.Span, bytes.AsSpan(HeaderBytes, content.Length), bytes.AsSpan(TagAt, HeaderBytes - TagAt), Encoding.UTF8.GetBytes(name));
         return bytes.AsMemory(0, HeaderBytes + content.Length);
+    }
+
+    /// <summary>Returns true if the object has this content, encrypted with the current key.</summary>
+    private bool DecryptsTo(string name, byte[] bytes, ReadOnlySpan<byte> content)
+    {
+        try
+        {
+            return IsEncrypted(bytes) && IdIn(bytes) == IdOf(keys[0]) && content.SequenceEqual(Decrypt(name, bytes));
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
     }
 
     private byte[] Decrypt(string name, byte[] bytes)

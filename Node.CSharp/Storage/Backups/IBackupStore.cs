@@ -50,6 +50,9 @@ internal sealed class BackupStoreException(string message, Exception? cause = nu
     /// <summary>True if the destination works, but an object cannot be decrypted.</summary>
     public bool IsKeyMissing { get; private init; }
 
+    /// <summary>True if the destination works, but returned other bytes than were written.</summary>
+    public bool IsChanged { get; private init; }
+
     public static BackupStoreException KeyMissing(IBackupStore store, string name, string key) => new(store.Keys.Count == 0
         ? $"{name} is encrypted: --backup-key-file is required"
         : $"{name} is encrypted with a key that is not in the key file (key {key})")
@@ -58,7 +61,10 @@ internal sealed class BackupStoreException(string message, Exception? cause = nu
     };
 
     /// <summary>The error for an object that was read back with other content.</summary>
-    public static BackupStoreException Changed(string address, string name) => new($"{address} did not return {name} as it was written");
+    public static BackupStoreException Changed(string address, string name) => new($"{address} did not return {name} as it was written")
+    {
+        IsChanged = true,
+    };
 
     /// <summary>The error for an empty destination of a cluster that already has a backup.</summary>
     public static BackupStoreException Missing(string address) => new(

@@ -31,6 +31,32 @@ public sealed class BackupStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task An_encrypted_upload_accepts_another_members_copy_but_no_other_replacement()
+    {
+        byte[] content = [1, 2, 3], oldKey = [.. Enumerable.Repeat<byte>(1, 32)];
+        using var backup = new TestBackup();
+        using var store = new EncryptedStore(backup, [new byte[32], oldKey]);
+        using var outdated = new EncryptedStore(backup, [oldKey]);
+
+        backup.OnVerify = () => backup.Store.PutAsync("piece", content, default);
+        await store.PutVerifiedAsync("piece", content, default);
+        Assert.Equal(content, await store.GetAsync("piece", default));
+
+        foreach (var replace in new Func<Task>[]
+        {
+            () => backup.Store.PutAsync("piece", new byte[3], default),
+            () => outdated.PutAsync("piece", content, default),
+            () => backup.PutAsync("piece", content, default),
+            () => backup.PutAsync("piece", backup.Objects["piece"].AsMemory(..^1), default),
+        })
+        {
+            backup.OnVerify = replace;
+            var failure = await Assert.ThrowsAsync<BackupStoreException>(() => store.PutVerifiedAsync("piece", content, default));
+            Assert.Equal("memory did not return piece as it was written", failure.Message);
+        }
+    }
+
+    [Fact]
     public async Task Reading_back_notices_changed_missing_and_additional_bytes_without_a_copy_of_the_object()
     {
         var content = new byte[4 << 20];

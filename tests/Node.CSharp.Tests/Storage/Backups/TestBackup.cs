@@ -45,6 +45,9 @@ internal sealed class TestBackup : IBackupStore
     /// <summary>Called before each request.</summary>
     public Func<Task> OnRequest { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Called between storing an object and reading it back.</summary>
+    public Func<Task> OnVerify { get; set; } = () => Task.CompletedTask;
+
     public string Address => "memory";
 
     public long Now => Clock.GetUtcNow().ToUnixTimeSeconds();
@@ -102,7 +105,15 @@ internal sealed class TestBackup : IBackupStore
         Objects[name] = content.ToArray();
     }
 
-    public Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) => PutAsync(name, content, token);
+    public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+        await PutAsync(name, content, token);
+        await OnVerify();
+        if (!content.Span.SequenceEqual(Objects[name]))
+        {
+            throw BackupStoreException.Changed(Address, name);
+        }
+    }
 
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) => Task.FromResult(Objects.TryAdd(name, content.ToArray()));
 
