@@ -120,7 +120,7 @@ export function proposeChange(
         if (dialog.open) {
           failure = explain(error);
           describe();
-        } else if (error !== closed.signal.reason) {
+        } else if (error.name !== 'AbortError') {
           notify(`${title}: ${explain(error)}`, true);
         }
       }
