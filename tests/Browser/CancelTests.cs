@@ -61,7 +61,8 @@ public sealed class CancelTests(Store store) : IClassFixture<Store>
         await page.DialogButton("Cancel").ClickAsync();
 
         await Eventually.Holds(() => isClosed, "the end of the stream");
-        await Expect(page.Locator(".notices")).ToBeEmptyAsync();
+        // Expect would wait until a notice about a saved snapshot has disappeared.
+        Assert.Empty(await page.Locator(".notices").InnerTextAsync());
     });
 
     [Fact]
