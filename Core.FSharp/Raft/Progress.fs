@@ -136,7 +136,7 @@ module internal Progress =
         | ProgressMode.Snapshot -> progress
 
     /// Removes the appends that a response up to `index` covers.
-    let private land (index: LogIndex) (progress: Progress) =
+    let private removeFlights (index: LogIndex) (progress: Progress) =
         let mutable flights = progress.Flights
         let mutable bytes = progress.FlightBytes
 
@@ -171,7 +171,7 @@ module internal Progress =
             else
                 progress
         | ProgressMode.Replicate ->
-            let struct (flights, bytes) = land reached progress
+            let struct (flights, bytes) = removeFlights reached progress
 
             {
                 progress with
