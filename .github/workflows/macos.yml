@@ -9,6 +9,9 @@ on:
 permissions:
   contents: read
 
+env:
+  KV_STRICT: 1
+
 jobs:
   test:
     runs-on: macos-latest
@@ -17,7 +20,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet build Mixed.sln -c Release
       # Most other suites depend on Linux.
       - run: dotnet test tests/Core.FSharp.Tests -c Release --no-build

@@ -9,6 +9,9 @@ on:
 permissions:
   contents: read
 
+env:
+  KV_STRICT: 1
+
 jobs:
   test:
     runs-on: windows-latest
@@ -17,6 +20,6 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - run: dotnet build Mixed.sln -c Release
       - run: ./scripts/test.ps1

@@ -3,7 +3,7 @@
 # usage: upgrade.sh [COMMIT...]     (default: all releases)
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-[ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a
+[ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a ef593c1f
 scripts/dev/install.sh etcd
 for commit in "$@"; do
   release=$PWD/artifacts/releases/$(git rev-parse --short "$commit")
@@ -12,7 +12,7 @@ for commit in "$@"; do
     sources=$(mktemp -d)
     trap 'rm -rf "$sources"' EXIT
     git archive "$commit" | tar -x -C "$sources"
-    dotnet publish "$sources/Node.CSharp" -c Release -o "$release" -v quiet --nologo -p:RunAnalyzers=false
+    dotnet publish "$sources/Node.CSharp" -c Release -o "$release" -v quiet --nologo -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
     rm -rf "$sources"
   fi
   echo "upgrading from $commit"
