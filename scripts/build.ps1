@@ -1,9 +1,11 @@
 #!/usr/bin/env pwsh
 # Builds all deliverables: kvnode and kvctl in artifacts/kvnode, and artifacts/Kv/Kv.psd1. Prints and writes nothing if they are
 # current. To force a build, delete artifacts/build.
+# -Quick does not compile kvctl to native code. On Windows, no build does.
+param([switch] $Quick)
 $ErrorActionPreference = 'Stop'
 if ($env:OS -ne 'Windows_NT') {
-    & "$PSScriptRoot/build.sh"
+    & "$PSScriptRoot/build.sh" @(if ($Quick) { '--quick' })
     exit $LASTEXITCODE
 }
 
@@ -33,9 +35,11 @@ function Update-BackdatedSource {
     }
 }
 
-function Publish-Project([string] $Name, [string] $Folder) {
+function Publish-Project([string] $Title, [string] $Name, [string] $Folder) {
+    Write-Output "  ${Title}: started"
     dotnet publish "$root/$Name/$Name.csproj" -c Release -o "$state/new/$Folder" -v quiet --nologo
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
+    Write-Output "  ${Title}: done after $([int] $clock.Elapsed.TotalSeconds) s"
 }
 
 function Move-Output {
@@ -58,14 +62,16 @@ $lock = [Threading.Mutex]::new($false, 'Kv.Build')
 try { $null = $lock.WaitOne() } catch [Threading.AbandonedMutexException] { }
 try {
     if (Test-Current) { exit 0 }
-    Write-Output 'building kvnode, kvctl and the PowerShell module; the first build takes a few minutes'
+    if (-not (Get-Command dotnet -ErrorAction Ignore)) { throw 'Install the .NET SDK 10 first: https://dotnet.microsoft.com/download' }
+    Write-Output 'building Kv; the first build takes a few minutes'
+    $clock = [Diagnostics.Stopwatch]::StartNew()
     "$state/complete", "$state/new" | Where-Object { Test-Path $_ } | Remove-Item -Recurse
     $sources = Get-Checksum
     Update-BackdatedSource
-    Publish-Project Node.CSharp kvnode
-    Publish-Project Ctl.CSharp kvnode
+    Publish-Project kvnode Node.CSharp kvnode
+    Publish-Project kvctl Ctl.CSharp kvnode
     Copy-Item "$state/new/kvnode/kvctl.exe" "$state/new/kvnode/etcdctl.exe"
-    Publish-Project PSModule Kv
+    Publish-Project 'PowerShell module' PSModule Kv
     Move-Output
     Set-Content "$state/sources" $sources -Encoding UTF8
     $null = New-Item "$state/complete"

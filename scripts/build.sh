@@ -1,9 +1,16 @@
 #!/usr/bin/env bash
 # Builds all deliverables: kvnode and kvctl in artifacts/kvnode, and artifacts/Kv/Kv.psd1. Prints and writes nothing if they are
 # current. To force a build, delete artifacts/build.
+# usage: build.sh [--quick]
+#   --quick  do not compile kvctl to native code: the build ends sooner, but each command of kvctl takes longer
 set -euo pipefail
+case $* in
+  '') kind=full ;;
+  --quick) kind=quick ;;
+  *) sed -n '4,5s/^# //p' "$0" >&2; exit 2 ;;
+esac
 cd "$(dirname "$0")/.."
-# Has the checksums of the last build's sources, the names of its outputs, and a marker that it is complete.
+# Has the checksums of the last build's sources, the names of its outputs, and its kind once it is complete.
 state=artifacts/build
 
 checksums() {
@@ -12,7 +19,7 @@ checksums() {
 }
 
 is_current() {
-  [ -e $state/complete ] && [ "$(checksums)" = "$(cat $state/sources)" ] || return 1
+  grep -qsx -e full -e $kind $state/complete && [ "$(checksums)" = "$(cat $state/sources)" ] || return 1
   while read -r file; do [ -e "artifacts/$file" ] || return 1; done <$state/outputs
 }
 
@@ -24,13 +31,35 @@ touch_backdated_sources() {
   done
 }
 
+step() { # title, command...
+  echo "  $1: started"
+  "${@:2}"
+  echo "  $1: done after $SECONDS s"
+}
+
 publish() {
-  # Without this, the SDK needs the ICU libraries.
-  export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1
+  . scripts/dev/compilers.sh
+  [ $kind = full ] || export KV_NATIVE=0
+  # The programs must also find a .NET in a home directory, in shells without DOTNET_ROOT. They can store only a relative path, so
+  # it leads through the root. Where it does not exist, they search as usual.
+  . scripts/dev/dotnet-root.sh
+  if [[ $DOTNET_ROOT == /?* && $DOTNET_ROOT != /usr/* ]]; then
+    export AppHostRelativeDotNet=$(printf '../%.0s' {1..32})${DOTNET_ROOT#/} AppHostDotNetSearch='AppRelative;EnvironmentVariable;Global'
+  fi
+  local quiet=(-c Release -v quiet --nologo)
   rm -rf $state/new
-  dotnet publish Node.CSharp/Node.CSharp.csproj -c Release -o $state/new/kvnode -v quiet --nologo
-  scripts/dev/publish-kvctl.sh $state/new/kvnode
-  dotnet publish PSModule/PSModule.csproj -c Release -o $state/new/Kv -v quiet --nologo
+  # The two sides of the pipe run at the same time, and Ctrl-C stops both. kvnode waits until the core is built.
+  exec 3>&1
+  {
+    step core dotnet build Core.FSharp/Core.FSharp.fsproj "${quiet[@]}" -clp:NoSummary >&3 3>&-
+    echo
+    step 'PowerShell module' dotnet publish PSModule/PSModule.csproj "${quiet[@]}" -o $state/new/Kv >&3 3>&-
+  } | {
+    exec 3>&-
+    step kvctl scripts/dev/publish-kvctl.sh $state/new/kvnode </dev/null
+    read -r
+    step kvnode dotnet publish Node.CSharp/Node.CSharp.csproj "${quiet[@]}" -o $state/new/kvnode </dev/null
+  }
 }
 
 # Works file by file, because nodes may be running from these folders, and may have their data there.
@@ -52,7 +81,8 @@ exec 9>>$state/lock
 if command -v flock >/dev/null; then flock 9; else perl -e 'flock STDOUT, 2 or die $!' >&9; fi
 if is_current; then exit; fi
 
-echo "building kvnode, kvctl and the PowerShell module; the first build takes a few minutes"
+command -v dotnet >/dev/null || { echo "build.sh: install the .NET SDK 10 first: https://dotnet.microsoft.com/download" >&2; exit 1; }
+echo "building Kv; the first build takes a few minutes"
 rm -f $state/complete
 sources=$(checksums)
 touch_backdated_sources
@@ -60,5 +90,5 @@ touch_backdated_sources
 (exec 9>&-; publish)
 replace_outputs
 echo "$sources" >$state/sources
-touch $state/complete
+echo $kind >$state/complete
 echo "built artifacts/kvnode/kvnode, artifacts/kvnode/kvctl and artifacts/Kv/Kv.psd1"

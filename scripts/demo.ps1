@@ -5,7 +5,7 @@
 param([string] $Path, [switch] $Keep)
 $ErrorActionPreference = 'Stop'
 if (-not (Get-Command New-KvCluster -ErrorAction SilentlyContinue)) {
-    & "$PSScriptRoot/build.ps1"
+    & "$PSScriptRoot/build.ps1" -Quick
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
     Import-Module "$PSScriptRoot/../artifacts/Kv/Kv.psd1"
 }

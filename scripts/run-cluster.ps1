@@ -6,7 +6,7 @@ $ErrorActionPreference = 'Stop'
 $root = Split-Path -Parent $PSScriptRoot
 $name = if ($env:OS -eq 'Windows_NT') { 'kvnode.exe' } else { 'kvnode' }
 $node = Join-Path $root "artifacts/kvnode/$name"
-& "$root/scripts/build.ps1"
+& "$root/scripts/build.ps1" -Quick
 if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 # The nodes understand neither ~ nor PowerShell's drives.
 $Path = $ExecutionContext.SessionState.Path.GetUnresolvedProviderPathFromPSPath($Path)

@@ -6,7 +6,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 dir=${1:-cluster.kv}
 if [[ $# -gt 1 || $dir = -* ]]; then sed -n '2,4s/^# //p' "$0" >&2; exit 2; fi
-"$root/scripts/build.sh" >&2
+"$root/scripts/build.sh" --quick >&2
 . "$root/scripts/dev/dotnet-root.sh"
 mkdir -p "$dir"
 is_used() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }

@@ -5,7 +5,7 @@ $ErrorActionPreference = 'Stop'
 $root = Split-Path -Parent $PSScriptRoot
 $name = if ($env:OS -eq 'Windows_NT') { 'kvnode.exe' } else { 'kvnode' }
 $node = Join-Path $root "artifacts/kvnode/$name"
-& "$root/scripts/build.ps1"
+& "$root/scripts/build.ps1" -Quick
 if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 # PowerShell passes a list such as a=URL,b=URL as an array. Without the type, a single flag would be splatted letter by letter.
 [string[]] $flags = if ($args.Count -gt 0) { $args | ForEach-Object { $_ -join ',' } } else { '--enable-v2' }

@@ -3,7 +3,7 @@
 # with its data in default.kv and the v2 API enabled. Builds kvnode first if necessary.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
-"$root/scripts/build.sh" >&2
+"$root/scripts/build.sh" --quick >&2
 . "$root/scripts/dev/dotnet-root.sh"
 [ $# -gt 0 ] || set -- --enable-v2
 exec "$root/artifacts/kvnode/kvnode" "$@"

@@ -8,7 +8,7 @@ root=$(cd "$(dirname "$0")/.." && pwd)
 dir=${1:-$root/artifacts/replay}
 port=${REPLAY_PORT:-24790}
 kvnode=$root/artifacts/kvnode/kvnode
-"$root/scripts/build.sh" >&2
+"$root/scripts/build.sh" --quick >&2
 . "$root/scripts/dev/dotnet-root.sh"
 [ $# -gt 0 ] || rm -rf "$dir"
 [ -z "$(ls -A "$dir" 2>/dev/null)" ] || { echo "show-replay.sh: $dir is not empty; specify a new directory" >&2; exit 1; }

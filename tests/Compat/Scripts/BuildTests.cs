@@ -48,15 +48,25 @@ public sealed class BuildTests
     [Fact]
     public Task A_node_runs_from_the_current_sources_or_not_at_all() => RunAsync("sh", """
         echo 'echo second' >>Node.CSharp/kvnode
-        FAIL=Node.CSharp scripts/run-node.sh && exit 1
+        for project in Core.FSharp Ctl.CSharp Node.CSharp PSModule; do FAIL=$project scripts/run-node.sh && exit 1; done
         scripts/run-node.sh | grep second
         """);
 
     [Fact]
     public Task A_failed_native_build_of_kvctl_is_reported() => RunAsync("sh", """
         rm -r artifacts
+        KV_STRICT=1 FAIL=PublishAot build && exit 1
         FAIL=PublishAot build 2>&1 | grep 'native build of kvctl failed'
         test -e artifacts/kvnode/kvctl
+        """);
+
+    [Fact]
+    public Task The_quick_start_leaves_the_native_kvctl_to_a_full_build() => RunAsync("sh", """
+        rm -r artifacts
+        KV_STRICT=1 FAIL=PublishAot scripts/run-node.sh 2>&1 | grep -c ': done' | grep -x 4
+        scripts/run-node.sh 2>&1 | diff - <(echo first)
+        build | grep ^built
+        scripts/run-node.sh 2>&1 | diff - <(echo first)
         """);
 
     private static async Task RunAsync(string kind, string commands)

@@ -3,6 +3,7 @@
 # usage: fake-repository.sh sh|macos|windows COMMANDS
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../../.." && pwd)
+unset KV_STRICT
 kind=$1 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/a clone/deploy" "$work/path"
@@ -15,11 +16,11 @@ printf '#!/bin/sh\necho first\n' >Node.CSharp/kvnode
 chmod +x Node.CSharp/kvnode
 touch Ctl.CSharp/kvctl PSModule/{Kv.psd1,extra}
 
-# Publishing copies the project's files, and fails if an argument contains $FAIL.
+# Publishing copies the project's files. Every command fails if an argument contains $FAIL.
 cat >"$work/path/dotnet" <<'END'
 #!/usr/bin/env bash
-[ "$1" = publish ] || exit 0
 [[ -z $FAIL || $* != *$FAIL* ]] || exit 1
+[ "$1" = publish ] || exit 0
 project=${2%/*}
 until [ "$1" = -o ]; do shift; done
 mkdir -p "$2" && cp -R "$project/." "$2"
