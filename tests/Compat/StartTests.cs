@@ -33,6 +33,7 @@ public sealed class StartTests
             "--initial-cluster", $"default={peer}"]);
         Assert.Equal(1, await second.WhenExitedAsync());
         Assert.Contains(new Uri(busy).Port.ToString(), second.Log.Split('\n')[^1], StringComparison.Ordinal);
+        Assert.Contains("choose other ports with --listen-client-urls", second.Log, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", second.Log, StringComparison.Ordinal);
     }
 
