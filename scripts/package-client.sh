@@ -2,6 +2,7 @@
 # Creates the NuGet packages for .NET applications in artifacts/packages: Kv.Client, Kv.Client.Hosting, Kv.Testing and Kv.Protocol.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+. scripts/dev/compilers.sh
 quiet=(-c Release -v quiet --nologo)
 node=$(mktemp -d)
 trap 'rm -rf "$node"' EXIT

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Creates the release packages in artifacts/packages: self-contained archives, .NET tools, the .NET client, the PowerShell
-# module and, optionally, a container image.
-# usage: package.sh [--image] [RID...]      RIDs as linux-x64 (default), linux-arm64, win-x64, osx-arm64
-#   --image  create an image archive for docker load or podman load, based on Microsoft's .NET image (or KV_BASE_IMAGE)
+# Creates packages in artifacts/packages: self-contained archives, .NET tools, the .NET client, the PowerShell
+# module and, optionally, container images. release.sh turns them into a release.
+# usage: package.sh [--image] [RID...]      RIDs as linux-x64 (default), linux-arm64, linux-musl-x64, win-x64, osx-arm64, osx-x64
+#   --image  create an x64 image for docker load, and with linux-arm64 a second one, based on Microsoft's .NET image (or KV_BASE_IMAGE)
 set -euo pipefail
 cd "$(dirname "$0")/.."
 image=no rids=()
@@ -15,6 +15,7 @@ for argument in "$@"; do
 done
 [ ${#rids[@]} -gt 0 ] || rids=(linux-x64)
 packages=artifacts/packages
+. scripts/dev/compilers.sh
 project=Node.CSharp/Node.CSharp.csproj
 version=$(dotnet msbuild $project -getProperty:Version)
 mkdir -p $packages
@@ -23,25 +24,36 @@ case $(tar --version) in
   *GNU*) tar_options=(--owner=0 --group=0 --sort=name) ;;
   *) tar_options=(--uid 0 --gid 0 --no-xattrs --no-mac-metadata) ;;
 esac
+dotnet tool restore --ignore-failed-sources >/dev/null
 
 for rid in "${rids[@]}"; do
   name=kvnode-$version-$rid
   rm -rf "artifacts/$name"
   dotnet publish $project "${quiet[@]}" -r "$rid" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
   scripts/dev/publish-kvctl.sh "artifacts/$name" "$rid" --self-contained
-  cp README.md CHANGELOG.md deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
+  cp -R README.md CHANGELOG.md docs deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
   tar -C artifacts -czf "$packages/$name.tar.gz" "${tar_options[@]}" "$name"
-  rm -rf "artifacts/$name"
   echo "created $packages/$name.tar.gz"
+  if [[ $rid == win-* ]]; then
+    rm -f "$packages/$name.zip"
+    dotnet pwsh -NoProfile -Command "[IO.Compression.ZipFile]::CreateFromDirectory('artifacts/$name', '$packages/$name.zip', 'Optimal', \$true)"
+    echo "created $packages/$name.zip"
+  fi
+  rm -rf "artifacts/$name"
 done
 
-if [ $image = yes ]; then
-  scripts/dev/publish-kvctl.sh artifacts/kvctl linux-x64
-  dotnet publish $project "${quiet[@]}" -t:PublishContainer -r linux-x64 -p:UseCurrentRuntimeIdentifier=false \
+pack_image() { # RID, file name
+  rm -rf artifacts/kvctl
+  scripts/dev/publish-kvctl.sh artifacts/kvctl "$1"
+  dotnet publish $project "${quiet[@]}" -t:PublishContainer -r "$1" -p:UseCurrentRuntimeIdentifier=false \
     -p:ClientDirectory="$PWD/artifacts/kvctl" \
     ${KV_BASE_IMAGE:+-p:ContainerBaseImage="$KV_BASE_IMAGE"} \
-    -p:ContainerArchiveOutputPath="$PWD/$packages/kvnode-$version-image.tar"
-  echo "created $packages/kvnode-$version-image.tar"
+    -p:ContainerArchiveOutputPath="$PWD/$packages/$2"
+  echo "created $packages/$2"
+}
+if [ $image = yes ]; then
+  pack_image linux-x64 "kvnode-$version-image.tar"
+  if [[ ${rids[*]} == *linux-arm64* ]]; then pack_image linux-arm64 "kvnode-$version-image-arm64.tar"; fi
 fi
 
 pack_tool() { # package id, project, dotnet pack options...
@@ -53,5 +65,4 @@ pack_tool kvctl Ctl.CSharp/Ctl.CSharp.csproj
 pack_tool kvctl-etcdctl Ctl.CSharp/Ctl.CSharp.csproj -p:AsEtcdctl=true
 scripts/package-client.sh
 
-dotnet tool restore >/dev/null
 dotnet pwsh -NoProfile -File scripts/package-module.ps1

@@ -8,9 +8,10 @@
 #   machines    systemd, ssh, and an SSH server in artifacts/sshd; as root or with sudo
 #   compiler    a C compiler; as root or with sudo
 #   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
+#   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 set -euo pipefail
-usage=$(sed -n '3,11s/^# //p' "$0")
+usage=$(sed -n '3,12s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -104,6 +105,11 @@ install_conda() {
 install_kubernetes() {
   ls artifacts/kubernetes/bin/{helm,kubectl,kube-apiserver} &>/dev/null ||
     from_conda_forge artifacts/kubernetes kubernetes-helm=4 kubernetes-client=1.34 kubernetes-server=1.34
+}
+
+install_release() {
+  install_compiler
+  [ -x artifacts/release-tools/bin/helm ] || from_conda_forge artifacts/release-tools kubernetes-helm=4 sysroot_linux-64=2.28
 }
 
 install_clients() {

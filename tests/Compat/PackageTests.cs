@@ -7,10 +7,10 @@ namespace Compat;
 
 /// <summary>Tests the packages as users get them: the self-contained archive with its service, the .NET tool, the PowerShell
 /// module and the container image.</summary>
-[Trait("Tier", "system")]
+[Trait("Tier", "packages")]
 public sealed class PackageTests : IDisposable
 {
-    private static readonly string Packages = Path.Combine(Tools.Scripts, "../artifacts/packages");
+    private static readonly string Packages = Path.Combine(Tools.Scripts, "../artifacts/release");
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-package-").FullName;
 
@@ -26,6 +26,20 @@ public sealed class PackageTests : IDisposable
         await ToolRuns(Path.GetFileName(unpacked).Split('-')[1]);
         await ModuleRuns();
         await ImageRuns();
+    }
+
+    [Fact]
+    public Task Three_nodes_from_the_archive_keep_their_keys_through_a_kill() =>
+        Command.RunAsync(Path.Combine(Tools.Scripts, "dev/check-archive.sh"), Only("kvnode-*-linux-x64.tar.gz"));
+
+    [Fact]
+    public async Task Every_file_has_a_checksum()
+    {
+        var verified = await Command.RunAsync("env", "-C", Packages, "LC_ALL=C", "sha256sum", "--check", "SHA256SUMS");
+        Assert.Equal(
+            Directory.GetFiles(Packages).Select(Path.GetFileName).Except(["SHA256SUMS"]).Select(name => $"{name}: OK").Order(),
+            verified.TrimEnd().Split('\n').Order());
+        Assert.Contains("kv/templates/members.yaml", await Command.RunAsync("tar", "-tf", Only("kv-*.tgz")), StringComparison.Ordinal);
     }
 
     /// <summary>Installs the archive to a directory, then runs the command of the unit with the generated

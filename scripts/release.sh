@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Builds all files of a release in artifacts/release, and publishes nothing. Needs Debian or Ubuntu on x64, Microsoft's build of
+# the SDK, and micromamba or conda. KV_BASE_IMAGE replaces Microsoft's .NET image.
+# usage: release.sh [--tag TAG] [RID...]     (default: all systems)
+#   --tag  fail unless TAG is this version, with a leading v
+set -euo pipefail
+usage=$(sed -n '4,5s/^# //p' "$0")
+cd "$(dirname "$0")/.."
+fail() { echo "release.sh: $1" >&2; exit 1; }
+version=$(sed -n 's|.*<Version>\(.*\)</Version>|\1|p' Directory.Build.props)
+if [ "${1:-}" = --tag ]; then
+  [ "${2:-}" = "v$version" ] || fail "the tag must be v$version, the version in Directory.Build.props"
+  shift 2
+fi
+[[ " $*" != *' -'* ]] || { echo "$usage" >&2; exit 2; }
+[ $# -gt 0 ] || set -- linux-x64 linux-arm64 linux-musl-x64 win-x64 osx-arm64 osx-x64
+[ "$(uname -sm)" = 'Linux x86_64' ] || fail "this needs Linux on x64; scripts/package.sh creates single packages on any system"
+
+tools=$PWD/artifacts/release-tools new=artifacts/release.new
+work=$(mktemp -d)
+trap 'rm -rf "$work" $new' EXIT
+
+# Fails unless the programs and libraries of an archive run on RHEL 8.
+check_glibc() { # archive
+  local file needed
+  tar -C "$work" -xzf "$1"
+  for file in "$work"/*/{kvnode,kvctl,*.so}; do
+    needed=$(readelf --version-info "$file" | sed -nE 's/.*GLIBC_2\.([0-9]+).*/\1/p' | sort -n | tail -n 1)
+    ((needed <= 28)) || fail "${file#"$work/"} needs glibc 2.$needed, but must run on 2.28; use Microsoft's build of the SDK"
+  done
+  rm -r "${work:?}"/*
+}
+
+rm -rf artifacts/release $new
+scripts/dev/install.sh release
+KV_SYSROOT=$tools/x86_64-conda-linux-gnu/sysroot scripts/package.sh --image "$@"
+
+mkdir $new
+prefix=artifacts/packages/kvnode-$version
+cp artifacts/packages/*."$version".nupkg "$prefix-image.tar" $new
+for rid; do
+  case $rid in linux-x64 | linux-arm64) check_glibc "$prefix-$rid.tar.gz" ;; esac
+  case $rid in
+    win-*) cp "$prefix-$rid.zip" $new ;;
+    linux-arm64) cp "$prefix-$rid.tar.gz" "$prefix-image-arm64.tar" $new ;;
+    *) cp "$prefix-$rid.tar.gz" $new ;;
+  esac
+done
+"$tools/bin/helm" package deploy/helm/kv --app-version "$version" --destination $new >/dev/null
+(cd $new && sha256sum -- *) >"$work/SHA256SUMS"
+mv "$work/SHA256SUMS" $new
+mv $new artifacts/release
+echo "created Kv $version in artifacts/release"
