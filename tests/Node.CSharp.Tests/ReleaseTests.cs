@@ -13,6 +13,10 @@ public sealed class ReleaseTests
         Assert.Equal(ProductVersion.Product, Regex.Match(File.ReadAllText(Path.Combine(Repository, "CHANGELOG.md")), @"\d+\.\d+\.\d+").Value);
 
     [Fact]
+    public void The_chart_has_the_current_version() =>
+        Assert.Contains($"version: {ProductVersion.Product}", File.ReadLines(Path.Combine(Repository, "deploy/helm/kv/Chart.yaml")));
+
+    [Fact]
     public void The_newest_format_has_its_own_version()
     {
         var page = File.ReadAllText(Path.Combine(Repository, "docs/compatibility.md"));
