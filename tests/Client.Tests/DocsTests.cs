@@ -4,13 +4,26 @@ using Microsoft.Extensions.Hosting;
 
 namespace Kv.Client.Tests;
 
-/// <summary>Runs the examples of docs/dotnet.md, which are the regions of this file.</summary>
+/// <summary>Runs the examples of docs/dotnet.md and the README, which are the regions of this file.</summary>
 [Collection(SharedServer.Name)]
 public sealed partial class DocsTests(SharedServer shared)
 {
     [Fact]
     public void The_page_has_the_code_that_is_tested() => Assert.All(
-        DocsPage.Regions("tests/Client.Tests/DocsTests.cs"), region => DocsPage.HasPart("dotnet.md", region.Name, region.Code));
+        DocsPage.Regions("tests/Client.Tests/DocsTests.cs"),
+        region => DocsPage.HasPart(region.Name == "readme" ? "../README.md" : "dotnet.md", region.Name, region.Code));
+
+    [Fact]
+    public async Task Readme()
+    {
+        var connectionString = shared.ConnectionString;
+        #region readme
+        await using var kv = new KvClient(connectionString);    // "Endpoints=http://127.0.0.1:2379"
+        await using var held = await kv.LockAsync("greeter");   // one holder among all machines
+        await kv.PutAsync("greeting", "hello");
+        #endregion
+        Assert.Equal("hello", (await shared.Client.GetAsync("greeting"))!.Value.ToString());
+    }
 
     [Fact]
     public async Task Keys()

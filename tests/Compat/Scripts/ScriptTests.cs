@@ -21,6 +21,23 @@ public sealed class ScriptTests
         """);
 
     [Fact]
+    public Task The_cluster_of_the_quick_start_has_three_members() => RunAsync("""
+        dotnet pwsh -Command '
+          $ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1
+          $PSDefaultParameterValues = @{ "*-Kv*:TimeoutSec" = 120; "Connect-KvCluster:ConnectionTimeoutSeconds" = 60 }
+          '"$(documented README.md New-KvCluster)" | grep -o 'demo-n[0-9]' | sort -u | wc -l | grep -x 3
+        """);
+
+    [Fact]
+    public Task The_documented_flags_avoid_ports_that_are_in_use() => RunAsync("""
+        scripts/run-node.sh --data-dir other.kv &
+        healthy 2379
+        scripts/run-node.sh && exit 1
+        eval "$(documented docs/install.md --listen-peer-urls)" &
+        healthy 12379
+        """);
+
+    [Fact]
     public Task Flags_reach_the_node_unchanged() => RunAsync("""
         ln -sf /bin/echo artifacts/kvnode/kvnode
         for flags in --one '--a a=http://a:1,b=http://b:1 --b=http://a:1,http://b:1 --c 8GB --d 010 --e=10.0.0.1'; do
