@@ -45,7 +45,8 @@ public sealed class CheckTests : IDisposable
         Assert.Equal(["node.yml"], Directory.EnumerateFileSystemEntries(_directory).Select(Path.GetFileName));
     }
 
-    /// <summary>Without its capabilities, even root is subject to file permissions.</summary>
+    /// <summary>Without its capabilities, even root needs permission to write. It may still read, because kvnode can be in
+    /// another user's home directory.</summary>
     [Theory]
     [InlineData("--data-dir", "closed", "cannot read and write in {0}/closed: Permission denied")]
     [InlineData("--data-dir", "closed/data", "cannot read and write in {0}/closed: Permission denied")]
@@ -59,7 +60,7 @@ public sealed class CheckTests : IDisposable
         var ports = Ports.Free(2);
         var (client, peer) = ($"http://127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
         var check = await Command.TryAsync(
-            "setpriv", "--bounding-set", "-all", "--inh-caps", "-all", Path.GetFullPath(Tools.KvNode), "check",
+            "setpriv", "--bounding-set", "-all,+dac_read_search", "--inh-caps", "-all", Path.GetFullPath(Tools.KvNode), "check",
             "--data-dir", Path.Combine(_directory, "data"), flag, Path.Combine(_directory, path),
             "--listen-client-urls", client, "--advertise-client-urls", client,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer);
