@@ -1,20 +1,26 @@
 #!/usr/bin/env bash
 # Builds and tests Kv. The last lines are the failures and "N passed, N failed"; logs and reports are in TestResults.
 # usage: test.sh [TIER...]
-#   (none)     the standard tier, which needs only the .NET SDK
-#   --quick    a part of it, for use during development
-#   --interop  tests with etcd, other clients, Chromium and S3; installs them
-#   --system   tests that need root: networks, disks, services, packages and the Helm chart
-#   --native   tests of the native build
-#   --windows  tests of the Windows build under Wine; installs it
-#   --mutants  planted bugs, which the simulators must find
-#   --all      all tiers
+#   (none)      the standard tier, which needs only the .NET SDK
+#   --quick     a part of it, for use during development
+#   --faults    tests that mostly wait for failures, restarts and expiries; needs only the .NET SDK
+#   --interop   tests with etcd, other clients, Chromium and S3; installs them
+#   --system    tests that need root: networks, disks and services
+#   --remoting  clusters that the module installs over SSH
+#   --chart     the Helm chart
+#   --packages  the release for this machine
+#   --native    tests of the native build
+#   --windows   tests of the Windows build under Wine; installs it
+#   --mutants   planted bugs, which the simulators must find
+#   --all       all tiers
+# With KV_STRICT=1, formatters and analyzers also run, and warnings are errors.
 set -uo pipefail
 tiers=
 for argument in "$@"; do
   case $argument in
-    --quick | --interop | --system | --native | --windows | --mutants | --all) tiers+=${tiers:+-}${argument#--} ;;
-    *) sed -n '3,11s/^# //p' "$0" >&2; exit 2 ;;
+    --quick | --faults | --interop | --system | --remoting | --chart | --packages | --native | --windows | --mutants | --all)
+      tiers+=${tiers:+-}${argument#--} ;;
+    *) sed -n '3,16s/^# //p' "$0" >&2; exit 2 ;;
   esac
 done
 tiers=${tiers:-standard}
@@ -31,11 +37,15 @@ export MSBUILDDISABLENODEREUSE=1
 # - no write protection for compiled code, which takes 5% of the startup time; no spinning of idle threads, a third of an idle
 #   member's CPU time
 export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=3E8 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-# Helps programs find a .NET that was not installed from a package.
-export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)")")}
+. scripts/dev/dotnet-root.sh
+# Without the ICU libraries, the SDK and PowerShell start only in this mode.
+if [[ $(ulimit -c 0; dotnet --version 2>&1) == *ICU* ]]; then export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1; fi
 
-# A test belongs to the tier in its trait. A trait of a method can raise the tier of its class.
-standard='Tier!=interop&Tier!=system' interop='Tier=interop&Tier!=system' system='Tier=system'
+# A test belongs to the tier in its trait. A trait of a method can raise the tier of its class. Tests that must run alone are at
+# least in the tier faults.
+standard='Tier!=faults&Tier!=interop&Tier!=system&Tier!=chart&Tier!=packages'
+faults='(Tier=faults|Runs=alone)&Tier!=interop&Tier!=system&Tier!=packages'
+interop='Tier=interop&Tier!=system' system='Tier=system' chart='Tier=chart' packages='Tier=packages'
 
 # The phases run one after another, so that work that only computes does not delay live clusters. List long jobs first.
 builds= packaging= computing= clusters= wine= alone= needs=
@@ -52,13 +62,19 @@ tier_standard() {
   add computing 'KV_SIM_SEEDS=500 project Core.Simulation'
   add computing 'project Damage'
   add computing 'project Checking.Tests'
-  add builds 'step "format F#" dotnet fantomas --check Core.FSharp tests'
-  add builds 'step "format C#" dotnet format whitespace . --folder --exclude artifacts "**/obj/**" --verify-no-changes'
+  if [ "${KV_STRICT:-}" = 1 ]; then
+    add builds 'step "format F#" dotnet fantomas --check Core.FSharp tests'
+    add builds 'step "format C#" dotnet format whitespace . --folder --exclude artifacts "**/obj/**" --verify-no-changes'
+  fi
   # The module's suites share a range of ports. They take longest, and a third lane would only slow them down.
   add clusters 'live standard PSModule.Tests; with_nodes suite Pester dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -ResultPath REPORT'
   add clusters 'live standard Compat; project Node.CSharp.Tests; live standard Ctl.CSharp.Tests; live standard Client.Tests'
-  add alone 'one_by_one standard'
-  add alone 'client_faults standard'
+}
+
+tier_faults() {
+  add clusters 'live faults Compat'
+  add alone 'one_by_one faults'
+  add alone 'client_faults faults'
 }
 
 tier_quick() {
@@ -81,13 +97,26 @@ tier_interop() {
 }
 
 tier_system() {
-  needs+=' etcd compiler system machines kubernetes'
-  add packaging 'step packages tests/Compat/make-packages.sh'
+  needs+=' etcd compiler system'
   add clusters 'live system Compat as_root'
-  add alone 'live system Torture as_root'
-  add alone 'with_nodes suite Remoting as_root tests/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/Remoting'
-  add alone 'client_faults system'
   add alone 'xunit Torture tests/Torture "$standard" as_root'
+}
+
+tier_remoting() {
+  needs+=' etcd compiler system machines'
+  add alone 'with_nodes suite Remoting as_root tests/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/Remoting'
+}
+
+tier_chart() {
+  needs+=' compiler system kubernetes'
+  add alone 'live chart Torture as_root'
+}
+
+tier_packages() {
+  needs+=' etcd system release'
+  add packaging 'step release tests/Compat/make-packages.sh'
+  add clusters 'live packages Compat as_root'
+  add alone 'client_faults packages'
 }
 
 # The native build can differ where code uses reflection or libraries.
@@ -161,7 +190,7 @@ run() {
     (while sleep 60 && kill -0 $$; do sudo -n -v; done) &>/dev/null &
   fi
   [ -z "$needs" ] || step "other programs" scripts/dev/install.sh $needs || return
-  [ "$tiers" = quick ] || step ".NET tools" dotnet tool restore || return
+  [ "$tiers" = quick ] || step ".NET tools" dotnet tool restore --ignore-failed-sources || return
   # The tests under Wine need no build for Linux.
   if [ "$tiers" != windows ]; then
     phase "Building" 2 "build"$'\n'"$builds"
@@ -183,7 +212,7 @@ scratch=$(mktemp -d "${TMPDIR:-/tmp}/kv.XXXX") && chmod 1777 "$scratch" || exit
 remove=(rm -rf)
 trap 'stop_lanes; "${remove[@]}" "$scratch"' EXIT
 
-for tier in system mutants standard interop native windows; do
+for tier in system packages mutants standard faults interop chart remoting native windows; do
   case -$tiers- in *-all-* | *-$tier-*) "tier_$tier" ;; esac
 done
 case $tiers in *all*) ;; *quick*) tier_quick ;; esac

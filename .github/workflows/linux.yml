@@ -11,24 +11,38 @@ on:
 permissions:
   contents: read
 
+env:
+  KV_STRICT: 1
+
 jobs:
   test:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: ci
+            run: ${{ github.event_name == 'schedule' && 'scripts/test.sh --all' || '.ci/run' }}
+          - { name: remoting, run: scripts/test.sh --remoting }
+          - { name: chart, run: scripts/test.sh --chart }
+          - { name: packages, run: scripts/test.sh --packages }
+          - { name: oldest-sdk, run: scripts/test.sh, sdk: 10.0.100 }
     steps:
       - uses: actions/checkout@v5
+      - if: matrix.sdk
+        name: Hide the runner's newer SDKs
+        run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
       - uses: actions/setup-dotnet@v5
         with:
-          global-json-file: global.json
-      - if: github.event_name != 'schedule'
-        run: .ci/run
-      - if: github.event_name == 'schedule'
-        run: scripts/test.sh --all
+          dotnet-version: ${{ matrix.sdk || '10.0.x' }}
+      - run: ${{ matrix.run }}
       - if: failure()
         name: Make the logs of tests that ran as root readable
         run: sudo chown -R "$USER" TestResults
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: TestResults
+          name: TestResults-${{ matrix.name }}
           path: TestResults

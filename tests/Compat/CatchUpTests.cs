@@ -8,6 +8,7 @@ namespace Compat;
 
 /// <summary>Tests with full-size data: a member that missed more entries than the log still contains, and directories that must
 /// not grow forever.</summary>
+[Trait("Tier", "faults")]
 public sealed class CatchUpTests
 {
     private static readonly ParallelOptions Parallelism = new() { MaxDegreeOfParallelism = 128 };

@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "faults")]
 public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-discovery-");

@@ -7,6 +7,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Members are killed without warning, and no acknowledged write is lost on any of them.</summary>
+[Trait("Tier", "faults")]
 public sealed class DurabilityTests
 {
     [Fact]

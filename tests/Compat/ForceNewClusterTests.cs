@@ -4,6 +4,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Tests --force-new-cluster, which recovers a cluster from a single remaining data directory.</summary>
+[Trait("Tier", "faults")]
 public sealed class ForceNewClusterTests
 {
     [Fact]

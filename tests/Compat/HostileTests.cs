@@ -8,6 +8,7 @@ namespace Compat;
 
 /// <summary>Runs all attacks on both ports for a few seconds, together with idle connections. The node must keep serving other
 /// clients and running, with bounded memory. scripts/bench.sh load hostile runs for minutes and measures the effects.</summary>
+[Trait("Tier", "faults")]
 public sealed class HostileTests
 {
     [Fact]

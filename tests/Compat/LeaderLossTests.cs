@@ -8,6 +8,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "faults")]
 public sealed class LeaderLossTests
 {
     private const int ElectionTimeoutMs = 5_000;

@@ -7,6 +7,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Leases over gRPC on a real cluster: through any member, during leader changes, and in large numbers.</summary>
+[Trait("Tier", "faults")]
 public sealed class LeaseTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Tests MoveLeader, which transfers leadership.</summary>
+[Trait("Tier", "faults")]
 public sealed class MoveLeaderTests(ThreeNodes three) : IClassFixture<ThreeNodes>
 {
     [Fact]

@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "faults")]
 public sealed class QuotaTests : IDisposable
 {
     private const string Refusal = "etcdserver: mvcc: database space exceeded";

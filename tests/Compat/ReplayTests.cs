@@ -7,6 +7,7 @@ namespace Compat;
 
 /// <summary>Records a crash of real processes and replays it with the real command. Checks the explanations of kvnode replay, and
 /// that recordings contain no secrets.</summary>
+[Trait("Tier", "faults")]
 public sealed class ReplayTests
 {
     private const string Password = "correct-horse-battery";

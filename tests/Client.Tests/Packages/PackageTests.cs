@@ -4,7 +4,7 @@ using Kv.Client.Tests.Faults;
 namespace Kv.Client.Tests.Packages;
 
 /// <summary>Installs the packages from scripts/package-client.sh into a new web application.</summary>
-[Trait("Tier", "system")]
+[Trait("Tier", "packages")]
 [Trait("Runs", "alone")]
 public sealed class PackageTests(PackageTests.Application application, FaultyCluster.OfKv cluster)
     : IClassFixture<PackageTests.Application>, IClassFixture<FaultyCluster.OfKv>

@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Compat.Joining;
 
+[Trait("Tier", "faults")]
 public sealed class JoinTests
 {
     [Fact]

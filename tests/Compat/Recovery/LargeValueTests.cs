@@ -8,6 +8,7 @@ namespace Compat.Recovery;
 
 /// <summary>Tests members whose snapshots refer to large values in other files, when they are killed and when these files are
 /// damaged.</summary>
+[Trait("Tier", "faults")]
 public sealed partial class LargeValueTests
 {
     private const int Keys = 40;

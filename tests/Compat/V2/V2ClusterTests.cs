@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat.V2;
 
 /// <summary>Tests that the v2 tree is replicated like all other data, during all kinds of failures.</summary>
+[Trait("Tier", "faults")]
 public sealed class V2ClusterTests
 {
     /// <summary>Before the first client connects, etcd writes each member twice and the version once.</summary>

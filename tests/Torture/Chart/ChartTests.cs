@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Torture.Chart;
 
-[Trait("Tier", "system")]
+[Trait("Tier", "chart")]
 [Collection(nameof(TestHosts))]
 public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output) : IClassFixture<ControlPlane>
 {
