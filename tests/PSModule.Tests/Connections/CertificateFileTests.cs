@@ -67,17 +67,17 @@ public sealed class CertificateFileTests : IDisposable
         System.IO.File.WriteAllText(File("text.pem"), "no certificate");
         foreach (var wrong in new[]
         {
-            $"-CACertificateFile {File("absent.pem")}",
-            $"-CACertificateFile {File("text.pem")}",
-            $"-CertificateFile {File("text.pem")}",
+            $"-CACertificateFile '{File("absent.pem")}'",
+            $"-CACertificateFile '{File("text.pem")}'",
+            $"-CertificateFile '{File("text.pem")}'",
             "-CertificateThumbprint 00112233445566778899AABBCCDDEEFF00112233",
-            $"-KeyFile {File("client.key")}",
-            $"-CertificateFile {File("client.pem")} -KeyFile {File("stranger.key")}",
+            $"-KeyFile '{File("client.key")}'",
+            $"-CertificateFile '{File("client.pem")}' -KeyFile '{File("stranger.key")}'",
         })
         {
             var result = _shell.Run($"Connect-KvCluster https://127.0.0.1:{Ports.FreeOne()} {wrong}");
             Assert.Equal(KvErrorId.CertificateInvalid, result.ErrorId);
-            Assert.Contains(wrong.StartsWith("-KeyFile", StringComparison.Ordinal) ? "-CertificateFile" : wrong.Split(' ')[1], result.Errors.Single().Exception.Message);
+            Assert.Contains(wrong.StartsWith("-KeyFile", StringComparison.Ordinal) ? "-CertificateFile" : wrong.Split(wrong.Contains('\'') ? '\'' : ' ')[1], result.Errors.Single().Exception.Message);
         }
     }
 
