@@ -48,7 +48,7 @@ faults='(Tier=faults|Runs=alone)&Tier!=interop&Tier!=system&Tier!=packages'
 interop='Tier=interop&Tier!=system' system='Tier=system' chart='Tier=chart' packages='Tier=packages'
 
 # The phases run one after another, so that work that only computes does not delay live clusters. List long jobs first.
-builds= packaging= computing= clusters= wine= alone= needs=
+builds= packaging= computing= module= clusters= wine= alone= needs=
 
 add() { # phase, job
   printf -v "$1" '%s%s\n' "${!1}" "$2"
@@ -66,12 +66,12 @@ tier_standard() {
     add builds 'step "format F#" dotnet fantomas --check Core.FSharp tests'
     add builds 'step "format C#" dotnet format whitespace . --folder --exclude artifacts "**/obj/**" --verify-no-changes'
   fi
-  # The module's suites share a range of ports. They take longest, and a third lane would only slow them down.
-  add clusters 'live standard PSModule.Tests; with_nodes suite Pester dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -ResultPath REPORT'
+  add module 'live standard PSModule.Tests; with_nodes suite Pester dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -ResultPath REPORT'
   add clusters 'live standard Compat; project Node.CSharp.Tests; live standard Ctl.CSharp.Tests; live standard Client.Tests'
 }
 
 tier_faults() {
+  add module 'live faults PSModule.Tests'
   add clusters 'live faults Compat'
   add alone 'one_by_one faults'
   add alone 'client_faults faults'
@@ -199,6 +199,8 @@ run() {
   fi
   # All builds of the programs share intermediate files, so they are one job.
   [ "$tiers" = quick ] || computing="${packaging//$'\n'/;}"$'\n'$computing
+  # So are the module's suites, which share a range of ports.
+  [ -z "$module" ] || clusters="${module//$'\n'/;}"$'\n'$clusters
   phase "Programs, unit tests and simulations" 2 "$computing"
   phase "Tests with nodes" 3 "$clusters"
   phase "Tests under Wine" 2 "$wine"

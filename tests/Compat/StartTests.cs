@@ -5,6 +5,7 @@ namespace Compat;
 
 /// <summary>Configuration mistakes and disk failures on the real process must lead to one clear line and exit code 1, or to a
 /// repair that is logged.</summary>
+[Trait("Tier", "faults")]
 public sealed class StartTests
 {
     [Theory]

@@ -8,6 +8,7 @@ using PSModule.Tests.Hosting;
 namespace PSModule.Tests.Clusters;
 
 [Collection(NodeFixture.Name)]
+[Trait("Tier", "faults")]
 public sealed class NodeRemovalTests : IDisposable
 {
     private readonly Shell _shell = new();

@@ -7,6 +7,7 @@ using PSModule.Tests.Hosting;
 namespace PSModule.Tests.Clusters;
 
 [Collection(NodeFixture.Name)]
+[Trait("Tier", "faults")]
 public sealed class SecureClusterTests : IDisposable
 {
     private readonly Shell _shell = new();

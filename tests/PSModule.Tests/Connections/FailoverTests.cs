@@ -8,6 +8,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Connections;
 
+[Trait("Tier", "faults")]
 public sealed class FailoverTests
 {
     private const string Row = "\"kvs\":[{\"key\":\"YQ==\",\"mod_revision\":\"4\",\"version\":\"1\",\"value\":\"eA==\"}],\"count\":\"1\"";

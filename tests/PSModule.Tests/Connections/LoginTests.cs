@@ -7,6 +7,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Connections;
 
+[Trait("Tier", "faults")]
 public sealed class LoginTests : IDisposable
 {
     private const string Secret = "function Secret($text) { $s = [securestring]::new(); $text.ToCharArray() | ForEach-Object { $s.AppendChar($_) }; $s }\n"

@@ -10,6 +10,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Keys;
 
+[Trait("Tier", "faults")]
 public sealed class WatchResumeTests
 {
     private const string Created = $"{{\"result\":{{{FakeGateway.Header},\"created\":true}}}}";
