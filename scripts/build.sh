@@ -51,7 +51,7 @@ publish() {
   # The two sides of the pipe run at the same time, and Ctrl-C stops both. kvnode waits until the core is built.
   exec 3>&1
   {
-    step core dotnet build Core.FSharp/Core.FSharp.fsproj "${quiet[@]}" -clp:NoSummary >&3 3>&-
+    step core dotnet publish Core.FSharp/Core.FSharp.fsproj "${quiet[@]}" -o $state/core >&3 3>&-
     echo
     step 'PowerShell module' dotnet publish PSModule/PSModule.csproj "${quiet[@]}" -o $state/new/Kv >&3 3>&-
   } | {
