@@ -7,6 +7,10 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has no leader"}
+      - alert: KvNoCommits
+        expr: kv_server_commit_wait_seconds > 15
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has writes that cannot be committed"}
       - alert: KvMemberDown
         expr: up{job="etcd"} == 0
         for: 1m

@@ -282,6 +282,8 @@ type Describe private () =
             "grace " + w.Grace.ToString()
             Text.unless (w.SilentTicks = 0) ("leader silent " + w.SilentTicks.ToString())
             Text.unless (w.SlowTicksLeft = 0) ("leader slow " + w.SlowTicksLeft.ToString())
+            Text.unless (w.BlockedChecks = 0) ("blocked " + w.BlockedChecks.ToString())
+            Text.unless (w.Resignations = 0) ("resigned " + w.Resignations.ToString())
         ]
 
     static let leadership (l: Leadership) =
@@ -351,6 +353,8 @@ type Describe private () =
         | Event.Ticked -> "Ticked"
         | Event.IntervalStarted -> "IntervalStarted"
         | Event.LeaderLost -> "LeaderLost"
+        | Event.ProgressReported node -> "ProgressReported " + Text.number node
+        | Event.Resigned -> "Resigned"
         | Event.SlownessForgotten -> "SlownessForgotten"
         | Event.TermAdvanced term -> "TermAdvanced " + Text.number term
         | Event.VoteGranted candidate -> "VoteGranted to " + Text.number candidate

@@ -190,10 +190,16 @@ module internal Election =
         | VoteResult.Lost
         | VoteResult.Pending -> false
 
-    /// Runs once per election timeout: a leader that does not hear from a quorum steps down, and a leadership
-    /// transfer that took this long is cancelled.
+    /// Runs once per election timeout: a leader that does not hear from a quorum or is blocked steps down, and a
+    /// leadership transfer that took this long is cancelled.
     let private checkLeadership (step: StepContext) (leadership: Leadership) =
         if step.State.Options.CheckQuorum && not (hearsQuorum step.State) then
+            Roles.follow step step.State.Term 0UL<node>
+        elif BlockedLeader.mustResign step.State then
+            BlockedLeader.successor step.State
+            |> ValueOption.iter (fun successor -> step.Send(successor, MessageBody.TimeoutNow))
+
+            step.Record Event.Resigned
             Roles.follow step step.State.Term 0UL<node>
         else
             step.Record Event.QuorumChecked
@@ -247,7 +253,7 @@ module internal Election =
             step.Record Event.IntervalStarted
             Reads.askAgain step
 
-        if state.Timers.Election >= timeout state then
+        if state.Timers.Election >= timeout state + BlockedLeader.restTicks state then
             if mayLead state then
                 campaign step
             elif state.Leader <> 0UL<node> then

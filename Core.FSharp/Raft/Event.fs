@@ -55,6 +55,10 @@ type Event =
     | SnapshotStarted of Node: NodeId
     /// Leader: a quorum responded; the next check period begins.
     | QuorumChecked
+    /// Leader: the follower reported that it is receiving or storing data.
+    | ProgressReported of Node: NodeId
+    /// Leader: its entries make no progress, so it steps down.
+    | Resigned
     /// Leader: a leadership transfer started, or ended (`Target` 0).
     | TransferChanged of Target: NodeId
     /// A read is waiting (`Node` 0: a read of this member).

@@ -56,7 +56,11 @@ module internal Evolve =
                 Role = role
                 Leader = leader
                 Timers = drawTimeout state.Options state.Timers.Seed
-                Waits = SlowLeader.forget state.Waits
+                Waits = {
+                    SlowLeader.forget state.Waits with
+                        Working = [||]
+                        BlockedChecks = 0
+                }
                 Reads = ReadQueue.empty
                 Ballot =
                     if runs then
@@ -382,8 +386,16 @@ module internal Evolve =
         {
             state with
                 Timers = { state.Timers with Election = 0 }
+                Waits = BlockedLeader.afterCheck state
         }
         |> mapPeers (fun peer -> { peer with IsActive = false })
+
+    let private matched (node: NodeId) (index: LogIndex) (state: NodeState) =
+        let next = withPeer node (Progress.matched state.Log.FirstIndex index) state
+
+        match NodeState.progress node state with
+        | ValueSome before when index > before.Match -> BlockedLeader.advanced node next
+        | _ -> next
 
     let private electionReset (state: NodeState) = { state.Timers with Election = 0 }
 
@@ -466,8 +478,12 @@ module internal Evolve =
                     bytes
                     (NodeState.publicCommit state))
                 state
-        | Event.FollowerMatched(node, index) ->
-            withPeer node (Progress.matched state.Log.FirstIndex index) state
+        | Event.FollowerMatched(node, index) -> matched node index state
+        | Event.ProgressReported node -> BlockedLeader.advanced node state
+        | Event.Resigned -> {
+            state with
+                Waits = BlockedLeader.resigned state.Waits
+          }
         | Event.FollowerHeard node -> withPeer node Progress.heard state
         | Event.HeartbeatAnswered(node, round) -> withPeer node (Progress.answered round) state
         | Event.ProbeStarted(node, next, paused) -> withPeer node (Progress.probe next paused) state

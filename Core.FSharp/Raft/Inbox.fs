@@ -41,6 +41,8 @@ module internal Inbox =
                 Replication.rejected step progress rejected hintIndex hintTerm)
         | MessageBody.Heartbeat(commit, context) ->
             ofLeader step message (fun () -> Following.heartbeat step from commit context)
+        | MessageBody.HeartbeatResponse BlockedLeader.workingContext ->
+            Replication.ofFollower step from (fun _ -> step.Record(Event.ProgressReported from))
         | MessageBody.HeartbeatResponse context ->
             Replication.ofFollower step from (fun progress ->
                 Replication.heartbeatAnswered step progress context)

@@ -35,6 +35,14 @@ type internal Waits = {
     SilentTicks: int
     /// For how many more ticks the leader counts as slow.
     SlowTicksLeft: int
+    /// Like `Committing`, but in every role and across elections.
+    Uncommitted: Wait
+    /// The followers that have made progress since the last quorum check, while nothing was committed.
+    Working: NodeId[]
+    /// Consecutive quorum checks at which the leader was blocked (see `BlockedLeader`).
+    BlockedChecks: int
+    /// How often this member has stepped down for that reason since the last commit.
+    Resignations: int
 } with
 
     static member None = {
@@ -44,6 +52,10 @@ type internal Waits = {
         Grace = 0
         SilentTicks = 0
         SlowTicksLeft = 0
+        Uncommitted = { Reached = 0UL; Ticks = 0 }
+        Working = [||]
+        BlockedChecks = 0
+        Resignations = 0
     }
 
 /// A batch that is being written. `First` is the lowest index that it or any later batch writes.

@@ -38,6 +38,17 @@ type RaftState internal (node: NodeState) =
         | Stall.Store -> node.Waits.Applying.Ticks
         | _ -> 0
 
+    /// For how many ticks the log has had uncommitted entries, while none was committed.
+    member _.UncommittedTicks: int = node.Waits.Uncommitted.Ticks
+
+    /// How often this member has stepped down because it was blocked, since the last commit.
+    member _.Resignations: int = node.Waits.Resignations
+
+    /// The message that a follower sends after a tick to show its progress; null for none. `isReceiving` means that
+    /// parts of a message or of a snapshot are arriving. etcd's leaders must not get it.
+    member _.ProgressReport(isReceiving: bool) : Message =
+        ValueOption.toObj (BlockedLeader.report isReceiving node)
+
     /// The first entry that the log has or will have. Earlier entries are covered by a snapshot.
     member _.FirstIndex: LogIndex = node.Log.FirstIndex
 

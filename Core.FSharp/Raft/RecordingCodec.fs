@@ -163,7 +163,30 @@ module private Parts =
         Grace = Int.read &reader
         SilentTicks = 0
         SlowTicksLeft = 0
+        Uncommitted = Waits.None.Uncommitted
+        Working = [||]
+        BlockedChecks = 0
+        Resignations = 0
     }
+
+    let writeBlocking (writer: FieldWriter) (waits: Waits) =
+        writer.Varint waits.Uncommitted.Reached
+        Int.write writer waits.Uncommitted.Ticks
+        writer.Nodes waits.Working
+        Int.write writer waits.BlockedChecks
+        Int.write writer waits.Resignations
+
+    let readBlocking (reader: byref<FieldReader>) (waits: Waits) : Waits =
+        if reader.IsComplete then
+            waits
+        else
+            {
+                waits with
+                    Uncommitted = readWait &reader
+                    Working = reader.Nodes()
+                    BlockedChecks = Int.read &reader
+                    Resignations = Int.read &reader
+            }
 
     let private writeReads (writer: FieldWriter) (reads: PendingRead[]) =
         Items.write writer reads (fun read ->
@@ -292,11 +315,10 @@ module private StateForm =
         if state.Options.StallTicks > 0 || state.Options.LateTicks > 0 then
             Int.write writer state.Options.StallTicks
             Parts.writeWaits writer state.Waits
-
-        if state.Options.LateTicks > 0 then
             Int.write writer state.Options.LateTicks
             Int.write writer state.Waits.SilentTicks
             Int.write writer state.Waits.SlowTicksLeft
+            Parts.writeBlocking writer state.Waits
 
     /// F# evaluates the fields in this order, which must match the order of writing.
     let private readRequired (reader: byref<FieldReader>) : NodeState = {
@@ -347,10 +369,11 @@ module private StateForm =
         else
             state.Options.StallTicks <- Int.read &reader
             let waits = Parts.readWaits &reader
+            let waits = readSlowness &reader state.Options waits
 
             {
                 state with
-                    Waits = readSlowness &reader state.Options waits
+                    Waits = Parts.readBlocking &reader waits
             }
 
 [<RequireQualifiedAccess>]

@@ -45,6 +45,12 @@ module internal Stalls =
                 Writing = advance before.Writing state.Durability.Completed state.Durability.Issued
                 Applying = advance before.Applying state.Applied state.Released
                 Committing = advance before.Committing state.Commit appended
+                Uncommitted = advance before.Uncommitted state.Commit state.Log.LastIndex
+                Resignations =
+                    if before.Uncommitted.Reached = uint64 state.Commit then
+                        before.Resignations
+                    else
+                        0
         }
 
         let slowTicks =
@@ -79,6 +85,10 @@ module internal Stalls =
     /// that stalled a moment later for the same reason.
     let isUnfit (state: NodeState) =
         hasWaited (state.Options.StallTicks / 2 + 1) state
+
+    /// True if the log or the store has been stalled for longer than slowness explains.
+    let isHung (state: NodeState) =
+        hasWaited (graceMax * state.Options.StallTicks) state
 
     /// True if this member is stalled and has no room for further entries.
     let isFull (state: NodeState) =

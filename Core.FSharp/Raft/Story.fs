@@ -66,6 +66,8 @@ type StoryFact =
     | LostConnectionToLeader of Leader: NodeId
     /// No quorum responded within an election timeout.
     | SteppedDownUnheard of Term: Term * Heard: NodeId[] * Silent: NodeId[]
+    /// A quorum responded, but the entries made no progress.
+    | SteppedDownBlocked of Term: Term
     | SteppedDownForTerm of Term: Term * Message: Message
     | SteppedDownAsNoVoter of Term: Term
     | SteppedDown of Term: Term * Cause: Cause
@@ -97,6 +99,7 @@ type StoryFact =
 [<Sealed>]
 type private StepReader(self: NodeId, input: Input, output: StepOutput) =
     let facts = ResizeArray<StoryFact>()
+    let mutable hasResigned = false
 
     let add (fact: StoryFact) = facts.Add fact
 
@@ -142,6 +145,7 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
 
     let steppedDown (before: NodeState) (state: NodeState) =
         match input with
+        | Input.Tick when hasResigned -> StoryFact.SteppedDownBlocked before.Term
         | Input.Tick ->
             StoryFact.SteppedDownUnheard(
                 before.Term,
@@ -306,6 +310,8 @@ type private StepReader(self: NodeId, input: Input, output: StepOutput) =
         | Event.TransferChanged target when input.IsTick && target <> 0UL<node> ->
             add (StoryFact.HandedOverStalled(target, Stalls.current state))
         | Event.TransferChanged target -> add (StoryFact.TransferChanged target)
+        | Event.Resigned -> hasResigned <- true
+        | Event.ProgressReported _
         | Event.LeaderHeard _
         | Event.VoteGranted _
         | Event.VoteCounted _

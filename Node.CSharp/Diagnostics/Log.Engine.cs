@@ -234,4 +234,8 @@ internal static partial class Log
 
     [LoggerMessage(228, LogLevel.Error, "the recorder has failed; the node keeps running without it")]
     public static partial void RecorderFailed(this ILogger logger, Exception fault);
+
+    [LoggerMessage(266, LogLevel.Warning,
+        "stepping down as the leader: a majority responds to heartbeats, but stores no new entries. Check the disks, and whether the network drops large packets (MTU)")]
+    public static partial void Resigned(this ILogger logger);
 }

@@ -69,6 +69,9 @@ internal sealed record MetricsReading
     /// <summary>In seconds.</summary>
     public double OldestPinAge { get; init; }
 
+    /// <summary>In seconds.</summary>
+    public double CommitWait { get; init; }
+
     /// <summary>The effective quota.</summary>
     public long QuotaBytes { get; init; }
 

@@ -136,6 +136,7 @@ internal sealed class StateMetrics
         Counter(factory, "etcd_server_leader_changes_seen_total", "Leader changes seen by this member.", r => r.LeaderChanges);
         Gauge(factory, "etcd_server_proposals_committed_total", "Index of the last committed log entry.", r => r.ProposalsCommitted);
         Gauge(factory, "etcd_server_proposals_applied_total", "Index of the last applied log entry.", r => r.ProposalsApplied);
+        Gauge(factory, "kv_server_commit_wait_seconds", "Time since the last commit, while this member has uncommitted entries.", r => r.CommitWait);
         Gauge(factory, "etcd_server_proposals_pending", "Pending writes.", r => r.ProposalsPending);
         Counter(factory, "etcd_server_proposals_failed_total", "Writes that failed on this member.", r => r.ProposalsFailed);
         Counter(factory, "etcd_server_heartbeat_send_failures_total", "Heartbeats that this leader sent late.", r => r.HeartbeatSendFailures);

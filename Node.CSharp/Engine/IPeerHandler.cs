@@ -25,6 +25,9 @@ internal interface IPeerHandler
     /// <summary>Must not block.</summary>
     void Received(Message message);
 
+    /// <summary>Called when a part of a large message has arrived. Must not block.</summary>
+    void ReceivedPart();
+
     /// <summary>Called at a limited rate while messages to this peer are dropped.</summary>
     void Unreachable(ulong peerId);
 

@@ -1,6 +1,7 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Pipeline;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Recording;
@@ -26,6 +27,8 @@ internal sealed record NodeContext(
     public EngineTimers Timers { get; } = new(Host.Clock, Options.HeartbeatInterval, OnFault);
 
     public HeartbeatWatch Heartbeats { get; } = new(Host.Clock, Options.HeartbeatInterval);
+
+    public Arrivals Arrivals { get; } = new(Host.Clock);
 
     /// <summary>Records the inputs of the Raft loop; null if recording is disabled.</summary>
     public Recorder? Recorder { get; init; }

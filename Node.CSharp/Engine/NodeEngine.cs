@@ -224,6 +224,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             IsLearner = Leadership.IsLearner,
             LeaderChanges = Leadership.LeadersSeen,
             ProposalsCommitted = raft.Commit,
+            CommitWait = Health.CommitWait.TotalSeconds,
             ProposalsApplied = state.AppliedIndex,
             ProposalsPending = _pipeline.Proposals.Count,
             ProposalsFailed = _pipeline.Proposals.Failed,

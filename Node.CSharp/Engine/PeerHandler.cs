@@ -46,6 +46,8 @@ internal sealed class PeerHandler(
         mailbox.PostMessage(message);
     }
 
+    public void ReceivedPart() => node.Arrivals.Note();
+
     public void Unreachable(ulong peerId) => mailbox.Post(Input.NewPeerUnreachable(peerId));
 
     public void RemovalConfirmed(ulong peerId) => members.ConfirmRemoved();

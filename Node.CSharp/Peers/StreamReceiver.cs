@@ -103,6 +103,11 @@ internal sealed class StreamReceiver(PeerServerContext context, bool isMain, ILo
                     Deliver(frame, sender);
                 }
 
+                if (!frames.IsAtBoundary)
+                {
+                    context.Handler.ReceivedPart();
+                }
+
                 metrics.ReceivedBytes.Inc(read.Buffer.Length - buffer.Length);
                 var isComplete = read.IsCompleted;
                 var isWhole = buffer.IsEmpty && frames.IsAtBoundary;

@@ -57,6 +57,7 @@ internal sealed class StepWords(Func<ulong, string> nameOf)
         StoryFact.LostLeader lost => $"no longer has a leader, and cannot campaign, because {Show(lost.Cause)}",
         StoryFact.LostConnectionToLeader lost =>
             $"lost its connection to the leader {nameOf(lost.Leader)}: treats it as silent for an election timeout",
+        StoryFact.SteppedDownBlocked down => $"steps down from term {down.Term}: a quorum responds, but its entries make no progress",
         StoryFact.SteppedDownUnheard down =>
             $"steps down from term {down.Term}: no quorum responded within an election timeout "
             + $"(responded: {Names(down.Heard)}; silent: {Names(down.Silent)})",

@@ -11,7 +11,7 @@ const outages = {
       + 'Start the stopped members, or repair the network between them.',
   },
   leader: { text: 'No leader', detail: 'Sign-ins, changes and most reads fail until the members elect one. If this lasts, check their logs.' },
-  stall: { text: 'This node is stalled', detail: 'Its disk may be hanging. Check its log, and use another member.' },
+  stall: { text: 'This node is stalled', detail: 'Its disk may be hanging, or the cluster cannot commit. Check its log, and use another member.' },
 };
 
 /** Returns why the node cannot serve most requests, which is also known before sign-in: { text, detail, grade }, or null. */

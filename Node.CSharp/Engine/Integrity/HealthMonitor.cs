@@ -43,10 +43,13 @@ internal sealed class HealthMonitor(
     /// <inheritdoc cref="FileRepair.Problem"/>
     public string? ValueProblem => values.FileRepair.Problem;
 
+    /// <summary>How long this member has had uncommitted entries, while none was committed.</summary>
+    public TimeSpan CommitWait => loop.State.UncommittedTicks * node.Options.HeartbeatInterval;
+
     public CancellationToken Fence => _fence.Token;
 
     /// <summary>Describes a stall that makes this member unhealthy; null if there is none.</summary>
-    public string? DescribeStall() => DescribeStall(UnhealthyAfter);
+    public string? DescribeStall() => DescribeStall(UnhealthyAfter) ?? DescribeCommitWait();
 
     /// <summary>Describes the part of this member that has been stalled for at least this time; null if there is none.</summary>
     public string? DescribeStall(TimeSpan minimum)
@@ -74,6 +77,11 @@ internal sealed class HealthMonitor(
             _handingOver.Start(transfer.HandOverAsync);
         }
     }
+
+    /// <summary>Reads can still succeed while all writes time out. A missing leader has its own check.</summary>
+    private string? DescribeCommitWait() => CommitWait is var wait && wait >= node.RequestTimeout && loop.State.Status.Leader != 0
+        ? string.Create(CultureInfo.InvariantCulture, $"committing the log has made no progress for {wait.TotalSeconds:F1} s")
+        : null;
 
     private void CheckDisk()
     {

@@ -37,7 +37,8 @@ internal sealed class LeadershipHistory(Func<ulong, string> nameOf, TimeProvider
         StoryFact.LostConnectionToLeader => "connection-lost",
         StoryFact.AskedForPreVotes { Cause: Cause.LeaderSilent } or StoryFact.AskedForVotes { Cause: Cause.LeaderSilent } => "leader-silent",
         StoryFact.AskedForVotesAtOnce => "transferred",
-        StoryFact.SteppedDownUnheard or StoryFact.SteppedDownForTerm or StoryFact.SteppedDownAsNoVoter or StoryFact.SteppedDown => "stepped-down",
+        StoryFact.SteppedDownUnheard or StoryFact.SteppedDownBlocked or StoryFact.SteppedDownForTerm
+            or StoryFact.SteppedDownAsNoVoter or StoryFact.SteppedDown => "stepped-down",
         _ => null,
     };
 }

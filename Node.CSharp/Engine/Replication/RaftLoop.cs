@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Core.Rules;
+using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Platform;
@@ -251,6 +252,11 @@ internal sealed class RaftLoop : IWork, IEffectSink
             _leadership.History.Add(before, input);
         }
 
+        if (isChanged && next.Resignations > before.Resignations)
+        {
+            _node.Logger.Resigned();
+        }
+
         if (isChanged && _leadership.Leader != 0)
         {
             OnNewLeader();
@@ -268,6 +274,11 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     private void OnTick()
     {
+        if (_state.ProgressReport(_node.Arrivals.Take()) is { } report && _network.IsOfEtcd(report.To) is false)
+        {
+            _network.Send(report);
+        }
+
         _stale.Decide(_applier.State.AppliedTerm);
         if (_held.Count > 0)
         {

@@ -87,7 +87,8 @@ internal sealed class SnapshotExchange(
         Interlocked.Increment(ref _arriving);
         try
         {
-            var (received, info) = await store.ReceiveAsync(frames, applier.State, install.Mark, token);
+            using var tracked = node.Arrivals.Track(frames);
+            var (received, info) = await store.ReceiveAsync(tracked, applier.State, install.Mark, token);
             node.Metrics.ReceivedSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
             node.Metrics.ReceivedFsyncDuration.Observe(info.SyncTime.TotalSeconds);
             node.Logger.SnapshotReceived(message.From.ToString("x"), received.AppliedIndex, received.KeyCount);

@@ -52,10 +52,14 @@ type StallTests() =
                 if effect.EndsWith "TimeoutNow" then
                     yield effect.Split(' ')[1]
 
-            node.Receive(2, 1, MessageBody.HeartbeatResponse 0UL) |> ignore
-            node.Receive(3, 1, MessageBody.HeartbeatResponse 0UL) |> ignore
+            for follower in 2..3 do
+                node.Receive(follower, int node.Status.Term, MessageBody.HeartbeatResponse 0UL) |> ignore
+
             between node
     ]
+
+    let reportProgress (follower: int) (node: Alone) =
+        node.Receive(follower, 1, MessageBody.HeartbeatResponse BlockedLeader.workingContext) |> ignore
 
     let writing (accepting: int list) =
         let node = First.leader [ 1; 2; 3 ] []
@@ -113,8 +117,50 @@ type StallTests() =
         Assert.Equal(Stall.Store, node.State.Stall)
 
     [<Fact>]
-    member _.``A stalled leader stays if the others cannot commit without it``() =
-        Assert.Empty(successors 500 ignore (writing [ 2 ]))
+    member _.``A stalled leader stays while the others slowly commit without it``() =
+        Assert.Empty(successors 500 (reportProgress 3) (writing [ 2 ]))
+
+    [<Fact>]
+    member _.``A stalled leader steps down if a follower that it needs makes no progress``() =
+        Assert.Equal<string>([ "1->2" ], successors 30 ignore (writing [ 2 ]))
+
+    [<Fact>]
+    member _.``A leader whose entries are lost steps down, rests, and is then more patient``() =
+        let node = writing []
+        Assert.Empty(successors 19 First.persist node)
+        Assert.Single(successors 1 First.persist node) |> ignore
+        tick 29 node
+        Assert.Equal((Role.Follower, 49), (node.Status.Role, node.State.UncommittedTicks))
+
+        Assert.Equal(
+            StateFields.show node.State,
+            StateFields.show (Recorded.state (Recorded.stateBytes node.State))
+        )
+
+        node.Step Input.CampaignRequested |> ignore
+        First.persist node
+        node.Receive(2, 2, MessageBody.VoteResponse true) |> ignore
+        Assert.Empty(successors 39 First.persist node)
+        Assert.Single(successors 1 First.persist node) |> ignore
+
+    [<Fact>]
+    member _.``A leader stays while a quorum reports progress, and no longer``() =
+        let node = writing []
+        First.persist node
+        Assert.Empty(successors 500 (reportProgress 2) node)
+        Assert.Single(successors 30 ignore node) |> ignore
+
+    [<Fact>]
+    member _.``A follower reports progress while it receives or writes, unless its disk hangs``() =
+        let node = First.start [ 1; 2; 3 ] []
+        append 1 1 node
+        Assert.Null(node.State.ProgressReport false)
+        Assert.NotNull(node.State.ProgressReport true)
+
+        for ticks in 1..120 do
+            tick 1 node
+            node.Receive(2, 1, MessageBody.Heartbeat(0UL<index>, 0UL)) |> ignore
+            Assert.Equal((ticks < 2 || ticks >= 100), isNull (node.State.ProgressReport false))
 
     [<Fact>]
     member _.``A leader stays if all disks are slow, but not once its own hangs``() =

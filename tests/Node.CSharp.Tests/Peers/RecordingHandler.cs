@@ -49,6 +49,10 @@ internal sealed class RecordingHandler : IPeerHandler
         return OnSnapshot(message, frames, token);
     }
 
+    public bool HasReceivedPart { get; private set; }
+
+    public void ReceivedPart() => HasReceivedPart = true;
+
     public void Unreachable(ulong peerId) => _unreachable.Writer.TryWrite(peerId);
 
     /// <summary>The peers that reported the removal of this member.</summary>
