@@ -54,6 +54,10 @@ internal static class EtcdErrors
     public static EtcdException NoSpace =>
         new(StatusCode.ResourceExhausted, "etcdserver: mvcc: database space exceeded");
 
+    public static EtcdException ResponseMemoryBusy => new(
+        StatusCode.ResourceExhausted,
+        "etcdserver: timed out waiting for memory that other responses use; retry later, or request fewer values at once (any writes in the request were applied)");
+
     public static EtcdException ResponseTooLarge => new(
         StatusCode.ResourceExhausted,
         "etcdserver: not enough memory for the response; request fewer values at once (any writes in the request were applied)");

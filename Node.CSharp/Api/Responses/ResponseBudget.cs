@@ -1,16 +1,24 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Responses;
 
 /// <summary>Limits the memory of all responses that are being loaded or sent. Small, medium and large ones each have a share and a
 /// queue, so that none starves another. A response may also use the share of larger ones while none of them waits. Never wait for a
 /// claim while holding another. Thread-safe.</summary>
+/// <remarks>A response that fits overtakes the first one in its queue as long as older responses block that one anyway. So the first
+/// one waits for at most two generations of responses.</remarks>
 /// <param name="capacity">Returns the total bytes, which may change.</param>
-internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
+internal sealed class ResponseBudget(Func<long> capacity, TimeProvider clock, NodeMetrics metrics)
 {
     /// <summary>Protobuf cannot encode much more.</summary>
     public const long MessageBytesMax = 2_000_000_000;
+
+    public static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(2);
+
+    /// <summary>Limits the work of a release while thousands of responses wait.</summary>
+    private const int OvertakenMax = 64;
 
     private readonly Lock _gate = new();
     private readonly Share[] _shares = [new(sixteenths: 1, 128 << 10), new(sixteenths: 2, 4 << 20), new(sixteenths: 13, MessageBytesMax)];
@@ -25,13 +33,19 @@ internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
         lock (_gate)
         {
             var own = IndexFor(bytes);
-            return _shares[own].Waiting.Count == 0 ? TryTake(own, bytes) : null;
+            return MayOvertake(_shares[own]) ? TryTake(own, bytes) : null;
         }
     }
 
-    /// <summary>Waits until the earlier responses of a similar size have their memory, and there is enough for this one.</summary>
+    /// <summary>Waits until there is enough memory for this response.</summary>
+    /// <exception cref="EtcdException">That has taken <see cref="WaitMax"/>.</exception>
     public async ValueTask<Claim> ClaimAsync(long bytes, CancellationToken token)
     {
+        if (TryClaim(bytes) is { } claim)
+        {
+            return claim;
+        }
+
         bytes = Math.Min(bytes, ClaimBytesMax);
         var waiter = new LinkedListNode<(long, TaskCompletionSource<Claim> Admitted)>((bytes, Promise.New<Claim>()));
         lock (_gate)
@@ -40,16 +54,19 @@ internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
             Admit();
         }
 
-        using var leaving = token.Register(() =>
+        using var leaving = token.Register(() => Leave(new OperationCanceledException(token)));
+        using var limit = clock.CreateTimer(_ => Leave(EtcdErrors.ResponseMemoryBusy), null, WaitMax, Timeout.InfiniteTimeSpan);
+        return await waiter.Value.Admitted.Task;
+
+        void Leave(Exception reason)
         {
             lock (_gate)
             {
                 waiter.List?.Remove(waiter);
-                waiter.Value.Admitted.TrySetCanceled(token);
+                waiter.Value.Admitted.TrySetException(reason);
                 Admit();
             }
-        });
-        return await waiter.Value.Admitted.Task;
+        }
     }
 
     private long CapacityOf(Share share) => capacity() / 16 * share.Sixteenths;
@@ -95,17 +112,41 @@ internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
                 admitted.SetResult(claim);
             }
 
+            _shares[i].NoteFirst();
+            AdmitOvertaking(i);
             left += waiting.Count;
         }
 
         metrics.ResponsesWaiting.Set(left);
     }
 
-    private void Release(Share share, long bytes)
+    private bool MayOvertake(Share share) => share.Waiting.First is not { } first || share.OlderBytes + first.Value.Bytes > CapacityOf(share);
+
+    private void AdmitOvertaking(int index)
+    {
+        var share = _shares[index];
+        var next = share.Waiting.First?.Next;
+        for (var overtaken = 0; next is { } waiter && overtaken < OvertakenMax && MayOvertake(share);)
+        {
+            next = waiter.Next;
+            if (TryTake(index, waiter.Value.Bytes) is { } claim)
+            {
+                share.Waiting.Remove(waiter);
+                waiter.Value.Admitted.SetResult(claim);
+            }
+            else
+            {
+                overtaken++;
+            }
+        }
+    }
+
+    private void Release(Share share, long bytes, long generation)
     {
         lock (_gate)
         {
             share.Used -= bytes;
+            share.OlderBytes -= generation < share.Generation ? bytes : 0;
             metrics.ResponseBytes.Dec(bytes);
             Admit();
         }
@@ -114,6 +155,7 @@ internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
     /// <summary>A part of the budget. Disposal returns it.</summary>
     internal sealed class Claim(ResponseBudget budget, Share share, long bytes) : IDisposable
     {
+        private readonly long _generation = share.Generation;
         private long _held = bytes;
 
         public long Bytes => _held;
@@ -121,11 +163,13 @@ internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
         /// <summary>True if other responses wait for this memory.</summary>
         public bool IsContended => share.Waiting.Count > 0;
 
-        public void Dispose() => budget.Release(share, Interlocked.Exchange(ref _held, 0));
+        public void Dispose() => budget.Release(share, Interlocked.Exchange(ref _held, 0), _generation);
     }
 
     internal sealed class Share(int sixteenths, long claimBytesMax)
     {
+        private object? _first;
+
         public int Sixteenths => sixteenths;
 
         public long ClaimBytesMax => claimBytesMax;
@@ -133,5 +177,19 @@ internal sealed class ResponseBudget(Func<long> capacity, NodeMetrics metrics)
         public long Used { get; set; }
 
         public LinkedList<(long Bytes, TaskCompletionSource<Claim> Admitted)> Waiting { get; } = new();
+
+        /// <summary>Increases whenever another response becomes the first in the queue.</summary>
+        public long Generation { get; private set; }
+
+        /// <summary>The part of <see cref="Used"/> that belongs to earlier generations.</summary>
+        public long OlderBytes { get; set; }
+
+        public void NoteFirst()
+        {
+            if (_first != Waiting.First)
+            {
+                (_first, Generation, OlderBytes) = (Waiting.First, Generation + 1, Used);
+            }
+        }
     }
 }

@@ -27,8 +27,8 @@ internal sealed class Loaded<T>(T content, ResponseValues values, ResponseBudget
     }
 }
 
-/// <summary>Loads the values of responses within the budget. Methods throw <see cref="EtcdErrors.ResponseTooLarge"/> and the errors
-/// of <see cref="ValueReader"/>.</summary>
+/// <summary>Loads the values of responses within the budget. Methods throw <see cref="EtcdErrors.ResponseTooLarge"/>,
+/// <see cref="EtcdErrors.ResponseMemoryBusy"/> and the errors of <see cref="ValueReader"/>.</summary>
 internal sealed class ResponseLoader(ValueReader reader, ResponseBudget budget, Deliveries deliveries)
 {
     /// <summary>Memory for reading values in slices.</summary>
@@ -41,7 +41,7 @@ internal sealed class ResponseLoader(ValueReader reader, ResponseBudget budget, 
     public static ResponseLoader Of(NodeContext node, ReplicatedStore store, TimeProvider clock)
     {
         var (given, heap) = (node.Options.ResponseMemoryBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        var budget = new ResponseBudget(() => given > 0 ? given : Math.Max(heap / 4, heap - store.State.MemoryBytes) / 5 * 2, node.Metrics);
+        var budget = new ResponseBudget(() => given > 0 ? given : Math.Max(heap / 4, heap - store.State.MemoryBytes) / 5 * 2, clock, node.Metrics);
         return new(store.Values, budget, new Deliveries(clock, node.Metrics));
     }
 

@@ -222,6 +222,11 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         {
             await EndCompactedAsync(watcher, _hub.Newest.CompactRevision, token);
         }
+        catch (EtcdException error) when (error.Message == EtcdErrors.ResponseMemoryBusy.Message)
+        {
+            // With this code, clients resume their watches.
+            throw new EtcdException(StatusCode.Unavailable, error.Message);
+        }
         catch (EtcdException error) when (error.Message == EtcdErrors.ResponseTooLarge.Message)
         {
             Remove(watcher);

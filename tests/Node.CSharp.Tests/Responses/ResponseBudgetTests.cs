@@ -1,6 +1,7 @@
 using Kv.Node.Api.Responses;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform;
+using Kv.Node.Protocol;
 using Kv.Node.Tests.Leases;
 using Xunit;
 
@@ -20,8 +21,37 @@ public sealed class ResponseBudgetTests
 
     public ResponseBudgetTests()
     {
-        _budget = new(() => 160 * MiB, _metrics);
+        _budget = new(() => 160 * MiB, _clock, _metrics);
         _loader = new(_files.Reader, _budget, new Deliveries(_clock, _metrics));
+    }
+
+    [Fact]
+    public async Task A_response_that_fits_overtakes_a_waiting_one_but_cannot_starve_it()
+    {
+        var slow = _budget.TryClaim(100 * MiB)!;
+        var large = _budget.ClaimAsync(120 * MiB, default).AsTask();
+        var fitting = _budget.TryClaim(20 * MiB);
+        Assert.NotNull(fitting);
+        var queued = _budget.ClaimAsync(20 * MiB, default).AsTask();
+        fitting.Dispose();
+        var last = await queued.WaitAsync(Eventually.Patience);
+
+        slow.Dispose();
+        Assert.Null(_budget.TryClaim(20 * MiB));
+        last.Dispose();
+        await large.WaitAsync(Eventually.Patience);
+    }
+
+    [Fact]
+    public async Task A_long_wait_ends_with_an_error_that_names_the_cause()
+    {
+        using var slow = _budget.TryClaim(100 * MiB);
+        var waiting = _budget.ClaimAsync(100 * MiB, default).AsTask();
+        _clock.Advance(ResponseBudget.WaitMax);
+
+        var error = await Assert.ThrowsAsync<EtcdException>(() => waiting.WaitAsync(Eventually.Patience));
+        Assert.Contains("memory that other responses use", error.Message, StringComparison.Ordinal);
+        Assert.Equal((0.0, 100.0 * MiB), (_metrics.ResponsesWaiting.Value, _metrics.ResponseBytes.Value));
     }
 
     [Fact]
@@ -29,7 +59,7 @@ public sealed class ResponseBudgetTests
     {
         var first = _budget.TryClaim(100 * MiB)!;
         var second = _budget.ClaimAsync(130 * MiB, default).AsTask();
-        var third = _budget.ClaimAsync(10 * MiB, default).AsTask();
+        var third = _budget.ClaimAsync(40 * MiB, default).AsTask();
 
         // Medium ones fill their own share, and leave the rest to the others.
         Assert.Equal(20, Enumerable.Range(0, 50).Count(_ => _budget.TryClaim(MiB) is not null));
@@ -45,9 +75,12 @@ public sealed class ResponseBudgetTests
     public async Task A_caller_that_gives_up_lets_the_next_one_in()
     {
         using var gone = new CancellationTokenSource();
-        using var first = _budget.TryClaim(100 * MiB);
-        var second = _budget.ClaimAsync(100 * MiB, gone.Token).AsTask();
+        var first = _budget.TryClaim(30 * MiB)!;
+        var second = _budget.ClaimAsync(110 * MiB, gone.Token).AsTask();
+        using var overtaking = _budget.TryClaim(100 * MiB);
+        first.Dispose();
         var third = _budget.ClaimAsync(10 * MiB, default).AsTask();
+        Assert.Equal(2, _metrics.ResponsesWaiting.Value);
 
         await gone.CancelAsync();
 

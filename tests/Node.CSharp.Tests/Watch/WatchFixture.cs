@@ -16,7 +16,7 @@ internal sealed class WatchFixture : IAsyncDisposable
     {
         Settings = settings ?? new WatchSettings();
         var metrics = new NodeMetrics();
-        var loader = new ResponseLoader(Values.Reader, new ResponseBudget(() => 1 << 30, metrics), new Deliveries(TimeProvider.System, metrics));
+        var loader = new ResponseLoader(Values.Reader, new ResponseBudget(() => 1 << 30, TimeProvider.System, metrics), new Deliveries(TimeProvider.System, metrics));
         Hub = new WatchHub(() => Store.State, Settings, loader, HostServices.OfProcess, metrics, fault => Fault = fault);
         Store.Published += Hub.Publish;
         if (isRunning)
