@@ -44,7 +44,7 @@ internal sealed class ClusterFigures(
             Revision: state.Revision,
             Keys: state.KeyCount,
             Bytes: StoreQuota.BytesOf(state),
-            Quota: quota.LimitFor(state),
+            Quota: quota.BindingLimitFor(state),
             Alarms: [.. state.Alarms.Select(alarm => new AlarmView(
                 PeerHeaders.Hex(alarm.Item1), Alarms.NameOf(alarm.Item2)))],
             Members: [.. state.Members.Select(member => View(state, member, since))],

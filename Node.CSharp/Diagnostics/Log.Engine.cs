@@ -120,7 +120,7 @@ internal static partial class Log
         "the cluster's quota is now {Bytes} bytes, that of member {Member}; this member allows {Own}. The smallest --quota-backend-bytes applies")]
     public static partial void QuotaOfCluster(this ILogger logger, long bytes, string member, long own);
 
-    [LoggerMessage(283, LogLevel.Warning, "the store uses {Bytes} bytes, and is full at {Limit}: delete keys and compact, or raise the limit")]
+    [LoggerMessage(283, LogLevel.Warning, "the store uses {Bytes} bytes, and is full at {Limit}: delete keys and compact, or raise its quota, memory or disk space")]
     public static partial void QuotaNearlyReached(this ILogger logger, long bytes, long limit);
 
     [LoggerMessage(237, LogLevel.Error, "{Damage}")]
@@ -238,4 +238,8 @@ internal static partial class Log
     [LoggerMessage(266, LogLevel.Warning,
         "stepping down as the leader: a majority responds to heartbeats, but stores no new entries. Check the disks, and whether the network drops large packets (MTU)")]
     public static partial void Resigned(this ILogger logger);
+
+    [LoggerMessage(286, LogLevel.Error,
+        "the disk is full on {Members}, so no majority has room; rejecting writes that add data. Delete keys and compact, or free other space there")]
+    public static partial void DisksOfMajorityFull(this ILogger logger, string members);
 }

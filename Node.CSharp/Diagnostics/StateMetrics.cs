@@ -144,7 +144,7 @@ internal sealed class StateMetrics
         Counter(factory, "etcd_server_slow_read_indexes_total", "Linearizable reads whose quorum check took over half an election timeout.", r => r.SlowReadIndexes);
         Gauge(factory, "etcd_server_snapshot_apply_in_progress_total", "1 if a received snapshot is being applied.",
             r => r.SnapshotsApplying > 0 ? 1 : 0);
-        Gauge(factory, "etcd_server_quota_backend_bytes", "Quota of the store, in bytes: the smallest of all voters.", r => r.QuotaBytes);
+        Gauge(factory, "etcd_server_quota_backend_bytes", "Size at which the store is full, in bytes: its quota, or less if memory or disk space ends first.", r => r.QuotaBytes);
         Gauge(factory, "kv_store_memory_bytes", "Memory for keys, history and values under 1 KiB, in bytes.", r => r.StoreMemoryBytes);
         Gauge(factory, "kv_store_memory_limit_bytes", "Limit of this memory, in bytes; 0 for none.", r => r.MemoryLimitBytes);
         Gauge(factory, "kv_values_on_disk_bytes", "Size of the values that are in files, in bytes.", r => r.DiskValueBytes);

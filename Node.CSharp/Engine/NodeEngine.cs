@@ -243,7 +243,7 @@ internal sealed class NodeEngine : IAsyncDisposable
             DamagedValues = _storage.Values.DamagedCount,
             MissingValueBytes = _values.FileRepair.PendingBytes,
             OldestPinAge = _storage.Values.OldestPinAge.TotalSeconds,
-            QuotaBytes = Quota.Bytes,
+            QuotaBytes = Quota.BindingLimitFor(state),
             StoreMemoryBytes = state.MemoryBytes,
             MemoryLimitBytes = Quota.Effective.MemoryBytes,
             BackupAge = Backups?.Age.TotalSeconds ?? 0,

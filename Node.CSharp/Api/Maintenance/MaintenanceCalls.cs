@@ -32,7 +32,7 @@ internal sealed class MaintenanceCalls(
             // A compaction frees memory directly, so there are no unused pages and both sizes are the same.
             DbSize = StoreQuota.BytesOf(state),
             DbSizeInUse = StoreQuota.BytesOf(state),
-            DbSizeQuota = quota.Bytes,
+            DbSizeQuota = quota.BindingLimitFor(state),
             Leader = raft.Leader,
             RaftIndex = raft.Commit,
             RaftTerm = raft.Term,

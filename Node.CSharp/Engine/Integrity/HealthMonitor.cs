@@ -38,7 +38,8 @@ internal sealed class HealthMonitor(
     public bool IsFenced => store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt);
 
     /// <summary>Why the disk makes this member reject writes; null if it does not.</summary>
-    public string? DiskProblem => log.Shortage?.Message ?? values.Reserve.Problem;
+    public string? DiskProblem =>
+        log.Shortage?.Message ?? values.Reserve.Problem ?? (store.IsDiskFull ? "the disk is full on too many other members" : null);
 
     /// <inheritdoc cref="FileRepair.Problem"/>
     public string? ValueProblem => values.FileRepair.Problem;

@@ -26,15 +26,15 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
         }
     }
 
-    /// <summary>Clears the alarm if automatic clearing is enabled and space is available again.</summary>
+    /// <summary>Clears the alarm of this member, or of a removed one, if automatic clearing is enabled and space is available again.</summary>
     public void ClearIfRoom()
     {
         var state = store.State;
         if (node.Options.QuotaAutoClear
-            && state.HasAlarm(node.MemberId, AlarmKind.NoSpace)
+            && state.RemovedMembers.Prepend(node.MemberId).FirstOrDefault(id => state.HasAlarm(id, AlarmKind.NoSpace)) is var owner and not 0
             && (quota.Bytes == 0 || state.SizeBytes < quota.LimitFor(state) - quota.LimitFor(state) / FreeShare))
         {
-            _proposing.Start(() => ProposeAsync(Command.NewAlarmClear(node.MemberId, AlarmKind.NoSpace), isRaised: false));
+            _proposing.Start(() => ProposeAsync(Command.NewAlarmClear(owner, AlarmKind.NoSpace), isRaised: false));
         }
     }
 

@@ -44,6 +44,12 @@ internal sealed class ReplicatedStore(
     /// <summary>True if the process was suspended and may still be reading requests that arrived during that time.</summary>
     public bool IsResuming => node.Heartbeats.SuspendedFor > TimeSpan.Zero;
 
+    /// <summary>This member's size, limits and disk space, for other members.</summary>
+    public StoreRoom Room => quota.RoomOf(State) with { Spare = log.Shortage is { IsForWantOfRoom: true } ? -1 : values.Reserve.Spare };
+
+    /// <summary>True if writes that add data fail, because of this member's disk or those of a majority.</summary>
+    public bool IsDiskFull => values.Reserve.IsFull || quota.Disks.IsFull;
+
     /// <summary>Returns a token with a timeout for a request that was just read. If the caller may have given up
     /// while the process was suspended, the timeout starts at the suspension.</summary>
     public CallToken TokenWithin(TimeSpan timeout, CallToken caller) =>
@@ -75,7 +81,7 @@ internal sealed class ReplicatedStore(
     public ValueTask<Outcome> ProposeAsync(Command command, Caller caller, long cost, CallToken token)
     {
         token.ThrowIfCancellationRequested();
-        return State.Auth.IsEnabled || MayHaveLeft(token) || values.Reserve.IsShort
+        return State.Auth.IsEnabled || MayHaveLeft(token) || values.Reserve.IsShort || quota.Disks.IsShort
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
     }
@@ -207,7 +213,7 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.RequestTooLarge;
         }
 
-        while (cost > 0 && values.Reserve is { IsShort: true, IsFull: false })
+        while (cost > 0 && (values.Reserve.IsShort || quota.Disks.IsShort) && !IsDiskFull && !_isStopped)
         {
             await node.PauseAsync(token);
         }
@@ -228,7 +234,7 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.NoSpace;
         }
 
-        if (cost > 0 && values.Reserve.IsFull)
+        if (cost > 0 && IsDiskFull)
         {
             throw EtcdErrors.NoSpace;
         }

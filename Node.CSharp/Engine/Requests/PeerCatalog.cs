@@ -53,7 +53,7 @@ internal static class PeerCatalog
 
     /// <summary>Public, because <c>kvnode check</c> needs it before the node is a member.</summary>
     public static readonly PeerRequest<NoQuery, StoreRoom> Room = Add<NoQuery, StoreRoom>(new(
-        HttpMethod.Get, "/members/room", static (engine, _, _) => new(engine.Quota.RoomOf(engine.Store.State)))
+        HttpMethod.Get, "/members/room", static (engine, _, _) => new(engine.Store.Room))
     { Access = PeerAccess.Anyone });
 
     public static readonly PeerRequest<NoQuery, LogPosition> Position = Add<NoQuery, LogPosition>(new(

@@ -1,4 +1,5 @@
 using Kv.Node.Diagnostics;
+using Kv.Node.Options;
 using Kv.Node.Platform;
 
 namespace Kv.Node.Engine.Snapshots;
@@ -14,11 +15,12 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
     private const long MarginBytes = 64 << 20;
 
     /// <summary>A shorter shortage only delays writes, because the node is probably about to delete files.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
 
     private volatile bool _isShort;
     private long _shortSince;
     private long _bytes;
+    private long _spare = long.MaxValue;
     private long _snapshotBytes;
     private bool _wasFull;
 
@@ -37,6 +39,13 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
     /// <summary>Null unless <see cref="IsFull"/>.</summary>
     public string? Problem => IsFull ? $"the disk is full: less than {_bytes >> 20} MiB are free" : null;
 
+    /// <summary>Free bytes above the reserve; negative if it is short, null if unknown.</summary>
+    public long? Spare => Volatile.Read(ref _spare) is var spare and not long.MaxValue ? spare : null;
+
+    /// <summary>The size of the reserve.</summary>
+    public static long BytesFor(NodeOptions options, long diskBytes, long snapshotBytes) =>
+        diskBytes < DiskBytesMin ? 0 : options.Tuning.SegmentBytes + MarginBytes + snapshotBytes;
+
     /// <summary>The free space at which this many bytes are <see cref="Usable"/>.</summary>
     public long MebibytesFor(long usable) => ((usable + _snapshotBytes) >> 20) + 1;
 
@@ -46,7 +55,8 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
     {
         var (free, size) = measure();
         _snapshotBytes = snapshotBytes;
-        _bytes = size < DiskBytesMin ? 0 : node.Options.Tuning.SegmentBytes + MarginBytes + (isSaving && !_isShort ? 0 : snapshotBytes);
+        _bytes = BytesFor(node.Options, size, isSaving && !_isShort ? 0 : snapshotBytes);
+        Volatile.Write(ref _spare, size == 0 ? long.MaxValue : free - _bytes);
         if (!_isShort)
         {
             Volatile.Write(ref _shortSince, node.Clock.GetTimestamp());

@@ -209,12 +209,14 @@ internal static class NodeChecks
             isNew = false;
             var log = WriteAheadLog.Inspect(disk, DataDirectory.Log(options));
             var values = ValueDirectory.ForReading(disk, DataDirectory.Values(options));
-            var loaded = new SnapshotStore(disk, DataDirectory.Snapshots(options), log.Identity.ClusterId, values).LoadNewest(log);
+            var snapshots = new SnapshotStore(disk, DataDirectory.Snapshots(options), log.Identity.ClusterId, values);
+            var loaded = snapshots.LoadNewest(log);
             NodeStorage.RefuseOtherCluster(options, log, loaded.State);
             var text = $"member {PeerHeaders.Hex(log.Identity.MemberId)} of cluster {PeerHeaders.Hex(log.Identity.ClusterId)}, "
                 + $"log up to index {log.LastIndex}";
             return Array.Find(values.Kept, file => file.NeedsRepair) is { } lost ? new(CheckGrade.Warning, what,
                     $"{text}; {lost.Path} is {(lost.IsIncomplete ? "missing or too short" : "damaged")}, so some values are lost here")
+                : QuotaCheck.FindShortage(options, loaded.State, snapshots.FileBytes) is { } shortage ? new(CheckGrade.Warning, what, $"{text}; {shortage}")
                 : loaded.Damaged.Count > 0 ? new(CheckGrade.Warning, what, $"{text}; {loaded.Damaged[0].Message}")
                 : log.Repair is { } torn ? new(CheckGrade.Warning, what,
                     $"{text}; the log ends with an incomplete record of {torn.BytesCut} bytes, which the start will remove")

@@ -1,12 +1,15 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Grpc.Core;
+using Kv.Core.Apply;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Peers.Etcd;
+using Kv.Node.Platform;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Kv.Node.Hosting.Commands;
@@ -32,6 +35,16 @@ internal static class QuotaCheck
         return quota != 0 && size >= quota
             ? new(CheckGrade.Failed, "quota", $"{text}: do not promote this node")
             : new(CheckGrade.Ok, "quota", quota == 0 ? "none" : text);
+    }
+
+    /// <summary>Returns why a node with this snapshot would reject writes; null if it has room.</summary>
+    public static string? FindShortage(NodeOptions options, StoreState snapshot, long snapshotBytes)
+    {
+        var (quota, disk) = (new StoreQuota(options, NullLogger.Instance), DiskSpace.Of(options.DataDir));
+        var reserve = DiskReserve.BytesFor(options, disk.Size, snapshotBytes);
+        return quota.RoomOf(snapshot) is { IsExceeded: true } room
+            ? $"the last snapshot has {room.Size} bytes, and the {(quota.Own.IsBoundByMemory(snapshot) ? "memory" : "quota")} allows {room.Quota}: writes may fail"
+            : disk.Free < reserve ? $"the disk has {disk.Free >> 20} MiB free, and writes need a reserve of {reserve >> 20} MiB" : null;
     }
 
     private static async Task<long?> SizeAsync(HttpClient client, Uri url, TlsSource? clients)
