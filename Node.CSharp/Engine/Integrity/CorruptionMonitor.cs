@@ -179,7 +179,7 @@ internal sealed class CorruptionMonitor(
         [
             (node.MemberId, own.Hash),
             .. answers
-                .Where(answer => answer.Hash is { } theirs && theirs.Revision == own.Revision && theirs.CompactRevision == own.CompactRevision)
+                .Where(answer => answer.Hash is { } theirs && own.IsComparable(theirs))
                 .Select(answer => (answer.Id, answer.Hash!.Hash)),
         ];
     }

@@ -59,7 +59,7 @@ internal sealed record HashAnswer(EtcdHashAnswer? Content, bool IsFuture)
     public static bool NamesFuture(string reason) => reason.Contains("future revision", StringComparison.Ordinal);
 
     /// <summary>The revision is passed in, because etcd releases before 3.6 do not include it in their response.</summary>
-    public KeySpaceHash? At(long revision) => Content is null ? null : new KeySpaceHash(Content.Hash, Content.CompactRevision, revision);
+    public KeySpaceHash? At(long revision) => Content is null ? null : new KeySpaceHash(Content.Hash, Content.CompactRevision, revision, Content.IsOfCompaction);
 }
 
 /// <summary>etcd's response to a hash request. etcd members omit some fields, and Kv members omit the header.</summary>
@@ -67,9 +67,10 @@ internal sealed record EtcdHashAnswer(
     [property: JsonPropertyName("header"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] EtcdAnswerHeader? Header = null,
     [property: JsonPropertyName("hash")] uint Hash = 0,
     [property: JsonPropertyName("compact_revision")] long CompactRevision = 0,
-    [property: JsonPropertyName("hash_revision")] long Revision = 0)
+    [property: JsonPropertyName("hash_revision")] long Revision = 0,
+    [property: JsonPropertyName("of_compaction"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] bool? IsOfCompaction = null)
 {
-    public static EtcdHashAnswer Of(KeySpaceHash hash) => new(null, hash.Hash, hash.CompactRevision, hash.Revision);
+    public static EtcdHashAnswer Of(KeySpaceHash hash) => new(null, hash.Hash, hash.CompactRevision, hash.Revision, hash.IsOfCompaction);
 }
 
 /// <summary>The header of etcd's responses, which describes the responding member.</summary>

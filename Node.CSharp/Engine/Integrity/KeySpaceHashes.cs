@@ -7,7 +7,14 @@ namespace Kv.Node.Engine.Integrity;
 /// <param name="Hash">etcd's hash of the rows.</param>
 /// <param name="CompactRevision">The compact revision at which the history begins; -1 if it was never compacted.</param>
 /// <param name="Revision">The revision at which the history ends; 0 if an older etcd release does not report it.</param>
-internal sealed record KeySpaceHash(uint Hash, long CompactRevision, long Revision = 0);
+/// <param name="IsOfCompaction">Whether a compaction at that revision computed it; null from etcd and older releases.</param>
+internal sealed record KeySpaceHash(uint Hash, long CompactRevision, long Revision = 0, bool? IsOfCompaction = null)
+{
+    /// <summary>True if both hashes cover the same rows. As in etcd, a compaction may hash other rows than a request before it.</summary>
+    public bool IsComparable(KeySpaceHash other) =>
+        (Revision, CompactRevision) == (other.Revision, other.CompactRevision)
+        && (Hash == other.Hash || other.IsOfCompaction is null || IsOfCompaction == other.IsOfCompaction);
+}
 
 internal sealed class KeySpaceHashes(ReplicatedStore store, CompactionHashes compactions)
 {
@@ -18,11 +25,11 @@ internal sealed class KeySpaceHashes(ReplicatedStore store, CompactionHashes com
     {
         if (revision > 0 && await compactions.FindAsync(revision, token) is var (kept, before))
         {
-            return new KeySpaceHash(kept, before, revision);
+            return new KeySpaceHash(kept, before, revision, IsOfCompaction: true);
         }
 
         var (error, hash, compactRevision, hashRevision) = store.State.HashKv(revision);
         StoreErrors.ThrowIfAny(error);
-        return new KeySpaceHash(hash, compactRevision, hashRevision);
+        return new KeySpaceHash(hash, compactRevision, hashRevision, IsOfCompaction: false);
     }
 }
