@@ -2,6 +2,7 @@
 // promise time that its successor does not know about, and a leader that cannot renew must not expire.
 namespace Kv.Core.Rules
 
+open System.Collections.Generic
 open Kv.Core
 open Kv.Core.Apply
 open Kv.Core.Raft
@@ -115,6 +116,32 @@ type LeaseAuthority = internal {
             i <- i - 1
 
         if i >= 0 then appended[i].Index else previous
+
+    /// True if unapplied entries end one of these leases and grant its id again. An expiry or a checkpoint names
+    /// only the id, so after these entries it would hit the new lease.
+    static member IsGrantedAgain(raft: RaftState, ids: LeaseId[]) : bool =
+        let log = raft.Node.Log
+        let ended = HashSet<LeaseId>()
+
+        let grantsAgain (entry: Entry) =
+            match CommandCodec.TryDecode entry.Data with
+            | true, _, command, _ ->
+                match command with
+                | Command.LeaseRevoke id ->
+                    ended.Add id |> ignore
+                    false
+                | Command.LeaseExpire expired ->
+                    ended.UnionWith expired
+                    false
+                | Command.LeaseGrant(id, _) -> ended.Contains id && Array.contains id ids
+                | _ -> false
+            | _ -> false
+
+        log.Slice(raft.Node.Applied + 1UL<index>, log.LastIndex)
+        |> Array.exists (fun entry ->
+            entry.Kind = EntryKind.Normal
+            && CommandCodec.MayChangeLeases entry.Data
+            && grantsAgain entry)
 
     /// True if a confirmed renewal need not wait for its read index, because only writes of keys are unapplied.
     static member MayRenewEarly(applied: LogIndex, lastChange: LogIndex) : bool =

@@ -91,7 +91,8 @@ internal sealed partial class LeaseKeeper
                     [.. live.Select(timer => timer.Id)],
                     [.. live.Select(timer => timer.Countdown.SecondsLeft(now))]),
                 _authority.Term,
-                token);
+                token,
+                raft => AreCurrent(live, raft));
         }
 
         return await stored is not null;

@@ -105,7 +105,8 @@ internal sealed partial class LeaseKeeper
         var isRefused = true;
         try
         {
-            var outcome = await _store.ProposeAsLeaderAsync(Command.NewLeaseExpire([.. leases.Select(timer => timer.Id)]), term);
+            var outcome = await _store.ProposeAsLeaderAsync(
+                Command.NewLeaseExpire([.. leases.Select(timer => timer.Id)]), term, isValid: raft => AreCurrent(leases, raft));
             if (outcome.Reply is LeaseEndReply ended)
             {
                 _metrics.LeasesExpired.Inc(ended.Ids.Length);

@@ -2,6 +2,7 @@
 // deposed leader could promise time that its successor does not know about.
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Platform;
@@ -168,11 +169,11 @@ internal sealed partial class LeaseKeeper
     /// <summary>Proposes a command as the leader of the given term.</summary>
     /// <returns>The reply; null if the outcome is unknown or the proposal failed, for example after losing
     /// leadership, a timeout or an alarm.</returns>
-    private async Task<Reply?> ProposeAsync(Command command, ulong term, CallToken token = default)
+    private async Task<Reply?> ProposeAsync(Command command, ulong term, CallToken token = default, Func<RaftState, bool>? isValid = null)
     {
         try
         {
-            return (await _store.ProposeAsLeaderAsync(command, term, token)).Reply;
+            return (await _store.ProposeAsLeaderAsync(command, term, token, isValid)).Reply;
         }
         catch (EtcdException)
         {

@@ -212,5 +212,20 @@ internal sealed partial class LeaseKeeper
         }
     }
 
+    /// <summary>True unless the id of one of these leases belongs to a new lease at the end of the log.</summary>
+    private bool AreCurrent(IReadOnlyCollection<LeaseTimer> leases, RaftState raft)
+    {
+        lock (_lock)
+        {
+            // After an applied revocation, the grant may still be in the log.
+            if (leases.Any(timer => _clock.Find(timer.Id) != timer))
+            {
+                return false;
+            }
+        }
+
+        return !LeaseAuthority.IsGrantedAgain(raft, [.. leases.Select(timer => timer.Id)]);
+    }
+
     private long NowMs() => (long)_time.GetElapsedTime(0).TotalMilliseconds;
 }

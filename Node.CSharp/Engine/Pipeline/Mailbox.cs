@@ -6,7 +6,8 @@ namespace Kv.Node.Engine.Pipeline;
 
 /// <param name="LeaderTerm">If not 0, append only while this member is the leader in this term. Otherwise a deposed
 /// leader's lease expiries could be forwarded to its successor.</param>
-internal readonly record struct LoopProposal(ReadOnlyMemory<byte> Payload, ulong LeaderTerm = 0);
+/// <param name="IsValid">For such a proposal: called with the state that it would be appended to.</param>
+internal readonly record struct LoopProposal(ReadOnlyMemory<byte> Payload, ulong LeaderTerm = 0, Func<RaftState, bool>? IsValid = null);
 
 /// <summary>The Raft loop's input queue, with many writers and one reader. Proposals and messages are limited, so
 /// overload causes errors or dropped messages instead of unbounded memory use.</summary>

@@ -36,7 +36,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
     private readonly StaleProposals _stale;
     private readonly StepOutput _output = new();
     private readonly List<ReadOnlyMemory<byte>> _batch = [];
-    private readonly List<ReadOnlyMemory<byte>> _leaderOnly = [];
+    private readonly List<LoopProposal> _leaderOnly = [];
     private readonly List<ReadOnlyMemory<byte>> _held = [];
     private RaftState _state;
     private ulong _lastLeaseChange;
@@ -94,9 +94,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
             if (_leaderOnly.Count > 0)
             {
-                _isLeaderOnly = true;
-                Step(Input.NewProposed(_leaderOnly.ToArray()));
-                _isLeaderOnly = false;
+                ProposeAsLeader();
             }
         }
 
@@ -188,6 +186,22 @@ internal sealed class RaftLoop : IWork, IEffectSink
     public void LeadershipChanged(Role role, ulong term, ulong leader) => _leadership.Set(role, term, leader);
 
     public void ConfigurationChanged(Configuration configuration) => _leadership.SetConfiguration(configuration);
+
+    private void ProposeAsLeader()
+    {
+        var byValidity = _leaderOnly.ToLookup(proposal => proposal.IsValid?.Invoke(_state) ?? true, proposal => proposal.Payload);
+        foreach (var outdated in byValidity[false])
+        {
+            _proposals.Fail(CommandCodec.RequestId(outdated.Span), EtcdErrors.LeaseNotFound);
+        }
+
+        if (byValidity.Contains(true))
+        {
+            _isLeaderOnly = true;
+            Step(Input.NewProposed([.. byValidity[true]]));
+            _isLeaderOnly = false;
+        }
+    }
 
     /// <summary>Appends a membership change, or forwards it to the leader.</summary>
     private void ProposeChange(MembershipProposal proposal)
@@ -310,7 +324,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
             }
             else if (_state.LeadsIn(proposal.LeaderTerm))
             {
-                _leaderOnly.Add(proposal.Payload);
+                _leaderOnly.Add(proposal);
             }
             else
             {

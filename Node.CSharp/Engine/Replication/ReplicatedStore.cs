@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
@@ -99,8 +100,8 @@ internal sealed class ReplicatedStore(
     /// <summary>Proposes a command that only the leader of this term may append.</summary>
     /// <exception cref="EtcdException">This member is no longer the leader in that term, or see
     /// <see cref="ProposeAsync(Command, Caller, long, CallToken)"/>.</exception>
-    public ValueTask<Outcome> ProposeAsLeaderAsync(Command command, ulong leaderTerm, CallToken token = default) =>
-        Propose(command, Caller.Node, leaderTerm, runInline: false, token);
+    public ValueTask<Outcome> ProposeAsLeaderAsync(Command command, ulong leaderTerm, CallToken token = default, Func<RaftState, bool>? isValid = null) =>
+        Propose(command, Caller.Node, leaderTerm, runInline: false, token, isValid);
 
     /// <summary>Like <see cref="ProposeAsLeaderAsync"/>, but does not wait for the outcome.</summary>
     public void PostAsLeader(Command command, ulong leaderTerm)
@@ -254,7 +255,8 @@ internal sealed class ReplicatedStore(
         return part is null ? outcome : TracedAsync(part, outcome);
     }
 
-    private ValueTask<Outcome> Propose(Command command, Caller caller, ulong leaderTerm, bool runInline, CallToken token)
+    private ValueTask<Outcome> Propose(
+        Command command, Caller caller, ulong leaderTerm, bool runInline, CallToken token, Func<RaftState, bool>? isValid = null)
     {
         if (_isStopped)
         {
@@ -287,7 +289,7 @@ internal sealed class ReplicatedStore(
             return task;
         }
 
-        mailbox.Propose(new LoopProposal(payload, leaderTerm), runInline);
+        mailbox.Propose(new LoopProposal(payload, leaderTerm, isValid), runInline);
         return task;
     }
 }

@@ -9,6 +9,29 @@ namespace Kv.Node.Tests.Leases;
 
 public sealed class LeaseKeeperTests
 {
+    [Theory]
+    [InlineData(2)]
+    [InlineData(60)]
+    public async Task Neither_an_expiry_nor_a_checkpoint_hits_a_new_lease_with_the_same_id(long oldTtl)
+    {
+        await using var cluster = new EngineCluster(1);
+        var engine = await cluster.LeaderAsync();
+        await engine.GrantAsync(1, oldTtl);
+        cluster.Threads[0].HangLog();
+        engine.Store.PostAsLeader(Command.NewLeaseRevoke(1), engine.Leadership.Term);
+        engine.Store.PostAsLeader(Command.NewLeaseGrant(1, 600), engine.Leadership.Term);
+        for (var i = 0; i < 50; i++)
+        {
+            await cluster.PassAsync(TimeSpan.FromMilliseconds(100));
+        }
+
+        var checkpoint = engine.Leases.StoreAllAsync(default);
+        cluster.Threads[0].ResumeLog();
+        await checkpoint;
+        await engine.PutAsync("k", 1);
+        Assert.Equal((600, 0), (engine.Store.State.FindLease(1).Ttl, engine.Store.State.FindLease(1).RemainingTtl));
+    }
+
     [Fact]
     public async Task A_lease_does_not_end_before_its_time_and_does_soon_after()
     {
