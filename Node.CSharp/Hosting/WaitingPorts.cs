@@ -59,6 +59,8 @@ internal sealed class WaitingPorts(NodeOptions options, NodeTls tls, NodeMetrics
 
     private Task ServePeerAsync(HttpContext http, Joiner joiner)
     {
+        // The sender may be looking for a member that had this address before.
+        http.Response.Headers.Connection = "close";
         var request = PeerCatalog.All.FirstOrDefault(
             row => row.Access == PeerAccess.Certified && http.Request.Path == row.Path && http.Request.Method == row.Method.Method);
         return request is null ? UnavailableAsync(http, Reason)

@@ -35,6 +35,6 @@ internal static class PeerEndpoints
 
         endpoints.MapGet(PeerPaths.Members, info.MembersAsync);
         endpoints.MapGet(PeerPaths.Version, info.VersionAsync);
-        endpoints.MapGet(PeerPaths.Probing, InfoEndpoints.ProbeAsync);
+        endpoints.MapGet(PeerPaths.Probing, gate.Public(InfoEndpoints.ProbeAsync));
     }
 }

@@ -24,6 +24,15 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         }
     };
 
+    /// <summary>Serves a request that anyone may send.</summary>
+    public RequestDelegate Public(RequestDelegate serve) => async http =>
+    {
+        if (await AdmitAsync(http, PeerAccess.Anyone))
+        {
+            await serve(http);
+        }
+    };
+
     /// <summary>Returns the sender's id, or 0 if the request was rejected and the response has been sent.</summary>
     /// <param name="isOfEtcd">Whether the sender is an etcd member. These include the receiver's id in some requests
     /// only.</param>
@@ -46,8 +55,8 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         var sender = PeerHeaders.ReadId(headers, PeerHeaders.From);
         var refusal = access switch
         {
-            PeerAccess.Anyone => null,
-            PeerAccess.Certified => CheckCertificate(http),
+            PeerAccess.Anyone => CheckTarget(headers),
+            PeerAccess.Certified => CheckCertificate(http) ?? CheckTarget(headers),
             PeerAccess.AnyHistory => CheckIds(headers, sender, isOfEtcd: false),
             _ => CheckIds(headers, sender, isOfEtcd: false) ?? CheckHistory(headers, sender) ?? CheckMembership(sender),
         };
@@ -77,6 +86,12 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
         var remote = http.Connection.RemoteIpAddress?.ToString() ?? "?";
         log.PeerRequestRefused(http.Request.Path, remote, status, reason);
         http.Response.StatusCode = status;
+        if (status == StatusCodes.Status412PreconditionFailed)
+        {
+            // The sender may have used an outdated address, and must look it up again.
+            http.Response.Headers.Connection = "close";
+        }
+
         http.Response.ContentType = "text/plain; charset=utf-8";
         await http.Response.WriteAsync(reason + "\n", http.RequestAborted);
     }
@@ -91,6 +106,12 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
 
         BodyLimit.Set(http, null);
     }
+
+    /// <summary>A request that names its receiver must have reached it.</summary>
+    private (int Status, string Reason)? CheckTarget(IHeaderDictionary headers) =>
+        PeerHeaders.ReadId(headers, PeerHeaders.To) is var target and not 0 && target != context.Options.MemberId
+            ? (StatusCodes.Status412PreconditionFailed, Mismatch("member", context.Options.MemberId, target))
+            : null;
 
     private (int Status, string Reason)? CheckIds(IHeaderDictionary headers, ulong sender, bool isOfEtcd)
     {

@@ -47,6 +47,8 @@ internal static class PeerHttp
             VersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
         PeerHeaders.Write(request, options, target);
+        // Without an id, the receiver cannot notice that the address now belongs to another node.
+        request.Headers.ConnectionClose = target == 0;
         return request;
     }
 

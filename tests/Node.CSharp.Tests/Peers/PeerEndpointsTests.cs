@@ -18,6 +18,35 @@ namespace Kv.Node.Tests.Peers;
 public sealed class PeerEndpointsTests
 {
     [Theory]
+    [InlineData(2, true, 1)]
+    [InlineData(3, false, 4)]
+    [InlineData(0, true, 4)]
+    public async Task Only_a_connection_to_the_intended_member_is_used_again(ulong target, bool isServed, int connections)
+    {
+        var seen = new ConcurrentBag<string>();
+        await using var b = new TestMember(2)
+        {
+            Intercept = (http, next) =>
+            {
+                seen.Add(http.Connection.Id);
+                return next(http);
+            },
+        };
+        await b.ServeAsync();
+        var options = b.Options with { MemberId = 1, WriteTimeout = Eventually.Patience };
+        using var prober = new RoundTripProber(options);
+        using var client = new PeerClient(options, prober.Client);
+
+        for (var i = 0; i < 2; i++)
+        {
+            Assert.Equal(isServed, await prober.MeasureAsync(b.Url, target, default) is not null);
+            Assert.Equal(isServed, (await client.AskAsync(new(target, [b.Url]), PeerCatalog.Room, NoQuery.Value, default)).Value is not null);
+        }
+
+        Assert.Equal(connections, seen.Distinct().Count());
+    }
+
+    [Theory]
     [InlineData(400, "no valid X-Server-From header", "", "c1", "2")]
     [InlineData(400, "no valid X-Server-From header", "zz", "c1", "2")]
     [InlineData(412, "cluster ID mismatch: this is cluster c1, the request is for c2", "1", "c2", "2")]
