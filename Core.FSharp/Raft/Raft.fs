@@ -49,6 +49,12 @@ type RaftState internal (node: NodeState) =
     member _.ProgressReport(isReceiving: bool) : Message =
         ValueOption.toObj (BlockedLeader.report isReceiving node)
 
+    /// True if the message proves that this member has lost entries that it had confirmed. A heartbeat commits only those.
+    member _.HasLostEntries(message: Message) : bool =
+        match message.Body with
+        | MessageBody.Heartbeat(commit, _) -> message.Term >= node.Term && commit > node.Log.LastIndex
+        | _ -> false
+
     /// The first entry that the log has or will have. Earlier entries are covered by a snapshot.
     member _.FirstIndex: LogIndex = node.Log.FirstIndex
 

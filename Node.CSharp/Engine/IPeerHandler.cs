@@ -33,4 +33,7 @@ internal interface IPeerHandler
 
     /// <summary>Called when a peer reports that this member was removed from the cluster.</summary>
     void RemovalConfirmed(ulong peerId);
+
+    /// <summary>Called when a peer reports that this process is a copy of a running member.</summary>
+    void CloneDetected(string reason);
 }

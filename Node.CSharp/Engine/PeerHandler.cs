@@ -4,6 +4,7 @@ using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Storage;
 
 namespace Kv.Node.Engine;
 
@@ -51,4 +52,8 @@ internal sealed class PeerHandler(
     public void Unreachable(ulong peerId) => mailbox.Post(Input.NewPeerUnreachable(peerId));
 
     public void RemovalConfirmed(ulong peerId) => members.ConfirmRemoved();
+
+    public void CloneDetected(string reason) => node.OnFault(new DataDirectoryException(
+        $"{reason}, so {DataDirectory.Describe(node.Options)} is a copy of its data, as on a cloned machine. To add this machine, move the copy "
+        + "away and give the node its own name and address. To move the member here, stop the original first"));
 }

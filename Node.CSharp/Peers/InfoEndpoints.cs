@@ -23,8 +23,9 @@ internal sealed class InfoEndpoints(PeerServerContext context)
         WriteAsync(http, JsonSerializer.SerializeToUtf8Bytes(context.Version(), PeerJson.Default.VersionReport));
 
     /// <summary>GET /raft/probing.</summary>
-    public static Task ProbeAsync(HttpContext http)
+    public Task ProbeAsync(HttpContext http)
     {
+        http.Response.Headers[PeerHeaders.Process] = PeerHeaders.Hex(context.Options.ProcessId);
         http.Response.Headers[PeerHeaders.Clock] =
             ((ulong)Stopwatch.GetElapsedTime(0).TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
         var now = DateTimeOffset.UtcNow.ToString("O", CultureInfo.InvariantCulture);

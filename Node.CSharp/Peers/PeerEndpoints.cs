@@ -14,7 +14,8 @@ internal static class PeerEndpoints
         var gate = new PeerGate(context, logger);
         var info = new InfoEndpoints(context);
         var questions = new QuestionEndpoints(context, gate);
-        endpoints.MapPost(PeerPaths.Stream, gate.Upload(new StreamReceiver(context, isMain: true, logger, stopping).HandleAsync));
+        var streams = new CloneGuard(context, gate, new StreamReceiver(context, isMain: true, logger, stopping));
+        endpoints.MapPost(PeerPaths.Stream, gate.Upload(streams.HandleAsync));
         endpoints.MapPost(PeerPaths.UrgentStream, gate.Upload(new StreamReceiver(context, isMain: false, logger, stopping).HandleAsync));
         var etcd = new EtcdEndpoints(context, gate, stopping);
         endpoints.MapGet(PeerPaths.EtcdStreamRoute, etcd.StreamAsync);
@@ -35,6 +36,6 @@ internal static class PeerEndpoints
 
         endpoints.MapGet(PeerPaths.Members, info.MembersAsync);
         endpoints.MapGet(PeerPaths.Version, info.VersionAsync);
-        endpoints.MapGet(PeerPaths.Probing, gate.Public(InfoEndpoints.ProbeAsync));
+        endpoints.MapGet(PeerPaths.Probing, gate.Public(info.ProbeAsync));
     }
 }

@@ -24,6 +24,9 @@ internal static class PeerHeaders
     /// <summary>The sender's roster. Not sent by etcd and older releases.</summary>
     public const string Roster = "X-Raft-Roster";
 
+    /// <summary>The sender's <see cref="PeerOptions.ProcessId"/>. Not sent by etcd and older releases.</summary>
+    public const string Process = "X-Raft-Process";
+
     /// <summary>Present if a Kv member requests one of etcd's streams.</summary>
     public const string Own = "X-Raft-Own";
 
@@ -43,6 +46,7 @@ internal static class PeerHeaders
         request.Headers.TryAddWithoutValidation(From, Hex(options.MemberId));
         request.Headers.TryAddWithoutValidation(To, Hex(target));
         request.Headers.TryAddWithoutValidation(Version, ProductVersion.Etcd);
+        request.Headers.TryAddWithoutValidation(Process, Hex(options.ProcessId));
         if (options.Roster is { } roster)
         {
             request.Headers.TryAddWithoutValidation(Roster, roster().Text);

@@ -12,6 +12,9 @@ internal sealed record PeerOptions
 
     public required ulong ClusterId { get; init; }
 
+    /// <summary>Distinguishes processes that have the same member id.</summary>
+    public ulong ProcessId { get; } = (ulong)Random.Shared.NextInt64(1, long.MaxValue);
+
     /// <summary>This member's peer URLs, sent to members that do not know them yet.</summary>
     public IReadOnlyList<Uri> OwnUrls { get; init; } = [];
 

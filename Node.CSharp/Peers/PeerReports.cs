@@ -45,6 +45,10 @@ internal sealed class PeerReports(
             // A removal is final, and the peer has already verified the cluster id.
             handler.RemovalConfirmed(peerId);
         }
+        else if (response.StatusCode == HttpStatusCode.Conflict)
+        {
+            handler.CloneDetected(reason);
+        }
 
         if (response.StatusCode == HttpStatusCode.ServiceUnavailable)
         {

@@ -18,7 +18,8 @@ internal sealed class RoundTripProber(PeerOptions options) : IDisposable
         try
         {
             using var response = await Client.SendAsync(request, limit.Token);
-            return response.IsSuccessStatusCode ? new PeerProbe(Stopwatch.GetElapsedTime(start), ReadClock(response)) : null;
+            var process = response.Headers.TryGetValues(PeerHeaders.Process, out var values) ? values.First() : null;
+            return response.IsSuccessStatusCode ? new PeerProbe(Stopwatch.GetElapsedTime(start), ReadClock(response), process) : null;
         }
         catch (Exception problem) when (problem is HttpRequestException or OperationCanceledException)
         {
@@ -36,4 +37,5 @@ internal sealed class RoundTripProber(PeerOptions options) : IDisposable
 }
 
 /// <param name="Clock">The peer's monotonic clock in milliseconds; null if it does not report its clock.</param>
-internal sealed record PeerProbe(TimeSpan RoundTrip, ulong? Clock);
+/// <param name="Process">Its header <see cref="PeerHeaders.Process"/>, if any.</param>
+internal sealed record PeerProbe(TimeSpan RoundTrip, ulong? Clock, string? Process = null);

@@ -4,10 +4,12 @@ using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Snapshots;
+using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Recording;
+using Kv.Node.Storage;
 
 namespace Kv.Node.Engine.Replication;
 
@@ -224,6 +226,15 @@ internal sealed class RaftLoop : IWork, IEffectSink
 
     private Input Prepare(Input.Received received)
     {
+        if (_state.HasLostEntries(received.Message))
+        {
+            _node.OnFault(new OptionsException(
+                $"the log in {DataDirectory.Log(_node.Options)} ends at index {_state.Status.LastIndex}, but member {_node.MemberId:x} has confirmed "
+                + "later entries: the data was restored from an older copy, or the disk has lost writes. Move "
+                + $"{DataDirectory.Describe(_node.Options)} away, and "
+                + (_node.Options.Joins ? "start this node, which then joins again" : "remove this member from the cluster and add it again")));
+        }
+
         var message = RefusedChanges.Mark(_applier.State, _state, _deadlines.RemoveExpired(received.Message), _node.Options.MaxLearners);
         return ReferenceEquals(message, received.Message) ? received : Input.NewReceived(message);
     }

@@ -73,4 +73,6 @@ internal sealed class RecordingHandler : IPeerHandler
         using var limit = new CancellationTokenSource(Deadline);
         return await _unreachable.Reader.ReadAsync(limit.Token);
     }
+
+    public void CloneDetected(string reason) => throw new InvalidOperationException(reason);
 }
