@@ -17,6 +17,23 @@ type MembershipRules private () =
         Object.ReferenceEquals(store.Members, checkedFor)
         && (NodeState.isLeader raft.Node || isLeaderOfEtcd)
 
+    /// True if the member `self` must ignore --force-new-cluster, because the flag was probably left in its
+    /// settings. `members` are those at the end of its log, and `running` the others that have just responded.
+    /// `wasForced` means that an earlier start has used the flag, and every start since has had it.
+    static member IgnoresForce(members: Member[], self: NodeId, running: NodeId[], wasForced: bool) : bool =
+        let voters = members |> Array.filter (fun known -> not known.IsLearner)
+
+        let areMajority (holds: Member -> bool) =
+            (Array.filter holds voters).Length >= Quorum.majority voters.Length
+
+        let isOther (known: Member) = known.Id <> self
+        // Dropping a single member that never started loses nothing, and corrects a wrong `member add`.
+        let hasGrown =
+            areMajority isOther
+            || members |> Array.exists (fun known -> isOther known && known.ClientUrls.Length > 0)
+
+        areMajority (fun voter -> Array.contains voter.Id running) || (wasForced && hasGrown)
+
     /// The highest commit index that a leader has sent, after this message. It may exceed this member's log.
     static member LeaderCommit(previous: LogIndex, received: Message) : LogIndex =
         match received.Body with

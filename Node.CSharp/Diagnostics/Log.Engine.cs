@@ -135,7 +135,7 @@ internal static partial class Log
     public static partial void NotCompared(this ILogger logger, long revision);
 
     [LoggerMessage(223, LogLevel.Error,
-        "this member ({Member}) has the alarm CORRUPT and does not serve data: remove it from the cluster, delete its data directory, and add it again")]
+        "this member ({Member}) has the alarm CORRUPT and does not serve data: remove it from the cluster, move its data directory away, and add it again")]
     public static partial void MemberFenced(this ILogger logger, string member);
 
     [LoggerMessage(232, LogLevel.Information, "the data matches the etcd members at revision {Revision}: {Members}")]
@@ -242,4 +242,8 @@ internal static partial class Log
     [LoggerMessage(286, LogLevel.Error,
         "the disk is full on {Members}, so no majority has room; rejecting writes that add data. Delete keys and compact, or free other space there")]
     public static partial void DisksOfMajorityFull(this ILogger logger, string members);
+
+    [LoggerMessage(267, LogLevel.Error,
+        "ignoring --force-new-cluster, because {Reason}: remove it from the settings. If the other members are really lost, make sure that they are stopped, delete {Mark}, and restart this node")]
+    public static partial void ForceIgnored(this ILogger logger, string reason, string mark);
 }

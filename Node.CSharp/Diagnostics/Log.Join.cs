@@ -15,7 +15,7 @@ internal static partial class Log
     [LoggerMessage(643, LogLevel.Information, "join of {Name}: {Change} {Member}")]
     public static partial void JoinAdvanced(this ILogger logger, string name, string change, string member);
 
-    [LoggerMessage(644, LogLevel.Warning, "to join the cluster again as a new member, delete {Directories} and start this node")]
+    [LoggerMessage(644, LogLevel.Warning, "to join the cluster again as a new member, move {Directories} away and start this node")]
     public static partial void HowToRejoin(this ILogger logger, string directories);
 
     [LoggerMessage(645, LogLevel.Information, "restoring {Source} as a new cluster")]

@@ -25,7 +25,7 @@ internal static partial class Log
     public static partial void Stopped(this ILogger logger);
 
     [LoggerMessage(107, LogLevel.Warning,
-        "member {Member} has been removed from the cluster, shutting down; its data directory {DataDirectory} can be deleted")]
+        "member {Member} has been removed from the cluster, shutting down; keep {DataDirectory} until you have checked that the cluster has all data")]
     public static partial void RemovedFromCluster(this ILogger logger, string member, string dataDirectory);
 
     [LoggerMessage(108, LogLevel.Warning, "{Rights}")]

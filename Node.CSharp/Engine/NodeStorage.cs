@@ -36,7 +36,7 @@ internal sealed partial class NodeStorage : IDisposable
     /// <summary>The revision up to which all large values are in files.</summary>
     public long ValuesMovedUpTo { get; init; }
 
-    public required HardState HardState { get; init; }
+    public required HardState HardState { get; set; }
 
     /// <summary>The log entries after <see cref="State"/>.</summary>
     public required Entry[] Entries { get; set; }
@@ -72,6 +72,7 @@ internal sealed partial class NodeStorage : IDisposable
         disk.CreateDirectory(logDirectory);
         // Take the lock first, so that a second process is rejected before it reads or writes anything.
         var directoryLock = disk.LockDirectory(logDirectory);
+        NodeStorage? storage = null;
         try
         {
             var files = new ValueDirectory(disk, DataDirectory.Values(options), values, host.Clock);
@@ -80,12 +81,15 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.ValueListDamaged(files.ListPath);
             }
 
-            return WriteAheadLog.Exists(disk, logDirectory)
+            storage = WriteAheadLog.Exists(disk, logDirectory)
                 ? Recover(options, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token)
                 : await CreateAsync(options, search, join, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token);
+            await ForcedCluster.ConsiderAsync(options, storage, search, logger, token);
+            return storage;
         }
         catch
         {
+            storage?.Dispose();
             directoryLock.Dispose();
             throw;
         }
@@ -153,16 +157,10 @@ internal sealed partial class NodeStorage : IDisposable
                 recovered.Identity.MemberId.ToString("x"), recovered.Identity.ClusterId.ToString("x"),
                 loaded.State.AppliedIndex, (int)(recovered.LastIndex - loaded.State.AppliedIndex));
             var state = EarlyReplay.Apply(loaded.State, recovered, earlyEnd, values, logger, token);
-            var hardState = recovered.HardState;
             var entries = (state.AppliedIndex == newest.Index ? entriesOfNewest : null) ?? recovered.EntriesAfter(state.Mark);
             if (options.Discovery.IsConfigured)
             {
                 logger.DiscoveryNotNeeded(options.DataDir);
-            }
-
-            if (options.ForceNewCluster)
-            {
-                (hardState, entries) = ForcedCluster.Make(recovered.Identity, state, hardState, entries, log, logger);
             }
 
             return new NodeStorage
@@ -175,7 +173,7 @@ internal sealed partial class NodeStorage : IDisposable
                 State = state,
                 IsStateAfterSnapshot = state.AppliedIndex > loaded.Mark.Index,
                 ValuesMovedUpTo = loaded.AreValuesInFiles ? state.Revision : 0,
-                HardState = hardState,
+                HardState = recovered.HardState,
                 Entries = entries,
                 Roster = roster,
                 RevisionTimes = OpenTimes(options, disk, logger),

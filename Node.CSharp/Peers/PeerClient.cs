@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
+using Kv.Core.Apply;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Startup;
@@ -10,6 +11,7 @@ using Kv.Node.Peers.Discovery;
 using Kv.Node.Peers.Etcd;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
+using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Peers;
 
@@ -71,6 +73,14 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
     {
         var answers = await Task.WhenAll(urls.Select(url => FindClusterAsync(url, patience, failed, token)));
         return [.. answers.OfType<RemoteCluster>()];
+    }
+
+    public async Task<ulong[]> FindRunningAsync(WalIdentity self, Roster roster, IEnumerable<Member> members, CancellationToken token)
+    {
+        using var asMember = new PeerClient(options with { MemberId = self.MemberId, ClusterId = self.ClusterId, Roster = () => roster }, _client);
+        var replies = await Task.WhenAll(members.Select(
+            async member => (member.Id, Reply: await asMember.AskAsync(PeerAddress.Of(member), PeerCatalog.Position, NoQuery.Value, token))));
+        return [.. replies.Where(one => one.Reply.Value is not null).Select(one => one.Id)];
     }
 
     public void Dispose()

@@ -21,7 +21,7 @@ internal static class BootstrapMarker
             throw new DataDirectoryException(
                 $"{options.DataDir} has snapshots but no log in {DataDirectory.Log(options)}: the log was moved or deleted "
                 + $"(check --wal-dir); if it is lost, \"{SalvagedDirectory.CommandFor(options)}\" recovers the data of the snapshots; to "
-                + "start this member without data, remove the data directory");
+                + "start this member without data, move the data directory away");
         }
     }
 

@@ -33,6 +33,9 @@ internal static class DataDirectory
 
     public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
 
+    /// <summary>Exists from a start with --force-new-cluster until a start without it.</summary>
+    public static string Forced(NodeOptions options) => Path.Combine(options.DataDir, Member, "forced");
+
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
     public static string Log(NodeOptions options) =>

@@ -8,6 +8,41 @@ namespace Compat;
 public sealed class ForceNewClusterTests
 {
     [Fact]
+    public async Task A_flag_that_was_left_in_the_settings_loses_nothing_and_a_later_disaster_is_recoverable()
+    {
+        using var cluster = await TestCluster.StartAsync(3);
+        var leader = await cluster.LeaderAsync();
+        var node = cluster.Nodes.First(other => other != leader);
+        node.Kill();
+        await RunAsync(leader, "put", "k", "1");
+        await node.Start("--force-new-cluster").WhenReadyAsync();
+        Assert.Contains("because a majority of the members is running", node.Process!.Log, StringComparison.Ordinal);
+        Assert.Equal("k\n1\n", await RunAsync(node, "get", "k"));
+
+        // After a power cut, this member starts first.
+        node.Kill();
+        await RunAsync(leader, "put", "k", "2");
+        Array.ForEach(cluster.Nodes, member => member.Kill());
+        await node.Start("--force-new-cluster").WhenLoggedAsync("because the previous start also had it");
+        leader.Start();
+        await node.Process.WhenReadyAsync();
+        Assert.Equal("k\n2\n", await RunAsync(node, "get", "k"));
+
+        Array.ForEach(cluster.Nodes, member => member.Kill());
+        File.Delete(Path.Combine(node.DataDirectory, "member/forced"));
+        await node.Start("--force-new-cluster").WhenReadyAsync();
+
+        // A wrong address takes the majority away again.
+        await RunAsync(node, "member", "add", "typo", "--peer-urls", leader.PeerUrl);
+        node.Kill();
+        await node.Start("--force-new-cluster").WhenReadyAsync();
+        Assert.Equal("k\n2\n", await RunAsync(node, "get", "k"));
+
+        static Task<string> RunAsync(Node member, params string[] command) =>
+            Command.RunAsync(Tools.KvCtl, [.. EtcdCtl.Patience, "--endpoints", member.ClientUrl, .. command]);
+    }
+
+    [Fact]
     [Trait("Tier", "interop")]
     public async Task One_survivor_goes_on_alone_and_grows_again()
     {

@@ -177,7 +177,7 @@ internal sealed class EtcdUpgrades(NodeContext node, IPeerNetwork network, Leade
         {
             node.OnFault(new CorruptMemberException(
                 $"the etcd members ({names}) were upgraded from {followed} to {release} while this member {node.MemberId:x} could not follow, and "
-                + $"the entry at index {index} has a different result there: remove this member from the cluster, delete its data directory, and "
+                + $"the entry at index {index} has a different result there: remove this member from the cluster, move its data directory away, and "
                 + "add it again"));
         }
         else

@@ -101,7 +101,7 @@ internal sealed class CorruptionMonitor(
             throw new CorruptMemberException(
                 $"found data inconsistency with peers: at revision {state.Revision} this member {node.MemberId:x} has a different hash than "
                 + "the other members; " + (damaged.Count < hashes.Count
-                    ? "remove it from the cluster, delete its data directory, and add it again"
+                    ? "remove it from the cluster, move its data directory away, and add it again"
                     : "no majority shows which data is correct: start all members, or use --feature-gates=InitialCorruptCheck=false to inspect this one"));
         }
     }

@@ -14,7 +14,7 @@ internal static class JoinTexts
     public const string QuorumAdvice =
         ": start its stopped members, or repair the network. If a majority has lost its data, "
         + "restore a backup, or stop all members that have data, start the most recent one once with --force-new-cluster, "
-        + "and start the others without their data";
+        + "and start the others after moving their data away";
 
     /// <param name="callback">What the leader found at the member's URLs.</param>
     public static string Of(JoinStep step, string callback) => step.Obstacle switch

@@ -1,6 +1,8 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
+using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
+using Kv.Node.Options;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Values;
@@ -12,20 +14,55 @@ namespace Kv.Node.Engine.Startup;
 /// entries remove the other members, so later code needs no special case.</summary>
 internal static class ForcedCluster
 {
+    /// <summary>Applies the flag, unless it was left in the settings after a recovery.</summary>
+    /// <exception cref="DataDirectoryException">This member was removed from its cluster or never joined it.</exception>
+    public static async Task ConsiderAsync(NodeOptions options, NodeStorage storage, IClusterSearch search, ILogger logger, CancellationToken token)
+    {
+        var (disk, self, mark) = (storage.Disk, storage.Identity.MemberId, DataDirectory.Forced(options));
+        var wasForced = disk.Exists(mark);
+        if (!options.ForceNewCluster)
+        {
+            if (wasForced)
+            {
+                disk.Delete(mark);
+            }
+
+            return;
+        }
+
+        Member[] members = [.. ValueReader.Apply(storage.State, storage.Entries).Members];
+        // A copy at another address becomes a separate cluster, and does not affect the running one.
+        var running = members.Any(member => member.Id == self && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls))
+            ? await search.FindRunningAsync(storage.Identity, storage.Roster, members.Where(member => member.Id != self), token)
+            : [];
+        if (MembershipRules.IgnoresForce(members, self, running, wasForced))
+        {
+            logger.ForceIgnored(wasForced ? "the previous start also had it" : "a majority of the members is running", mark);
+        }
+        else
+        {
+            (storage.HardState, storage.Entries) = Make(storage, members, logger);
+        }
+
+        if (!wasForced)
+        {
+            disk.Create(mark).Dispose();
+            disk.SyncDirectory(Path.GetDirectoryName(mark)!);
+        }
+    }
+
     /// <summary>Commits the whole log, appends entries that remove all other members, and makes the result durable.
     /// Entries not known to be committed are kept, because the lost members may have formed a quorum that
     /// acknowledged them, and a follower learns of commits later than the leader. Callers of unacknowledged writes
     /// received an unknown outcome, so keeping those writes is correct.</summary>
     /// <returns>The resulting hard state and log entries.</returns>
-    /// <exception cref="DataDirectoryException">This member was removed from its cluster or never joined it.</exception>
-    public static (HardState HardState, Entry[] Entries) Make(
-        WalIdentity identity, StoreState state, HardState hardState, Entry[] entries, WriteAheadLog log, ILogger logger)
+    private static (HardState HardState, Entry[] Entries) Make(NodeStorage storage, Member[] members, ILogger logger)
     {
+        var (identity, state, hardState, entries, log) = (storage.Identity, storage.State, storage.HardState, storage.Entries, storage.Log);
         var self = identity.MemberId;
         var last = entries.Length == 0 ? state.Mark.Index : entries[^1].Index;
         var all = new HardState(hardState.Term, hardState.Vote, last);
         var raft = RaftMachine.Restore(new RaftOptions(self, 10, 1, 0), all, state.Mark, entries).Status;
-        var members = ValueReader.Apply(state, entries).Members;
         if (members.FirstOrDefault(member => member.Id == self) is not { } own || raft.Configuration.Voters.Length == 0)
         {
             throw new DataDirectoryException(

@@ -1,9 +1,10 @@
 using Kv.Core.Apply;
 using Kv.Node.Options;
+using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Engine.Startup;
 
-/// <summary>Finds the cluster that a member without data belongs to.</summary>
+/// <summary>Finds the cluster of a member whose engine is not running yet.</summary>
 internal interface IClusterSearch
 {
     /// <summary>Returns the options with the discovered initial cluster, or unchanged if discovery is not configured.</summary>
@@ -16,6 +17,10 @@ internal interface IClusterSearch
     /// <returns>The responses in the order of the URLs.</returns>
     Task<IReadOnlyList<RemoteCluster>> FindClustersAsync(
         IEnumerable<Uri> urls, TimeSpan patience, Action<Uri, string> failed, CancellationToken token);
+
+    /// <summary>Returns the ids of those members that are running, and accept this one as a member with the same history.</summary>
+    Task<ulong[]> FindRunningAsync(WalIdentity self, Roster roster, IEnumerable<Member> members, CancellationToken token) =>
+        Task.FromResult<ulong[]>([]);
 }
 
 /// <summary>A running cluster, as reported by one of its members.</summary>

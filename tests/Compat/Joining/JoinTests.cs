@@ -88,7 +88,7 @@ public sealed class JoinTests
 
         await hosts.AsRootAsync(0, "member", "remove", secondId);
         Assert.Equal(0, await second.WhenExitedAsync());
-        Assert.Contains($"to join the cluster again as a new member, delete {hosts.PathOf("n1")}", second.Log, StringComparison.Ordinal);
+        Assert.Contains($"to join the cluster again as a new member, move {hosts.PathOf("n1")} away", second.Log, StringComparison.Ordinal);
 
         async Task<(ServerProcess, string)> StartLearnerAsync()
         {
