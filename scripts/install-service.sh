@@ -151,12 +151,18 @@ fi
 
 install -m 0644 "$template" "$root$unit"
 
-# The unit can write only to its state directory. A directory that has files keeps its owner, since they may be etcd's.
-data=$(sed -nE "s/[[:space:]]+(#.*)?\$//; s/^data-dir: *[\"']?([^\"']*).*/\1/p" "$root$settings" | tail -n 1)
+path_setting() { sed -nE "s/[[:space:]]+(#.*)?\$//; s/^$1: *[\"']?([^\"']*).*/\1/p" "$root$settings" | tail -n 1; }
+data=$(path_setting data-dir)
 rm -f "$root$data_access"
+for path in "$data" "$(path_setting wal-dir)"; do
+  if [[ $path == /?* && $path != "$state/data" ]]; then
+    install -d "$root$unit.d"
+    printf '[Unit]\nRequiresMountsFor="%s"\n' "${path//%/%%}" >>"$root$data_access"
+  fi
+done
+# The unit can write only to its state directory. A directory that has files keeps its owner, since they may be etcd's.
 if [[ $data == /?* && $data/ != $state/* ]]; then
-  install -d "$root$unit.d"
-  printf '[Service]\nReadWritePaths="-%s"\n' "${data//%/%%}" >"$root$data_access"
+  printf '[Service]\nReadWritePaths="-%s"\n' "${data//%/%%}" >>"$root$data_access"
   if live && [ -z "$(ls -AI lost+found "$data" 2>/dev/null)" ]; then install -d -m 0700 -o kvnode -g kvnode "$data"; fi
 fi
 

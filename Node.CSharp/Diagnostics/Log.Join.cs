@@ -20,4 +20,10 @@ internal static partial class Log
 
     [LoggerMessage(645, LogLevel.Information, "restoring {Source} as a new cluster")]
     public static partial void Restoring(this ILogger logger, string source);
+
+    [LoggerMessage(646, LogLevel.Warning, "the cluster knows this member as {Known}, but it is running as {Host}: restart it")]
+    public static partial void HostDiffers(this ILogger logger, string known, string host);
+
+    [LoggerMessage(647, LogLevel.Warning, "a start from another directory would replace this member: set --data-dir to an absolute path ({Reason})")]
+    public static partial void LocationNotSaved(this ILogger logger, string reason);
 }

@@ -115,6 +115,8 @@ internal static class NodeHost
 
         await waiting.DisposeAsync();
         await node.StartPeersAsync(stop.Token);
+        DataLocation.Watch(node.Engine.Context);
+        JoinedIdentity.Store(node.Engine, disk);
         node.Engine.Start();
         await node.StartMonitoringAsync(stop.Token);
         if (options.Joins)
@@ -127,6 +129,11 @@ internal static class NodeHost
         var ended = await Task.WhenAny(serving, node.Engine.Fault, node.Engine.Removed);
         if (ended == node.Engine.Removed)
         {
+            if (options.Joins && await JoinedIdentity.FindReplacementAsync(node.Engine, node.Search, stop.Token) is { } replaced)
+            {
+                return fail(replaced);
+            }
+
             logger.RemovedFromCluster(PeerHeaders.Hex(node.Engine.Context.MemberId), options.DataDir);
             if (options.Joins)
             {
@@ -204,12 +211,14 @@ internal static class NodeHost
         async Task<MemberOrigin> JoinAsync(IDisk locked, CancellationToken stop)
         {
             // Report invalid settings now, instead of after a member has been added for this node.
+            DataLocation.RequireMounted(options);
             OpenBackup(options.Backup)?.Dispose();
             LogOutputs.Check(options);
             RequireClientPorts(options);
             var joiner = new Joiner(options, search, HostServices.OfProcess, logger)
             {
                 Restore = (source, cluster) => RestoreCommand.ReadAsync(source, options, cluster, logger),
+                BeforeJoining = cluster => DataLocation.RequireNoneElsewhere(options, cluster),
             };
             await waiting.OpenAsync(joiner, stop);
             manager.Ready(static () => TimeSpan.Zero);

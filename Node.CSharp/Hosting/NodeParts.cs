@@ -3,6 +3,7 @@ using Kv.Node.Api.Http;
 using Kv.Node.Console;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;
@@ -67,6 +68,8 @@ internal sealed class NodeParts : IAsyncDisposable
     }
 
     public NodeEngine Engine { get; }
+
+    public IClusterSearch Search => _peerClient;
 
     public string ClientAddresses => string.Join(", ", _clientPorts);
 

@@ -27,7 +27,9 @@ internal static class JoinSettings
         }
 
         warnings.AddRange(Ignored.Where(given.Contains).Select(flag => $"--{flag} is ignored because of --join"));
-        var host = OwnHost(options, given);
+        var isDerived = options.Host.Length == 0 && !given.Contains("initial-advertise-peer-urls");
+        var stored = isDerived ? FindStored(options, given) : null;
+        var host = stored?.Host ?? OwnHost(options, given);
         var clientScheme = options.ClusterKeyFile.Length > 0 || options.ClientTls.IsAvailable ? "https" : "http";
         var peers = UrlsOf(
             host, "https", host.Port, Given("listen-peer-urls", options.ListenPeerUrls), Given("initial-advertise-peer-urls", options.InitialAdvertisePeerUrls));
@@ -35,7 +37,8 @@ internal static class JoinSettings
             host, clientScheme, host.Port - 1, Given("listen-client-urls", options.ListenClientUrls), Given("advertise-client-urls", options.AdvertiseClientUrls));
         return options with
         {
-            Name = given.Contains("name") ? options.Name : host.DnsSafeHost.Replace(':', '-') + (host.Port == HostList.PeerPort ? "" : $"-{host.Port}"),
+            Name = given.Contains("name") ? options.Name : stored?.Name ?? NameOf(host),
+            DerivedHost = isDerived ? host : null,
             ListenPeerUrls = peers.Listen,
             InitialAdvertisePeerUrls = peers.Advertise,
             ListenClientUrls = clients.Listen,
@@ -72,6 +75,19 @@ internal static class JoinSettings
         {
             throw new OptionsException($"--join needs TLS on all peer URLs, but one is {plain.OriginalString}");
         }
+    }
+
+    private static string NameOf(Uri host) => host.DnsSafeHost.Replace(':', '-') + (host.Port == HostList.PeerPort ? "" : $"-{host.Port}");
+
+    private static StoredHost? FindStored(NodeOptions options, IReadOnlySet<string> given)
+    {
+        if (options.DataDir.Length > 0 || given.Contains("name"))
+        {
+            return StoredHost.Read(options.DataDir.Length > 0 ? options.DataDir : options.Name + ".kv");
+        }
+
+        var derived = OwnHost(options, given);
+        return StoredHost.Read(NameOf(derived) + ".kv") ?? StoredHost.Find(derived, options.Join);
     }
 
     private static Uri OwnHost(NodeOptions options, IReadOnlySet<string> given)

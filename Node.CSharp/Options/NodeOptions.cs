@@ -45,6 +45,9 @@ internal sealed record NodeOptions
     /// <summary>--host as given. <see cref="JoinSettings"/> derives the name and the URLs from it.</summary>
     public string Host { get; init; } = "";
 
+    /// <summary>The host of a node with --join if no setting names it; otherwise null.</summary>
+    public Uri? DerivedHost { get; init; }
+
     public DiscoveryOptions Discovery { get; init; } = new();
 
     /// <summary>Whether to serve as a discovery registry for other clusters.</summary>

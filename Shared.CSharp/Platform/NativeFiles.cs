@@ -174,6 +174,18 @@ internal static partial class NativeFiles
                 : "";
     }
 
+    /// <summary>Returns the device and inode of a path; null if it does not exist, and on systems other than Linux.</summary>
+    public static (ulong Device, ulong Inode)? Identify(string path)
+    {
+        const uint inode = 0x100;
+        const int inodeAt = 32;
+        const int deviceAt = 136;
+        Span<byte> answer = stackalloc byte[StatXBytes];
+        return OperatingSystem.IsLinux() && StatX(WorkingDirectory, path, 0, inode, ref MemoryMarshal.GetReference(answer)) == 0
+            ? (BitConverter.ToUInt64(answer[deviceAt..]), BitConverter.ToUInt64(answer[inodeAt..]))
+            : null;
+    }
+
     /// <summary>Returns the number of hard links to a file; -1 if unknown.</summary>
     public static long CountNames(SafeFileHandle file)
     {

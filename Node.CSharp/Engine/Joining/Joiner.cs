@@ -33,6 +33,9 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
     public Func<RestoreSource, ClusterIdentity, Task<MemberOrigin>> Restore { get; init; } =
         static (_, _) => throw new OptionsException("this node cannot restore data");
 
+    /// <summary>Called with the cluster's id before each request to join it. Throws to end the wait.</summary>
+    public Action<ulong>? BeforeJoining { get; init; }
+
     /// <summary>True while the node is known to have no data, and is not about to get any.</summary>
     public bool IsWaiting => _isWaiting;
 
@@ -101,6 +104,7 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
                 return null;
         }
 
+        BeforeJoining?.Invoke(found.ClusterId);
         var query = new JoinQuery(found.ClusterId, _nonce, options.Name, _urls, LearnerMarker.Exists(options, disk));
         var reply = await peers.AskAsync(new(0, UrlList.Parse(string.Join(',', found.LeaderUrls))), PeerCatalog.Join, query, token);
         switch (reply.Value)

@@ -198,6 +198,11 @@ internal static class NodeChecks
                     return new(CheckGrade.Failed, what, "--force-new-cluster requires the data directory of a member");
                 }
 
+                if (options.Joins)
+                {
+                    DataLocation.RequireMounted(options);
+                }
+
                 if (!options.Discovery.IsConfigured)
                 {
                     ClusterIdentity.RequireOwnEntry(options);

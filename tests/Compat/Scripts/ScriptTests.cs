@@ -175,7 +175,7 @@ public sealed class ScriptTests
         ls ~/.local/share/powershell/Modules/Kv/*/Kv.psd1
         """);
 
-    private static async Task RunAsync(string commands)
+    internal static async Task RunAsync(string commands)
     {
         var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/Compat/Scripts/sandbox.sh"), commands);
         Assert.True(result.ExitCode == 0, result.Error + result.Output);

@@ -1,0 +1,81 @@
+using System.Net;
+using Kv.Node.Diagnostics;
+using Kv.Node.Engine;
+using Kv.Node.Engine.Startup;
+using Kv.Node.Options;
+using Kv.Node.Platform;
+using Kv.Node.Storage;
+
+namespace Kv.Node.Hosting;
+
+/// <summary>Compares a member that has --join with the cluster's record of it.</summary>
+internal static class JoinedIdentity
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Keeps the <see cref="StoredHost"/> at the address that the cluster uses. Call this before the engine starts.</summary>
+    public static void Store(NodeEngine engine, IDisk disk)
+    {
+        var (node, options) = (engine.Context, engine.Context.Options);
+        if (options.DerivedHost is not { } host)
+        {
+            return;
+        }
+
+        var (path, saved) = (StoredHost.PathIn(options.DataDir), StoredHost.Read(options.DataDir));
+        // Until the log is applied, the state may have an older address.
+        if (saved is null)
+        {
+            Save();
+        }
+
+        node.Timers.DiskWork.Every(CheckInterval, () =>
+        {
+            if (engine.Joins.IsServing)
+            {
+                Save();
+            }
+        });
+
+        void Save()
+        {
+            var own = engine.Store.State.Members.FirstOrDefault(member => member.Id == node.MemberId);
+            var known = own?.PeerUrls is [var text] && new Uri(text) is var url && url != options.InitialAdvertisePeerUrls[0] && !url.IsSocket() ? url : host;
+            var next = new StoredHost(options.Name, known, Dns.GetHostName());
+            if (next == saved)
+            {
+                return;
+            }
+
+            try
+            {
+                disk.Replace(path, path + ".new", next.Encode());
+                saved = next;
+                if (known != host)
+                {
+                    node.Logger.HostDiffers(HostList.Show(known), HostList.Show(host));
+                }
+            }
+            catch (DiskFailureException problem) when (problem.IsShortage)
+            {
+                // The engine reports a full disk, and the next check tries again.
+            }
+        }
+    }
+
+    /// <summary>For a removed member: returns null if it has no successor at its address, so a person has removed it. Otherwise the
+    /// cluster counts on this machine, and the result is the error to exit with.</summary>
+    public static async Task<string?> FindReplacementAsync(NodeEngine engine, IClusterSearch search, CancellationToken token)
+    {
+        var (node, options) = (engine.Context, engine.Context.Options);
+        var others = engine.Store.State.Members.Where(member => member.Id != node.MemberId).SelectMany(member => PeerAddress.Of(member).Urls);
+        var found = await search.FindClustersAsync(others, node.RequestTimeout, static (_, _) => { }, token);
+        var members = found.Where(cluster => cluster.ClusterId == node.ClusterId).SelectMany(cluster => cluster.Members).ToList();
+        return members.Count == 0 ? $"member {node.MemberId:x} has been removed, and no member responds to confirm that it was not replaced"
+            : members.Find(member => member.Id != node.MemberId && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls)) is { } successor
+                ? $"member {node.MemberId:x} was replaced by member {successor.Id:x} at the same address, probably by a start from another directory "
+                    + $"or before the volume was mounted. The cluster needs this machine: move {DataDirectory.Describe(options)} away and start "
+                    + "this node, which then joins again. If the cluster has no quorum, start with the other data directory first"
+                : null;
+    }
+}
