@@ -121,6 +121,12 @@ type AuthState
         =
         this.DemandNow(caller, (fun grants -> grants.Read.Covers(key.Span, rangeEnd.Span)))
 
+    /// The same for an open stream, whose caller was checked when it began.
+    member this.CheckStillReads
+        (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
+        =
+        this.Demand(caller, (fun grants -> grants.Read.Covers(key.Span, rangeEnd.Span)))
+
     /// The parts of an interval that the caller may read, in key order; all in etcd's notation, with a range end.
     member this.ReadableParts
         (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)

@@ -93,7 +93,8 @@ internal sealed class ElectionCalls(
         CancellationToken token)
     {
         var keys = new QueueKeys(request.Name);
-        var state = await ReadAsync(keys, await identity.IdentifyAsync(token), token);
+        var caller = await identity.IdentifyAsync(token);
+        var state = await ReadAsync(keys, caller, token);
         var call = new CallToken(token) { Recipient = identity.Recipient };
         Row? sent = null;
         while (true)
@@ -103,10 +104,10 @@ internal sealed class ElectionCalls(
                 // After a compaction, this can be the row that was sent last.
                 if ((leader.ModRevision, leader.SubRevision) != (sent?.ModRevision, sent?.SubRevision))
                 {
-                    await SendAsync(leader, state.Revision, responses, call);
+                    await SendAsync(leader, state.Revision);
                 }
 
-                sent = await FollowAsync(leader, state.Revision + 1, responses, call);
+                sent = await FollowAsync(leader, state.Revision + 1, SendAsync, token);
             }
             else
             {
@@ -118,6 +119,16 @@ internal sealed class ElectionCalls(
             }
 
             state = store.State;
+        }
+
+        async Task SendAsync(Row leader, long revision)
+        {
+            // The stream may have begun before authentication was enabled.
+            caller = caller.IsNobody ? await identity.IdentifyAsync(token) : caller;
+            StoreErrors.ThrowIfAny(store.State.Auth.CheckStillReads(caller, keys.Prefix, keys.PrefixEnd));
+            var loaded = await loader.LoadAsync(leader, PlanAt(revision), call);
+            using var delivery = loader.Deliveries.Begin(call.Recipient, loaded.Claim, loaded);
+            await responses.WriteAsync(loaded.Content, call);
         }
     }
 
@@ -134,8 +145,7 @@ internal sealed class ElectionCalls(
     /// <param name="leader">The leader's row, which has already been sent.</param>
     /// <param name="next">The first revision that has not been read.</param>
     /// <returns>The row that was sent last.</returns>
-    private async Task<Row> FollowAsync(
-        Row leader, long next, IAsyncStreamWriter<LeaderResponse> responses, CallToken call)
+    private async Task<Row> FollowAsync(Row leader, long next, Func<Row, long, Task> send, CancellationToken token)
     {
         var key = leader.Key;
         while (true)
@@ -154,19 +164,12 @@ internal sealed class ElectionCalls(
                     return leader;
                 }
 
-                await SendAsync(row, row.ModRevision, responses, call);
+                await send(row, row.ModRevision);
                 leader = row;
             }
 
-            next = await change.Revision.WaitAsync(call);
+            next = await change.Revision.WaitAsync(token);
         }
-    }
-
-    private async Task SendAsync(Row leader, long revision, IAsyncStreamWriter<LeaderResponse> responses, CallToken call)
-    {
-        var loaded = await loader.LoadAsync(leader, PlanAt(revision), call);
-        using var delivery = loader.Deliveries.Begin(call.Recipient, loaded.Claim, loaded);
-        await responses.WriteAsync(loaded.Content, call);
     }
 
     private ResponsePlan<Row, LeaderResponse> PlanAt(long revision) =>

@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Responses;
 using Kv.Node.Diagnostics;
@@ -27,6 +28,7 @@ internal sealed class WatchHub : IAsyncDisposable
     private List<StoreState> _published = [];
     private List<StoreState> _taken = [];
     private Task _running = Task.CompletedTask;
+    private AuthState? _auth;
     private long _routed;
     private long _queuedBytes;
     private volatile bool _isStopping;
@@ -116,6 +118,7 @@ internal sealed class WatchHub : IAsyncDisposable
             foreach (var state in _taken)
             {
                 RouteUpTo(state);
+                WakeIfChanged(state.Auth);
             }
 
             _taken.Clear();
@@ -260,6 +263,18 @@ internal sealed class WatchHub : IAsyncDisposable
             }
 
             _touched.Clear();
+        }
+    }
+
+    /// <summary>Lets idle streams check their permissions.</summary>
+    private void WakeIfChanged(AuthState auth)
+    {
+        if (auth.IsEnabled && auth != _auth)
+        {
+            _auth = auth;
+            _synced.AddAllTo(_matches);
+            _matches.ForEach(static watcher => watcher.Owner.Wake());
+            _matches.Clear();
         }
     }
 

@@ -29,7 +29,6 @@ internal sealed partial class WatchStream
     private ValueTask CreateAsync(WatchCreateRequest request, CancellationToken token) =>
         _hub.Newest.Auth.IsEnabled ? CreateIfAllowedAsync(request, token) : CreateNowAsync(request, token);
 
-    /// <summary>As in etcd, a refusal is a regular response that contains the text of a gRPC error.</summary>
     private async ValueTask CreateIfAllowedAsync(WatchCreateRequest request, CancellationToken token)
     {
         try
@@ -39,6 +38,7 @@ internal sealed partial class WatchStream
                 caller =>
                 {
                     StoreErrors.ThrowIfAny(_hub.Newest.Auth.CheckRead(caller, key, request.RangeEnd.Memory));
+                    _reader = caller;
                     return ValueTask.CompletedTask;
                 },
                 token);
@@ -46,8 +46,7 @@ internal sealed partial class WatchStream
         catch (EtcdException e)
         {
             _identity.Log(request, e);
-            var reason = $"rpc error: code = {e.Code} desc = {e.Message}";
-            await _writer.WriteRefusedAsync(_hub.Newest.Revision, NoWatcher, reason, token);
+            await _writer.WriteRefusedAsync(_hub.Newest.Revision, NoWatcher, ReasonOf(e), token);
             return;
         }
 

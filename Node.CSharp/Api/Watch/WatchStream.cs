@@ -166,6 +166,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     /// <summary>Does one piece of work. Returns false if there was none.</summary>
     private async ValueTask<bool> RunOnceAsync(CancellationToken token)
     {
+        await EndForbiddenAsync(token);
         if (_requests.Reader.TryRead(out var request))
         {
             await HandleAsync(request, token);
@@ -182,7 +183,11 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         {
             foreach (var part in await CatchUpAsync(token))
             {
-                await SendOrCancelAsync(part.Watcher, _writer.WriteEventsAsync(part, token), token);
+                await EndForbiddenAsync(token);
+                if (!_ended.Contains(part.Watcher.Id))
+                {
+                    await SendOrCancelAsync(part.Watcher, _writer.WriteEventsAsync(part, token), token);
+                }
             }
 
             return true;
@@ -199,6 +204,12 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 
     private async ValueTask SendAsync(Watcher watcher, RowBuffer rows, CancellationToken token)
     {
+        await EndForbiddenAsync(token);
+        if (_ended.Contains(watcher.Id))
+        {
+            return;
+        }
+
         var bytes = rows.Bytes;
         _hub.CountQueued(bytes);
         try
@@ -229,10 +240,15 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         }
         catch (EtcdException error) when (error.Message == EtcdErrors.ResponseTooLarge.Message)
         {
-            Remove(watcher);
-            _ended.Add(watcher.Id);
-            await _writer.WriteCanceledAsync(_hub.Newest.Revision, watcher.Id, TooLargeReason, token);
+            await EndAsync(watcher, TooLargeReason, token);
         }
+    }
+
+    private ValueTask EndAsync(Watcher watcher, string reason, CancellationToken token)
+    {
+        Remove(watcher);
+        _ended.Add(watcher.Id);
+        return _writer.WriteCanceledAsync(_hub.Newest.Revision, watcher.Id, reason, token);
     }
 
     /// <summary>Takes the queued changes of the next watcher, in complete revisions.</summary>

@@ -91,6 +91,9 @@ internal readonly struct WatchRange
     /// <summary>The first key after the range; empty for a single key or a range without an end.</summary>
     public ReadOnlyMemory<byte> End { get; }
 
+    /// <summary>The end as a request states it.</summary>
+    public ReadOnlyMemory<byte> RangeEnd => IsOpen ? LowestKey : End;
+
     public bool IsSingle { get; }
 
     public bool IsOpen => !IsSingle && End.IsEmpty;
