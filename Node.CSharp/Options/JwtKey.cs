@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Kv.Node.Protocol;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Crypto.Signers;
@@ -52,9 +53,19 @@ internal abstract class JwtKey
             ? File.ReadAllBytes(options.PrivateKeyFile)
             : throw new ArgumentException("the secret must be specified as priv-key");
 
-    /// <summary>Prefers the private key, because it includes the public one.</summary>
-    private static string ReadPem(JwtOptions options) =>
-        File.ReadAllText(options.PrivateKeyFile.Length > 0 ? options.PrivateKeyFile : options.PublicKeyFile);
+    /// <summary>Prefers the private key, because it includes the public one. As in etcd, that can also be a certificate.</summary>
+    private static string ReadPem(JwtOptions options)
+    {
+        var text = File.ReadAllText(options.PrivateKeyFile.Length > 0 ? options.PrivateKeyFile : options.PublicKeyFile);
+        if (options.PrivateKeyFile.Length > 0 || text.Contains(" KEY-----", StringComparison.Ordinal)
+            || !text.Contains("-----BEGIN CERTIFICATE-----", StringComparison.Ordinal))
+        {
+            return text;
+        }
+
+        using var certificate = X509Certificate2.CreateFromPem(text);
+        return PemEncoding.WriteString("PUBLIC KEY", certificate.PublicKey.ExportSubjectPublicKeyInfo());
+    }
 
     private sealed class Hmac(HashAlgorithmName hash, byte[] secret) : JwtKey
     {

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Kv.Node.Api.Auth;
 using Kv.Node.Options;
@@ -19,6 +20,26 @@ public sealed class JwtTests : IDisposable
     public static TheoryData<string> Methods => [.. JwtKey.Methods];
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory]
+    [InlineData("RS256")]
+    [InlineData("ES256")]
+    public async Task A_certificate_alone_verifies_tokens(string method)
+    {
+        var clock = new SettableClock();
+        var (issuer, options) = Make(method, clock);
+        using AsymmetricAlgorithm key = method == "RS256" ? RSA.Create() : ECDsa.Create();
+        key.ImportFromPem(File.ReadAllText(options.PrivateKeyFile));
+        CertificateRequest request = key is RSA rsa
+            ? new("CN=jwt", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            : new("CN=jwt", (ECDsa)key, HashAlgorithmName.SHA256);
+        using var certificate = request.CreateSelfSigned(clock.Now, clock.Now.AddDays(1));
+        File.WriteAllText(options.PublicKeyFile, certificate.ExportCertificatePem());
+
+        options = options with { PrivateKeyFile = "" };
+        var caller = await new JwtTokens(options, JwtKey.Load(options), clock).FindAsync(await issuer.IssueAsync("ann", 7, default), default);
+        Assert.Equal("ann", caller?.Name);
+    }
 
     [Theory]
     [MemberData(nameof(Methods))]
