@@ -63,7 +63,7 @@ internal sealed class Passwords : IDisposable
 
     public void Dispose() => _thread.Dispose();
 
-    private static bool Verify(string password, string hash)
+    public static bool Verify(string password, string hash)
     {
         try
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Kv.Core.Auth;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Joining;
@@ -95,6 +96,12 @@ internal static class PeerCatalog
     /// <summary>Only <see cref="Joiner"/> serves it. A restore can take any time.</summary>
     public static readonly PeerRequest<InitRequest, InitReply> Init = Add<InitRequest, InitReply>(new(HttpMethod.Post, "/join/init", handle: null)
     { Access = PeerAccess.Certified, Json = JoinJson.Default, Timeout = Timeout.InfiniteTimeSpan });
+
+    /// <summary>For a repeated <c>kvnode init</c>. Declined without --join; with it, the sender could also get the hash by joining.</summary>
+    public static readonly PeerRequest<NoQuery, string> RootPasswordHash = Add<NoQuery, string>(new(
+        HttpMethod.Get, "/join/root",
+        static (engine, _, _) => new(engine.Context.Options.Joins ? engine.Store.State.Auth.FindUser(Names.RootUser)?.PasswordHash : null))
+    { Access = PeerAccess.Certified });
 
     public static IReadOnlyList<PeerRequest> All => Rows;
 

@@ -1,5 +1,7 @@
 using Kv.Core.Auth;
+using Kv.Node.Api.Auth;
 using Kv.Node.Engine.Joining;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;
@@ -105,7 +107,8 @@ internal sealed class InitCommand
 
     private async Task InitAsync(IReadOnlyList<Uri> hosts)
     {
-        var hash = _passwordFile.Length > 0 ? Hash(SecretInput.ReadLine(File.OpenRead(_passwordFile), _passwordFile)) : null;
+        var password = _passwordFile.Length > 0 ? SecretInput.ReadLine(File.OpenRead(_passwordFile), _passwordFile) : null;
+        var hash = password is null ? null : Hash(password);
         var tls = TlsSource.OfPeers((_options with { PeerTls = _tls }).WithClusterKey(), NullLogger.Instance);
         using var peers = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0, Tls = tls });
         using var limit = new CancellationTokenSource(_timeout > TimeSpan.Zero ? _timeout : Timeout.InfiniteTimeSpan);
@@ -115,7 +118,7 @@ internal sealed class InitCommand
             isRequested = true;
             return Restores
                 ? new(Restore: _backup.ToSource(_snapshot, _bump))
-                : new(PasswordHash: hash ?? Hash(SecretInput.ReadNewPassword(Names.RootUser)));
+                : new(PasswordHash: hash ?? Hash(password = SecretInput.ReadNewPassword(Names.RootUser)));
         });
         var member = await WaitAsync(init, limit.Token);
         if (Restores && !isRequested)
@@ -126,6 +129,17 @@ internal sealed class InitCommand
         if (!member.RequiresLogin)
         {
             System.Console.Error.WriteLine("kvnode: warning: authentication is disabled in this cluster: add the user root, and run \"kvctl auth enable\"");
+        }
+        else if (!Restores && (password ?? await SecretInput.TryReadPipedAsync()) is { } given)
+        {
+            // Not an error: the chart repeats the command with the first password, which may have been changed since.
+            var stored = (await peers.AskAsync(new(0, hosts), PeerCatalog.RootPasswordHash, NoQuery.Value, CancellationToken.None)).Value;
+            if (stored is null ? !isRequested : !Passwords.Verify(given, stored))
+            {
+                System.Console.Error.WriteLine(
+                    $"kvnode: warning: the cluster already exists, and root {(stored is null ? "keeps its" : "has a different")} password: "
+                    + "change it with \"kvctl user passwd root\"");
+            }
         }
     }
 

@@ -48,6 +48,9 @@ public sealed class InitTests
 
         // A second run needs no password.
         Assert.EndsWith(await Command.RunAsync(Tools.KvNode, hosts.InitArguments(0, 1)), init.Output, StringComparison.Ordinal);
+        Assert.Empty((await Command.TryWithInputAsync(Tools.KvNode, JoiningHosts.Password, hosts.InitArguments(0, 1))).Error);
+        var other = await Command.TryWithInputAsync(Tools.KvNode, "another password", hosts.InitArguments(0, 1));
+        Assert.Contains("root has a different password", other.Error, StringComparison.Ordinal);
     }
 
     [Fact]
