@@ -35,10 +35,12 @@ module internal BlockedLeader =
     /// Notes a follower's progress.
     let advanced (node: NodeId) (state: NodeState) : NodeState =
         if state.Waits.Committing.Ticks > 1 then
-            {
-                state with
-                    Waits.Working = NodeSet.add node state.Waits.Working
+            let waits = {
+                state.Waits with
+                    Working = NodeSet.add node state.Waits.Working
             }
+
+            { state with Waits = waits }
         else
             state
 

@@ -52,7 +52,8 @@ type RaftState internal (node: NodeState) =
     /// True if the message proves that this member has lost entries that it had confirmed. A heartbeat commits only those.
     member _.HasLostEntries(message: Message) : bool =
         match message.Body with
-        | MessageBody.Heartbeat(commit, _) -> message.Term >= node.Term && commit > node.Log.LastIndex
+        | MessageBody.Heartbeat(commit, _) ->
+            message.Term >= node.Term && commit > node.Log.LastIndex
         | _ -> false
 
     /// The first entry that the log has or will have. Earlier entries are covered by a snapshot.

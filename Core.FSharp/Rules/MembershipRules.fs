@@ -20,7 +20,9 @@ type MembershipRules private () =
     /// True if the member `self` must ignore --force-new-cluster, because the flag was probably left in its
     /// settings. `members` are those at the end of its log, and `running` the others that have just responded.
     /// `wasForced` means that an earlier start has used the flag, and every start since has had it.
-    static member IgnoresForce(members: Member[], self: NodeId, running: NodeId[], wasForced: bool) : bool =
+    static member IgnoresForce
+        (members: Member[], self: NodeId, running: NodeId[], wasForced: bool)
+        : bool =
         let voters = members |> Array.filter (fun known -> not known.IsLearner)
 
         let areMajority (holds: Member -> bool) =
@@ -30,9 +32,11 @@ type MembershipRules private () =
         // Dropping a single member that never started loses nothing, and corrects a wrong `member add`.
         let hasGrown =
             areMajority isOther
-            || members |> Array.exists (fun known -> isOther known && known.ClientUrls.Length > 0)
+            || members
+               |> Array.exists (fun known -> isOther known && known.ClientUrls.Length > 0)
 
-        areMajority (fun voter -> Array.contains voter.Id running) || (wasForced && hasGrown)
+        areMajority (fun voter -> Array.contains voter.Id running)
+        || (wasForced && hasGrown)
 
     /// The highest commit index that a leader has sent, after this message. It may exceed this member's log.
     static member LeaderCommit(previous: LogIndex, received: Message) : LogIndex =

@@ -24,6 +24,53 @@ public sealed class FullDiskTests : IDisposable
         Directory.Delete(_directory);
     }
 
+    [Fact]
+    public async Task Writes_through_the_leader_leave_the_followers_room_to_delete_and_compact()
+    {
+        _disk = await SmallDisk.MountAsync("ext4", _directory, bytes: 1L << 30);
+        using var cluster = TestCluster.Plan(2);
+        var (leader, follower) = (cluster.Nodes[0], cluster.Nodes[1]);
+        await Task.WhenAll(leader.Start().WhenReadyAsync(), follower.Start("--data-dir", Path.Combine(_directory, "data")).WhenReadyAsync());
+        await EtcdCtl.RunAsync(cluster.Endpoints, "move-leader", await Membership.IdOfAsync(cluster.Endpoints, leader));
+        await WhenTheNextSegmentIsReservedAsync();
+        await Command.RunAsync("fallocate", "-l", $"{new DriveInfo(_directory).AvailableFreeSpace - (250 << 20)}", Path.Combine(_directory, "other"));
+        using var client = new Client(leader.ClientUrl);
+        using var http = new HttpClient();
+        await Eventually.Holds(
+            async () => (await Scrape.OfAsync(http, leader.ClientUrl))["etcd_server_quota_backend_bytes"] < 250 << 20, "the leader reports the limit");
+
+        var value = ByteString.CopyFrom(new byte[ValueBytes]);
+        var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+        {
+            for (var i = 0; i < 500; i++)
+            {
+                await client.Kv.PutAsync(new PutRequest { Key = KeyOf(i), Value = value });
+            }
+        });
+        Assert.Equal("etcdserver: mvcc: database space exceeded", refusal.Status.Detail);
+        await leader.Process!.WhenLoggedAsync($"the disk is full on {follower.Name}");
+
+        var deleted = await client.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) });
+        await client.Kv.CompactAsync(new CompactionRequest { Revision = deleted.Header.Revision });
+        await Eventually.Holds(async () => (await EtcdCtl.TryAsync(leader.ClientUrl, "put", "k", "v")).ExitCode == 0, "writes resume");
+    }
+
+    [Fact]
+    public async Task Small_values_may_fill_more_than_a_seventh_of_the_disk()
+    {
+        _disk = await SmallDisk.MountAsync("ext4", _directory, bytes: 1L << 30);
+        using var node = Start("10000");
+        await node.WhenReadyAsync();
+        using var client = new Client(Url);
+        var value = ByteString.CopyFrom(new byte[1_000]);
+        foreach (var keys in Enumerable.Range(0, 172_000).Chunk(128))
+        {
+            await client.Kv.TxnAsync(new TxnRequest { Success = { keys.Select(i => new RequestOp { RequestPut = new() { Key = KeyOf(i), Value = value } }) } });
+        }
+
+        await AssertAllAsync(client, 172_000);
+    }
+
     [Theory]
     [InlineData("ext4")]
     [InlineData("xfs")]

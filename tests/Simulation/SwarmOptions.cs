@@ -63,6 +63,9 @@ internal sealed record SwarmOptions
 
     public int WatchRowsRead { get; init; } = 8;
 
+    /// <summary>The memory for responses; 0 for the default.</summary>
+    public long ResponseBytes { get; init; }
+
     // Threads and clocks.
     public bool RunsInline { get; init; } = true;
 
@@ -279,7 +282,10 @@ internal sealed record SwarmOptions
             ThreadDelayMax = chance.Pick([1, 5]) * VirtualTime.Millisecond,
             PeerDelay = roundTripMs * VirtualTime.Millisecond / 2,
             PeerBytesPerSecond = hardship == Hardship.ThinLinks ? 25_000 : 0,
-            LargeValueBytes = int.MaxValue,
+            LargeValueBytes = hardship is Hardship.HungReads or Hardship.FullBudget ? 1 : int.MaxValue,
+            CatchUpEntries = hardship == Hardship.HungReads ? 1 : 5_000,
+            SegmentBytes = hardship == Hardship.FullDisk ? 4 << 10 : 256 << 10,
+            ResponseBytes = hardship == Hardship.FullBudget ? 16 << 20 : 0,
             Writers = isAlone ? 6 : chance.Pick([0, 1]),
             Watchers = 0,
             LeaseHolders = chance.Pick([0, 2]),

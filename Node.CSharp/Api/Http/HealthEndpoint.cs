@@ -24,7 +24,8 @@ internal sealed class HealthEndpoint(HealthChecks checks)
         }
     }
 
-    private async Task<string?> ReasonAsync(IQueryCollection query, CancellationToken token)
+    /// <summary>Returns null if the member is healthy.</summary>
+    public async Task<string?> ReasonAsync(IQueryCollection query, CancellationToken token)
     {
         var isSerializable = query["serializable"] == "true";
         var reason = checks.Alarm(query["exclude"])

@@ -53,13 +53,15 @@ type StallTests() =
                     yield effect.Split(' ')[1]
 
             for follower in 2..3 do
-                node.Receive(follower, int node.Status.Term, MessageBody.HeartbeatResponse 0UL) |> ignore
+                node.Receive(follower, int node.Status.Term, MessageBody.HeartbeatResponse 0UL)
+                |> ignore
 
             between node
     ]
 
     let reportProgress (follower: int) (node: Alone) =
-        node.Receive(follower, 1, MessageBody.HeartbeatResponse BlockedLeader.workingContext) |> ignore
+        node.Receive(follower, 1, MessageBody.HeartbeatResponse BlockedLeader.workingContext)
+        |> ignore
 
     let writing (accepting: int list) =
         let node = First.leader [ 1; 2; 3 ] []

@@ -16,6 +16,19 @@ namespace Kv.Node.Tests.Peers;
 public sealed class PeerTransportTests
 {
     [Fact]
+    public async Task The_parts_of_a_large_message_count_as_progress()
+    {
+        await using var a = await TestMember.StartAsync(1);
+        await using var b = await TestMember.StartAsync(2);
+        a.Transport.SetPeers([a.Address, b.Address]);
+
+        a.Transport.Send(a.MessageTo(2, 1, payloadBytes: 8 << 20));
+
+        await b.Handler.NextMessageAsync();
+        Assert.True(b.Handler.HasReceivedPart);
+    }
+
+    [Fact]
     public async Task Appends_arrive_in_the_order_they_were_sent_in_both_directions()
     {
         await using var a = await TestMember.StartAsync(1);

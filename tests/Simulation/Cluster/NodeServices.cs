@@ -16,7 +16,7 @@ internal sealed class NodeServices
     {
         (Member, Process, Engine) = (member, process, engine);
         Headers = new ResponseHeaders(engine.Store, engine.Context, engine.Leadership);
-        var loader = ResponseLoader.Of(engine.Context, engine.Store, host.Clock);
+        var loader = Loader = ResponseLoader.Of(engine.Context, engine.Store, host.Clock);
         Kv = new KvCalls(engine.Store, engine.Context, Headers, loader, options);
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
         WatchSettings = WatchSettings.Of(options) with { PendingRowsMax = swarm.WatchRowsPending, SliceRows = swarm.WatchRowsRead };
@@ -32,6 +32,8 @@ internal sealed class NodeServices
     public NodeEngine Engine { get; }
 
     public ResponseHeaders Headers { get; }
+
+    public ResponseLoader Loader { get; }
 
     public KvCalls Kv { get; }
 

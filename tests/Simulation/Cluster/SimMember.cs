@@ -54,6 +54,7 @@ internal sealed class SimMember
             WatchProgressNotifyInterval = TimeSpan.FromMilliseconds(swarm.ProgressMs),
             MaxLearners = swarm.LearnersMax,
             StrictReconfigCheck = swarm.StrictReconfig,
+            ResponseMemoryBytes = swarm.ResponseBytes,
             RecorderBytes = 0,
             Backup = swarm.Backup,
         };

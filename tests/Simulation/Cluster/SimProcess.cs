@@ -45,6 +45,16 @@ internal sealed class SimProcess : IThreads
     /// <summary>Blocks a thread for some time, as a hung disk does. All other threads keep running.</summary>
     public void Hang(string thread, long time) => _works.Find(served => served.Name == thread && !served.IsHung)?.Hang(time);
 
+    /// <summary>Completes when the disk can be read.</summary>
+    public Task Reads { get; private set; } = Task.CompletedTask;
+
+    public void HangReads(long time)
+    {
+        var done = new TaskCompletionSource();
+        Reads = done.Task;
+        _events.After(time, () => Run(done.SetResult));
+    }
+
     public void Pause() => IsPaused = true;
 
     public void Resume()
@@ -152,10 +162,11 @@ internal sealed class SimProcess : IThreads
     Task<T> IThreads.ReadAsync<T>(Func<T> read)
     {
         var done = new TaskCompletionSource<T>();
-        Post(() =>
+        Post(async () =>
         {
             try
             {
+                await Reads;
                 done.SetResult(read());
             }
             catch (Exception error) when (error is not SimulatedCrashException)

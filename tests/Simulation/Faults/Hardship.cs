@@ -25,4 +25,19 @@ internal enum Hardship
 
     /// <summary>The only voter has learners, which may apply an entry first.</summary>
     Learners,
+
+    /// <summary>The leader's links lose large messages, as with a wrong MTU.</summary>
+    LargeMessagesLost,
+
+    /// <summary>The same while a minority is down. Here, no member can commit, and none may report healthy.</summary>
+    NoCommits,
+
+    /// <summary>The leader's disk hangs for writes and reads, while restarted followers need a snapshot.</summary>
+    HungReads,
+
+    /// <summary>The disk of one member is full.</summary>
+    FullDisk,
+
+    /// <summary>On every member, a slow download holds memory for responses, and another waits for it.</summary>
+    FullBudget,
 }

@@ -11,10 +11,15 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
     /// <summary>The number of the clients' location; members start at 1.</summary>
     public const int Clients = 0;
 
+    public const int PacketBytes = 1_400;
+
     private readonly Dictionary<(int From, int To), Link> _links = [];
 
     /// <summary>True after all faults have ended.</summary>
     public bool IsHealed { get; private set; }
+
+    /// <summary>The member whose messages are lost if they exceed a packet; 0 for none.</summary>
+    public int LosesLargeFrom { get; set; }
 
     public bool IsCut(int from, int to) => Get(from, to).IsCut;
 
@@ -31,7 +36,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
 
     public void Heal()
     {
-        IsHealed = true;
+        (IsHealed, LosesLargeFrom) = (true, 0);
         foreach (var link in _links.Values)
         {
             if (link.IsCut)
@@ -54,7 +59,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
     public long MessageDelay(int from, int to, Message message)
     {
         var link = Get(from, to);
-        if (link.IsCut || (!IsHealed && chance.Permille(swarm.LossPermille)))
+        if (link.IsCut || (from == LosesLargeFrom && MessageSize.Estimate(message) > PacketBytes) || (!IsHealed && chance.Permille(swarm.LossPermille)))
         {
             return -1;
         }

@@ -3,6 +3,7 @@ using Kv.Core;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine;
+using Kv.Node.Peers;
 using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
@@ -115,6 +116,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
 
             if (delay >= 0)
             {
+                DeliverParts(peer, message, delay);
                 world.Events.After(delay, () => Deliver(peer, message));
             }
             else if (message.Body.IsPropose)
@@ -142,6 +144,7 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
             return await done.Task;
         }
 
+        await process.Reads;
         var bytes = new ArrayBufferWriter<byte>();
         var frames = SnapshotEncoder.For(state, peer.Engine is { } engine ? new(engine.Store.State.Revision, engine.ReadPosition().Received) : null);
         try
@@ -200,6 +203,16 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         if (world.Links.ConnectionDelay(peer.Number, self.Number) is >= 0 and var delay)
         {
             world.Events.After(delay, () => end(isInstalled));
+        }
+    }
+
+    /// <summary>On a thin link, the packets of a large message arrive long before its end.</summary>
+    private void DeliverParts(SimMember peer, Message message, long delay)
+    {
+        var rate = world.Swarm.PeerBytesPerSecond;
+        for (var left = rate > 0 ? MessageSize.Estimate(message) - Links.PacketBytes : 0; left > 0; left -= Links.PacketBytes)
+        {
+            world.Events.After(delay - (left * VirtualTime.Second / rate), () => peer.Process?.Run(() => peer.Handler?.ReceivedPart()));
         }
     }
 

@@ -1,5 +1,7 @@
+using Kv.Node.Api.Responses;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Faults;
+using Kv.Simulation.Network;
 using Kv.Simulation.Time;
 using Kv.Simulation.Workload;
 
@@ -27,19 +29,32 @@ internal sealed class HardshipRun(World world, ClientGroup clients)
         }
 
         var sparesLeader = _chance.Permille(200);
-        SimMember[] victims = _swarm.Hardship is Hardship.HungLog or Hardship.HungApplier
-            ? [.. voters.OrderBy(member => member.Engine!.Leadership.IsHere == sparesLeader).Take(voters.Length / 2)]
-            : [];
-        var (readLimit, writeLimit) = Limits();
-        foreach (var member in voters.Except(victims))
+        var leader = voters.MaxBy(member => member.Engine!.Leadership.IsHere)!;
+        SimMember[] victims = _swarm.Hardship switch
         {
-            clients.Start((history, number) => new SteadyClient(world, history, number, member, readLimit * _election, writeLimit * _election));
+            Hardship.HungLog or Hardship.HungApplier => [.. voters.OrderBy(member => member.Engine!.Leadership.IsHere == sparesLeader).Take(voters.Length / 2)],
+            Hardship.LargeMessagesLost or Hardship.HungReads => [leader],
+            Hardship.FullDisk => [_chance.Pick(voters)],
+            Hardship.NoCommits => voters,
+            _ => [],
+        };
+        SimMember[] down = _swarm.Hardship is Hardship.HungReads or Hardship.NoCommits ? [.. voters.Except([leader]).Take(voters.Length / 2)] : [];
+        Array.ForEach(down, member => member.Kill(cutsPower: false));
+        var (readLimit, writeLimit) = Limits();
+        foreach (var member in voters)
+        {
+            clients.Start((history, number) => new HealthProbe(world, history, number, member));
+            if (!victims.Contains(member) && !down.Contains(member))
+            {
+                clients.Start((history, number) => new SteadyClient(world, history, number, member, readLimit * _election, writeLimit * _election));
+            }
         }
 
         Simulator.RunFor(world, _chance.Between(2 * _election, 4 * _election));
         var elections = world.Observers.Statistics.Elections;
-        Inflict(voters, victims);
-        Simulator.RunFor(world, _swarm.SafetyTime);
+        Inflict(voters, victims, leader);
+        Simulator.RunFor(world, _swarm.Hardship == Hardship.FullBudget ? ResponseBudget.WaitMax.Ticks : _swarm.SafetyTime);
+        Array.ForEach(down, member => member.Start());
         if (world.Observers.Statistics.Elections - elections is var changes && changes > victims.Length + 1)
         {
             world.Observers.Break(new Violation("stability", $"the leader changed {changes} times under {_swarm.Hardship}"));
@@ -57,7 +72,8 @@ internal sealed class HardshipRun(World world, ClientGroup clients)
     /// has lost costs the client's timeout.</summary>
     private (long Read, long Write) Limits() => _swarm.Hardship switch
     {
-        Hardship.HungLog => (3, 4),
+        Hardship.HungLog or Hardship.FullDisk => (3, 4),
+        Hardship.LargeMessagesLost or Hardship.HungReads => (5, 6),
         Hardship.HungApplier => (6, 6),
         Hardship.HungSoleVoter => ((HangTime / _election) + 2, (HangTime / _election) + 2),
         Hardship.SlowDisks => (8, 16),
@@ -65,39 +81,62 @@ internal sealed class HardshipRun(World world, ClientGroup clients)
         _ => (1, 1),
     };
 
-    private void Inflict(SimMember[] voters, SimMember[] victims)
+    private void Inflict(SimMember[] voters, SimMember[] victims, SimMember leader)
     {
-        foreach (var victim in victims)
+        switch (_swarm.Hardship)
         {
-            world.Log(victim, "has a hung disk");
-            victim.Process!.Hang(_swarm.Hardship == Hardship.HungLog ? SimProcess.LogThread : SimProcess.ApplierThread, HangTime);
-        }
+            case Hardship.HungLog or Hardship.HungApplier:
+                foreach (var victim in victims)
+                {
+                    world.Log(victim, "has a hung disk");
+                    victim.Process!.Hang(_swarm.Hardship == Hardship.HungLog ? SimProcess.LogThread : SimProcess.ApplierThread, HangTime);
+                }
 
-        if (_swarm.Hardship == Hardship.HungSoleVoter)
-        {
-            voters[0].Process!.Hang(_chance.Pick([SimProcess.LogThread, SimProcess.ApplierThread]), _chance.Between(_election, HangTime));
-        }
-        else if (_swarm.Hardship == Hardship.SlowDisks)
-        {
-            var sync = _chance.Between(_election, 2 * _election);
-            Array.ForEach(voters, member => member.Process!.SlowSync = sync);
-        }
-        else if (_swarm.Hardship == Hardship.ThinLinks)
-        {
-            var member = _chance.Pick(voters);
-            for (var i = 0; i < BulkPuts; i++)
-            {
-                clients.Start((history, number) => new BulkWriter(world, history, number, member));
-            }
+                break;
+            case Hardship.HungSoleVoter:
+                leader.Process!.Hang(_chance.Pick([SimProcess.LogThread, SimProcess.ApplierThread]), _chance.Between(_election, HangTime));
+                break;
+            case Hardship.HungReads:
+                leader.Process!.Hang(SimProcess.LogThread, HangTime);
+                leader.Process.HangReads(HangTime);
+                Array.ForEach(voters, member => member.Start());
+                break;
+            case Hardship.SlowDisks:
+                var sync = _chance.Between(_election, 2 * _election);
+                Array.ForEach(voters, member => member.Process!.SlowSync = sync);
+                break;
+            case Hardship.ThinLinks:
+                // Together, the puts fill a link for 8 s, like 10 MB at 10 Mbit/s.
+                var puts = _chance.Pick([2, BulkPuts]);
+                Put(_chance.Pick(voters), puts, (int)_swarm.PeerBytesPerSecond * 8 / puts);
+                break;
+            case Hardship.LargeMessagesLost or Hardship.NoCommits:
+                world.Links.LosesLargeFrom = leader.Number;
+                Put(leader, count: 1, 2 * Links.PacketBytes);
+                break;
+            case Hardship.FullDisk:
+                victims[0].Disk.IsFull = true;
+                break;
+            case Hardship.FullBudget:
+                Array.ForEach(voters, member => clients.Start((history, number) => new SlowDownloads(world, history, number, member)));
+                break;
         }
     }
 
-    /// <summary>Writes one value that fills a link for 0.8 s, like 1 MB at 10 Mbit/s.</summary>
-    private sealed class BulkWriter(World world, History history, int number, SimMember member) : Client(world, history, number)
+    private void Put(SimMember member, int count, int bytes)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            clients.Start((history, number) => new BulkWriter(world, history, number, member, bytes));
+        }
+    }
+
+    /// <summary>Writes one large value.</summary>
+    private sealed class BulkWriter(World world, History history, int number, SimMember member, int bytes) : Client(world, history, number)
     {
         protected override long NextPatience() => 30 * VirtualTime.Second;
 
         protected override Task WorkAsync() =>
-            PutAsync(member, Requests.Put("bulk", $"{Number}".PadRight((int)World.Swarm.PeerBytesPerSecond * 8 / 10, '.')));
+            PutAsync(member, Requests.Put("bulk", $"{Number}".PadRight(bytes, '.')));
     }
 }
