@@ -15,7 +15,7 @@ public sealed class IdentityTests
         export ETCD_CLUSTER_KEY_FILE=$PWD/kv.key ETCDCTL_CACERT=$PWD/ca.crt ETCDCTL_USER=root:secret
         start() { kvnode --listen-metrics-urls http://127.0.0.1:2381 "$@" 2>/run/log & }
         stop() { kill $!; wait $!; }
-        fails() { wait $! && exit 1; tail -n 1 /run/log | grep "$1"; }
+        fails() { wait $! && exit 1; cat /run/log; grep -q "fatal .*$1" /run/log; }
         init() { kvnode init --cluster-key-file kv.key $1 <<<secret; }
 
         """;

@@ -31,6 +31,6 @@ public sealed class CopiedDataTests
 
         follower.Kill();
         Assert.Equal(1, await follower.Start("--data-dir", image).WhenExitedAsync());
-        Assert.Contains("restored from an older copy", follower.Process!.Log.Split('\n')[^1], StringComparison.Ordinal);
+        Assert.Matches("fatal .*restored from an older copy", follower.Process!.Log);
     }
 }
