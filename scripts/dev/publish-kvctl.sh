@@ -16,6 +16,8 @@ here+=-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
 rid=${2:-$here}
 publish=(dotnet publish Ctl.CSharp/Ctl.CSharp.csproj -c Release -v quiet --nologo -o "$dir" -r "$rid" -p:UseCurrentRuntimeIdentifier=false)
 compiler=$(command -v clang || command -v gcc || true)
+# With another C library, clang no longer finds libgcc.
+[ -z "${KV_SYSROOT:-}" ] || compiler=gcc
 # Debug symbols would take a quarter of the time, and are not shipped.
 native=(-p:PublishAot=true -p:CppCompilerAndLinker="$compiler" -p:NativeDebugSymbols=false)
 # The SDK does not link again when only the C library has changed.
