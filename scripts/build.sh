@@ -18,7 +18,17 @@ checksums() {
     LC_ALL=C sort
 }
 
+# True if programs find their runtime without DOTNET_ROOT.
+has_system_runtime() {
+  local root
+  for root in $(cat /etc/dotnet/install_location* 2>/dev/null) /usr/share/dotnet /usr/local/share/dotnet; do
+    if compgen -G "$root/shared/Microsoft.AspNetCore.App/10.*" >/dev/null; then return 0; fi
+  done
+  return 1
+}
+
 is_current() {
+  if [ -e $state/private-runtime ] && has_system_runtime; then return 1; fi
   grep -qsx -e full -e $kind $state/complete && [ "$(checksums)" = "$(cat $state/sources)" ] || return 1
   while read -r file; do [ -e "artifacts/$file" ] || return 1; done <$state/outputs
 }
@@ -40,10 +50,12 @@ step() { # title, command...
 publish() {
   . scripts/dev/compilers.sh
   [ $kind = full ] || export KV_NATIVE=0
-  # The programs must also find a .NET in a home directory, in shells without DOTNET_ROOT. They can store only a relative path, so
-  # it leads through the root. Where it does not exist, they search as usual.
+  # If the only .NET is in a home directory, the programs must find it in shells without DOTNET_ROOT. They can store only a relative
+  # path, so it leads through the root. It takes precedence wherever it exists.
   . scripts/dev/dotnet-root.sh
-  if [[ $DOTNET_ROOT == /?* && $DOTNET_ROOT != /usr/* ]]; then
+  rm -f $state/private-runtime
+  if [[ $DOTNET_ROOT == /?* && $DOTNET_ROOT != /usr/* ]] && ! has_system_runtime; then
+    touch $state/private-runtime
     export AppHostRelativeDotNet=$(printf '../%.0s' {1..32})${DOTNET_ROOT#/} AppHostDotNetSearch='AppRelative;EnvironmentVariable;Global'
   fi
   local quiet=(-c Release -v quiet --nologo)
