@@ -40,8 +40,10 @@ internal static class NodeProgram
     /// <summary>Returns the folder with the program's files. The program in the PATH is usually a link.</summary>
     public static string FolderOf(string program) => Path.GetDirectoryName(AtomicFile.Follow(program));
 
-    /// <summary>Returns the default program, followed by the platform-independent one if the module has it.</summary>
-    public static IEnumerable<string> ForOtherMachines() => new[] { FindFile(null), Candidates().Last() }.Where(File.Exists).OfType<string>().Distinct();
+    /// <summary>Returns the default program, followed by the platform-independent one if the module has it. The launcher of a .NET tool
+    /// comes last, because its files are in another folder.</summary>
+    public static IEnumerable<string> ForOtherMachines() => new[] { FindFile(null), Candidates().Last() }.Where(File.Exists).OfType<string>().Distinct()
+        .OrderBy(static program => Directory.Exists(Path.Combine(FolderOf(program), ".store", "kvnode")));
 
     /// <summary>Finds a program that need not run on this machine.</summary>
     public static string FindFile(string? given)
