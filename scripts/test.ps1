@@ -32,7 +32,7 @@ if (Test-Path -LiteralPath $reports) { Remove-Item -LiteralPath $reports -Recurs
 $null = [IO.Directory]::CreateDirectory($reports)
 Push-Location -LiteralPath $root
 try {
-    dotnet tool restore
+    dotnet tool restore --ignore-failed-sources
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
     foreach ($project in 'Core.FSharp.Tests', 'Checking.Tests') {
         Invoke-Suite $project { dotnet test "tests/$project" -c Release --nologo --logger "trx;LogFileName=$args" }

@@ -28,7 +28,8 @@ internal static class StartFailure
             OptionsException or DiscoveryException or CorruptMemberException or StorageException or DataDirectoryException
                 or UnknownCommandException => OneLine(error.Message),
             IOException { InnerException: AddressInUseException } => $"{OneLine(error.Message).TrimEnd('.')} (is another node running?); "
-                + "stop that program, or choose other ports with --listen-client-urls, --advertise-client-urls and --listen-peer-urls",
+                + "stop that program, or choose other ports with --listen-client-urls, --listen-peer-urls or --listen-metrics-urls, "
+                + "and adjust --advertise-client-urls and --initial-advertise-peer-urls",
             // .NET also throws this when the system cannot create another thread.
             OutOfMemoryException => "out of memory, or too many threads: raise the memory limit or the thread limit (TasksMax in the "
                 + $"service's unit, the container's PID limit, or ulimit -u); {DescribeHeap(GC.GetGCMemoryInfo())}",

@@ -11,14 +11,21 @@ public sealed partial class DocsTests(SharedServer shared)
     [Fact]
     public void The_page_has_the_code_that_is_tested() => Assert.All(
         DocsPage.Regions("tests/Client.Tests/DocsTests.cs"),
-        region => DocsPage.HasPart(region.Name == "readme" ? "../README.md" : "dotnet.md", region.Name, region.Code));
+        region =>
+        {
+            var (page, code) = region.Name == "readme" ? ("../README.md", AsProgram(region.Code)) : ("dotnet.md", region.Code);
+            DocsPage.HasPart(page, region.Name, code);
+
+            static string AsProgram(string example) => example.Replace("csharp\n", "csharp\nusing Kv.Client;\n\n", StringComparison.Ordinal)
+                .Replace("connectionString", "\"Endpoints=http://127.0.0.1:2379\"", StringComparison.Ordinal);
+        });
 
     [Fact]
     public async Task Readme()
     {
         var connectionString = shared.ConnectionString;
         #region readme
-        await using var kv = new KvClient(connectionString);    // "Endpoints=http://127.0.0.1:2379"
+        await using var kv = new KvClient(connectionString);
         await using var held = await kv.LockAsync("greeter");   // one holder among all machines
         await kv.PutAsync("greeting", "hello");
         #endregion

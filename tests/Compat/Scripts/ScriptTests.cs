@@ -23,7 +23,7 @@ public sealed class ScriptTests
     [Fact]
     public Task The_cluster_of_the_quick_start_has_three_members() => RunAsync("""
         dotnet pwsh -Command '
-          $ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1
+          $ErrorActionPreference = "Stop"; Import-Module ./artifacts/Kv/Kv.psd1
           $PSDefaultParameterValues = @{ "*-Kv*:TimeoutSec" = 120; "Connect-KvCluster:ConnectionTimeoutSeconds" = 60 }
           '"$(documented README.md New-KvCluster)" | grep -o 'demo-n[0-9]' | sort -u | wc -l | grep -x 3
         """);
@@ -34,7 +34,7 @@ public sealed class ScriptTests
         healthy 2379
         scripts/run-node.sh && exit 1
         eval "$(documented docs/install.md --listen-peer-urls)" &
-        healthy 12379
+        healthy 4379
         """);
 
     [Fact]
