@@ -35,8 +35,13 @@ type MembershipRules private () =
             || members
                |> Array.exists (fun known -> isOther known && known.ClientUrls.Length > 0)
 
-        areMajority (fun voter -> Array.contains voter.Id running)
-        || (wasForced && hasGrown)
+        let responded (voter: Member) = Array.contains voter.Id running
+
+        let hasQuorum =
+            Array.exists responded voters
+            && areMajority (fun voter -> voter.Id = self || responded voter)
+
+        hasQuorum || (wasForced && hasGrown)
 
     /// The highest commit index that a leader has sent, after this message. It may exceed this member's log.
     static member LeaderCommit(previous: LogIndex, received: Message) : LogIndex =

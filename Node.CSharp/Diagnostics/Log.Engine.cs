@@ -244,6 +244,6 @@ internal static partial class Log
     public static partial void DisksOfMajorityFull(this ILogger logger, string members);
 
     [LoggerMessage(267, LogLevel.Error,
-        "ignoring --force-new-cluster, because {Reason}: remove it from the settings. If the other members are really lost, make sure that they are stopped, delete {Mark}, and restart this node")]
+        "ignoring --force-new-cluster, because {Reason}: remove it from the settings. If the other members are really lost, make sure that they are stopped, delete {Mark}, and restart this node with the flag instead")]
     public static partial void ForceIgnored(this ILogger logger, string reason, string mark);
 }

@@ -15,12 +15,15 @@ public sealed class ForceNewClusterTests
         var node = cluster.Nodes.First(other => other != leader);
         node.Kill();
         await RunAsync(leader, "put", "k", "1");
+        cluster.Nodes.Single(other => other != leader && other != node).Kill();
         await node.Start("--force-new-cluster").WhenReadyAsync();
         Assert.Contains("because a majority of the members is running", node.Process!.Log, StringComparison.Ordinal);
         Assert.Equal("k\n1\n", await RunAsync(node, "get", "k"));
 
         // After a power cut, this member starts first.
+        await cluster.Nodes.Single(other => other != leader && other != node).Start().WhenReadyAsync();
         node.Kill();
+        await RunAsync(leader, "get", "k");
         await RunAsync(leader, "put", "k", "2");
         Array.ForEach(cluster.Nodes, member => member.Kill());
         await node.Start("--force-new-cluster").WhenLoggedAsync("because the previous start also had it");
