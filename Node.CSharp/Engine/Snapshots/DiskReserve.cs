@@ -8,8 +8,11 @@ namespace Kv.Node.Engine.Snapshots;
 /// <param name="measure">Returns the space of the data directory's disk.</param>
 internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
 {
-    /// <summary>On a smaller file system, the reserve would leave no room for data. That of a 1 GiB volume is a little larger.</summary>
-    private const long DiskBytesMin = 900L << 20;
+    /// <summary>On a smaller file system, the reserve would leave no room for data. That of a 512 MiB volume is a little larger.</summary>
+    private const long DiskBytesMin = 400L << 20;
+
+    /// <summary>Apart from the snapshot, the reserve takes at most this part of a small disk.</summary>
+    private const long DiskShare = 7;
 
     /// <summary>For the writes between two checks.</summary>
     private const long MarginBytes = 64 << 20;
@@ -44,7 +47,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
 
     /// <summary>The size of the reserve.</summary>
     public static long BytesFor(NodeOptions options, long diskBytes, long snapshotBytes) =>
-        diskBytes < DiskBytesMin ? 0 : options.Tuning.SegmentBytes + MarginBytes + snapshotBytes;
+        diskBytes < DiskBytesMin ? 0 : Math.Min(options.Tuning.SegmentBytes + MarginBytes, diskBytes / DiskShare) + snapshotBytes;
 
     /// <summary>The free space at which this many bytes are <see cref="Usable"/>.</summary>
     public long MebibytesFor(long usable) => ((usable + _snapshotBytes) >> 20) + 1;

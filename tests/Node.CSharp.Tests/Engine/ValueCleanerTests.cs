@@ -116,18 +116,20 @@ public sealed class ValueCleanerTests : IDisposable
         Assert.Equal(4, _disk.List("/values").Count);
     }
 
-    [Fact]
-    public void Below_the_reserve_writes_first_wait_and_then_fail()
+    [Theory]
+    [InlineData(1_024, 138)]
+    [InlineData(490, 80)]
+    public void Below_the_reserve_writes_first_wait_and_then_fail(long diskMebibytes, long reserve)
     {
         (bool, bool) At(long freeMebibytes)
         {
-            _disk.Space = new DiskSpace(freeMebibytes << 20, 1L << 30);
+            _disk.Space = new DiskSpace(freeMebibytes << 20, diskMebibytes << 20);
             _clock.Advance(TimeSpan.FromSeconds(4));
             _reserve.Check(snapshotBytes: 10 << 20, isSaving: false);
             return (_reserve.IsShort, _reserve.IsFull);
         }
 
-        Assert.Equal([(false, false), (true, false), (true, true), (false, false)], [At(138), At(137), At(137), At(138)]);
+        Assert.Equal([(false, false), (true, false), (true, true), (false, false)], [At(reserve), At(reserve - 1), At(reserve - 1), At(reserve)]);
     }
 
     [Fact]
