@@ -71,7 +71,9 @@ internal static class JoinedIdentity
         var others = engine.Store.State.Members.Where(member => member.Id != node.MemberId).SelectMany(member => PeerAddress.Of(member).Urls);
         var found = await search.FindClustersAsync(others, node.RequestTimeout, static (_, _) => { }, token);
         var members = found.Where(cluster => cluster.ClusterId == node.ClusterId).SelectMany(cluster => cluster.Members).ToList();
-        return members.Count == 0 ? $"member {node.MemberId:x} has been removed, and no member responds to confirm that it was not replaced"
+        return members.Count == 0
+            ? $"member {node.MemberId:x} has been removed, and no member responds to confirm that it was not replaced. If the cluster still "
+                + $"needs this machine, move {DataDirectory.Describe(options)} away and start this node"
             : members.Find(member => member.Id != node.MemberId && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls)) is { } successor
                 ? $"member {node.MemberId:x} was replaced by member {successor.Id:x} at the same address, probably by a start from another directory "
                     + $"or before the volume was mounted. The cluster needs this machine: move {DataDirectory.Describe(options)} away and start "

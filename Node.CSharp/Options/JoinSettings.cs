@@ -30,6 +30,9 @@ internal static class JoinSettings
         var isDerived = options.Host.Length == 0 && !given.Contains("initial-advertise-peer-urls");
         var stored = isDerived ? FindStored(options, given) : null;
         var host = stored?.Host ?? OwnHost(options, given);
+        Uri[] movedTo = stored is null || options.Join.Contains(host) || IsThisMachine(host) ? [] : [.. options.Join.Where(IsThisMachine)];
+        warnings.AddRange(movedTo.Select(listed => $"this member keeps its stored host {HostList.Show(host)}, although --join lists this machine as "
+            + $"{HostList.Show(listed)}: if it has moved, set --host and run \"kvctl member update\""));
         var clientScheme = options.ClusterKeyFile.Length > 0 || options.ClientTls.IsAvailable ? "https" : "http";
         var peers = UrlsOf(
             host, "https", host.Port, Given("listen-peer-urls", options.ListenPeerUrls), Given("initial-advertise-peer-urls", options.InitialAdvertisePeerUrls));
@@ -39,6 +42,7 @@ internal static class JoinSettings
         {
             Name = given.Contains("name") ? options.Name : stored?.Name ?? NameOf(host),
             DerivedHost = isDerived ? host : null,
+            ClusterKeyHosts = options.ClusterKeyFile.Length > 0 ? [.. options.ClusterKeyHosts, .. movedTo.Select(listed => listed.IdnHost)] : options.ClusterKeyHosts,
             ListenPeerUrls = peers.Listen,
             InitialAdvertisePeerUrls = peers.Advertise,
             ListenClientUrls = clients.Listen,

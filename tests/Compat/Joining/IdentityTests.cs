@@ -36,6 +36,13 @@ public sealed class IdentityTests
           ip address add 192.0.2.1/32 dev lo
           test "$before" = "$(kvctl --endpoints https://192.0.2.1:2379 member list)"
         done
+        stop
+        ip address del 192.0.2.1/32 dev lo
+        ip address add 192.0.2.2/32 dev lo
+        start --join 192.0.2.2 {flags}
+        healthy 2381
+        grep 'if it has moved, set --host' /run/log
+        test "$before" = "$(kvctl --endpoints https://192.0.2.2:2379 member list)"
         """);
 
     [Fact]
