@@ -130,11 +130,13 @@ internal sealed class InitCommand
         {
             System.Console.Error.WriteLine("kvnode: warning: authentication is disabled in this cluster: add the user root, and run \"kvctl auth enable\"");
         }
-        else if (!Restores && (password ?? await SecretInput.TryReadPipedAsync()) is { } given)
+        else if (!Restores && (password is not null || System.Console.IsInputRedirected))
         {
             // Not an error: the chart repeats the command with the first password, which may have been changed since.
-            var stored = (await peers.AskAsync(new(0, hosts), PeerCatalog.RootPasswordHash, NoQuery.Value, CancellationToken.None)).Value;
-            if (stored is null ? !isRequested : !Passwords.Verify(given, stored))
+            // Standard input is not read just for this, because it may be the rest of the calling script.
+            var stored = password is null ? null
+                : (await peers.AskAsync(new(0, hosts), PeerCatalog.RootPasswordHash, NoQuery.Value, CancellationToken.None)).Value;
+            if (stored is null ? !isRequested : !Passwords.Verify(password!, stored))
             {
                 System.Console.Error.WriteLine(
                     $"kvnode: warning: the cluster already exists, and root {(stored is null ? "keeps its" : "has a different")} password: "

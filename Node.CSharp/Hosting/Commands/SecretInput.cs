@@ -24,21 +24,6 @@ internal static class SecretInput
             : throw new OptionsException("the two passwords differ");
     }
 
-    /// <summary>Reads an optional password from standard input; null if there is none. An unused pipe may never end.</summary>
-    public static async Task<string?> TryReadPipedAsync()
-    {
-        try
-        {
-            return System.Console.IsInputRedirected
-                ? await Task.Run(() => ReadLine(System.Console.OpenStandardInput())).WaitAsync(TimeSpan.FromSeconds(2))
-                : null;
-        }
-        catch (Exception problem) when (problem is OptionsException or TimeoutException or IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Reads the only line of a stream. The encoding is UTF-8 unless there is another byte order mark, regardless of the
     /// console's code page.</summary>
     /// <exception cref="OptionsException">The password is empty or not valid, or there is more than one line.</exception>

@@ -48,8 +48,14 @@ public sealed class InitTests
 
         // A second run needs no password.
         Assert.EndsWith(await Command.RunAsync(Tools.KvNode, hosts.InitArguments(0, 1)), init.Output, StringComparison.Ordinal);
-        Assert.Empty((await Command.TryWithInputAsync(Tools.KvNode, JoiningHosts.Password, hosts.InitArguments(0, 1))).Error);
-        var other = await Command.TryWithInputAsync(Tools.KvNode, "another password", hosts.InitArguments(0, 1));
+        var piped = await Command.TryWithInputAsync("/bin/sh", "unread", ["-c", "\"$@\" && cat", "sh", Tools.KvNode, .. hosts.InitArguments(0, 1)]);
+        Assert.Contains("root keeps its password", piped.Error, StringComparison.Ordinal);
+        Assert.Contains("unread", piped.Output, StringComparison.Ordinal);
+        string[] fromFile = [.. hosts.InitArguments(0, 1), "--password-file", hosts.PathOf("repeated")];
+        await File.WriteAllTextAsync(fromFile[^1], JoiningHosts.Password);
+        Assert.Empty((await Command.TryAsync(Tools.KvNode, fromFile)).Error);
+        await File.WriteAllTextAsync(fromFile[^1], "another password");
+        var other = await Command.TryAsync(Tools.KvNode, fromFile);
         Assert.Contains("root has a different password", other.Error, StringComparison.Ordinal);
     }
 
