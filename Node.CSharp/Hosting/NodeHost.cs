@@ -90,6 +90,7 @@ internal static class NodeHost
         var inUse = new InUsePolicy(logger, stop.Token);
         var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync) { Retries = inUse.Retries };
         EtcdDirectory.Refuse(disk, options);
+        OutdatedData.Refuse(options);
         foreach (var line in DirectoryPermissions.Restrict(options))
         {
             logger.DataDirectoryOpen(line);
@@ -151,6 +152,11 @@ internal static class NodeHost
         if (node.Engine.Fault.IsCompleted)
         {
             var fault = await node.Engine.Fault;
+            if (fault is OutdatedDataException outdated)
+            {
+                OutdatedData.Mark(disk, options, outdated);
+            }
+
             return fail(fault is DamagedValueException ? StartFailure.Explain(fault, options)! : fault.Message);
         }
 

@@ -36,6 +36,9 @@ internal static class DataDirectory
     /// <summary>Exists from a start with --force-new-cluster until a start without it.</summary>
     public static string Forced(NodeOptions options) => Path.Combine(options.DataDir, Member, "forced");
 
+    /// <summary>The mark of <see cref="OutdatedData"/>.</summary>
+    public static string Outdated(NodeOptions options) => Path.Combine(options.DataDir, Member, "outdated");
+
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
     public static string Log(NodeOptions options) =>

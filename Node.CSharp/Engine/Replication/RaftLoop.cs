@@ -4,7 +4,6 @@ using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Snapshots;
-using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -228,7 +227,7 @@ internal sealed class RaftLoop : IWork, IEffectSink
     {
         if (_state.HasLostEntries(received.Message))
         {
-            _node.OnFault(new OptionsException(
+            _node.OnFault(new OutdatedDataException(
                 $"the log in {DataDirectory.Log(_node.Options)} ends at index {_state.Status.LastIndex}, but member {_node.MemberId:x} has confirmed "
                 + "later entries: the data was restored from an older copy, or the disk has lost writes. Move "
                 + $"{DataDirectory.Describe(_node.Options)} away, and "

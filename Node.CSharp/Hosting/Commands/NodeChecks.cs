@@ -188,6 +188,7 @@ internal static class NodeChecks
             PrivateFiles.CheckDirectory(options.DataDir);
             PrivateFiles.CheckDirectory(DataDirectory.Log(options));
             EtcdDirectory.Refuse(disk, options);
+            OutdatedData.Refuse(options);
             RestoredDirectory.RequireFinished(options, disk);
             SalvagedDirectory.RequireFinished(disk, options);
             if (!WriteAheadLog.Exists(disk, DataDirectory.Log(options)))

@@ -32,5 +32,9 @@ public sealed class CopiedDataTests
         follower.Kill();
         Assert.Equal(1, await follower.Start("--data-dir", image).WhenExitedAsync());
         Assert.Matches("fatal .*restored from an older copy", follower.Process!.Log);
+
+        leader.Kill();
+        Assert.Equal(1, await follower.Start("--data-dir", image).WhenExitedAsync());
+        Assert.Matches("fatal .*restored from an older copy", follower.Process.Log);
     }
 }

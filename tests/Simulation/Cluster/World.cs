@@ -1,5 +1,6 @@
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Values;
 using Kv.Node.Protocol;
 using Kv.Node.Recording;
@@ -162,7 +163,7 @@ internal sealed class World
             Observers.Break(new Violation("values", $"{member.Name}: {fault.Message}"));
         }
 
-        if (fault is Violation or not StorageException && !(fault is OptionsException && member.HasLostData))
+        if (fault is Violation or not StorageException && !(fault is OptionsException or OutdatedDataException && member.HasLostData))
         {
             Observers.Break(fault as Violation ?? new Violation("exception", $"{member.Name}: {fault}"));
         }
