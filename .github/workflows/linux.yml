@@ -28,7 +28,8 @@ jobs:
           - { name: remoting, run: scripts/test.sh --remoting }
           - { name: chart, run: scripts/test.sh --chart }
           - { name: packages, run: scripts/test.sh --packages }
-          - { name: oldest-sdk, run: scripts/test.sh, sdk: 10.0.100 }
+          # Builds as a user does, because analyzers differ between SDKs.
+          - { name: oldest-sdk, run: KV_STRICT=0 scripts/test.sh, sdk: 10.0.100 }
     steps:
       - uses: actions/checkout@v5
       - if: matrix.sdk
