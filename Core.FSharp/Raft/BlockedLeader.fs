@@ -94,8 +94,9 @@ module internal BlockedLeader =
         | _ -> ValueNone
 
     /// Additional ticks before a member campaigns. After a resignation, the others get the first chance.
+    /// That ends with the term: without pre-votes, each failed candidate would restart the longer timeout.
     let restTicks (state: NodeState) =
-        if state.Waits.Resignations > 0 then
+        if state.Waits.Resignations > 0 && state.Log.Holds(state.Log.LastIndex, state.Term) then
             2 * state.Options.ElectionTicks
         else
             0
