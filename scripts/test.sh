@@ -13,7 +13,7 @@
 #   --windows   tests of the Windows build under Wine; installs it
 #   --mutants   planted bugs, which the simulators must find
 #   --all       all tiers
-# With KV_STRICT=1, formatters and analyzers also run, and warnings are errors.
+# With STRICT_BUILD=1, formatters and analyzers also run, and warnings are errors.
 set -uo pipefail
 tiers=
 for argument in "$@"; do
@@ -62,7 +62,7 @@ tier_standard() {
   add computing 'KV_SIM_SEEDS=500 project Core.Simulation'
   add computing 'project Damage'
   add computing 'project Checking.Tests'
-  if [ "${KV_STRICT:-}" = 1 ]; then
+  if [ "${STRICT_BUILD:-}" = 1 ]; then
     add builds 'step "format F#" dotnet fantomas --check Core.FSharp tests'
     add builds 'step "format C#" dotnet format whitespace . --folder --exclude artifacts "**/obj/**" --verify-no-changes'
   fi

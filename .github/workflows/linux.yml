@@ -12,7 +12,7 @@ permissions:
   contents: read
 
 env:
-  KV_STRICT: 1
+  STRICT_BUILD: 1
 
 jobs:
   test:
@@ -29,7 +29,7 @@ jobs:
           - { name: chart, run: scripts/test.sh --chart }
           - { name: packages, run: scripts/test.sh --packages }
           # Builds as a user does, because analyzers differ between SDKs.
-          - { name: oldest-sdk, run: KV_STRICT=0 scripts/test.sh, sdk: 10.0.100 }
+          - { name: oldest-sdk, run: STRICT_BUILD=0 scripts/test.sh, sdk: 10.0.100 }
     steps:
       - uses: actions/checkout@v5
       - if: matrix.sdk

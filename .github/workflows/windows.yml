@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 env:
-  KV_STRICT: 1
+  STRICT_BUILD: 1
 
 jobs:
   test:

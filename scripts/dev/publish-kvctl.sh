@@ -25,7 +25,7 @@ rm -f Ctl.CSharp/bin/native/Release/*/"$rid"/native/kvctl
 if [ "$rid" != "$here" ] || [ -z "$compiler" ] || [ "${KV_NATIVE:-}" = 0 ]; then
   "${publish[@]}" "${@:3}"
 elif ! "${publish[@]}" "${native[@]}"; then
-  [ "${KV_STRICT:-}" != 1 ] || exit 1
+  [ "${STRICT_BUILD:-}" != 1 ] || exit 1
   echo "warning: the native build of kvctl failed; building it as a .NET program, which starts more slowly" >&2
   "${publish[@]}" "${@:3}"
 fi

@@ -56,7 +56,7 @@ public sealed class BuildTests
     [Fact]
     public Task A_failed_native_build_of_kvctl_is_reported() => RunAsync("sh", """
         rm -r artifacts
-        KV_STRICT=1 FAIL=PublishAot build && exit 1
+        STRICT_BUILD=1 FAIL=PublishAot build && exit 1
         FAIL=PublishAot build 2>&1 | grep 'native build of kvctl failed'
         test -e artifacts/kvnode/kvctl
         """);
@@ -64,7 +64,7 @@ public sealed class BuildTests
     [Fact]
     public Task The_quick_start_leaves_the_native_kvctl_to_a_full_build() => RunAsync("sh", """
         rm -r artifacts
-        KV_STRICT=1 FAIL=PublishAot scripts/run-node.sh 2>&1 | grep -c ': done' | grep -x 4
+        STRICT_BUILD=1 FAIL=PublishAot scripts/run-node.sh 2>&1 | grep -c ': done' | grep -x 4
         scripts/run-node.sh 2>&1 | diff - <(echo first)
         build | grep ^built
         scripts/run-node.sh 2>&1 | diff - <(echo first)

@@ -61,7 +61,7 @@ public sealed class WarningTests : IAsyncLifetime
     [Fact]
     public async Task Only_the_audit_fails_on_an_advisory()
     {
-        await ExpectAsync(0, "warning NU1901", "KV_STRICT=1", "dotnet", "restore");
+        await ExpectAsync(0, "warning NU1901", "STRICT_BUILD=1", "dotnet", "restore");
         await ExpectAsync(1, "error NU1901", Path.Combine(Tools.Scripts, "dev/audit.sh"), "Small.csproj");
     }
 
@@ -69,8 +69,8 @@ public sealed class WarningTests : IAsyncLifetime
     public async Task Only_a_strict_build_fails_on_warnings_and_analyzers()
     {
         Write("Small.cs", "namespace Small; public class Counter { public int Count; public static void Run() { int unused; } }");
-        await ExpectAsync(0, "warning CS0168", "KV_STRICT=", "dotnet", "build", "--disable-build-servers");
-        await ExpectAsync(1, "error CA1051", "KV_STRICT=1", "dotnet", "build", "--disable-build-servers");
+        await ExpectAsync(0, "warning CS0168", "STRICT_BUILD=", "dotnet", "build", "--disable-build-servers");
+        await ExpectAsync(1, "error CA1051", "STRICT_BUILD=1", "dotnet", "build", "--disable-build-servers");
     }
 
     private void Write(string name, string text) => File.WriteAllText(Path.Combine(_directory, name), text);

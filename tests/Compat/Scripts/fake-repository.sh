@@ -3,7 +3,7 @@
 # usage: fake-repository.sh sh|macos|windows COMMANDS
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../../.." && pwd)
-unset KV_STRICT
+unset STRICT_BUILD
 kind=$1 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/a clone/deploy" "$work/path"
