@@ -46,7 +46,7 @@ pack_image() { # RID, file name
   rm -rf artifacts/kvctl
   scripts/dev/publish-kvctl.sh artifacts/kvctl "$1"
   dotnet publish $project "${quiet[@]}" -t:PublishContainer -r "$1" -p:UseCurrentRuntimeIdentifier=false \
-    -p:ClientDirectory="$PWD/artifacts/kvctl" -p:ContainerImageTags="\"$version;latest\"" \
+    -p:ClientDirectory="$PWD/artifacts/kvctl" \
     ${KV_BASE_IMAGE:+-p:ContainerBaseImage="$KV_BASE_IMAGE"} \
     -p:ContainerArchiveOutputPath="$PWD/$packages/$2"
   echo "created $packages/$2"
