@@ -9,7 +9,7 @@ namespace Kv.Client;
 /// program.</summary>
 /// <remarks>Reads are linearizable. A write is applied at most once: if its result is lost, it throws
 /// <see cref="KvOutcomeUnknownException"/>. A canceled write may also have been applied.</remarks>
-public sealed class KvClient : IAsyncDisposable, IDisposable
+public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 {
     /// <summary>The name of the client's <see cref="System.Diagnostics.ActivitySource"/>.</summary>
     public const string ActivitySourceName = "Kv.Client";
@@ -40,20 +40,18 @@ public sealed class KvClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Checks that the client can log in, and that a majority of the members responds. It needs no permissions.</summary>
-    /// <exception cref="KvException">The check failed.</exception>
+    /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellationToken = default) =>
         _connection.ReadAsync(Rpc.MemberList, new MemberListRequest { Linearizable = true }, stop: cancellationToken);
 
-    /// <summary>Reads a key, and returns null if it does not exist.</summary>
+    /// <inheritdoc/>
     public Task<KvEntry?> GetAsync(string key, CancellationToken cancellationToken = default) =>
         FirstAsync(new RangeRequest { Key = Ranges.Key(key) }, cancellationToken);
 
-    /// <summary>Reads the keys with a prefix in order, page by page, all at one revision.</summary>
-    /// <exception cref="KvHistoryLostException">That revision was compacted before the last page.</exception>
+    /// <inheritdoc/>
     public async IAsyncEnumerable<KvEntry> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await foreach (var page in Ranges.ReadPagesAsync(_connection, Ranges.Encode(prefix), 0, cancellationToken).ConfigureAwait(false))
+        await foreach (var page in Ranges.ReadPagesAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), 0, cancellationToken).ConfigureAwait(false))
         {
             foreach (var row in page.Kvs)
             {
@@ -62,78 +60,91 @@ public sealed class KvClient : IAsyncDisposable, IDisposable
         }
     }
 
-    /// <summary>Reads the keys with a prefix into memory, with the revision after which a watch can continue.</summary>
+    /// <inheritdoc/>
     public Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvSnapshot.LoadAsync(_connection, Ranges.Encode(prefix), cancellationToken);
+        KvSnapshot.LoadAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
 
-    /// <summary>Writes a key, detaches it from any lease, and returns the revision of the write.</summary>
+    /// <inheritdoc/>
     public Task<long> PutAsync(string key, KvValue value, CancellationToken cancellationToken = default) => PutAsync(key, value, null, cancellationToken);
 
-    /// <summary>Writes a key that ends with a lease, and returns the revision of the write.</summary>
+    /// <inheritdoc/>
     public async Task<long> PutAsync(string key, KvValue value, KvLease? lease, CancellationToken cancellationToken = default)
     {
         var request = new PutRequest { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 };
         return (await _connection.WriteAsync(Rpc.Put, request, stop: cancellationToken).ConfigureAwait(false)).Header.Revision;
     }
 
-    /// <summary>Writes a key unless it exists, and returns whether it was written.</summary>
+    /// <inheritdoc/>
+    public async Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
+        await PutAsync(key, value, await GrantFixedAsync(timeToLive, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+
+    /// <inheritdoc/>
     public Task<bool> TryCreateAsync(string key, KvValue value, CancellationToken cancellationToken = default) => TryUpdateAsync(key, value, 0, cancellationToken);
 
-    /// <summary>Writes a key if it still has this <see cref="KvEntry.ModRevision"/>, and returns whether it was written. The key is
-    /// detached from any lease.</summary>
+    /// <inheritdoc/>
+    public async Task<bool> TryCreateAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default)
+    {
+        // Each attempt would leave an unused lease until the time is over.
+        if (await FirstAsync(new RangeRequest { Key = Ranges.Key(key), KeysOnly = true }, cancellationToken).ConfigureAwait(false) is not null)
+        {
+            return false;
+        }
+
+        var lease = await GrantFixedAsync(timeToLive, cancellationToken).ConfigureAwait(false);
+        return (await Transaction().If(KvCondition.Missing(key)).Put(key, value, lease).CommitAsync(cancellationToken).ConfigureAwait(false)).Succeeded;
+    }
+
+    /// <inheritdoc/>
     public async Task<bool> TryUpdateAsync(string key, KvValue value, long modRevision, CancellationToken cancellationToken = default) =>
         (await Transaction().If(KvCondition.Unchanged(key, modRevision)).Put(key, value).CommitAsync(cancellationToken).ConfigureAwait(false)).Succeeded;
 
-    /// <summary>Deletes a key, and returns whether it existed.</summary>
+    /// <inheritdoc/>
     public async Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default) =>
         (await _connection.WriteAsync(Rpc.DeleteRange, new DeleteRangeRequest { Key = Ranges.Key(key) }, stop: cancellationToken).ConfigureAwait(false)).Deleted > 0;
 
-    /// <summary>Starts to build a transaction.</summary>
+    /// <inheritdoc/>
     public KvTransaction Transaction() => new(_connection);
 
-    /// <summary>Returns the changes to the keys with a prefix, one batch per revision. Once started, the watch outlasts any outage
-    /// without missing or repeating a change.</summary>
-    /// <param name="fromRevision">The first revision; 0 starts when the enumeration has reached a member.</param>
-    /// <exception cref="KvHistoryLostException">The next revision was compacted, or the cluster was restored.</exception>
+    /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchAsync(string prefix, long fromRevision = 0, CancellationToken cancellationToken = default)
     {
         var bytes = Ranges.Encode(prefix);
         return WatchRangeAsync(Ranges.PrefixStart(bytes), Ranges.PrefixEnd(bytes), fromRevision, cancellationToken);
     }
 
-    /// <summary>Like <see cref="WatchAsync"/>, but for exactly one key.</summary>
+    /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchKeyAsync(string key, long fromRevision = 0, CancellationToken cancellationToken = default) =>
         WatchRangeAsync(Ranges.Key(key), ByteString.Empty, fromRevision, cancellationToken);
 
-    /// <summary>Loads the keys with a prefix, and keeps them up to date until the view is disposed.</summary>
+    /// <inheritdoc/>
     public Task<KvView> OpenViewAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvView.OpenAsync(_connection, Ranges.Encode(prefix), cancellationToken);
+        KvView.OpenAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
 
-    /// <summary>Grants a lease that renews itself. The time is rounded up to whole seconds.</summary>
+    /// <inheritdoc/>
     public Task<KvLease> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
-        return KvLease.GrantAsync(_connection, Seconds(timeToLive), cancellationToken);
+        return GrantAsync();
+
+        async Task<KvLease> GrantAsync() => new(await LeaseKeeper.GrantAsync(_connection, Seconds(timeToLive), cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Waits for a lock. Callers get it in order of arrival, and it is not reentrant.</summary>
+    /// <inheritdoc/>
     public Task<KvLock> LockAsync(string name, CancellationToken cancellationToken = default) => CampaignAsync(name, default, cancellationToken);
 
-    /// <summary>Waits for a lock, and returns null if it is not acquired after the timeout. With zero, it acquires only a free
-    /// lock.</summary>
+    /// <inheritdoc/>
     public Task<KvLock?> TryLockAsync(string name, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        KvLock.AcquireAsync(_connection, Ranges.Key(name), ByteString.Empty, _lockSeconds, timeout, cancellationToken);
+        new LockWait(_connection, Ranges.Key(name), ByteString.Empty, _lockSeconds, timeout).RunAsync(cancellationToken);
 
-    /// <summary>Waits to become the leader of an election: a lock with a value, such as the leader's address.</summary>
+    /// <inheritdoc/>
     public async Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default) =>
-        (await KvLock.AcquireAsync(_connection, Ranges.Key(name), value.Wire, _lockSeconds, Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false))!;
+        (await new LockWait(_connection, Ranges.Key(name), value.Wire, _lockSeconds, Timeout.InfiniteTimeSpan).RunAsync(cancellationToken).ConfigureAwait(false))!;
 
-    /// <summary>Returns the key and value of an election's leader; null if there is none.</summary>
+    /// <inheritdoc/>
     public Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default) =>
         FirstAsync(Leaders.Oldest(Ranges.Key(name)), cancellationToken);
 
-    /// <summary>Returns an election's leader now and whenever it changes; null while there is none. It may skip a brief
-    /// leadership.</summary>
+    /// <inheritdoc/>
     public IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default) =>
         Leaders.ObserveAsync(_connection, Ranges.Key(name), cancellationToken).Select(KvEntry.First);
 
@@ -148,7 +159,18 @@ public sealed class KvClient : IAsyncDisposable, IDisposable
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Opens a view of exactly one key, which needs no permission for others.</summary>
+    internal Task<KvView> OpenKeyViewAsync(string key) => KvView.OpenAsync(_connection, (Ranges.Key(key), ByteString.Empty), CancellationToken.None);
+
     private static long Seconds(TimeSpan time) => (long)Math.Ceiling(time.TotalSeconds);
+
+    /// <summary>Grants a lease that is never renewed.</summary>
+    private async Task<KvLease> GrantFixedAsync(TimeSpan timeToLive, CancellationToken stop)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
+        var (lease, _) = await LeaseCalls.GrantAsync(_connection, Seconds(timeToLive), stop).ConfigureAwait(false);
+        return new(lease.ID, timeToLive, static () => CancellationToken.None, static () => ValueTask.CompletedTask);
+    }
 
     private async Task<KvEntry?> FirstAsync(RangeRequest request, CancellationToken stop) =>
         KvEntry.First(await _connection.ReadAsync(Rpc.Range, request, stop: stop).ConfigureAwait(false));

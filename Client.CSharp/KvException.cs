@@ -11,7 +11,11 @@ public class KvException(string message, StatusCode statusCode, Exception? inner
 
 /// <summary>No member could serve the call in time. Nothing was changed, so it is safe to try again.</summary>
 public sealed class KvUnavailableException(string message, Exception? innerException = null)
-    : KvException(message, StatusCode.Unavailable, innerException);
+    : KvException(message, StatusCode.Unavailable, innerException)
+{
+    /// <summary>Whether data was still arriving, so that a smaller response may succeed.</summary>
+    internal bool IsSlow { get; init; }
+}
 
 /// <summary>A write was sent, but its result did not arrive. It may have been applied, or may still be.</summary>
 public sealed class KvOutcomeUnknownException(string message, StatusCode statusCode, Exception? innerException = null)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Kv.Client;
 
-/// <summary>The client's log messages. They contain no keys, values or credentials.</summary>
+/// <summary>The client's log messages. They contain no values or credentials.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1, LogLevel.Information, "Using the member at {Endpoint}")]
@@ -28,4 +28,13 @@ internal static partial class Log
 
     [LoggerMessage(8, LogLevel.Warning, "Cannot check that a watch is up to date: {Reason}")]
     public static partial void WatchUnchecked(this ILogger logger, string reason);
+
+    [LoggerMessage(9, LogLevel.Warning, "The lock {Name} is waiting behind the key {Key}, which has no lease and never expires; move that key or rename the lock")]
+    public static partial void LockBlocked(this ILogger logger, string name, string key);
+
+    [LoggerMessage(10, LogLevel.Warning, "Cannot join the queue of a lock; retrying: {Reason}")]
+    public static partial void LockDelayed(this ILogger logger, string reason);
+
+    [LoggerMessage(11, LogLevel.Warning, "Lease {Lease:x} is not revoked yet, because the cluster is unavailable; its keys remain until it is revoked or expires")]
+    public static partial void RevokeDelayed(this ILogger logger, long lease);
 }

@@ -1,8 +1,10 @@
 // Entry point of kvctl: runs one command against a cluster, like etcdctl.
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
 using Kv.Node.Platform;
 
-Terminal.UseUnicode();
+using var signals = StopSignal.Prepare();
+Terminal.Prepare();
 BrokenPipe.ExitWithReader();
 return await Application.RunAsync(args);

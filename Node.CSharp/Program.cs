@@ -12,9 +12,7 @@ if (!OperatingSystem.IsWindows() && string.IsNullOrEmpty(Environment.GetEnvironm
     Environment.SetEnvironmentVariable("HOME", Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) is { Length: > 0 } home ? home : "/");
 }
 
-// For known terminals, the .NET runtime starts its output with escape sequences for line editing, which kvnode does not need.
-Environment.SetEnvironmentVariable("TERM", null);
-Terminal.UseUnicode();
+Terminal.Prepare();
 
 try
 {

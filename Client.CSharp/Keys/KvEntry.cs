@@ -9,8 +9,8 @@ public sealed class KvEntry
 
     internal KvEntry(KeyValue row) => _row = row;
 
-    /// <summary>The whole key, decoded as UTF-8.</summary>
-    public string Key => field ??= _row.Key.ToStringUtf8();
+    /// <summary>The whole key, decoded as UTF-8. Any other byte is the character U+DC00 plus its value, which all calls accept.</summary>
+    public string Key => field ??= KeyText.Decode(_row.Key.Span);
 
     /// <summary>The value.</summary>
     public KvValue Value => new(_row.Value);

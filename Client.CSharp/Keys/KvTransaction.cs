@@ -6,12 +6,14 @@ namespace Kv.Client;
 /// <summary>Builds operations that run atomically, at one revision, if all conditions hold. It is not thread-safe.</summary>
 public sealed class KvTransaction
 {
-    private readonly Connection _connection;
+    private readonly Func<KvTransaction, CancellationToken, Task<KvTransactionResult>> _commit;
     private readonly TxnRequest _request = new();
     private bool _isElse;
     private bool _writes;
 
-    internal KvTransaction(Connection connection) => _connection = connection;
+    internal KvTransaction(Connection connection) => _commit = (built, stop) => built.RunAsync(connection, stop);
+
+    internal KvTransaction(KvTransactionResult result) => _commit = (_, _) => Task.FromResult(result);
 
     /// <summary>Adds a condition.</summary>
     /// <exception cref="InvalidOperationException">It comes after <see cref="Else"/>.</exception>
@@ -46,7 +48,9 @@ public sealed class KvTransaction
     /// <summary>Runs the transaction. A condition that does not hold is no exception: check
     /// <see cref="KvTransactionResult.Succeeded"/>.</summary>
     /// <exception cref="KvOutcomeUnknownException">The transaction may have been applied.</exception>
-    public async Task<KvTransactionResult> CommitAsync(CancellationToken cancellationToken = default)
+    public Task<KvTransactionResult> CommitAsync(CancellationToken cancellationToken = default) => _commit(this, cancellationToken);
+
+    private async Task<KvTransactionResult> RunAsync(Connection connection, CancellationToken stop)
     {
         var request = _request.Clone();
         if (request is { Success.Count: 0, Failure.Count: 0, Compare: [var first, ..] })
@@ -56,8 +60,8 @@ public sealed class KvTransaction
         }
 
         var response = await (_writes
-            ? _connection.WriteAsync(Rpc.Txn, request, stop: cancellationToken)
-            : _connection.ReadAsync(Rpc.Txn, request, stop: cancellationToken)).ConfigureAwait(false);
+            ? connection.WriteAsync(Rpc.Txn, request, stop: stop)
+            : connection.ReadAsync(Rpc.Txn, request, stop: stop)).ConfigureAwait(false);
         var reads = response.Responses.Take((response.Succeeded ? _request.Success : _request.Failure).Count).Where(one => one.ResponseRange is not null);
         return new(response.Succeeded, response.Header.Revision, [.. reads.Select(one => KvEntry.First(one.ResponseRange))]);
     }

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
@@ -7,6 +8,8 @@ namespace Kv.Client;
 /// <summary>The immutable bytes of a value. Strings convert to it as UTF-8.</summary>
 public readonly struct KvValue : IEquatable<KvValue>
 {
+    private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
+
     private readonly ByteString? _bytes;
 
     internal KvValue(ByteString bytes) => _bytes = bytes;
@@ -17,7 +20,7 @@ public readonly struct KvValue : IEquatable<KvValue>
     internal ByteString Wire => _bytes ?? ByteString.Empty;
 
     /// <summary>Encodes text as UTF-8.</summary>
-    public static implicit operator KvValue(string text) => new(Ranges.Encode(text));
+    public static implicit operator KvValue(string text) => new(ByteString.CopyFrom(text ?? throw new ArgumentNullException(nameof(text)), Strict));
 
     /// <summary>Copies bytes.</summary>
     public static implicit operator KvValue(byte[] bytes) => new(ByteString.CopyFrom(bytes ?? throw new ArgumentNullException(nameof(bytes))));

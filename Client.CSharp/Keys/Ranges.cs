@@ -9,16 +9,21 @@ namespace Kv.Client;
 /// <summary>Keys and ranges of keys in etcd's encoding.</summary>
 internal static class Ranges
 {
-    private const int PageSize = 1000;
+    private const int FirstPageKeys = 64;
+    private const int PageKeysMax = 1000;
+    private const long PageBytes = 4 << 20;
 
     /// <summary>A range end that selects all keys from the start key onwards.</summary>
     public static readonly ByteString Open = ByteString.CopyFrom(0);
 
-    /// <summary>Rejects unpaired surrogates, with which different strings would be the same key.</summary>
-    private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
-
-    public static ByteString Encode(string text, [CallerArgumentExpression(nameof(text))] string? name = null) =>
-        ByteString.CopyFrom(text ?? throw new ArgumentNullException(name), Strict);
+    /// <summary>Rejects unpaired surrogates that no key decodes to, since different strings would then be the same key.</summary>
+    public static ByteString Encode(string text, [CallerArgumentExpression(nameof(text))] string? name = null)
+    {
+        var bytes = KeyText.Encode(text ?? throw new ArgumentNullException(name));
+        return !KeyText.HasSurrogates(text) || KeyText.Decode(bytes.Span) == text
+            ? bytes
+            : throw new EncoderFallbackException($"{name} contains an unpaired surrogate");
+    }
 
     public static ByteString Key(string key, [CallerArgumentExpression(nameof(key))] string? name = null)
     {
@@ -26,7 +31,7 @@ internal static class Ranges
         return Encode(key);
     }
 
-    public static ByteString Append(ByteString key, string suffix) => ByteString.CopyFrom([.. key.Span, .. Strict.GetBytes(suffix)]);
+    public static ByteString Append(ByteString key, string suffix) => ByteString.CopyFrom([.. key.Span, .. Encode(suffix).Span]);
 
     /// <summary>Returns the first key with a prefix.</summary>
     public static ByteString PrefixStart(ByteString prefix) => prefix.IsEmpty ? Open : prefix;
@@ -44,11 +49,15 @@ internal static class Ranges
         return ByteString.CopyFrom(end);
     }
 
-    /// <summary>Reads the keys with a prefix page by page, all at one revision; 0 means that of the first page.</summary>
+    public static (ByteString Key, ByteString End) OfPrefix(ByteString prefix) => (PrefixStart(prefix), PrefixEnd(prefix));
+
+    /// <summary>Reads a range page by page, all at one revision; 0 means that of the first page. The protocol limits only the number of
+    /// keys, so each page is sized by the previous one.</summary>
     public static async IAsyncEnumerable<RangeResponse> ReadPagesAsync(
-        Connection connection, ByteString prefix, long revision, [EnumeratorCancellation] CancellationToken stop = default)
+        Connection connection, (ByteString Key, ByteString End) range, long revision, [EnumeratorCancellation] CancellationToken stop = default)
     {
-        var request = new RangeRequest { Key = PrefixStart(prefix), RangeEnd = PrefixEnd(prefix), Revision = revision, Limit = PageSize };
+        var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, Revision = revision, Limit = FirstPageKeys };
+        var bytes = PageBytes;
         while (true)
         {
             RangeResponse page;
@@ -56,9 +65,9 @@ internal static class Ranges
             {
                 page = await connection.ReadAsync(Rpc.Range, request, stop: stop).ConfigureAwait(false);
             }
-            catch (KvException problem) when (request.Limit > 1 && Failures.IsResponseTooLarge(problem.Message))
+            catch (KvException problem) when (request.Limit > 1 && (problem is KvUnavailableException { IsSlow: true } || Failures.IsResponseTooLarge(problem.Message)))
             {
-                request.Limit /= 10;
+                (request.Limit, bytes) = (Math.Max(request.Limit / 16, 1), Math.Max(bytes / 4, PageBytes / 64));
                 continue;
             }
 
@@ -70,6 +79,7 @@ internal static class Ranges
 
             request.Revision = request.Revision == 0 ? page.Header.Revision : request.Revision;
             request.Key = Append(page.Kvs[^1].Key, "\0");
+            request.Limit = Math.Clamp(bytes * page.Kvs.Count / page.CalculateSize(), 1, PageKeysMax);
         }
     }
 }

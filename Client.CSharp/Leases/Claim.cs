@@ -8,24 +8,34 @@ namespace Kv.Client;
 /// <summary>A key in the queue of a lock or election. The oldest key is the holder.</summary>
 /// <remarks>The server's Lock and Campaign calls use the same keys, but cannot be resumed after a lost connection: the abandoned call
 /// may still delete the key.</remarks>
-internal sealed class Claim(Connection connection, KvLease lease, ByteString name)
+internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString name)
 {
+    public const string Deleted = "the key of its lock was deleted";
+
     public ByteString Key { get; } = Ranges.Append(name, $"/{lease.Id:x}");
 
     public long Created { get; private set; }
+
+    /// <summary>Whether another key was ahead in the queue.</summary>
+    public bool HasWaited { get; private set; }
+
+    /// <summary>Returns whether a read of the key shows this claim. A key that was created again has another place in the
+    /// queue.</summary>
+    public bool IsIn(RangeResponse read) => read.Kvs is [var row] && row.CreateRevision == Created;
 
     /// <summary>Joins the queue, and waits until the claim is the oldest.</summary>
     /// <param name="patience">Cancels only the wait for other claims, so a free lock is acquired in any case.</param>
     /// <returns>The key, read at a revision at which it is the holder; null if the claim was lost.</returns>
     public async Task<RangeResponse?> AcquireAsync(ByteString value, CancellationToken stop, CancellationToken patience = default)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Ended);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(end.Token, patience);
         try
         {
             await JoinAsync(value, end.Token).ConfigureAwait(false);
             var previous = Leaders.Oldest(name);
             (previous.MaxCreateRevision, previous.SortOrder) = (Created - 1, RangeRequest.Types.SortOrder.Descend);
+            ByteString? reported = null;
             while (true)
             {
                 var before = await ReadAsync(previous, end.Token).ConfigureAwait(false);
@@ -35,6 +45,13 @@ internal sealed class Claim(Connection connection, KvLease lease, ByteString nam
                     return lease.Lost.IsCancellationRequested ? null : own;
                 }
 
+                if (before.Kvs[0] is { Lease: 0 } blocker && blocker.Key != reported)
+                {
+                    reported = blocker.Key;
+                    connection.Settings.Logger?.LockBlocked(KeyText.Printable(name), KeyText.Printable(reported));
+                }
+
+                HasWaited = true;
                 await WatchAsync([before.Kvs[0].Key, Key], before.Header, wait.Token).ConfigureAwait(false);
             }
         }
@@ -49,7 +66,7 @@ internal sealed class Claim(Connection connection, KvLease lease, ByteString nam
     /// <exception cref="KvException">The server denies access to the key, so a loss would go unnoticed.</exception>
     public async Task WhenLostAsync(CancellationToken stop)
     {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Lost);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Ended);
         try
         {
             while (await ReadOwnAsync(end.Token).ConfigureAwait(false) is { } own)
@@ -68,7 +85,7 @@ internal sealed class Claim(Connection connection, KvLease lease, ByteString nam
     {
         try
         {
-            return await ReadOwnAsync(lease.Lost).ConfigureAwait(false) is not null;
+            return await ReadOwnAsync(lease.Ended).ConfigureAwait(false) is not null;
         }
         catch (OperationCanceledException)
         {
@@ -89,9 +106,9 @@ internal sealed class Claim(Connection connection, KvLease lease, ByteString nam
         Created = response.Succeeded ? response.Header.Revision : response.Responses[0].ResponseRange.Kvs[0].CreateRevision;
     }
 
-    /// <summary>Returns null if the key was deleted. One that was created again has another place in the queue.</summary>
+    /// <summary>Returns null if the key was deleted.</summary>
     private async Task<RangeResponse?> ReadOwnAsync(CancellationToken stop) =>
-        await ReadAsync(new RangeRequest { Key = Key }, stop).ConfigureAwait(false) is { Kvs: [var row] } own && row.CreateRevision == Created ? own : null;
+        await ReadAsync(new RangeRequest { Key = Key }, stop).ConfigureAwait(false) is var own && IsIn(own) ? own : null;
 
     private Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken stop) =>
         connection.PersistAsync(() => connection.ReadAsync(Rpc.Range, request, stop: stop), stop);

@@ -21,11 +21,21 @@ internal static class Background
         });
     }
 
+    /// <summary>Starts work that may block, without the thread pool.</summary>
+    public static Task RunOnThread(Action work)
+    {
+        using var flow = ExecutionContext.SuppressFlow();
+        return Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Observed();
+    }
+
     /// <summary>Limits a time to the range of timers.</summary>
     public static TimeSpan Clamp(TimeSpan time) => TimeSpan.FromTicks(Math.Clamp(time.Ticks, 0, 24 * TimeSpan.TicksPerDay));
 
+    public static TimeSpan Shorter(TimeSpan? one, TimeSpan other) => one < other ? one.Value : other;
+
     /// <summary>Keeps the failure of a task that may lose its last waiter from being reported as unobserved.</summary>
-    public static Task<T> Observed<T>(this Task<T> task)
+    public static T Observed<T>(this T task)
+        where T : Task
     {
         _ = task.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         return task;

@@ -1,6 +1,15 @@
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Transport;
+
+/// <summary>The names of settings in error messages.</summary>
+internal sealed record SettingNames(string Authority, string Identity, string Timeout)
+{
+    public static readonly SettingNames Options = new("CaFile", "CertFile or KeyFile", "Timeout");
+
+    public static readonly SettingNames Flags = new("--cacert", "--cert or --key", "--command-timeout");
+}
 
 /// <summary>How to connect to a cluster.</summary>
 internal sealed record ClientSettings
@@ -12,6 +21,15 @@ internal sealed record ClientSettings
     public string CertificateFile { get; init; } = "";
 
     public string KeyFile { get; init; } = "";
+
+    /// <summary>Used if there is no <see cref="AuthorityFile"/>.</summary>
+    public X509Certificate2Collection? Authorities { get; init; }
+
+    /// <summary>Used if there is no <see cref="CertificateFile"/>.</summary>
+    public X509Certificate2? Certificate { get; init; }
+
+    /// <summary>Whether only some of the endpoints may use TLS.</summary>
+    public bool MayMixTls { get; init; }
 
     /// <summary>Whether endpoints without a scheme use plain text. Certificate files imply TLS.</summary>
     public bool IsInsecure { get; init; } = true;
@@ -50,9 +68,11 @@ internal sealed record ClientSettings
     /// <summary>A token to send instead of logging in; empty for none.</summary>
     public string Token { get; init; } = "";
 
-    /// <summary>Whether the caller is kvctl, which has no next call to hurry to. A call then fails at once if no member is
-    /// reachable, but may spend its whole time on one member. Errors name flags instead of options.</summary>
+    /// <summary>Whether the caller is a command, which has no next call to hurry to. A call then fails at once if no member is
+    /// reachable, but may spend its whole time on one member.</summary>
     public bool IsCommand { get; init; }
+
+    public SettingNames Names { get => field ?? (IsCommand ? SettingNames.Flags : SettingNames.Options); init; }
 
     /// <summary>Called for an endpoint that is slow to accept a connection while a call waits.</summary>
     public Action<Endpoint>? OnSlowDial { get; init; }

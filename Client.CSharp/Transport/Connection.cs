@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace Kv.Client.Transport;
@@ -7,7 +8,9 @@ namespace Kv.Client.Transport;
 /// <param name="Limit">The time limit, if it is not that of all calls. May be infinite.</param>
 /// <param name="AttemptLimit">The time after which another member is tried.</param>
 /// <param name="NeedsLeader">Whether a member without a leader also rejects it for kvctl, many of whose calls need none.</param>
-internal readonly record struct CallPolicy(bool IsRepeatable, TimeSpan? Limit = null, TimeSpan? AttemptLimit = null, bool NeedsLeader = false);
+/// <param name="Bytes">The size of a write.</param>
+internal readonly record struct CallPolicy(
+    bool IsRepeatable, TimeSpan? Limit = null, TimeSpan? AttemptLimit = null, bool NeedsLeader = false, int Bytes = 0);
 
 /// <summary>Makes calls to a cluster, and decides which failed ones are repeated: a write only if it certainly had no
 /// effect.</summary>
@@ -15,6 +18,9 @@ internal sealed class Connection : IDisposable
 {
     /// <summary>Maximum logins for one call. A new token is refused as well if users or roles change right after the login.</summary>
     private const int LoginsMax = 3;
+
+    /// <summary>More than the responses to probes and renewals during one call.</summary>
+    private const int DownloadBytesMin = 64 * 1024;
 
     private readonly CancellationTokenSource _closed = new();
     private readonly MemberPool _members;
@@ -24,13 +30,15 @@ internal sealed class Connection : IDisposable
     {
         Settings = settings;
         Endpoints = [.. settings.Endpoints.Select(text => Endpoint.Parse(text, settings.HasTls))];
-        if (Endpoints.Any(endpoint => endpoint.IsTls != Endpoints[0].IsTls))
+        if (!settings.MayMixTls && Endpoints.Any(endpoint => endpoint.IsTls != Endpoints[0].IsTls))
         {
             throw new FormatException("some endpoints use TLS and others do not: use https:// or http:// for all");
         }
 
-        Dialer.CheckFiles(settings);
+        // Report mistakes in the files before connecting.
+        ClientTls.Read(settings);
         _members = new MemberPool(settings, Endpoints, Closed);
+        Guard = new LeaseGuard(this);
     }
 
     public ClientSettings Settings { get; }
@@ -38,6 +46,11 @@ internal sealed class Connection : IDisposable
     public TimeProvider Time => Settings.Time;
 
     public IReadOnlyList<Endpoint> Endpoints { get; }
+
+    /// <inheritdoc cref="MemberPool.Latest"/>
+    public Endpoint? Latest => _members.Latest;
+
+    public LeaseGuard Guard { get; }
 
     public CancellationToken Closed => _closed.Token;
 
@@ -55,7 +68,7 @@ internal sealed class Connection : IDisposable
     public Task<TResponse> WriteAsync<TRequest, TResponse>(
         Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
         where TRequest : class
-        where TResponse : class => TraceAsync(method, request, new(IsRepeatable: false, limit), stop);
+        where TResponse : class => TraceAsync(method, request, new(IsRepeatable: false, limit, Bytes: ((IMessage)request).CalculateSize()), stop);
 
     /// <summary>Repeats a call for as long as the cluster is unavailable.</summary>
     public async Task<T> PersistAsync<T>(Func<Task<T>> call, CancellationToken stop)
@@ -72,6 +85,9 @@ internal sealed class Connection : IDisposable
             }
         }
     }
+
+    /// <summary>Returns the error for a caller whose time ran out before any attempt had failed.</summary>
+    public KvUnavailableException Unavailable() => new(_members.Problem ?? MemberPool.NoResponse(Settings, string.Join(", ", Settings.Endpoints)));
 
     public Task PauseAsync(CancellationToken stop) => Task.Delay(Background.Pause, Time, stop);
 
@@ -96,7 +112,7 @@ internal sealed class Connection : IDisposable
             {
                 // The random part keeps clients from returning all at once.
                 var pause = TimeSpan.FromMilliseconds(Math.Min(failures, 10) * Random.Shared.Next(10, 30));
-                await Task.Delay(Shorter(pause, Remaining(begun, limit)), Time, stop).ConfigureAwait(false);
+                await Task.Delay(Background.Shorter(pause, Remaining(begun, limit)), Time, stop).ConfigureAwait(false);
             }
 
             MemberChannel member;
@@ -112,19 +128,19 @@ internal sealed class Connection : IDisposable
             }
             catch (TimeoutException)
             {
-                throw new KvUnavailableException(
-                    latest?.Message ?? MemberPool.NoResponse(Settings, string.Join(", ", Settings.Endpoints)), latest?.InnerException);
+                throw latest is null ? Unavailable() : new KvUnavailableException(latest.Message, latest.InnerException) { IsSlow = latest.IsSlow };
             }
 
-            // A large response on a slow link also delays probes, so a read stays with a member once it has tried all.
+            // A read stays with a member once it has tried all.
             var moved = policy.IsRepeatable
-                ? moves < Endpoints.Count ? member.Left : default
+                ? moves < _members.Count ? member.Left : default
                 : Settings.IsCommand ? default : member.Abandoned;
             using var linked = stop.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(stop, moved) : null;
             var token = linked?.Token ?? moved;
-            var time = Shorter(AttemptLimit(policy, limit), Remaining(begun, limit));
+            var time = Background.Shorter(AttemptLimit(policy, limit), Remaining(begun, limit));
             Headers? headers = null;
-            member.BeginCall();
+            var received = member.Sockets.Received;
+            member.BeginCall(policy.Bytes);
             try
             {
                 DateTime? deadline = limit == Timeout.InfiniteTimeSpan ? null : DateTime.UtcNow + time;
@@ -147,25 +163,33 @@ internal sealed class Connection : IDisposable
 
                 var isHarmless = policy.IsRepeatable || headers is null || status.DialFailure() is not null
                     || status.IsWrongMember() || (needsLeader && status.IsLeaderless());
-                if (status.IsWrongMember() ? ++refusals >= Endpoints.Count : !status.IsTemporary())
+                if (status.IsWrongMember() ? ++refusals >= _members.Count : !status.IsTemporary())
                 {
                     throw Refusal(status, isHarmless, problem);
                 }
 
+                var isSlow = member.Sockets.Received - received > DownloadBytesMin && member.Sockets.Silence < Settings.FailoverTimeout
+                    && status.StatusCode == StatusCode.DeadlineExceeded;
                 if (moved.IsCancellationRequested)
                 {
                     moves++;
+                }
+                else if (isSlow)
+                {
+                    reason = $"{member.Endpoint.Text} was still sending at the time limit; the link is too slow for this much data ({Settings.Names.Timeout})";
                 }
                 else
                 {
                     _members.Avoid(member, reason);
                 }
 
-                latest = isHarmless ? new KvUnavailableException(reason, problem) : throw Unknown(status, reason, problem);
+                // A last, short attempt would hide that the earlier ones were slow.
+                latest = !isHarmless ? throw Unknown(status, reason, problem)
+                    : latest is { IsSlow: true } ? latest : new KvUnavailableException(reason, problem) { IsSlow = isSlow };
             }
             finally
             {
-                member.EndCall();
+                member.EndCall(policy.Bytes);
             }
         }
     }
@@ -181,8 +205,6 @@ internal sealed class Connection : IDisposable
         _closed.Cancel();
         _members.Dispose();
     }
-
-    private static TimeSpan Shorter(TimeSpan? one, TimeSpan other) => one < other ? one.Value : other;
 
     private KvException Refusal(Status status, bool isHarmless, Exception cause) =>
         !isHarmless && (Failures.IsResponseTooLarge(status.Detail) || status.StatusCode is StatusCode.Unknown or StatusCode.DataLoss)

@@ -1,36 +1,15 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
 
 namespace Kv.Client.Transport;
 
 /// <summary>Opens connections to an endpoint, including TLS, and explains failures.</summary>
 internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
 {
-    /// <summary>Reads the certificate files once, to report mistakes before connecting.</summary>
-    /// <exception cref="FormatException">A file cannot be read, or has no valid certificate or key.</exception>
-    public static void CheckFiles(ClientSettings settings) => Configure(settings, new SslClientAuthenticationOptions());
-
-    /// <summary>Adds the certificates from their files.</summary>
-    /// <exception cref="FormatException">A file cannot be read, or has no valid certificate or key.</exception>
-    public static void Configure(ClientSettings settings, SslClientAuthenticationOptions options)
-    {
-        try
-        {
-            OutboundTls.Configure(options, settings.AuthorityFile, settings.CertificateFile, settings.KeyFile, settings.IsUnchecked);
-        }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
-        {
-            var names = settings.IsCommand ? "--cacert, --cert or --key" : "CaFile, CertFile or KeyFile";
-            throw new FormatException($"invalid {names}: {problem.Message}", problem);
-        }
-    }
-
     /// <exception cref="DialException">The endpoint did not accept a connection.</exception>
-    public async Task<Stream> DialAsync(CancellationToken stop)
+    public async Task<Stream> DialAsync(MemberSockets sockets, CancellationToken stop)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
         limit.CancelAfter(settings.DialTimeout);
@@ -38,7 +17,7 @@ internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
         string? certificate = null;
         try
         {
-            stream = await Sockets.ConnectAsync(endpoint, limit.Token).ConfigureAwait(false);
+            stream = sockets.Add(await Sockets.ConnectAsync(endpoint, limit.Token).ConfigureAwait(false));
             if (endpoint.IsTls)
             {
                 var tls = new SslStream(stream);
@@ -56,6 +35,7 @@ internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
             {
                 OperationCanceledException => stream is null ? "no response" : "accepted the connection, but did not complete the TLS handshake",
                 SocketException refusal => Describe(refusal),
+                ProxyException => $"{(problem.InnerException is SocketException refusal ? Describe(refusal) : "no response")}; {problem.Message}",
                 FormatException or ArgumentException => problem.Message,
                 _ => await PortProbe.IsPlainAsync(endpoint, settings.DialTimeout).ConfigureAwait(false)
                     ? "does not use TLS; use http:// for this endpoint, and no certificate files"
@@ -65,23 +45,12 @@ internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
         }
     }
 
-    private SslClientAuthenticationOptions Tls(Action<string> onProblem)
+    /// <param name="onProblem">Called with the reason if the server's certificate is refused.</param>
+    public SslClientAuthenticationOptions Tls(Action<string>? onProblem = null)
     {
-        var options = new SslClientAuthenticationOptions
-        {
-            TargetHost = settings.ServerName.Length > 0 ? settings.ServerName : endpoint.Host,
-            ApplicationProtocols = [SslApplicationProtocol.Http2],
-        };
-        Configure(settings, options);
-        options.RemoteCertificateValidationCallback ??= (_, certificate, chain, errors) =>
-        {
-            if (errors != SslPolicyErrors.None)
-            {
-                onProblem(Describe(certificate as X509Certificate2, chain, errors));
-            }
-
-            return errors == SslPolicyErrors.None;
-        };
+        var options = ClientTls.Read(settings, (certificate, chain, errors) => onProblem?.Invoke(Describe(certificate, chain, errors)));
+        options.TargetHost = settings.ServerName.Length > 0 ? settings.ServerName : endpoint.Host;
+        options.ApplicationProtocols = [SslApplicationProtocol.Http2];
         return options;
     }
 
@@ -107,9 +76,8 @@ internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
 
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
         {
-            var name = settings.IsCommand ? "--cacert" : "CaFile";
             var reason = chain?.ChainStatus.FirstOrDefault().StatusInformation.Trim();
-            return $"the certificate is not trusted: it was issued by {certificate.Issuer}; specify that authority with {name} ({reason})";
+            return $"the certificate is not trusted: it was issued by {certificate.Issuer}; specify that authority with {settings.Names.Authority} ({reason})";
         }
 
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()

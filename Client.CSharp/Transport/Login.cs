@@ -22,6 +22,23 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
 
     public bool CanRenew => settings is { User.Length: > 0, Token.Length: 0 };
 
+    /// <exception cref="KvException">The password file cannot be read.</exception>
+    public static AuthenticateRequest Request(ClientSettings settings)
+    {
+        try
+        {
+            var password = settings.PasswordFile.Length == 0 ? settings.Password : WithoutBlankLines(File.ReadAllText(settings.PasswordFile));
+            return new() { Name = settings.User, Password = password };
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new KvException($"cannot read PasswordFile: {problem.Message}", StatusCode.Unauthenticated, problem);
+        }
+
+        // Spaces at the end of the password's own line are part of it.
+        static string WithoutBlankLines(string text) => text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
+    }
+
     /// <summary>Returns the headers, after logging in if necessary. Concurrent callers share one login.</summary>
     public Task<Headers> GetAsync()
     {
@@ -53,29 +70,14 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
     private async Task<Headers> AuthenticateAsync()
     {
         var options = new CallOptions(settings.IsCommand ? null : Headers.Anonymous.WithLeader, DateTime.UtcNow + settings.SetupTimeout, member.Left);
-        var request = new AuthenticateRequest { Name = settings.User, Password = await ReadPasswordAsync().ConfigureAwait(false) };
         try
         {
-            return Headers.Of((await member.CallAsync(Rpc.Authenticate, request, options).ConfigureAwait(false)).Token);
+            return Headers.Of((await member.CallAsync(Rpc.Authenticate, Request(settings), options).ConfigureAwait(false)).Token);
         }
         catch (RpcException problem) when (problem.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal))
         {
             // Clients get their users before authentication is enabled.
             return Headers.Anonymous;
-        }
-    }
-
-    private async Task<string> ReadPasswordAsync()
-    {
-        try
-        {
-            return settings.PasswordFile.Length == 0
-                ? settings.Password
-                : (await File.ReadAllTextAsync(settings.PasswordFile).ConfigureAwait(false)).TrimEnd('\r', '\n');
-        }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
-        {
-            throw new KvException($"cannot read PasswordFile: {problem.Message}", StatusCode.Unauthenticated, problem);
         }
     }
 }

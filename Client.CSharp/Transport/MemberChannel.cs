@@ -27,6 +27,7 @@ internal sealed class MemberChannel : IDisposable
     private volatile bool _isDialing;
     private bool _hasResponded;
     private int _calls;
+    private long _requestBytes;
 
     public MemberChannel(ClientSettings settings, Endpoint endpoint)
     {
@@ -58,7 +59,14 @@ internal sealed class MemberChannel : IDisposable
 
     public CallInvoker Invoker { get; }
 
+    public MemberSockets Sockets { get; } = new();
+
     public bool IsDialing => _isDialing;
+
+    public bool HasCalls => Volatile.Read(ref _calls) > 0;
+
+    /// <summary>The size of the writes that await their response.</summary>
+    public long RequestBytes => Volatile.Read(ref _requestBytes);
 
     /// <summary>Canceled when the client switches to another member. Reads and watches follow it.</summary>
     public CancellationToken Left => _left.Token;
@@ -88,14 +96,22 @@ internal sealed class MemberChannel : IDisposable
 
     public void Abandon() => _ = Interlocked.Exchange(ref _abandoned, new()).CancelAsync();
 
-    public void BeginCall() => Interlocked.Increment(ref _calls);
+    public void BeginCall(int bytes)
+    {
+        Interlocked.Increment(ref _calls);
+        Interlocked.Add(ref _requestBytes, bytes);
+    }
 
-    public void EndCall() => Interlocked.Decrement(ref _calls);
+    public void EndCall(int bytes)
+    {
+        Interlocked.Decrement(ref _calls);
+        Interlocked.Add(ref _requestBytes, -bytes);
+    }
 
     public void NoteResponse() => Volatile.Write(ref _hasResponded, true);
 
     /// <summary>Returns whether calls are waiting, and none has succeeded since the last check.</summary>
-    public bool CheckSilence() => !Interlocked.Exchange(ref _hasResponded, false) && Volatile.Read(ref _calls) > 0;
+    public bool CheckSilence() => !Interlocked.Exchange(ref _hasResponded, false) && HasCalls;
 
     /// <summary>Checks that the member responds and has a leader. A connection proves nothing: the kernel accepts it for a frozen
     /// process, and with TLS 1.3 a server rejects a certificate only after the handshake.</summary>
@@ -131,7 +147,7 @@ internal sealed class MemberChannel : IDisposable
         _isDialing = true;
         try
         {
-            return await new Dialer(_settings, Endpoint).DialAsync(stop).ConfigureAwait(false);
+            return await new Dialer(_settings, Endpoint).DialAsync(Sockets, stop).ConfigureAwait(false);
         }
         finally
         {

@@ -4,27 +4,40 @@ namespace Kv.Client.Transport;
 /// probe.</summary>
 internal sealed class MemberPool : IDisposable
 {
+    /// <summary>A single endpoint may be a load balancer, where each connection can lead to another member.</summary>
+    private const int ChannelsOfSingleEndpoint = 3;
+
+    /// <summary>A probe waits behind requests, so a member gets another failover timeout for this many of their bytes.</summary>
+    private const double BytesPerTimeout = 256 * 1024;
+
     /// <summary>After this time, a search reports slow endpoints, and accepts a member without a leader.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(800);
 
     private readonly ClientSettings _settings;
     private readonly MemberChannel[] _members;
+    private readonly bool _isSingle;
     private readonly Lock _gate = new();
     private volatile Task<MemberChannel>? _choice;
     private volatile MemberChannel? _latest;
 
-    public MemberPool(ClientSettings settings, IEnumerable<Endpoint> endpoints, CancellationToken closed)
+    public MemberPool(ClientSettings settings, IReadOnlyList<Endpoint> endpoints, CancellationToken closed)
     {
-        _settings = settings;
-        _members = [.. endpoints.Select(endpoint => new MemberChannel(settings, endpoint))];
-        if (_members.Length > 1)
-        {
-            _ = Background.Run(() => MonitorAsync(closed));
-        }
+        (_settings, _isSingle) = (settings, endpoints.Count == 1);
+        var targets = _isSingle ? Enumerable.Repeat(endpoints[0], ChannelsOfSingleEndpoint) : endpoints;
+        _members = [.. targets.Select(endpoint => new MemberChannel(settings, endpoint))];
+        _ = Background.Run(() => MonitorAsync(closed));
     }
 
+    public int Count => _members.Length;
+
+    /// <summary>The endpoint that was chosen last; null if none has ever responded.</summary>
+    public Endpoint? Latest => _latest?.Endpoint;
+
+    /// <summary>Why the last search found no member; null if it found one.</summary>
+    public string? Problem { get; private set; }
+
     public static string NoResponse(ClientSettings settings, string endpoints) =>
-        $"{endpoints} did not respond in time; the cluster may have no leader{(settings.IsCommand ? " (--command-timeout)" : "")}";
+        $"{endpoints} did not respond in time; the cluster may have no leader{(settings.IsCommand ? $" ({settings.Names.Timeout})" : "")}";
 
     /// <summary>Returns the current member. Concurrent callers share the search for a new one.</summary>
     /// <exception cref="KvUnavailableException">No member responds.</exception>
@@ -64,9 +77,14 @@ internal sealed class MemberPool : IDisposable
         var previous = _latest;
         var first = Array.IndexOf(_members, previous) + 1;
         var member = _latest = await SearchAsync(new([.. _members.Skip(first), .. _members.Take(first)])).ConfigureAwait(false);
+        Problem = null;
         if (member != previous)
         {
             previous?.Leave();
+        }
+
+        if (member.Endpoint != previous?.Endpoint)
+        {
             _settings.Logger?.MemberChosen(member.Endpoint.Text);
         }
 
@@ -81,17 +99,18 @@ internal sealed class MemberPool : IDisposable
         var failed = new Dictionary<MemberChannel, Probe>();
         var patience = Task.Delay(Patience, _settings.Time);
         trying.Add(patience);
+        var headStart = _isSingle ? _settings.FailoverTimeout / 2 : Sockets.HeadStart;
         using var end = new CancellationTokenSource();
         try
         {
-            while (failed.Count < _members.Length && !(patience.IsCompleted && waiting.Count == 0 && failed.Values.Any(probe => probe.Responds)))
+            while (failed.Count < _members.Length && !(patience.IsCompleted && waiting.Count == 0 && failed.Values.Any(probe => probe.Responds || _isSingle)))
             {
                 if (waiting.TryDequeue(out var next))
                 {
                     trying.Add(next.ProbeAsync());
                 }
 
-                var ended = await Task.WhenAny(waiting.Count > 0 ? [.. trying, Task.Delay(Sockets.HeadStart, _settings.Time)] : trying).ConfigureAwait(false);
+                var ended = await Task.WhenAny(waiting.Count > 0 ? [.. trying, Task.Delay(headStart, _settings.Time)] : trying).ConfigureAwait(false);
                 trying.Remove(ended);
                 if (ended is Task<Probe> { Result: var probe })
                 {
@@ -106,7 +125,7 @@ internal sealed class MemberPool : IDisposable
                 }
                 else if (ended == patience)
                 {
-                    foreach (var slow in _members.Where(member => member.IsDialing && !failed.ContainsKey(member)))
+                    foreach (var slow in _members.Where(member => member.IsDialing && !failed.ContainsKey(member)).DistinctBy(member => member.Endpoint))
                     {
                         _settings.OnSlowDial?.Invoke(slow.Endpoint);
                     }
@@ -119,7 +138,8 @@ internal sealed class MemberPool : IDisposable
         }
 
         return failed.Values.FirstOrDefault(probe => probe.Responds)?.Member
-            ?? throw new KvUnavailableException(string.Join("; ", failed.Values.Select(probe => probe.Problem)));
+            ?? throw new KvUnavailableException(
+                Problem = string.Join("; ", failed.Values.DistinctBy(probe => probe.Member.Endpoint).Select(probe => probe.Problem)));
     }
 
     private async Task<Probe> ProbeLaterAsync(MemberChannel member, CancellationToken stop)
@@ -128,28 +148,60 @@ internal sealed class MemberPool : IDisposable
         return await member.ProbeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Distinguishes a slow call from a failed member: while calls wait, the member must respond to probes.</summary>
     private async Task MonitorAsync(CancellationToken closed)
     {
         while (true)
         {
             await Task.Delay(_settings.FailoverTimeout / 4, _settings.Time, closed).ConfigureAwait(false);
-            if (_latest is not { } member || !member.CheckSilence())
+            CloseUnused();
+            if (_latest is { } member && member.CheckSilence())
             {
-                continue;
+                await CheckAsync(member, closed).ConfigureAwait(false);
             }
+        }
+    }
 
-            var probe = member.ProbeAsync();
-            await ((Task)probe).WaitAsync(_settings.FailoverTimeout, _settings.Time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if ((probe.IsCompletedSuccessfully ? probe.Result.Problem : "no response") is { } problem && member.CheckSilence())
+    /// <summary>Gives a load balancer the chance to choose another member next time. The minimum age spares a cluster without a
+    /// leader from a flood of handshakes.</summary>
+    private void CloseUnused()
+    {
+        lock (_gate)
+        {
+            foreach (var member in _members)
             {
-                Avoid(member, problem);
-                await ((Task)GetAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (_latest != member && !probe.IsCompleted)
+                if (_choice is not { IsCompleted: false } && member != _latest && !member.HasCalls)
                 {
-                    member.Abandon();
+                    member.Sockets.CloseOlderThan(_settings.FailoverTimeout * 2);
                 }
             }
         }
+    }
+
+    /// <summary>Distinguishes a slow call from a failed member: while calls wait, the member must respond to probes, or be busy
+    /// sending.</summary>
+    private async Task CheckAsync(MemberChannel member, CancellationToken closed)
+    {
+        var probe = member.ProbeAsync();
+        await WaitAsync(Background.Clamp(_settings.FailoverTimeout * (1 + (member.RequestBytes / BytesPerTimeout)))).ConfigureAwait(false);
+        var problem = probe is { IsCompletedSuccessfully: true, Result.Responds: true } ? probe.Result.Problem
+            : member.Sockets.Silence < _settings.FailoverTimeout / 2 ? null
+            : probe.IsCompletedSuccessfully ? probe.Result.Problem : "no response";
+        if (problem is null || !member.CheckSilence())
+        {
+            return;
+        }
+
+        var begun = _settings.Time.GetTimestamp();
+        Avoid(member, problem);
+        await ((Task)GetAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // After a slow search, everything may have been paused, and the responses may be about to arrive.
+        await WaitAsync(Background.Shorter(_settings.Time.GetElapsedTime(begun), _settings.FailoverTimeout)).ConfigureAwait(false);
+        if (_latest != member && !probe.IsCompleted)
+        {
+            member.Abandon();
+        }
+
+        async Task WaitAsync(TimeSpan time) =>
+            await ((Task)probe).WaitAsync(time, _settings.Time, closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

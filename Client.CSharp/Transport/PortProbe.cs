@@ -45,7 +45,7 @@ internal static class PortProbe
         using var limit = new CancellationTokenSource(timeout);
         try
         {
-            using var stream = await Sockets.ConnectAsync(endpoint, limit.Token).ConfigureAwait(false);
+            using var stream = new NetworkStream(await Sockets.ConnectAsync(endpoint, limit.Token).ConfigureAwait(false), ownsSocket: true);
             return await probe(stream, limit.Token).ConfigureAwait(false);
         }
         catch (Exception problem) when (problem is SocketException or IOException or OperationCanceledException)

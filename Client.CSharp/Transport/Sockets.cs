@@ -10,11 +10,19 @@ internal static class Sockets
     /// <summary>How long an address or member is tried alone before the next one is tried as well.</summary>
     public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(150);
 
-    public static Task<Stream> ConnectAsync(Endpoint endpoint, CancellationToken stop) => endpoint.SocketPath is { } path
+    public static Task<Socket> ConnectAsync(Endpoint endpoint, CancellationToken stop) => endpoint.SocketPath is { } path
         ? OpenAsync(new UnixDomainSocketEndPoint(path), stop)
         : ConnectAsync(endpoint.Host, endpoint.Port, stop);
 
-    public static async Task<Stream> ConnectAsync(string host, int port, CancellationToken stop)
+    public static Task<Socket> ConnectAsync(string host, int port, CancellationToken stop) => Proxy.For(host, port) is { } proxy
+        ? proxy.ConnectAsync(stop)
+        : ConnectDirectlyAsync(host, port, stop);
+
+    public static Socket Create(EndPoint address) => address is UnixDomainSocketEndPoint
+        ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)
+        : new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+
+    public static async Task<Socket> ConnectDirectlyAsync(string host, int port, CancellationToken stop)
     {
         if (IPAddress.TryParse(host, out var address))
         {
@@ -26,12 +34,16 @@ internal static class Sockets
         return await RaceAsync(addresses.Select(one => new IPEndPoint(one, port)), stop).ConfigureAwait(false);
     }
 
-    /// <summary>Returns the first connection that succeeds.</summary>
-    public static async Task<Stream> RaceAsync(IEnumerable<IPEndPoint> addresses, CancellationToken stop)
+    public static Task<Socket> RaceAsync(IEnumerable<IPEndPoint> addresses, CancellationToken stop) =>
+        RaceAsync(addresses.Select<IPEndPoint, Func<CancellationToken, Task<Socket>>>(address => end => OpenAsync(address, end)), HeadStart, stop);
+
+    /// <summary>Starts each attempt when the previous one has failed or had its head start, and returns the first that
+    /// succeeds.</summary>
+    public static async Task<Socket> RaceAsync(IEnumerable<Func<CancellationToken, Task<Socket>>> attempts, TimeSpan headStart, CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var waiting = new Queue<IPEndPoint>(addresses);
-        var trying = new List<Task<Stream>>();
+        var waiting = new Queue<Func<CancellationToken, Task<Socket>>>(attempts);
+        var trying = new List<Task<Socket>>();
         SocketException? failure = null;
         try
         {
@@ -39,11 +51,11 @@ internal static class Sockets
             {
                 if (waiting.TryDequeue(out var next))
                 {
-                    trying.Add(OpenAsync(next, end.Token));
+                    trying.Add(next(end.Token));
                 }
 
-                Task[] events = waiting.Count > 0 ? [.. trying, Task.Delay(HeadStart, end.Token)] : [.. trying];
-                if (await Task.WhenAny(events).ConfigureAwait(false) is Task<Stream> ended)
+                Task[] events = waiting.Count > 0 ? [.. trying, Task.Delay(headStart, end.Token)] : [.. trying];
+                if (await Task.WhenAny(events).ConfigureAwait(false) is Task<Socket> ended)
                 {
                     trying.Remove(ended);
                     try
@@ -54,6 +66,10 @@ internal static class Sockets
                     {
                         // A refusal explains more than a missing route for IPv6.
                         failure = failure?.SocketErrorCode == SocketError.ConnectionRefused ? failure : problem;
+                    }
+                    catch (ProxyException)
+                    {
+                        // The direct attempt may still succeed. The proxy's attempt records its own reason.
                     }
                 }
             }
@@ -71,15 +87,13 @@ internal static class Sockets
         }
     }
 
-    private static async Task<Stream> OpenAsync(EndPoint address, CancellationToken stop)
+    private static async Task<Socket> OpenAsync(EndPoint address, CancellationToken stop)
     {
-        var socket = address is IPEndPoint
-            ? new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }
-            : new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        var socket = Create(address);
         try
         {
             await socket.ConnectAsync(address, stop).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
+            return socket;
         }
         catch (Exception problem)
         {

@@ -5,6 +5,8 @@ namespace Kv.Client;
 /// <summary>A key that was written or deleted.</summary>
 public sealed class KvChange
 {
+    internal KvChange(string key, KvEntry? entry) => (Key, Entry) = (key, entry);
+
     internal KvChange(Event change)
     {
         var entry = new KvEntry(change.Kv);
@@ -21,7 +23,7 @@ public sealed class KvChange
 /// <summary>All changes to the watched keys in one revision.</summary>
 public sealed class KvChangeBatch
 {
-    private KvChangeBatch(long revision, KvChange[] changes) => (Revision, Changes) = (revision, changes);
+    internal KvChangeBatch(long revision, KvChange[] changes) => (Revision, Changes) = (revision, changes);
 
     /// <summary>The revision. To continue later, watch from the next one.</summary>
     public long Revision { get; }

@@ -10,7 +10,7 @@ public sealed class KvSnapshot
 {
     private readonly ImmutableSortedDictionary<string, KvEntry> _entries;
 
-    private KvSnapshot(ResponseHeader header, ImmutableSortedDictionary<string, KvEntry> entries) => (Header, _entries) = (header, entries);
+    internal KvSnapshot(ResponseHeader header, ImmutableSortedDictionary<string, KvEntry> entries) => (Header, _entries) = (header, entries);
 
     /// <summary>The revision. A watch from the next one misses no change.</summary>
     public long Revision => Header.Revision;
@@ -20,11 +20,11 @@ public sealed class KvSnapshot
 
     internal ResponseHeader Header { get; }
 
-    internal static async Task<KvSnapshot> LoadAsync(Connection connection, ByteString prefix, CancellationToken stop)
+    internal static async Task<KvSnapshot> LoadAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
     {
         ResponseHeader? header = null;
         var entries = ImmutableSortedDictionary.CreateBuilder<string, KvEntry>(StringComparer.Ordinal);
-        await foreach (var page in Ranges.ReadPagesAsync(connection, prefix, 0, stop).ConfigureAwait(false))
+        await foreach (var page in Ranges.ReadPagesAsync(connection, range, 0, stop).ConfigureAwait(false))
         {
             header ??= page.Header;
             foreach (var entry in page.Kvs.Select(row => new KvEntry(row)))

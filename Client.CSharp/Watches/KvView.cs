@@ -10,25 +10,39 @@ public sealed class KvView : IAsyncDisposable
 {
     private static readonly TimeSpan ReloadPause = TimeSpan.FromSeconds(1);
 
-    private readonly Connection _connection;
-    private readonly ByteString _prefix;
+    private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _following;
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KvSnapshot _current;
     private long _confirmed;
 
-    private KvView(Connection connection, ByteString prefix, KvSnapshot first, long read)
+    /// <param name="follow">Publishes the later snapshots until its token is canceled.</param>
+    internal KvView(TimeProvider time, KvSnapshot first, long read, Func<KvView, CancellationToken, Task> follow)
     {
-        (_connection, _prefix, _current, _confirmed) = (connection, prefix, first, read);
-        _following = Background.Run(FollowAsync);
+        (_time, _current, _confirmed) = (time, first, read);
+        _following = Background.Run(async () =>
+        {
+            try
+            {
+                await follow(this, _stop.Token).ConfigureAwait(false);
+            }
+            catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
+            {
+                // The view or its client is disposed.
+            }
+            finally
+            {
+                _changed.SetResult();
+            }
+        });
     }
 
     /// <summary>The latest keys. They may lag behind the cluster, even behind this client's own writes.</summary>
     public KvSnapshot Current => _current;
 
     /// <summary>The time since the view was last known to be up to date. It is checked every five seconds.</summary>
-    public TimeSpan Age => _connection.Time.GetElapsedTime(Volatile.Read(ref _confirmed));
+    public TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _confirmed));
 
     /// <summary>Waits until <see cref="Current"/> is no longer the given snapshot, and returns it. A slow caller skips
     /// revisions.</summary>
@@ -56,59 +70,44 @@ public sealed class KvView : IAsyncDisposable
         await _following.ConfigureAwait(false);
     }
 
-    internal static async Task<KvView> OpenAsync(Connection connection, ByteString prefix, CancellationToken stop)
+    internal static async Task<KvView> OpenAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
     {
         var sent = connection.Time.GetTimestamp();
-        return new(connection, prefix, await KvSnapshot.LoadAsync(connection, prefix, stop).ConfigureAwait(false), sent);
+        var first = await KvSnapshot.LoadAsync(connection, range, stop).ConfigureAwait(false);
+        return new(connection.Time, first, sent, (view, end) => view.FollowAsync(connection, range, end));
     }
 
-    private async Task FollowAsync()
+    private async Task FollowAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
     {
-        try
+        for (var needsLoad = false; ; needsLoad = true)
         {
-            for (var needsLoad = false; ; needsLoad = true)
+            try
             {
-                try
+                if (needsLoad)
                 {
-                    if (needsLoad)
-                    {
-                        var sent = _connection.Time.GetTimestamp();
-                        Publish(await KvSnapshot.LoadAsync(_connection, _prefix, _stop.Token).ConfigureAwait(false));
-                        Confirm(sent);
-                    }
-
-                    await WatchAsync().ConfigureAwait(false);
+                    var sent = _time.GetTimestamp();
+                    Publish(await KvSnapshot.LoadAsync(connection, range, stop).ConfigureAwait(false));
+                    Confirm(sent);
                 }
-                catch (KvException problem)
+
+                var request = new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = _current.Revision + 1 };
+                var watch = new WatchStream(connection, request, _current.Header) { OnCurrent = Confirm };
+                await foreach (var response in watch.ReadAsync(stop).ConfigureAwait(false))
                 {
-                    _connection.Settings.Logger?.ViewReloading(problem.Message);
-                    await Task.Delay(ReloadPause, _connection.Time, _stop.Token).ConfigureAwait(false);
+                    Publish(KvChangeBatch.Of(response).Aggregate(_current, (snapshot, batch) => snapshot.After(batch)));
                 }
             }
-        }
-        catch (Exception problem) when (problem is OperationCanceledException or ObjectDisposedException)
-        {
-            // The view or its client is disposed.
-        }
-        finally
-        {
-            _changed.SetResult();
-        }
-    }
-
-    private async Task WatchAsync()
-    {
-        var request = new WatchCreateRequest { Key = Ranges.PrefixStart(_prefix), RangeEnd = Ranges.PrefixEnd(_prefix), StartRevision = _current.Revision + 1 };
-        var watch = new WatchStream(_connection, request, _current.Header) { OnCurrent = Confirm };
-        await foreach (var response in watch.ReadAsync(_stop.Token).ConfigureAwait(false))
-        {
-            Publish(KvChangeBatch.Of(response).Aggregate(_current, (snapshot, batch) => snapshot.After(batch)));
+            catch (KvException problem)
+            {
+                connection.Settings.Logger?.ViewReloading(problem.Message);
+                await Task.Delay(ReloadPause, _time, stop).ConfigureAwait(false);
+            }
         }
     }
 
     private void Confirm(long time) => Volatile.Write(ref _confirmed, time);
 
-    private void Publish(KvSnapshot snapshot)
+    internal void Publish(KvSnapshot snapshot)
     {
         var changed = _changed;
         _current = snapshot;

@@ -21,11 +21,16 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     private (long Revision, long Time)? _target;
     private long _checked;
     private int _silentChecks;
-    private int _silentChecksMax = 1;
+    private int _lateChecks;
+    private int _lateChecksMax = 1;
+    private (long Revision, long Keys) _counted;
     private int _progressWanted;
 
     /// <summary>Called with a timestamp once the reader has received all changes made before it.</summary>
     public Action<long>? OnCurrent { get; init; }
+
+    /// <summary>Whether a watch that has started waits for an unavailable cluster.</summary>
+    public bool OutlastsOutages { get; init; } = true;
 
     /// <summary>Returns the exception for a response that cancels a watch.</summary>
     public static KvException Refusal(WatchResponse response) => response.CompactRevision != 0
@@ -78,7 +83,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     private bool TakeProgressRequest() => Volatile.Read(ref _progressWanted) > 0 && Interlocked.Decrement(ref _progressWanted) >= 0;
 
     private Task<WatchCall> OpenAsync(CancellationToken stop) =>
-        _newest is null ? OpenOnceAsync(stop) : connection.PersistAsync(() => OpenOnceAsync(stop), stop);
+        _newest is null || !OutlastsOutages ? OpenOnceAsync(stop) : connection.PersistAsync(() => OpenOnceAsync(stop), stop);
 
     private async Task<WatchCall> OpenOnceAsync(CancellationToken stop)
     {
@@ -86,10 +91,15 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
         _checked = connection.Time.GetTimestamp();
         try
         {
-            // The member may only be behind, which a linearizable read shows.
-            if (!call.Current.Canceled && !Continues(call.Current.Header))
+            if (call.Current is { Canceled: false, Header.ClusterId: 0 })
             {
-                await ReadRevisionAsync(stop).ConfigureAwait(false);
+                // etcd's grpc-proxy makes up the first response of a watch that it shares between clients.
+                call.Current.Header = await ReadHeaderAsync(stop).ConfigureAwait(false);
+            }
+            else if (!call.Current.Canceled && !Continues(call.Current.Header))
+            {
+                // The member may only be behind, which a linearizable read shows.
+                await ReadHeaderAsync(stop).ConfigureAwait(false);
             }
 
             return call;
@@ -103,17 +113,17 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
 
     private bool Continues(ResponseHeader header) => _newest is null || (header.ClusterId == _newest.ClusterId && header.Revision >= _newest.Revision);
 
-    private async Task<long> ReadRevisionAsync(CancellationToken stop)
+    private async Task<ResponseHeader> ReadHeaderAsync(CancellationToken stop)
     {
         // Whoever may watch a range may read its first key.
         var read = new RangeRequest { Key = Ranges.PrefixStart(request.Key), CountOnly = true };
         var header = (await connection.ReadAsync(Rpc.Range, read, stop: stop).ConfigureAwait(false)).Header;
-        return Continues(header) ? header.Revision : throw new KvHistoryLostException("the cluster was restored or replaced, so the watch cannot continue");
+        return Continues(header) ? header : throw new KvHistoryLostException("the cluster was restored or replaced, so the watch cannot continue");
     }
 
     private void Advance(WatchResponse response)
     {
-        _silentChecks = 0;
+        (_silentChecks, _lateChecks) = (0, 0);
         _newest = Continues(response.Header) ? response.Header : _newest;
         if (response.Events.Count > 0)
         {
@@ -130,7 +140,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     {
         if (_target is var (revision, time) && request.StartRevision > revision)
         {
-            (_target, _silentChecksMax) = (null, 1);
+            (_target, _lateChecksMax) = (null, 1);
             OnCurrent?.Invoke(time);
         }
     }
@@ -164,10 +174,10 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     /// an old revision, and etcd ignores them until the start revision exists.</summary>
     private async Task<bool> CheckAsync(WatchCall call, CancellationToken stop)
     {
-        if (_silentChecks >= _silentChecksMax)
+        if (_lateChecks >= _lateChecksMax)
         {
             // The next response may just be very large, so the next stream gets more time.
-            _silentChecksMax *= 2;
+            _lateChecksMax *= 2;
             connection.Avoid(call.Member, "a watch makes no progress");
             return false;
         }
@@ -175,14 +185,25 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
         try
         {
             var sent = connection.Time.GetTimestamp();
-            var revision = await ReadRevisionAsync(stop).ConfigureAwait(false);
+            var revision = (await ReadHeaderAsync(stop).ConfigureAwait(false)).Revision;
             _target ??= (revision, sent);
             ReportIfCurrent();
             if (request.StartRevision <= revision)
             {
-                // The response also moves an idle watch past revisions that may soon be compacted.
-                _silentChecks++;
-                _ = call.RequestProgressAsync();
+                if (_silentChecks > 0 && await IsUnchangedAsync(stop).ConfigureAwait(false))
+                {
+                    OnCurrent?.Invoke(sent);
+                }
+                else if (_silentChecks > 0)
+                {
+                    _lateChecks++;
+                }
+
+                // The response also moves an idle watch past revisions that may soon be compacted. A proxy logs each request as an error.
+                if (int.IsPow2(++_silentChecks))
+                {
+                    _ = call.RequestProgressAsync();
+                }
             }
         }
         catch (KvUnavailableException)
@@ -197,5 +218,28 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
 
         _checked = connection.Time.GetTimestamp();
         return true;
+    }
+
+    /// <summary>Returns whether the keys are still as after the last event. etcd's grpc-proxy ignores progress requests, so silence
+    /// alone does not show that a watch is stuck.</summary>
+    private async Task<bool> IsUnchangedAsync(CancellationToken stop)
+    {
+        var (key, seen) = (Ranges.PrefixStart(request.Key), request.StartRevision - 1);
+        try
+        {
+            if (_counted.Revision != seen)
+            {
+                var before = new RangeRequest { Key = key, RangeEnd = request.RangeEnd, Revision = seen, CountOnly = true };
+                _counted = (seen, (await connection.ReadAsync(Rpc.Range, before, stop: stop).ConfigureAwait(false)).Count);
+            }
+        }
+        catch (KvHistoryLostException)
+        {
+            return false;
+        }
+
+        // The count ignores the filter, so it reveals deletions.
+        var newer = new RangeRequest { Key = key, RangeEnd = request.RangeEnd, MinModRevision = seen + 1, KeysOnly = true, Limit = 1 };
+        return await connection.ReadAsync(Rpc.Range, newer, stop: stop).ConfigureAwait(false) is { Kvs.Count: 0 } now && now.Count == _counted.Keys;
     }
 }

@@ -62,7 +62,7 @@ internal sealed class GlobalFlags
         "always" => true,
         "never" => false,
         "auto" => !Console.IsOutputRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))
-            && Environment.GetEnvironmentVariable("TERM") != "dumb",
+            && Terminal.Kind != "dumb",
         _ => throw new CtlException(ExitCode.BadArguments, "--color must be auto, always or never"),
     };
 

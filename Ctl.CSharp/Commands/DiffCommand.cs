@@ -76,7 +76,7 @@ internal sealed class DiffCommand : CtlCommand
     private static async Task<Dictionary<ByteString, KeyValue>> ReadAsync(Connection connection, string prefix, long revision)
     {
         var found = new Dictionary<ByteString, KeyValue>();
-        await foreach (var page in Ranges.ReadPagesAsync(connection, RawText.Encode(prefix), revision))
+        await foreach (var page in Ranges.ReadPagesAsync(connection, Ranges.OfPrefix(RawText.Encode(prefix)), revision))
         {
             foreach (var pair in page.Kvs)
             {

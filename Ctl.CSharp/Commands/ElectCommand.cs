@@ -44,7 +44,7 @@ internal sealed class ElectCommand : CtlCommand
 
     private static async Task CampaignAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
     {
-        await using var lease = await KvLease.GrantAsync(connection, LifeSeconds, CancellationToken.None);
+        await using var lease = await LeaseKeeper.GrantAsync(connection, LifeSeconds, CancellationToken.None);
         var claim = new Claim(connection, lease, name);
         if (await claim.AcquireAsync(RawText.Encode(run.Words[1]), stop) is { } won)
         {

@@ -25,7 +25,7 @@ internal sealed class LockCommand : CtlCommand
         Invocation.Require(run.Words.Length > 0, "lock takes a lock name argument and an optional command to execute");
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        await using var lease = await KvLease.GrantAsync(connection, run.Get(_life), CancellationToken.None);
+        await using var lease = await LeaseKeeper.GrantAsync(connection, run.Get(_life), CancellationToken.None);
         var claim = new Claim(connection, lease, RawText.Encode(run.Words[0]));
         var isHeld = false;
         try

@@ -81,7 +81,7 @@ internal sealed class MirrorCommand : CtlCommand
     private async Task<long> CopyAsync(Invocation run, Connection source, Connection destination)
     {
         long revision = 0;
-        await foreach (var page in Ranges.ReadPagesAsync(source, RawText.Encode(run.Get(_prefix)), revision: 0))
+        await foreach (var page in Ranges.ReadPagesAsync(source, Ranges.OfPrefix(RawText.Encode(run.Get(_prefix))), revision: 0))
         {
             revision = revision == 0 ? page.Header.Revision : revision;
             await WriteAsync(run, destination, page.Kvs.Select(pair => Put(run, pair)));

@@ -9,13 +9,13 @@ internal sealed class StopSignal : IDisposable
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration[] _signals;
 
-    public StopSignal()
-    {
-        IgnoredSignals.Restore();
-        _signals = [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM)];
-    }
+    public StopSignal() => _signals = [Register(PosixSignal.SIGINT), Register(PosixSignal.SIGTERM)];
 
     public CancellationToken Token => _source.Token;
+
+    /// <summary>Must run first. As with etcdctl, a background job then ignores SIGINT unless its command handles it.</summary>
+    public static IDisposable? Prepare() =>
+        IgnoredSignals.Restore() ? PosixSignalRegistration.Create(PosixSignal.SIGINT, static context => context.Cancel = true) : null;
 
     public void Dispose()
     {

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using Kv.Node.Platform;
 
 namespace Kv.Ctl.Commands;
 
@@ -21,6 +22,11 @@ internal static partial class Subprocess
             ExitCode.Error, $"cannot run {program[0]}: not found in the PATH; for a program in the current directory, use ./{program[0]}");
         var start = ProgramStart.Of(path, program[1..]);
         start.RedirectStandardInput = !hasInput;
+        if (Terminal.Kind is { } terminal)
+        {
+            start.Environment["TERM"] = terminal;
+        }
+
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value;

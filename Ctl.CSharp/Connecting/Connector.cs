@@ -1,3 +1,6 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+
 namespace Kv.Ctl.Connecting;
 
 /// <summary>Opens the library's connections with the messages and exit codes of a command.</summary>
@@ -9,6 +12,7 @@ internal static class Connector
     {
         var connection = Checked(() => new Connection(settings with
         {
+            Logger = new Warnings(),
             OnSlowDial = endpoint => Console.Error.WriteLine(
                 $"{endpoint.Text} does not respond; trying for {settings.DialTimeout.TotalSeconds:0.#} s (--dial-timeout)"),
         }));
@@ -37,11 +41,12 @@ internal static class Connector
             UseProxy = false,
             ConnectTimeout = settings.DialTimeout > TimeSpan.Zero ? settings.DialTimeout : Timeout.InfiniteTimeSpan,
             // A redirect may lead to another host.
-            ConnectCallback = (context, stop) => new(endpoint.SocketPath is null
+            ConnectCallback = async (context, stop) => new NetworkStream(await (endpoint.SocketPath is null
                 ? Sockets.ConnectAsync(context.DnsEndPoint.Host, context.DnsEndPoint.Port, stop)
-                : Sockets.ConnectAsync(endpoint, stop)),
+                : Sockets.ConnectAsync(endpoint, stop)), ownsSocket: true),
+            // Without a reason, .NET would only report that a callback has refused the certificate.
+            SslOptions = ClientTls.Read(settings, (_, _, errors) => throw new AuthenticationException($"the certificate is invalid: {errors}")),
         };
-        Dialer.Configure(settings, handler.SslOptions);
         return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
     });
 

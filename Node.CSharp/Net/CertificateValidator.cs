@@ -33,7 +33,7 @@ internal static class CertificateValidator
             chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         }
 
-        var isTrusted = chain.Build(certificate) || EndsInAuthority(chain, material.Authorities);
+        var isTrusted = chain.Build(certificate) || chain.LeadsTo(material.Authorities ?? []);
         try
         {
             return !isTrusted ? string.Join("; ", chain.ChainStatus.Select(Describe))
@@ -68,11 +68,4 @@ internal static class CertificateValidator
             "its extended key usage does not allow this use",
         _ => status.StatusInformation.Trim(),
     };
-
-    /// <summary>True if the chain ends at a configured authority, which need not be a root.</summary>
-    private static bool EndsInAuthority(X509Chain chain, X509Certificate2Collection? authorities) =>
-        authorities is not null
-        && chain.ChainStatus is [{ Status: X509ChainStatusFlags.PartialChain }]
-        && authorities.Any(authority =>
-            authority.RawDataMemory.Span.SequenceEqual(chain.ChainElements[^1].Certificate.RawDataMemory.Span));
 }

@@ -32,6 +32,32 @@ internal static class PrivateFiles
         return Open(target, FileMode.CreateNew, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
     }
 
+    /// <summary>Writes a file that gets its name only when it is complete and on the disk.</summary>
+    /// <exception cref="IOException">The file cannot be written.</exception>
+    public static async Task<T> WriteWholeAsync<T>(string path, Func<FileStream, Task<T>> write)
+    {
+        var target = Replaceable(path);
+        var part = $"{target}.part";
+        try
+        {
+            T result;
+            await using (var file = Open(part, FileMode.Create, FileAccess.ReadWrite, FileShare.None))
+            {
+                result = await write(file);
+                DiskSync.File(file);
+            }
+
+            FileInUse.Retry(() => FileInUse.Move(part, target));
+            DiskSync.Name(target);
+            return result;
+        }
+        catch
+        {
+            File.Delete(part);
+            throw;
+        }
+    }
+
     /// <summary>Follows links and returns the target if it can be replaced by a new file. Without this check, root
     /// could replace /dev/null with a file and break the whole machine.</summary>
     /// <exception cref="IOException">The target is not a regular file.</exception>

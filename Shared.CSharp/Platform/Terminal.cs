@@ -16,9 +16,15 @@ internal static partial class Terminal
     /// <summary>The handle of standard output on Windows.</summary>
     public static nint OutputHandle => GetStdHandle(StandardOutput);
 
+    /// <summary>The variable TERM, which <see cref="Prepare"/> removes.</summary>
+    public static string? Kind { get; private set; }
+
     /// <summary>Call this before any input or output.</summary>
-    public static void UseUnicode()
+    public static void Prepare()
     {
+        // For known terminals, .NET starts its output with escape sequences for line editing, and leaves the keypad in that mode.
+        Kind = Environment.GetEnvironmentVariable("TERM");
+        Environment.SetEnvironmentVariable("TERM", null);
         if (OperatingSystem.IsWindows())
         {
             // For this encoding only, .NET calls the console's wide functions and keeps its code page.

@@ -149,8 +149,9 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     public async Task A_v3_registry_is_reached_over_tls_as_a_user_would()
     {
         using var ca = new TestCertificates(_directory.FullName);
-        var node = ca.IssueNode("node");
-        var user = ca.Issue("user", "user", []);
+        using var issuer = new TestCertificates(_directory.FullName, "issuer", ca);
+        var node = issuer.IssueNode("node");
+        var user = issuer.Issue("user", "user", []);
         using var registry = TestCluster.PlanSecure(1, TestCertificates.Flags(node.Certificate, node.Key, ca.AuthorityFile));
         await registry.StartAllAsync();
         string[] identity = ["--cacert", ca.AuthorityFile, "--cert", user.Certificate, "--key", user.Key];
@@ -161,7 +162,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
         Assert.Equal(1, await refused.WhenExitedAsync());
         await AssertMeetAsync(Tools.KvNode, 1,
         [
-            .. way, "--discovery-cacert", ca.AuthorityFile, "--discovery-cert", user.Certificate, "--discovery-key", user.Key,
+            .. way, "--discovery-cacert", issuer.AuthorityFile, "--discovery-cert", user.Certificate, "--discovery-key", user.Key,
         ]);
     }
 

@@ -72,4 +72,19 @@ public sealed class PeerAuthorityTests : IAsyncLifetime
 
     private async Task<bool> CheckWarnsAsync(Node node, string flags) =>
         (await Command.RunAsync(Tools.KvNode, ["check", .. node.Flags, .. Arguments(flags)])).Contains(Warning, StringComparison.Ordinal);
+
+    [Fact]
+    [Trait("Tier", "interop")]
+    public async Task An_intermediate_authority_admits_members_and_clients_whose_files_also_have_the_root()
+    {
+        using var cluster = TestCluster.PlanSecure(2, Elections.AsShipped);
+        using var root = new TestCertificates(cluster.Directory);
+        using var issuer = new TestCertificates(cluster.Directory, "issuer", root);
+        var node = issuer.IssueNode("node");
+        await File.AppendAllTextAsync(node.Certificate, await File.ReadAllTextAsync(root.AuthorityFile));
+        var flags = TestCertificates.Flags(node.Certificate, node.Key, issuer.AuthorityFile);
+        await Task.WhenAll(cluster.Nodes.Select(member => member.Start(flags).WhenReadyAsync()));
+
+        Assert.Equal("OK\n", await EtcdCtl.RunAsync(cluster.Endpoints, "--cacert", issuer.AuthorityFile, "--cert", node.Certificate, "--key", node.Key, "put", "a", "1"));
+    }
 }

@@ -9,6 +9,27 @@ namespace Kv.Ctl.Tests;
 public sealed class UnusualSettingTests(TwoStores servers)
 {
     [Theory]
+    [InlineData("lock", "--ttl=600")]
+    [InlineData("elect", "me")]
+    public async Task An_interrupt_releases_the_key_of_a_background_job(string command, string argument)
+    {
+        using var job = new RunningCommand(
+            ["--ignore-signal=INT", Cli.Program, $"--endpoints={servers.KvUrl}", .. EtcdCtl.Patience, command, "background", argument]);
+        var key = await job.LineAsync();
+        Assert.Equal(0, (await job.InterruptAsync()).ExitCode);
+        Assert.Empty(await new Cli(servers.KvUrl).RunAsync("get", key));
+    }
+
+    [Fact]
+    [Trait("Tier", "interop")]
+    public async Task A_terminal_gets_no_keypad_codes_and_programs_still_know_its_type()
+    {
+        var ctl = $"TERM=xterm '{Cli.Program}' --endpoints={servers.KvUrl} {string.Join(' ', EtcdCtl.Patience)}";
+        var output = await Command.RunAsync("script", "-qec", $"{ctl} get none -w json; {ctl} lock terminal -- printenv TERM", "/dev/null");
+        Assert.Matches("^{.*}\r\nxterm\r\n$", output);
+    }
+
+    [Theory]
     [InlineData("--dial-timeout=0")]
     [InlineData("--keepalive-timeout=500ms")]
     [InlineData("--keepalive-time=9999h")]

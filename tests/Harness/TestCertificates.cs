@@ -12,10 +12,12 @@ internal sealed class TestCertificates : IDisposable
 
     private readonly string _directory;
     private readonly X509Certificate2 _authority;
+    private readonly string _chain;
 
     /// <param name="directory">The directory for the files.</param>
     /// <param name="name">The name of the authority and its file.</param>
-    public TestCertificates(string directory, string name = "ca")
+    /// <param name="root">Makes this an intermediate authority, which the files of its certificates also contain.</param>
+    public TestCertificates(string directory, string name = "ca", TestCertificates? root = null)
     {
         _directory = directory;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -24,7 +26,11 @@ internal sealed class TestCertificates : IDisposable
         request.CertificateExtensions.Add(new X509KeyUsageExtension(
             X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
-        _authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(30));
+        var now = DateTimeOffset.UtcNow;
+        _authority = root is null
+            ? request.CreateSelfSigned(now.AddDays(-30), now.AddDays(30))
+            : request.Create(root._authority, now.AddDays(-29), now.AddDays(29), [1]).CopyWithPrivateKey(key);
+        _chain = root is null ? "" : "\n" + _authority.ExportCertificatePem();
         AuthorityFile = Path.Combine(directory, name + ".pem");
         File.WriteAllText(AuthorityFile, _authority.ExportCertificatePem() + "\n");
     }
@@ -74,7 +80,7 @@ internal sealed class TestCertificates : IDisposable
         var issued = new Issued(
             Path.Combine(_directory, file + ".pem"), Path.Combine(_directory, file + ".key"), certificate.SerialNumber);
         Replace(issued.Key, key.ExportPkcs8PrivateKeyPem());
-        Replace(issued.Certificate, certificate.ExportCertificatePem());
+        Replace(issued.Certificate, certificate.ExportCertificatePem() + _chain);
         return issued;
     }
 

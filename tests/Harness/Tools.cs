@@ -66,6 +66,10 @@ internal static class Tools
         FindInPath("chromium-headless-shell") ?? FindInPath("google-chrome") ?? FindInPath("chromium") ?? "chromium",
         "run scripts/dev/install.sh clients");
 
+    /// <summary>Debian 12's HAProxy.</summary>
+    public static string HaProxy => Find(
+        "HAPROXY", Path.Combine(Root, "artifacts/haproxy/usr/sbin/haproxy"), "run scripts/dev/install.sh clients");
+
     /// <summary>A server with Amazon's S3 API.</summary>
     public static string SeaweedFs => Find(
         "SEAWEEDFS", Path.Combine(Root, "artifacts/conda/bin/weed"), "run scripts/dev/install.sh conda");

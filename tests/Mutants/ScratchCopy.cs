@@ -6,7 +6,7 @@ namespace Kv.PlantedBugs;
 public static class ScratchCopy
 {
     private static readonly string[] Projects =
-        ["Core.FSharp", "Node.CSharp", "Protocol.CSharp", "Shared.CSharp", "tests/Core.Exhaustive", "tests/Core.Simulation", "tests/Simulation", "tests/Mutants"];
+        ["Client.CSharp", "Core.FSharp", "Node.CSharp", "Protocol.CSharp", "Shared.CSharp", "tests/Core.Exhaustive", "tests/Core.Simulation", "tests/Simulation", "tests/Mutants"];
 
     private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt"];
 

@@ -1,64 +1,75 @@
-using System.Text.Json;
+using System.Security.Cryptography;
+using Kv.Client;
+using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
-using Kv.Node.Storage.EtcdFile;
 
 namespace Kv.Node.Hosting.Commands;
 
-/// <summary><c>kvnode snapshot save</c>: downloads a snapshot from a running node through the JSON gateway. The file gets its
-/// final name only after it is complete, verified and durable.</summary>
-internal static class SaveCommand
+/// <summary><c>kvnode snapshot save</c>: downloads a snapshot from a running node. The flags have the same names as in
+/// etcdctl.</summary>
+internal sealed class SaveCommand
 {
     private const string Summary = """
         Downloads a snapshot from a running kvnode or etcd, and saves it as a file for kvnode snapshot
         restore or etcdutl snapshot restore.
         """;
 
-    private const string PartSuffix = ".part";
+    private ClientSettings _settings = new()
+    {
+        Endpoints = [],
+        IsCommand = true,
+        Names = SettingNames.Flags with { Timeout = "--dial-timeout" },
+    };
+
+    private Uri _endpoint = ParseEndpoint("127.0.0.1:2379");
+    private TimeSpan _timeout = TimeSpan.FromSeconds(10);
+    private string _clusterKeyFile = "";
+    private string _user = "";
+    private string? _password;
+
+    private CommandSyntax Syntax => new("snapshot save", Summary,
+    [
+        new("endpoints", "URL", "URL of one node.", text => _endpoint = ParseEndpoint(text)) { Default = _endpoint.OriginalString },
+        new("cacert", "PATH", "CA certificates to verify the node with, in PEM.", text => _settings = _settings with { AuthorityFile = text }),
+        new("cert", "PATH", "Client certificate, in PEM.", text => _settings = _settings with { CertificateFile = text }),
+        new("key", "PATH", "Private key of the client certificate, in PEM.", text => _settings = _settings with { KeyFile = text }),
+        new("insecure-skip-tls-verify", "", "Do not verify the node's certificate.",
+            text => _settings = _settings with { IsUnchecked = FlagValue.Boolean(text) }),
+        new(FlagTable.ClusterKeyFile, "PATH", "Cluster key, to verify the node and log in as root.", text => _clusterKeyFile = text),
+        new("user", "NAME[:PASSWORD]", "User to log in as. Without a password, it is read from standard input.", text => _user = text),
+        new("password", "TEXT", "Password of the user. Other users of this machine can see it.", text => _password = text),
+        new("dial-timeout", "DURATION", "Time limit for connecting, logging in, and responses to pings.", text => _timeout = ParseTimeout(text))
+        {
+            Default = GoDuration.Show(_timeout),
+        },
+    ]);
 
     /// <exception cref="OptionsException">The arguments are invalid.</exception>
-    /// <exception cref="IOException">The node could not be reached, or the download was interrupted.</exception>
-    /// <exception cref="StorageException">The file could not be written.</exception>
+    /// <exception cref="IOException">The download failed, or the file could not be written.</exception>
     public static async Task<int> RunAsync(IReadOnlyList<string> arguments)
     {
-        var endpoint = ParseEndpoint("127.0.0.1:2379");
-        var secure = new ClientTlsFlags();
-        var login = new ClientLoginFlags();
-        var syntax = new CommandSyntax("snapshot save", Summary,
-        [
-            new CommandFlag("endpoints", "URL", "URL of one node.", text => endpoint = ParseEndpoint(text))
-            {
-                Default = endpoint.OriginalString,
-            },
-            .. secure.Flags,
-            .. login.Flags,
-        ]);
-        if (syntax.Parse(arguments) is not { } named)
+        var command = new SaveCommand();
+        var syntax = command.Syntax;
+        if (syntax.Parse(arguments) is not { } path)
         {
             System.Console.Out.Write(syntax.Render());
             return 0;
         }
 
-        if (secure.HasClusterKey)
-        {
-            endpoint = new Uri($"https://{endpoint.Host}:{endpoint.Port}");
-        }
-
-        var path = PrivateFiles.Replaceable(named);
-        var disk = new PhysicalDisk();
         try
         {
-            await FetchAsync(secure, login, endpoint, disk, path + PartSuffix);
+            using var connection = new Connection(command.ReadSettings());
+            await PrivateFiles.WriteWholeAsync(path, file => SnapshotDownload.RunAsync(connection, file, Timeout.InfiniteTimeSpan));
         }
-        catch
+        catch (Exception problem) when (problem is KvException or FormatException)
         {
-            disk.Delete(path + PartSuffix);
-            throw;
+            var source = command._endpoint.OriginalString;
+            throw new IOException($"cannot get a snapshot from {source}: {problem.Message.Replace($"{source}: ", "", StringComparison.Ordinal)}", problem);
         }
 
-        disk.Rename(path + PartSuffix, path);
-        disk.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
-        System.Console.Out.WriteLine($"Snapshot saved at {named}");
+        System.Console.Out.WriteLine($"Snapshot saved at {path}");
         return 0;
     }
 
@@ -70,60 +81,35 @@ internal static class SaveCommand
                 ? url
                 : throw new FormatException("expected a URL such as http://127.0.0.1:2379");
 
-    private static async Task FetchAsync(ClientTlsFlags secure, ClientLoginFlags login, Uri endpoint, PhysicalDisk disk, string path)
+    private static TimeSpan ParseTimeout(string text) =>
+        GoDuration.Parse(text) is { Ticks: > 0 } time ? Background.Clamp(time) : throw new FormatException("expected a duration such as 30s");
+
+    private ClientSettings ReadSettings()
     {
-        using var client = secure.Create(endpoint);
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(endpoint, "/v3/maintenance/snapshot"))
+        var (user, password) = _password is not null || _user.Length == 0 ? (_user, _password ?? "")
+            : _user.Split(':', 2) is [var name, var given] ? (name, given)
+            : (_user, System.Console.IsInputRedirected ? System.Console.ReadLine() ?? "" : HiddenInput.Read("Password: "));
+        _endpoint = new Uri($"{(_clusterKeyFile.Length > 0 ? "https" : _endpoint.Scheme)}://{_endpoint.Host}:{_endpoint.Port}");
+        var settings = _settings with
         {
-            Content = new StringContent("{}"),
+            Endpoints = [_endpoint.OriginalString],
+            User = user,
+            Password = password,
+            DialTimeout = _timeout,
+            CommandTimeout = _timeout,
+            KeepAliveTimeout = _timeout,
         };
-        try
+        if (_clusterKeyFile.Length == 0)
         {
-            await login.LogInAsync(client, endpoint);
-            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-            await using var body = await response.Content.ReadAsStreamAsync();
-            using var lines = new StreamReader(body);
-            using var file = disk.Create(path);
-            await CopyAsync(lines, file, endpoint);
-            file.Sync();
-            SnapshotTrailer.Check(disk, path);
-        }
-        catch (HttpRequestException problem)
-        {
-            var reason = (problem.InnerException ?? problem).Message;
-            throw new IOException($"cannot get a snapshot from {endpoint.OriginalString}: {reason}", problem);
-        }
-    }
-
-    /// <summary>Writes the blobs to the file.</summary>
-    private static async Task CopyAsync(StreamReader lines, IDiskFile file, Uri endpoint)
-    {
-        long length = 0;
-        while (await lines.ReadLineAsync() is { } line)
-        {
-            var blob = ReadBlob(line, endpoint);
-            file.Write(blob, length);
-            length += blob.Length;
+            return settings;
         }
 
-        if (!EtcdFileFormat.HasTrailer(length))
+        var clusterKey = ClusterKey.Read(_clusterKeyFile);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        return settings with
         {
-            throw new IOException($"the snapshot from {endpoint.OriginalString} was interrupted after {length} bytes");
-        }
-    }
-
-    private static byte[] ReadBlob(string line, Uri endpoint)
-    {
-        try
-        {
-            using var json = JsonDocument.Parse(line);
-            return json.RootElement.TryGetProperty("result", out var result)
-                ? result.GetProperty("blob").GetBytesFromBase64()
-                : throw new IOException($"{endpoint.OriginalString} refused: {line}");
-        }
-        catch (Exception problem) when (problem is JsonException or FormatException or KeyNotFoundException or InvalidOperationException)
-        {
-            throw new IOException($"{endpoint.OriginalString} sent an invalid response: it may not be a node", problem);
-        }
+            Authorities = [.. clusterKey.ClientAuthorities],
+            Certificate = clusterKey.Pairs[0].Client.Issue("root", key, CertificateValidator.ClientUsage, [], DateTimeOffset.UtcNow, TimeSpan.FromDays(1)),
+        };
     }
 }

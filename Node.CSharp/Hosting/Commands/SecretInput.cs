@@ -24,8 +24,8 @@ internal static class SecretInput
             : throw new OptionsException("the two passwords differ");
     }
 
-    /// <summary>Reads the only line of a stream. The encoding is UTF-8 unless there is another byte order mark, regardless of the
-    /// console's code page.</summary>
+    /// <summary>Reads the only line of a stream, which blank lines may follow.
+    /// The encoding is UTF-8 unless there is another byte order mark, regardless of the console's code page.</summary>
     /// <exception cref="OptionsException">The password is empty or not valid, or there is more than one line.</exception>
     internal static string ReadLine(Stream input, string source = "standard input")
     {
@@ -33,7 +33,7 @@ internal static class SecretInput
         try
         {
             var line = text.ReadLine();
-            return text.ReadLine() is null
+            return string.IsNullOrWhiteSpace(text.ReadToEnd())
                 ? Require(line)
                 : throw new OptionsException($"expected the password as the only line of {source}");
         }

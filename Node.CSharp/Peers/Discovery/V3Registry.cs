@@ -1,49 +1,29 @@
 using Google.Protobuf;
-using Grpc.Core;
-using Grpc.Net.Client;
-using Kv.Node.Net;
+using Kv.Client;
+using Kv.Client.Transport;
 using Kv.Node.Options;
-using Kv.Node.Protocol;
 using Kv.Node.Protos;
 
 namespace Kv.Node.Peers.Discovery;
 
 /// <summary>A registry for the v3 discovery protocol: the keys of one token in a running cluster.</summary>
-internal sealed class V3Registry : IRegistry
+/// <exception cref="OptionsException">An endpoint or a certificate file is invalid.</exception>
+internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
 {
-    private readonly DiscoveryOptions _options;
-    private readonly GrpcChannel[] _channels;
-    private readonly string _prefix;
-    private int _current;
-    private Metadata? _credentials;
+    private readonly Connection _connection = Connect(options);
 
-    /// <exception cref="OptionsException">A certificate file is invalid.</exception>
-    public V3Registry(DiscoveryOptions options)
-    {
-        _options = options;
-        _prefix = $"/_etcd/registry/{options.Token}";
-        _channels = [.. options.Endpoints.Select(endpoint => GrpcChannel.ForAddress(UrlOf(endpoint), new GrpcChannelOptions
-        {
-            HttpHandler = CreateHandler(),
-            DisposeHttpClient = true,
-        }))];
-    }
-
-    public string Name => $"token {_options.Token} at {string.Join(", ", _options.Endpoints)}";
+    public string Name => $"token {options.Token} at {string.Join(", ", options.Endpoints)}";
 
     public async Task<string?> ReadSizeAsync(CancellationToken token)
     {
-        var answer = await AskAsync(
-            (channel, call) => new KV.KVClient(channel).RangeAsync(new RangeRequest { Key = Bytes("/_config/size") }, call), token);
+        var answer = await AskAsync(_connection.ReadAsync(Rpc.Range, new RangeRequest { Key = Bytes("/_config/size") }, stop: token));
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0].Value.ToStringUtf8();
     }
 
     public async Task<(IReadOnlyList<Registration> Members, ulong Revision)> ReadMembersAsync(CancellationToken token)
     {
-        var answer = await AskAsync(
-            (channel, call) => new KV.KVClient(channel).RangeAsync(
-                new RangeRequest { Key = Bytes("/members/"), RangeEnd = Bytes("/members0") }, call),
-            token);
+        var request = new RangeRequest { Key = Bytes("/members/"), RangeEnd = Bytes("/members0") };
+        var answer = await AskAsync(_connection.ReadAsync(Rpc.Range, request, stop: token));
         var members = answer.Kvs.Select(row => new Registration(
             row.Key.ToStringUtf8().Split('/')[^1], row.Value.ToStringUtf8(), (ulong)row.CreateRevision));
         return ([.. members], (ulong)answer.Header.Revision);
@@ -55,131 +35,66 @@ internal sealed class V3Registry : IRegistry
         var key = Bytes($"/members/{memberId}");
         var request = new TxnRequest
         {
-            Compare =
-            {
-                new Compare { Key = key, Target = Compare.Types.CompareTarget.Create, Result = Compare.Types.CompareResult.Equal },
-            },
+            Compare = { KvCondition.CreatedAt(key, 0).Wire },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = ByteString.CopyFromUtf8(value) } } },
         };
-        return AskAsync((channel, call) => new KV.KVClient(channel).TxnAsync(request, call), token);
+        return AskAsync(_connection.WriteAsync(Rpc.Txn, request, stop: token));
     }
 
     public async Task WaitAsync(ulong revision, CancellationToken token)
     {
-        var channel = _channels[_current];
+        var request = new WatchCreateRequest { Key = Bytes("/members/"), RangeEnd = Bytes("/members0"), StartRevision = (long)revision + 1 };
+        // The caller limits the retries.
+        await AskAsync(new Client.WatchStream(_connection, request) { OutlastsOutages = false }.ReadAsync(token).AnyAsync(token).AsTask());
+    }
+
+    public void Dispose() => _connection.Dispose();
+
+    private static Connection Connect(DiscoveryOptions options)
+    {
+        var (user, password) = options.Password.Length == 0 && options.User.Split(':', 2) is [var name, var given]
+            ? (name, given)
+            : (options.User, options.Password);
+        var scheme = options is { InsecureTransport: true, CaFile: "", CertFile: "" } ? "http://" : "https://";
         try
         {
-            using var watch = new Protos.Watch.WatchClient(channel).Watch(_credentials, cancellationToken: token);
-            await watch.RequestStream.WriteAsync(
-                new WatchRequest
-                {
-                    CreateRequest = new WatchCreateRequest
-                    {
-                        Key = Bytes("/members/"),
-                        RangeEnd = Bytes("/members0"),
-                        StartRevision = (long)revision + 1,
-                    },
-                },
-                token);
-            while (await watch.ResponseStream.MoveNext(token))
+            // Unlike for kvctl, the default port is that of the scheme.
+            var urls = options.Endpoints.Select(text => new Uri(text.Contains("://", StringComparison.Ordinal) ? text : scheme + text));
+            return new Connection(new ClientSettings
             {
-                if (watch.ResponseStream.Current.Events.Count > 0 || watch.ResponseStream.Current.Canceled)
-                {
-                    return;
-                }
-            }
+                Endpoints = [.. urls.Select(url => $"{url.Scheme}://{url.Host}:{url.Port}")],
+                MayMixTls = true,
+                AuthorityFile = options.CaFile,
+                CertificateFile = options.CertFile,
+                KeyFile = options.KeyFile,
+                IsUnchecked = options.InsecureSkipTlsVerify,
+                User = user,
+                Password = password,
+                DialTimeout = options.DialTimeout,
+                CommandTimeout = options.RequestTimeout,
+                KeepAliveTime = options.KeepAliveTime,
+                KeepAliveTimeout = options.KeepAliveTimeout,
+                IsCommand = true,
+                Names = new("--discovery-cacert", "--discovery-cert or --discovery-key", "--discovery-request-timeout"),
+            });
         }
-        catch (RpcException problem) when (!token.IsCancellationRequested)
+        catch (FormatException problem)
         {
-            throw Unavailable(problem);
-        }
-        catch (RpcException)
-        {
-            token.ThrowIfCancellationRequested();
+            throw new OptionsException(problem.Message);
         }
     }
 
-    public void Dispose() => Array.ForEach(_channels, channel => channel.Dispose());
-
-    private ByteString Bytes(string path) => ByteString.CopyFromUtf8(_prefix + path);
-
-    private string UrlOf(string endpoint) =>
-        endpoint.Contains("://", StringComparison.Ordinal) ? endpoint
-        : (_options.InsecureTransport && _options.CaFile.Length == 0 && _options.CertFile.Length == 0 ? "http://" : "https://") + endpoint;
-
-    /// <summary>Tries each endpoint in turn until one responds.</summary>
-    private async Task<T> AskAsync<T>(Func<GrpcChannel, CallOptions, AsyncUnaryCall<T>> ask, CancellationToken token)
+    private static async Task<T> AskAsync<T>(Task<T> call)
     {
-        RpcException? last = null;
-        for (var i = 0; i < _channels.Length; i++)
-        {
-            try
-            {
-                var channel = _channels[_current];
-                _credentials ??= await AuthenticateAsync(channel, token);
-                return await ask(channel, new CallOptions(_credentials, Deadline, token));
-            }
-            catch (RpcException problem) when (!token.IsCancellationRequested)
-            {
-                last = problem;
-                _credentials = null;
-                _current = (_current + 1) % _channels.Length;
-            }
-            catch (RpcException)
-            {
-                token.ThrowIfCancellationRequested();
-            }
-        }
-
-        throw Unavailable(last!);
-    }
-
-    private DateTime Deadline => DateTime.UtcNow + _options.RequestTimeout;
-
-    private RegistryUnavailableException Unavailable(RpcException problem)
-    {
-        _current = (_current + 1) % _channels.Length;
-        return new RegistryUnavailableException($"{problem.StatusCode}: {problem.Status.Detail.ReplaceLineEndings(" ")}", problem);
-    }
-
-    private async Task<Metadata> AuthenticateAsync(GrpcChannel channel, CancellationToken token)
-    {
-        var (name, password) = (_options.User, _options.Password);
-        if (password.Length == 0 && name.Split(':', 2) is [var user, var secret])
-        {
-            (name, password) = (user, secret);
-        }
-
-        if (name.Length == 0)
-        {
-            return [];
-        }
-
-        var answer = await new Protos.Auth.AuthClient(channel).AuthenticateAsync(
-            new AuthenticateRequest { Name = name, Password = password }, deadline: Deadline, cancellationToken: token);
-        return new Metadata { { "token", answer.Token } };
-    }
-
-    private SocketsHttpHandler CreateHandler()
-    {
-        var handler = new SocketsHttpHandler
-        {
-            ConnectTimeout = _options.DialTimeout,
-            KeepAlivePingDelay = _options.KeepAliveTime,
-            KeepAlivePingTimeout = _options.KeepAliveTimeout,
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        };
         try
         {
-            OutboundTls.Configure(
-                handler.SslOptions, _options.CaFile, _options.CertFile, _options.KeyFile, _options.InsecureSkipTlsVerify);
+            return await call;
         }
-        catch (Exception problem) when (problem.IsKeyError() || problem is IOException or UnauthorizedAccessException)
+        catch (KvException problem)
         {
-            throw new OptionsException(
-                $"--discovery-cert, --discovery-key or --discovery-cacert cannot be used: {problem.Message.ReplaceLineEndings(" ")}");
+            throw new RegistryUnavailableException(problem.Message.ReplaceLineEndings(" "), problem);
         }
-
-        return handler;
     }
+
+    private ByteString Bytes(string path) => ByteString.CopyFromUtf8($"/_etcd/registry/{options.Token}{path}");
 }

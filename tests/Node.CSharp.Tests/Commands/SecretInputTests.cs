@@ -9,6 +9,7 @@ public sealed class SecretInputTests
 {
     [Theory]
     [InlineData("secret")]
+    [InlineData("secret\r\n \r\n")]
     [InlineData("secret\n")]
     [InlineData("secret\r\n")]
     [InlineData("\uFEFFsecret\r\n")]

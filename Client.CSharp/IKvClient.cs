@@ -1,0 +1,79 @@
+namespace Kv.Client;
+
+/// <summary>The calls of a <see cref="KvClient"/>, for code whose unit tests substitute it. <see cref="KvFakes"/> creates their
+/// results.</summary>
+public interface IKvClient
+{
+    /// <summary>Checks that the client can log in, and that a majority of the members responds. It needs no permissions.</summary>
+    /// <exception cref="KvException">The check failed.</exception>
+    Task PingAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Reads a key, and returns null if it does not exist.</summary>
+    Task<KvEntry?> GetAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads the keys with a prefix in order, page by page, all at one revision.</summary>
+    /// <exception cref="KvHistoryLostException">That revision was compacted before the last page.</exception>
+    IAsyncEnumerable<KvEntry> ListAsync(string prefix, CancellationToken cancellationToken = default);
+
+    /// <summary>Reads the keys with a prefix into memory, with the revision after which a watch can continue.</summary>
+    Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default);
+
+    /// <summary>Writes a key, detaches it from any lease, and returns the revision of the write.</summary>
+    Task<long> PutAsync(string key, KvValue value, CancellationToken cancellationToken = default);
+
+    /// <summary>Writes a key that ends with a lease, and returns the revision of the write.</summary>
+    Task<long> PutAsync(string key, KvValue value, KvLease? lease, CancellationToken cancellationToken = default);
+
+    /// <summary>Writes a key that expires after a time, even if this program ends, and returns the revision of the write. The time is
+    /// rounded up to whole seconds, and a new leader may extend it.</summary>
+    Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
+
+    /// <summary>Writes a key unless it exists, and returns whether it was written.</summary>
+    Task<bool> TryCreateAsync(string key, KvValue value, CancellationToken cancellationToken = default);
+
+    /// <summary>Writes a key that expires after a time, unless it exists, and returns whether it was written.</summary>
+    Task<bool> TryCreateAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
+
+    /// <summary>Writes a key if it still has this <see cref="KvEntry.ModRevision"/>, and returns whether it was written. The key is
+    /// detached from any lease.</summary>
+    Task<bool> TryUpdateAsync(string key, KvValue value, long modRevision, CancellationToken cancellationToken = default);
+
+    /// <summary>Deletes a key, and returns whether it existed.</summary>
+    Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Starts to build a transaction.</summary>
+    KvTransaction Transaction();
+
+    /// <summary>Returns the changes to the keys with a prefix, one batch per revision. Once started, the watch outlasts any outage
+    /// without missing or repeating a change.</summary>
+    /// <param name="fromRevision">The first revision; 0 starts when the enumeration has reached a member.</param>
+    /// <exception cref="KvHistoryLostException">The next revision was compacted, or the cluster was restored.</exception>
+    IAsyncEnumerable<KvChangeBatch> WatchAsync(string prefix, long fromRevision = 0, CancellationToken cancellationToken = default);
+
+    /// <summary>Like <see cref="WatchAsync"/>, but for exactly one key.</summary>
+    IAsyncEnumerable<KvChangeBatch> WatchKeyAsync(string key, long fromRevision = 0, CancellationToken cancellationToken = default);
+
+    /// <summary>Loads the keys with a prefix, and keeps them up to date until the view is disposed.</summary>
+    Task<KvView> OpenViewAsync(string prefix, CancellationToken cancellationToken = default);
+
+    /// <summary>Grants a lease that renews itself. The time is rounded up to whole seconds.</summary>
+    Task<KvLease> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default);
+
+    /// <summary>Waits for a lock. Callers get it in order of arrival, and it is not reentrant.</summary>
+    Task<KvLock> LockAsync(string name, CancellationToken cancellationToken = default);
+
+    /// <summary>Waits for a lock, and returns null if the time runs out behind another holder. With zero, it acquires only a free
+    /// lock.</summary>
+    /// <exception cref="KvUnavailableException">The cluster was unavailable for the whole time.</exception>
+    Task<KvLock?> TryLockAsync(string name, TimeSpan timeout, CancellationToken cancellationToken = default);
+
+    /// <summary>Waits to become the leader of an election: a lock with a value, such as the leader's address.</summary>
+    Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns the key and value of an election's leader; null if there is none.</summary>
+    Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns an election's leader now and whenever it changes; null while there is none. It may skip a brief
+    /// leadership.</summary>
+    IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default);
+}

@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using Kv.Node.Protos;
+
+namespace Kv.Client;
+
+/// <summary>Creates the results for a substitute of <see cref="IKvClient"/>, without a cluster.</summary>
+public static class KvFakes
+{
+    /// <summary>Creates a key that was written once.</summary>
+    public static KvEntry Entry(string key, KvValue value, long revision = 1) =>
+        new(new KeyValue { Key = Ranges.Key(key), Value = value.Wire, CreateRevision = revision, ModRevision = revision, Version = 1 });
+
+    /// <summary>Creates a snapshot.</summary>
+    public static KvSnapshot Snapshot(long revision, params KvEntry[] entries) =>
+        new(new ResponseHeader { Revision = revision }, entries.ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
+
+    /// <summary>Creates the changes of a revision.</summary>
+    public static KvChangeBatch Batch(long revision, IEnumerable<KvEntry> written, params string[] deleted) =>
+        new(revision, [.. written.Select(entry => new KvChange(entry.Key, entry)), .. deleted.Select(key => new KvChange(key, null))]);
+
+    /// <summary>Creates a view that applies the changes as they arrive.</summary>
+    public static KvView View(KvSnapshot first, IAsyncEnumerable<KvChangeBatch>? changes = null) =>
+        new(TimeProvider.System, first, TimeProvider.System.GetTimestamp(), async (view, stop) =>
+        {
+            await foreach (var batch in (changes ?? AsyncEnumerable.Empty<KvChangeBatch>()).WithCancellation(stop).ConfigureAwait(false))
+            {
+                view.Publish(view.Current.After(batch));
+            }
+
+            await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(false);
+        });
+
+    /// <summary>Creates a transaction that has this result, whatever is added to it.</summary>
+    public static KvTransaction Transaction(bool succeeded, params KvEntry?[] entries) => new(new KvTransactionResult(succeeded, 1, entries));
+
+    /// <summary>Creates a lease that is lost when it is disposed or the token is canceled.</summary>
+    public static KvLease Lease(TimeSpan timeToLive, CancellationToken lost = default)
+    {
+        var end = CancellationTokenSource.CreateLinkedTokenSource(lost);
+        return new(1, timeToLive, () => end.Token, () => new(end.CancelAsync()));
+    }
+
+    /// <summary>Creates a lock that is lost when it is disposed or the token is canceled.</summary>
+    public static KvLock Lock(string name, long fencingToken = 1, CancellationToken lost = default) =>
+        new(Lease(Timeout.InfiniteTimeSpan, lost), Ranges.Append(Ranges.Key(name), "/1"), fencingToken);
+}

@@ -1,0 +1,103 @@
+using Google.Protobuf;
+using Kv.Client.Transport;
+
+namespace Kv.Client;
+
+/// <summary>One call's wait for a lock. It outlasts outages until its timeout, and joins the queue again if it loses its
+/// place.</summary>
+internal sealed class LockWait(Connection connection, ByteString name, ByteString value, long seconds, TimeSpan timeout)
+{
+    private KvUnavailableException? _failure;
+    private bool _hasRival;
+
+    /// <summary>Even a free lock takes a few calls, for which a very short timeout leaves no time.</summary>
+    private TimeSpan CallLimit => timeout == Timeout.InfiniteTimeSpan ? timeout
+        : timeout == TimeSpan.Zero ? connection.Settings.CommandTimeout
+        : TimeSpan.FromTicks(Math.Max(timeout.Ticks, connection.Settings.FailoverTimeout.Ticks * 2));
+
+    /// <summary>Returns null if the time ran out behind another holder.</summary>
+    /// <exception cref="KvUnavailableException">The time ran out before the cluster reported a holder.</exception>
+    public async Task<KvLock?> RunAsync(CancellationToken stop)
+    {
+        using var patience = new CancellationTokenSource(timeout, connection.Time);
+        using var limit = new CancellationTokenSource(CallLimit, connection.Time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        try
+        {
+            KvLock? held;
+            do
+            {
+                held = await QueueAsync(end.Token, patience.Token).ConfigureAwait(false);
+            }
+            while (held is null && !(patience.IsCancellationRequested && _hasRival));
+
+            return held;
+        }
+        catch (OperationCanceledException)
+        {
+            connection.ThrowIfStopped(stop);
+            return _hasRival ? null : throw _failure ?? connection.Unavailable();
+        }
+    }
+
+    private static async Task WatchAsync(LeaseKeeper lease, Claim claim)
+    {
+        var reason = Claim.Deleted;
+        try
+        {
+            await claim.WhenLostAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem is KvException or ObjectDisposedException)
+        {
+            reason = $"the key of its lock cannot be watched: {problem.Message}";
+        }
+        finally
+        {
+            lease.End(reason);
+        }
+    }
+
+    private async Task<KvLock?> QueueAsync(CancellationToken stop, CancellationToken patience)
+    {
+        // Callers that shared a lease would share the lock.
+        var lease = await GrantAsync(stop).ConfigureAwait(false);
+        var claim = new Claim(connection, lease, name);
+        try
+        {
+            if (await claim.AcquireAsync(value, stop, patience).ConfigureAwait(false) is null)
+            {
+                return null;
+            }
+
+            lease.Held = claim;
+            _ = Background.Run(() => WatchAsync(lease, claim));
+            return new KvLock(new KvLease(lease), claim.Key, claim.Created);
+        }
+        finally
+        {
+            _hasRival |= claim.HasWaited;
+            if (lease.Held is null)
+            {
+                // Usually long enough that a program that exits now leaves no key in the queue.
+                await lease.ReleaseAsync(connection.Settings.FailoverTimeout / 2).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task<LeaseKeeper> GrantAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                return await LeaseKeeper.GrantAsync(connection, seconds, stop).ConfigureAwait(false);
+            }
+            // An endless wait would hide a wrong endpoint or certificate.
+            catch (KvUnavailableException problem) when (timeout != Timeout.InfiniteTimeSpan || connection.Latest is not null)
+            {
+                _failure = problem;
+                connection.Settings.Logger?.LockDelayed(problem.Message);
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using Grpc.Core;
+using Kv.Client.Transport;
+using Kv.Node.Protos;
+
+namespace Kv.Client;
+
+/// <summary>Downloads a member's snapshot for kvctl and kvnode. Keep-alive pings end the download if the member freezes.</summary>
+internal static class SnapshotDownload
+{
+    /// <summary>Writes and verifies the file, and returns the member's version if it reports one.</summary>
+    /// <exception cref="KvException">The download failed.</exception>
+    public static async Task<string> RunAsync(Connection connection, Stream file, TimeSpan? limit)
+    {
+        try
+        {
+            // Repeating a download without a time limit might never end.
+            var version = await connection.RunAsync(file, CopyAsync, new(IsRepeatable: false, limit), CancellationToken.None).ConfigureAwait(false);
+            return FindDamage(file) is { } damage ? throw new KvException(damage, StatusCode.DataLoss) : version;
+        }
+        catch (KvOutcomeUnknownException problem)
+        {
+            throw new KvException(problem.Message.Replace(KvOutcomeUnknownException.Hint, "", StringComparison.Ordinal), problem.StatusCode, problem);
+        }
+    }
+
+    private static async Task<string> CopyAsync(Stream file, MemberChannel member, CallOptions options)
+    {
+        var version = "";
+        using var call = member.Invoker.AsyncServerStreamingCall(Rpc.Snapshot, null, options, new SnapshotRequest());
+        while (await call.ResponseStream.MoveNext().ConfigureAwait(false))
+        {
+            await file.WriteAsync(call.ResponseStream.Current.Blob.Memory).ConfigureAwait(false);
+            version = call.ResponseStream.Current.Version is { Length: > 0 } sent ? sent : version;
+        }
+
+        return version;
+    }
+
+    /// <summary>Compares the hash at the end of the file with its content.</summary>
+    private static string? FindDamage(Stream file)
+    {
+        var length = file.Length - SHA256.HashSizeInBytes;
+        if (length <= 0 || length % 512 != 0)
+        {
+            return "the server sent an incomplete snapshot";
+        }
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[1 << 20];
+        for (file.Position = 0; file.Position < length;)
+        {
+            var part = buffer.AsSpan(0, (int)Math.Min(length - file.Position, buffer.Length));
+            file.ReadExactly(part);
+            hash.AppendData(part);
+        }
+
+        var stored = new byte[SHA256.HashSizeInBytes];
+        file.ReadExactly(stored);
+        return hash.GetHashAndReset().AsSpan().SequenceEqual(stored) ? null : "the snapshot was damaged in transit: checksum mismatch";
+    }
+}
