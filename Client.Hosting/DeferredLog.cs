@@ -5,14 +5,23 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Kv.Client.Hosting;
 
 /// <summary>The log of a configuration source, which exists before the application's log. It is a hosted service only so that the
-/// host attaches that log when it starts.</summary>
+/// host attaches that log when it starts. Earlier warnings wait until then.</summary>
 internal sealed class DeferredLog : ILoggerFactory, ILogger, IHostedService
 {
-    private volatile ILogger _target = NullLogger.Instance;
+    private const int EarlyMax = 100;
+
+    private readonly List<Action<ILogger>> _early = [];
+    private volatile ILogger? _target;
 
     public DeferredLog Attach(ILoggerFactory factory)
     {
-        _target = factory.CreateLogger(KvClient.ActivitySourceName);
+        lock (_early)
+        {
+            var target = _target = factory.CreateLogger(KvClient.ActivitySourceName);
+            _early.ForEach(write => write(target));
+            _early.Clear();
+        }
+
         return this;
     }
 
@@ -21,12 +30,24 @@ internal sealed class DeferredLog : ILoggerFactory, ILogger, IHostedService
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
     public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => _target.BeginScope(state);
+        where TState : notnull => _target?.BeginScope(state);
 
-    public bool IsEnabled(LogLevel logLevel) => _target.IsEnabled(logLevel);
+    public bool IsEnabled(LogLevel logLevel) => _target?.IsEnabled(logLevel) ?? logLevel >= LogLevel.Warning;
 
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-        _target.Log(logLevel, eventId, state, exception, formatter);
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        lock (_early)
+        {
+            if (_target is { } target)
+            {
+                target.Log(logLevel, eventId, state, exception, formatter);
+            }
+            else if (_early.Count < EarlyMax)
+            {
+                _early.Add(later => later.Log(logLevel, eventId, state, exception, formatter));
+            }
+        }
+    }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

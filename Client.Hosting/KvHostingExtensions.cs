@@ -15,7 +15,7 @@ public static class KvHostingExtensions
     private static readonly string[] Tags = ["kv"];
 
     /// <summary>Registers a <see cref="KvClient"/> with the name as its service key, and a health check with that name. The first
-    /// client is also available without a key.</summary>
+    /// client is also available without a key. Both can be requested as <see cref="IKvClient"/>.</summary>
     /// <param name="connectionName">The name under ConnectionStrings in the configuration.</param>
     /// <param name="configure">Changes the options from the connection string.</param>
     public static IHostApplicationBuilder AddKvClient(this IHostApplicationBuilder builder, string connectionName, Action<KvClientOptions>? configure = null)
@@ -29,6 +29,8 @@ public static class KvHostingExtensions
             return new KvClient(options);
         });
         builder.Services.TryAddSingleton(services => services.GetRequiredKeyedService<KvClient>(connectionName));
+        builder.Services.TryAddKeyedSingleton<IKvClient>(connectionName, (services, name) => services.GetRequiredKeyedService<KvClient>(name));
+        builder.Services.TryAddSingleton<IKvClient>(services => services.GetRequiredService<KvClient>());
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
             connectionName, services => new ClusterHealthCheck(services.GetRequiredKeyedService<KvClient>(connectionName)), null, Tags));
         return builder;
@@ -48,15 +50,19 @@ public static class KvHostingExtensions
         Action<KvClientOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        var log = new DeferredLog();
-        var options = ReadOptions(builder.Configuration, connectionName, configure is not null);
-        options.LoggerFactory = log;
-        configure?.Invoke(options);
-        var source = new SettingsSource(() => new SettingsProvider(options, prefix, optional, startupTimeout ?? TimeSpan.FromSeconds(30), log));
-        builder.Configuration.Add(source);
-        builder.Services.AddSingleton<IHostedService>(services => log.Attach(services.GetRequiredService<ILoggerFactory>()));
-        builder.Services.AddHealthChecks().Add(new HealthCheckRegistration($"{connectionName}:{prefix}", source, null, Tags));
-        return builder;
+        return AddSettings(builder, connectionName, new SettingsLayout.Keys(prefix), optional, startupTimeout, configure);
+    }
+
+    /// <summary>Loads one key whose value is a JSON file, such as appsettings.json, and reloads it when it changes. It binds exactly
+    /// like the file. The other parameters and the health check are as for <see cref="AddKvConfiguration"/>.</summary>
+    /// <exception cref="KvException">Required settings cannot be loaded.</exception>
+    /// <exception cref="InvalidDataException">The value is not valid, or a required key does not exist.</exception>
+    public static IHostApplicationBuilder AddKvJsonConfiguration(
+        this IHostApplicationBuilder builder, string connectionName, string key, bool optional = false, TimeSpan? startupTimeout = null,
+        Action<KvClientOptions>? configure = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        return AddSettings(builder, connectionName, new SettingsLayout.Json(key, optional), optional, startupTimeout, configure);
     }
 
     /// <summary>Runs a service on only one instance of the application at a time. It gets a new scope each time this instance becomes
@@ -71,8 +77,23 @@ public static class KvHostingExtensions
         ArgumentException.ThrowIfNullOrEmpty(electionName);
         services.TryAddScoped<TService>();
         return services.AddSingleton<IHostedService>(provider => new LeaderRunner<TService>(
-            provider.GetRequiredKeyedService<KvClient>(connectionName), electionName, provider,
+            provider.GetKeyedService<IKvClient>(connectionName) ?? provider.GetRequiredKeyedService<KvClient>(connectionName), electionName, provider,
             provider.GetRequiredService<ILoggerFactory>().CreateLogger(KvClient.ActivitySourceName)));
+    }
+
+    private static IHostApplicationBuilder AddSettings(
+        IHostApplicationBuilder builder, string connectionName, SettingsLayout layout, bool optional, TimeSpan? startupTimeout,
+        Action<KvClientOptions>? configure)
+    {
+        var log = new DeferredLog();
+        var options = ReadOptions(builder.Configuration, connectionName, configure is not null);
+        options.LoggerFactory = log;
+        configure?.Invoke(options);
+        var source = new SettingsSource(() => new SettingsProvider(options, layout, optional, startupTimeout, log));
+        builder.Configuration.Add(source);
+        builder.Services.AddSingleton<IHostedService>(services => log.Attach(services.GetRequiredService<ILoggerFactory>()));
+        builder.Services.AddHealthChecks().Add(new HealthCheckRegistration($"{connectionName}:{layout.Name}", source, null, Tags));
+        return builder;
     }
 
     private static KvClientOptions ReadOptions(IConfiguration configuration, string name, bool mayBeMissing) =>

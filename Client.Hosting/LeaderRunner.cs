@@ -1,3 +1,4 @@
+using Kv.Client.Transport;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -6,7 +7,7 @@ namespace Kv.Client.Hosting;
 
 /// <summary>Competes in an election. It resigns only after the service and its scope have ended, so that runs do not
 /// overlap.</summary>
-internal sealed class LeaderRunner<TService>(KvClient client, string election, IServiceProvider services, ILogger logger) : BackgroundService
+internal sealed class LeaderRunner<TService>(IKvClient client, string election, IServiceProvider services, ILogger logger) : BackgroundService
     where TService : IKvLeaderService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -34,7 +35,14 @@ internal sealed class LeaderRunner<TService>(KvClient client, string election, I
 
     private async Task LeadAsync(KvLock held, CancellationToken stopping)
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(held.Lost, stopping);
+        var stop = new CancellationTokenSource();
+        using var shutdown = stopping.Register(stop.Cancel);
+        // A linked token would wait for the service's own callbacks, which may block. Releasing the lock ends this thread.
+        _ = Background.RunOnThread(() =>
+        {
+            held.Lost.WaitHandle.WaitOne();
+            stop.Cancel();
+        });
         try
         {
             var scope = services.CreateAsyncScope();

@@ -21,4 +21,10 @@ internal static partial class Log
 
     [LoggerMessage(106, LogLevel.Error, "The application failed to apply the settings under {Prefix}")]
     public static partial void SettingsRejected(this ILogger logger, Exception problem, string prefix);
+
+    [LoggerMessage(107, LogLevel.Warning, "The settings under {Prefix} may not bind as intended: {Reason}")]
+    public static partial void SettingsAmbiguous(this ILogger logger, string prefix, string reason);
+
+    [LoggerMessage(108, LogLevel.Error, "Ignoring the settings under {Prefix} until they are corrected: {Reason}")]
+    public static partial void SettingsInvalid(this ILogger logger, string prefix, string reason);
 }

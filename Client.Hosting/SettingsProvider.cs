@@ -6,21 +6,25 @@ namespace Kv.Client.Hosting;
 
 /// <summary>Settings from a view. Each reload replaces all of them, and the next one waits until the listeners have run, so that
 /// options are bound from one revision.</summary>
-internal sealed class SettingsProvider(KvClientOptions options, string prefix, bool isOptional, TimeSpan startupTimeout, ILogger logger)
+internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout layout, bool isOptional, TimeSpan? startupTimeout, ILogger logger)
     : ConfigurationProvider, IDisposable
 {
     /// <summary>Three missed checks of the view.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
 
+    private static readonly TimeSpan StartupTimeoutDefault = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly KvClient _client = new(options);
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KvView? _view;
     private volatile KvException? _failure;
+    private volatile InvalidDataException? _invalid;
+    private HashSet<string> _warnings = [];
     private Task? _following;
 
-    private string NotLoaded => $"cannot load the settings under {prefix}: {_failure?.Message ?? "the cluster did not respond in time"}";
+    private string NotLoaded =>
+        $"cannot load the settings under {layout.Name}: {_invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time"}";
 
     public override void Load()
     {
@@ -30,7 +34,13 @@ internal sealed class SettingsProvider(KvClientOptions options, string prefix, b
         }
 
         _following = Task.Run(FollowAsync);
-        Task.WhenAny(_settled.Task, _following).Wait(startupTimeout);
+        Task.WhenAny(_settled.Task, _following).Wait(startupTimeout ?? StartupTimeoutDefault);
+        if (_invalid is { } invalid)
+        {
+            Dispose();
+            throw new InvalidDataException(NotLoaded, invalid);
+        }
+
         if (_view is null && !isOptional)
         {
             Dispose();
@@ -40,7 +50,7 @@ internal sealed class SettingsProvider(KvClientOptions options, string prefix, b
         }
     }
 
-    public HealthCheckResult CheckHealth() => _view is { Age: var age, Current.Revision: var revision }
+    public HealthCheckResult CheckHealth() => _invalid is null && _view is { Age: var age, Current.Revision: var revision }
         ? new HealthCheckResult(
             age > AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy, $"the settings were up to date {age.TotalSeconds:0} s ago",
             data: new Dictionary<string, object> { ["age"] = age, ["revision"] = revision })
@@ -72,12 +82,12 @@ internal sealed class SettingsProvider(KvClientOptions options, string prefix, b
         {
             try
             {
-                return await _client.OpenViewAsync(prefix).ConfigureAwait(false);
+                return await layout.OpenAsync(_client).ConfigureAwait(false);
             }
             catch (KvException problem)
             {
                 _failure = problem;
-                logger.SettingsUnavailable(prefix, problem.Message);
+                logger.SettingsUnavailable(layout.Name, problem.Message);
                 if (problem is not (KvUnavailableException or KvHistoryLostException))
                 {
                     // Startup does not wait for a refusal, such as a wrong password, to pass.
@@ -89,15 +99,32 @@ internal sealed class SettingsProvider(KvClientOptions options, string prefix, b
         }
     }
 
+    /// <summary>Returns null if the settings are invalid. Logs each warning once for as long as it applies.</summary>
+    private IDictionary<string, string?>? Read(KvSnapshot snapshot)
+    {
+        try
+        {
+            HashSet<string> warnings = [];
+            var settings = layout.Read(snapshot, warning => warnings.Add(warning));
+            foreach (var warning in warnings.Except(_warnings))
+            {
+                logger.SettingsAmbiguous(layout.Name, warning);
+            }
+
+            (_warnings, _invalid) = (warnings, null);
+            return settings;
+        }
+        catch (InvalidDataException problem)
+        {
+            _invalid = problem;
+            logger.SettingsInvalid(layout.Name, problem.Message);
+            return null;
+        }
+    }
+
     private void Apply(KvSnapshot snapshot)
     {
-        var settings = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-        foreach (var (key, entry) in snapshot.Entries)
-        {
-            settings[key[prefix.Length..].TrimStart('/').Replace('/', ':')] = entry.Value.ToString();
-        }
-
-        if (settings.SequenceEqual(Data))
+        if (Read(snapshot) is not { } settings || settings.SequenceEqual(Data))
         {
             return;
         }
@@ -110,7 +137,7 @@ internal sealed class SettingsProvider(KvClientOptions options, string prefix, b
         catch (AggregateException problem)
         {
             // An invalid value must not keep its correction from arriving.
-            logger.SettingsRejected(problem, prefix);
+            logger.SettingsRejected(problem, layout.Name);
         }
     }
 }

@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Microsoft.Extensions.Configuration.Json;
+
+namespace Kv.Client.Hosting;
+
+/// <summary>How settings are stored in the cluster.</summary>
+/// <param name="Name">The prefix or key.</param>
+internal abstract record SettingsLayout(string Name)
+{
+    public abstract Task<KvView> OpenAsync(KvClient client);
+
+    /// <exception cref="InvalidDataException">The keys are not valid settings.</exception>
+    public abstract IDictionary<string, string?> Read(KvSnapshot snapshot, Action<string> warn);
+
+    /// <summary>One key for each setting.</summary>
+    internal sealed record Keys(string Name) : SettingsLayout(Name)
+    {
+        public override Task<KvView> OpenAsync(KvClient client) => client.OpenViewAsync(Name);
+
+        public override IDictionary<string, string?> Read(KvSnapshot snapshot, Action<string> warn)
+        {
+            var settings = new Dictionary<string, KvEntry>(StringComparer.OrdinalIgnoreCase);
+            foreach (var (key, entry) in snapshot.Entries)
+            {
+                var setting = key[Name.Length..].TrimStart('/').Replace('/', ':');
+                if (settings.TryGetValue(setting, out var hidden))
+                {
+                    warn($"{Shown(key)} hides {Shown(hidden.Key)}, which is the same setting; delete one of them");
+                }
+
+                if (entry.Value.Bytes.Span.SequenceEqual("null"u8))
+                {
+                    warn($"{Shown(key)} binds as the text \"null\"; delete the key if the setting has no value");
+                }
+
+                settings[setting] = entry;
+            }
+
+            if (Name is [.., var last] && char.IsLetterOrDigit(last)
+                && snapshot.Entries.Keys.FirstOrDefault(key => key.Length > Name.Length && key[Name.Length] != '/') is { } neighbor)
+            {
+                warn($"the prefix also loads keys such as {Shown(neighbor)}; end it with a slash to exclude them");
+            }
+
+            return settings.ToDictionary(pair => pair.Key, string? (pair) => pair.Value.Value.ToString(), StringComparer.OrdinalIgnoreCase);
+        }
+
+        private static string Shown(string key) => KeyText.Printable(KeyText.Encode(key));
+    }
+
+    /// <summary>One key with a whole JSON file. Microsoft's provider parses it, so it binds like the file.</summary>
+    internal sealed record Json(string Name, bool IsOptional) : SettingsLayout(Name)
+    {
+        public override Task<KvView> OpenAsync(KvClient client) => client.OpenKeyViewAsync(Name);
+
+        public override IDictionary<string, string?> Read(KvSnapshot snapshot, Action<string> warn)
+        {
+            try
+            {
+                return new Parser().Parse(snapshot.Entries.TryGetValue(Name, out var entry) ? entry.Value
+                    : IsOptional ? "{}" : throw new InvalidDataException("the key does not exist"));
+            }
+            catch (Exception problem) when (problem is JsonException or FormatException or InvalidOperationException)
+            {
+                throw new InvalidDataException($"the value is not valid JSON for settings: {problem.Message}", problem);
+            }
+        }
+
+        private sealed class Parser() : JsonStreamConfigurationProvider(new())
+        {
+            public IDictionary<string, string?> Parse(KvValue file)
+            {
+                using var stream = new MemoryStream(file.Bytes.ToArray());
+                Load(stream);
+                return Data;
+            }
+        }
+    }
+}
