@@ -9,7 +9,6 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.RegularExpressions;
 using Kv.PowerShell.Errors;
 
@@ -26,7 +25,7 @@ internal static class CertificateFiles
 
     public static X509Certificate2[] Authorities(byte[] bytes)
     {
-        var found = Block.Matches(Encoding.ASCII.GetString(bytes)).Cast<Match>()
+        var found = Block.Matches(Text(bytes)).Cast<Match>()
             .Select(static m => new X509Certificate2(Convert.FromBase64String(m.Groups["body"].Value))).ToArray();
         return found.Length > 0 ? found : [new X509Certificate2(bytes)];
     }
@@ -37,7 +36,7 @@ internal static class CertificateFiles
     /// keys.</exception>
     public static X509Certificate2 WithKey(string path, string? keyPath) => Read(path, () =>
     {
-        if (keyPath is null && !Block.IsMatch(Encoding.ASCII.GetString(File.ReadAllBytes(path))))
+        if (keyPath is null && !Block.IsMatch(File.ReadAllText(path)))
         {
             var pfx = new X509Certificate2(path);
             return pfx.HasPrivateKey ? pfx : throw Invalid(path, "it has no private key; also specify the key file", null);
@@ -63,6 +62,22 @@ internal static class CertificateFiles
         {
             throw Invalid(path, keyPath is null ? inner.Message : $"with the key '{keyPath}': {inner.Message}", inner);
         }
+    });
+
+    /// <summary>Reads the other certificates in the PEM or PFX file of a certificate.</summary>
+    public static X509Certificate2Collection Issuers(string path, X509Certificate2 own) => Read(path, () =>
+    {
+        var all = new X509Certificate2Collection();
+        if (Block.IsMatch(File.ReadAllText(path)))
+        {
+            all.AddRange(Authorities(path));
+        }
+        else
+        {
+            all.Import(path);
+        }
+
+        return new X509Certificate2Collection(all.Cast<X509Certificate2>().Where(other => other.Thumbprint != own.Thumbprint).ToArray());
     });
 
     /// <summary>Finds a certificate with its private key in the My store of the user or the machine.</summary>
@@ -91,6 +106,13 @@ internal static class CertificateFiles
         }
 
         throw Invalid(thumbprint, "the store My has no certificate with this thumbprint and a private key", null);
+    }
+
+    /// <summary>Follows a byte order mark: Windows PowerShell saves text as UTF-16.</summary>
+    private static string Text(byte[] bytes)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes));
+        return reader.ReadToEnd();
     }
 
     private static T Read<T>(string path, Func<T> read)

@@ -19,8 +19,24 @@ internal sealed class Claim(KvClient client, byte[] key, long revision, LeaseKee
     private volatile bool _isReleased;
     private volatile bool _isLost;
 
-    /// <summary>Checks the claim for a property, which cannot be asynchronous.</summary>
-    public bool IsHeld => Task.Run(() => IsHeldAsync(new KvCall(client.Options.OperationTimeout, CancellationToken.None))).GetAwaiter().GetResult();
+    /// <summary>Checks the claim for a property, which cannot be asynchronous. The lease's end also ends the wait, even if the host
+    /// has blocked the thread pool.</summary>
+    public bool IsHeld
+    {
+        get
+        {
+            var check = Task.Run(() => IsHeldAsync(new KvCall(client.Options.OperationTimeout, CancellationToken.None)));
+            while (!HasEnded)
+            {
+                if (check.Wait(millisecondsTimeout: 100))
+                {
+                    return check.Result;
+                }
+            }
+
+            return false;
+        }
+    }
 
     /// <summary>True if the claim was released, is known to be lost, or can no longer be checked. Sends no request.</summary>
     public bool HasEnded => _isReleased || _isLost || client.IsClosed || keeper is { IsLost: true };

@@ -8,12 +8,13 @@ namespace Kv.PowerShell.Client;
 internal static class KeyAdvice
 {
     /// <summary>The error for a key that does not exist.</summary>
-    public static KvNotFoundException NotFound(byte[] key)
+    public static KvNotFoundException NotFound(byte[] key, bool isPiped = false)
     {
         var name = KvText.Decode(key);
-        return new KvNotFoundException(
-            KvErrorId.KeyNotFound,
-            $"The key '{name}' does not exist.{(IsFolder(name) ? $" To select all keys that begin with '{name}', add -Prefix." : string.Empty)}");
+        var hint = IsFolder(name) ? $" To select all keys that begin with '{name}', add -Prefix."
+            : isPiped && name.Contains("*") ? " A piped key is an exact name. To use a pattern, pass it as an argument."
+            : string.Empty;
+        return new KvNotFoundException(KvErrorId.KeyNotFound, $"The key '{name}' does not exist.{hint}");
     }
 
     /// <summary>Returns a warning if the value for a single key looks like a prefix or a pattern, otherwise null.</summary>

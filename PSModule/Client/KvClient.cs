@@ -225,6 +225,11 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     private static KvException NoneLeft(List<KvException> failures)
     {
         var last = failures[failures.Count - 1];
+        if (failures.Find(static f => f.IsSlow) is { } slow)
+        {
+            return slow;
+        }
+
         if (failures.TrueForAll(static f => f is KvTimeoutException))
         {
             return failures.Count == 1 ? last : new KvTimeoutException(Join(failures), last) { Code = last.Code };

@@ -34,6 +34,9 @@ internal sealed class KvClientOptions
     /// <summary>Sent to servers that request a client certificate.</summary>
     public X509Certificate2? ClientCertificate { get; init; }
 
+    /// <summary>The intermediate authorities to send with the client certificate.</summary>
+    public X509Certificate2Collection ClientIssuers { get; init; } = [];
+
     /// <summary>The only trusted certificate authorities; if empty, the system's.</summary>
     public X509Certificate2Collection Authorities { get; init; } = [];
 

@@ -22,39 +22,21 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class KvHttp : IDisposable
 {
-    private const int ConnectionsPerServer = 64;
+    private const int CopyBytes = 64 * 1024;
     private const int ShownBodyLength = 200;
 
     private readonly KvClientOptions _options;
-    private readonly HttpClient _client;
     private readonly string? _certificateProof;
 
     public KvHttp(KvClientOptions options)
     {
         _options = options;
         Login = new KvLogin(options, this);
-        var handler = new HttpClientHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = options.Proxy is not null,
-            Proxy = options.Proxy is null ? null : new WebProxy(options.Proxy),
-            SslProtocols = options.SslProtocols,
-            MaxConnectionsPerServer = ConnectionsPerServer,
-            ServerCertificateCustomValidationCallback = ServerTrust.For(options),
-        };
-
-        if (options.ClientCertificate is { } certificate)
-        {
-            handler.ClientCertificateOptions = ClientCertificateOption.Manual;
-            handler.ClientCertificates.Add(certificate);
-            _certificateProof = options.Credential is null && options.Token is null ? CertificateProof.Of(certificate) : null;
-        }
-
-        _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
-        _client.DefaultRequestHeaders.ExpectContinue = false;
-        _client.DefaultRequestHeaders.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+        Connections = new HttpConnections(options);
+        _certificateProof = options is { ClientCertificate: { } certificate, Credential: null, Token: null } ? CertificateProof.Of(certificate) : null;
     }
+
+    public HttpConnections Connections { get; }
 
     /// <summary>The login of the connection; it does nothing without credentials.</summary>
     public KvLogin Login { get; }
@@ -62,7 +44,7 @@ internal sealed class KvHttp : IDisposable
     public void Dispose()
     {
         Login.Dispose();
-        _client.Dispose();
+        Connections.Dispose();
     }
 
     /// <summary>Sends a request with the login, and returns the parsed response. The limit is canceled at the deadline and by the
@@ -78,7 +60,7 @@ internal sealed class KvHttp : IDisposable
         KvEndpoint endpoint, string path, byte[] body, Action<string> note, CancellationToken limit, CancellationToken stop) =>
         UseAsync(
             endpoint,
-            login => SendAsync(endpoint, path, body, login, HttpCompletionOption.ResponseHeadersRead, limit),
+            login => Connections.UseAsync(client => SendAsync(client, endpoint, path, body, login, limit)),
             note,
             limit,
             stop);
@@ -98,7 +80,7 @@ internal sealed class KvHttp : IDisposable
     /// <summary>Gets the response of an address, regardless of the HTTP status.</summary>
     public async Task<(int Status, string Text)> GetAsync(Uri uri, CancellationToken token)
     {
-        using var response = await _client.GetAsync(uri, token).ConfigureAwait(false);
+        using var response = await Connections.UseAsync(client => client.GetAsync(uri, token)).ConfigureAwait(false);
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync().ConfigureAwait(false));
     }
 
@@ -118,8 +100,18 @@ internal sealed class KvHttp : IDisposable
         catch (Exception exception) when (!stop.IsCancellationRequested
             && (exception is OperationCanceledException || TransportError.Is(exception)))
         {
+            if (endpoint.Proven || _options.Proxy is not null)
+            {
+                Connections.Replace();
+            }
+
             endpoint.Proven = false;
             throw await TransportError.ExplainAsync(exception, endpoint, _options, elapsed.Elapsed, stop).ConfigureAwait(false);
+        }
+        catch (KvException refusal) when (refusal is KvConnectionException or KvTimeoutException)
+        {
+            Connections.Replace();
+            throw;
         }
     }
 
@@ -180,10 +172,11 @@ internal sealed class KvHttp : IDisposable
         KvEndpoint endpoint, string path, byte[] body, string? login, CancellationToken token)
         where T : class
     {
-        using var response = await SendAsync(
-            endpoint, path, body, login, HttpCompletionOption.ResponseContentRead, token).ConfigureAwait(false);
-        using var content = await response.Content.ReadAsStreamAsync().ConfigureAwait(false);
-        using var text = new StreamReader(content, Encoding.UTF8);
+        using var text = await Connections.UseAsync(async client =>
+        {
+            using var response = await SendAsync(client, endpoint, path, body, login, token).ConfigureAwait(false);
+            return await ReadAsync(response, token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
         try
         {
             return GatewayJson.Read<T>(text);
@@ -199,12 +192,34 @@ internal sealed class KvHttp : IDisposable
         }
     }
 
+    /// <summary>Reads a whole body.</summary>
+    /// <exception cref="SlowResponseException">The time ran out in the middle of a large one.</exception>
+    private static async Task<StreamReader> ReadAsync(HttpResponseMessage response, CancellationToken token)
+    {
+        var whole = new MemoryStream();
+        // In Windows PowerShell, a read ignores the token.
+        using var closing = token.Register(response.Dispose);
+        try
+        {
+            using var content = await response.Content.ReadAsStreamAsync().ConfigureAwait(false);
+            await content.CopyToAsync(whole, CopyBytes, token).ConfigureAwait(false);
+        }
+        catch (Exception) when (token.IsCancellationRequested)
+        {
+            throw whole.Length > CopyBytes ? new SlowResponseException() : new OperationCanceledException(token);
+        }
+
+        whole.Position = 0;
+        return new StreamReader(whole, Encoding.UTF8);
+    }
+
+    /// <summary>Returns when the headers have arrived.</summary>
     private async Task<HttpResponseMessage> SendAsync(
+        HttpClient client,
         KvEndpoint endpoint,
         string path,
         byte[] body,
         string? login,
-        HttpCompletionOption completion,
         CancellationToken token)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(endpoint.Uri, path));
@@ -220,7 +235,7 @@ internal sealed class KvHttp : IDisposable
             request.Headers.Add(CertificateProof.Header, _certificateProof);
         }
 
-        var response = await _client.SendAsync(request, completion, token).ConfigureAwait(false);
+        var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token).ConfigureAwait(false);
         if (response.IsSuccessStatusCode)
         {
             return response;
@@ -228,8 +243,8 @@ internal sealed class KvHttp : IDisposable
 
         using (response)
         {
-            var text = await response.Content.ReadAsStringAsync().ConfigureAwait(false);
-            throw Refusal(endpoint, path, response, text);
+            using var text = await ReadAsync(response, token).ConfigureAwait(false);
+            throw Refusal(endpoint, path, response, await text.ReadToEndAsync().ConfigureAwait(false));
         }
     }
 

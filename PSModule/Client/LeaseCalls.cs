@@ -25,6 +25,7 @@ internal static class LeaseCalls
             .ConfigureAwait(false);
         if (line.Error is { } error)
         {
+            client.Http.Connections.Replace();
             throw client.Complete(
                 ServerError.ToException(error.Status, error.Message ?? "unknown error", client.Endpoints.Preferred.Text), new LeaseRequest { Id = id });
         }

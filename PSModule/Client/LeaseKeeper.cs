@@ -16,6 +16,8 @@ internal sealed class LeaseKeeper : IDisposable
     private const int RenewalsPerLife = 3;
     private const int NotesMax = 100;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RevokePause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AttemptMin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StoppedWait = TimeSpan.FromMilliseconds(300);
 
@@ -66,9 +68,12 @@ internal sealed class LeaseKeeper : IDisposable
     /// <summary>Stops the renewals; the lease then expires.</summary>
     public void Dispose() => _stop.Cancel();
 
-    /// <summary>Revokes the lease, even while the command is being stopped; if that fails, the lease expires. Reports the results
-    /// of renewals on the caller's thread.</summary>
-    public void End(Action<string> note, CancellationToken stop)
+    /// <summary>Revokes the lease, even while the command is being stopped. In an outage, that continues in the background.
+    /// Reports the results of renewals on the caller's thread.</summary>
+    /// <param name="note">Receives the results.</param>
+    /// <param name="stop">The command's token.</param>
+    /// <param name="isLate">Whether the caller's time is up, so that it waits only briefly.</param>
+    public void End(Action<string> note, CancellationToken stop, bool isLate = false)
     {
         Dispose();
         while (!stop.IsCancellationRequested && _notes.TryDequeue(out var text))
@@ -76,23 +81,38 @@ internal sealed class LeaseKeeper : IDisposable
             note(text);
         }
 
-        RevokeAsync().Wait(stop.IsCancellationRequested ? StoppedWait : EndLimit);
+        RevokeAsync().Wait(isLate || stop.IsCancellationRequested ? StoppedWait : EndLimit);
+    }
 
-        async Task RevokeAsync()
+    /// <summary>Continues past the time to live, because a new leader starts that time again.</summary>
+    private async Task RevokeAsync()
+    {
+        while (!_client.IsClosed)
         {
             try
             {
                 await _client.LeaseRevokeAsync(Lease.Id, new KvCall(EndLimit, CancellationToken.None)).ConfigureAwait(false);
+                return;
+            }
+            catch (KvException failure) when (failure is KvConnectionException or KvTimeoutException)
+            {
+                await Task.Delay(RevokePause).ConfigureAwait(false);
             }
             catch (Exception exception) when (exception is KvException or ObjectDisposedException)
             {
-                // The lease is no longer renewed, so it expires on the server.
+                // The lease has ended, or expires because it is no longer renewed.
+                return;
             }
         }
     }
 
     /// <summary>At most a day, because a timer cannot wait for months.</summary>
     private TimeSpan Interval => TimeSpan.FromTicks(Math.Min(_life.Ticks / RenewalsPerLife, TimeSpan.TicksPerDay));
+
+    /// <summary>A call divides its time among the endpoints. A single one may be a load balancer, so it also gets several
+    /// attempts.</summary>
+    private TimeSpan AttemptLimit => _client.Endpoints.Count > 1 || Interval < AttemptMin ? Interval
+        : TimeSpan.FromTicks(Math.Max(Interval.Ticks / 3, AttemptMin.Ticks));
 
     private async Task RunAsync()
     {
@@ -120,7 +140,7 @@ internal sealed class LeaseKeeper : IDisposable
     {
         try
         {
-            var call = new KvCall(Interval, _stop.Token);
+            var call = new KvCall(AttemptLimit, _stop.Token);
             await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
             while (call.TryTakeNote(out var note))
             {

@@ -4,12 +4,13 @@
 using System;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
 internal sealed class RangePager
 {
-    private const long FirstPageRows = 256;
+    private const long FirstPageRows = 64;
     private const long PageRowsMax = 10_000;
     private const long PageBytes = 4 * 1024 * 1024;
 
@@ -19,6 +20,7 @@ internal sealed class RangePager
     private readonly bool _isPaged;
     private long _left;
     private long _pageRows = FirstPageRows;
+    private long _pageBytes = PageBytes;
     private bool _isDone;
 
     /// <param name="client">The connection to read from.</param>
@@ -45,7 +47,17 @@ internal sealed class RangePager
         }
 
         _next.Limit = _isPaged ? (_isLimited ? Math.Min(_left, _pageRows) : _pageRows) : _left;
-        var page = await _client.RangeAsync(_next, call).ConfigureAwait(false);
+        RangeResponse page;
+        try
+        {
+            page = await _client.RangeAsync(_next, call).ConfigureAwait(false);
+        }
+        catch (KvException failure) when (failure.IsSlow && _isPaged && _next.Limit > 1)
+        {
+            (_pageRows, _pageBytes) = (Math.Max(1, Math.Min(_next.Limit / 16, FirstPageRows)), Math.Max(_pageBytes / 4, PageBytes / 64));
+            return await NextAsync(call).ConfigureAwait(false);
+        }
+
         Revision = Revision == 0 ? page.Header?.Revision ?? 0 : Revision;
         Advance(page);
         return page.Kvs;
@@ -72,6 +84,6 @@ internal sealed class RangePager
             bytes += row.Key.Length + row.Value.Length;
         }
 
-        _pageRows = Math.Max(1, Math.Min(PageRowsMax, PageBytes * page.Kvs.Length / bytes));
+        _pageRows = Math.Max(1, Math.Min(PageRowsMax, _pageBytes * page.Kvs.Length / bytes));
     }
 }

@@ -3,21 +3,21 @@
 
 using System;
 using System.Linq;
-using System.Net.Http;
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Node.Net;
 
 namespace Kv.PowerShell.Client;
 
 internal static class ServerTrust
 {
-    /// <summary>Creates the validation callback for these options.</summary>
+    /// <summary>Creates the validation callback for these options. Its first argument is the host.</summary>
     /// <exception cref="CertificateRefusedException">The certificate is not trusted or not valid.</exception>
-    public static Func<HttpRequestMessage, X509Certificate2?, X509Chain?, SslPolicyErrors, bool> For(KvClientOptions options) =>
+    public static Func<string, X509Certificate2?, X509Chain?, SslPolicyErrors, bool> For(KvClientOptions options) =>
         options.SkipCertificateCheck
             ? static (_, _, _, _) => true
-            : (request, certificate, chain, errors) => Refusal(request.RequestUri.Host, certificate, chain, errors, options.Authorities) is { } refusal
+            : (host, certificate, chain, errors) => Refusal(host, certificate, chain, errors, options.Authorities) is { } refusal
                 ? throw refusal
                 : true;
 
@@ -42,7 +42,9 @@ internal static class ServerTrust
             own.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
             own.ChainPolicy.VerificationFlags = X509VerificationFlags.AllowUnknownCertificateAuthority;
             own.ChainPolicy.ExtraStore.AddRange(roots);
-            if (own.Build(certificate) && IsOneOf(own.ChainElements[own.ChainElements.Count - 1].Certificate, roots))
+            own.ChainPolicy.ExtraStore.AddRange(chain?.ChainElements.Cast<X509ChainElement>().Select(static sent => sent.Certificate).ToArray() ?? []);
+            own.Build(certificate);
+            if (own.LeadsTo(roots))
             {
                 return null;
             }
@@ -63,9 +65,6 @@ internal static class ServerTrust
                 $"the certificate of the server was issued by '{certificate.Issuer}', which is not trusted",
                 "Specify the certificate of the issuing authority with -CACertificateFile.");
     }
-
-    private static bool IsOneOf(X509Certificate2 certificate, X509Certificate2Collection known) =>
-        known.Cast<X509Certificate2>().Any(k => string.Equals(k.Thumbprint, certificate.Thumbprint, StringComparison.OrdinalIgnoreCase));
 }
 
 /// <param name="message">Why the certificate was refused.</param>

@@ -37,10 +37,12 @@ internal static class TransportError
             stop.ThrowIfCancellationRequested();
         }
 
+        var problem = exception is SlowResponseException ? "did not finish sending a large response" : "did not respond";
         return exception is OperationCanceledException
-            ? new KvTimeoutException(FormattableString.Invariant($"{endpoint.Text} did not respond within {elapsed.TotalSeconds:0.#} s"))
+            ? new KvTimeoutException(FormattableString.Invariant($"{endpoint.Text} {problem} within {elapsed.TotalSeconds:0.#} s"))
             {
                 Code = KvStatusCode.DeadlineExceeded,
+                IsSlow = exception is SlowResponseException,
                 Endpoint = endpoint.Text,
             }
             : ToException(exception, endpoint);
@@ -178,3 +180,6 @@ internal static class TransportError
             or SocketError.HostDown or SocketError.NetworkDown or SocketError.AddressNotAvailable,
     };
 }
+
+/// <summary>The time ran out while a large response was arriving.</summary>
+internal sealed class SlowResponseException : OperationCanceledException;

@@ -6,6 +6,7 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
+using System.Linq;
 using System.Management.Automation;
 using System.Net.Http;
 using System.Text;
@@ -27,6 +28,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
 
     private bool _wasOpen;
     private ResponseHeader? _newest;
+    private ulong? _member;
+    private (long Revision, long? Keys) _counted;
     private int _refusals;
     private long _next = request.StartRevision;
 
@@ -48,6 +51,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
             stop.ThrowIfCancellationRequested();
             endpoint.Proven = false;
             client.Endpoints.Avoid(endpoint);
+            client.Http.Connections.Replace();
             if (!_wasOpen && ++lostUnopened >= client.Endpoints.Count)
             {
                 throw Unreachable([$"{endpoint.Text}: {reason}"]);
@@ -167,6 +171,17 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                 {
                     return "the member has no leader";
                 }
+
+                // Behind a load balancer, a new connection may reach a healthy member, whose status says nothing about the stream.
+                if (status.Leader == 0)
+                {
+                    client.Http.Connections.Replace();
+                }
+                else if (status.Header?.MemberId != _member && await HasChangedAsync(call).ConfigureAwait(false)
+                    && await Task.WhenAny(reading, Task.Delay(PauseMax, stop)).ConfigureAwait(false) != reading)
+                {
+                    return "the member does not report changes";
+                }
             }
             catch (KvException failure) when (failure is KvConnectionException or KvTimeoutException)
             {
@@ -175,6 +190,31 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         }
 
         return null;
+    }
+
+    /// <summary>Returns whether the keys have changed since the last event. Reconnecting without a reason could fail, because the
+    /// revision of an idle watch may have been compacted.</summary>
+    private async Task<bool> HasChangedAsync(KvCall call)
+    {
+        try
+        {
+            var seen = _next - 1;
+            if (_counted.Revision != seen)
+            {
+                _counted = (seen, null);
+                var before = new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd, Revision = seen, CountOnly = true };
+                _counted = (seen, (await client.RangeAsync(before, call).ConfigureAwait(false)).Count);
+            }
+
+            var newer = new RangeRequest { Key = request.Key, RangeEnd = request.RangeEnd, MinModRevision = seen + 1, KeysOnly = true, Limit = 1 };
+            var now = await client.RangeAsync(newer, call).ConfigureAwait(false);
+            var ignored = request.Filters ?? [];
+            return (now.Kvs.Length > 0 && !ignored.Contains("NOPUT")) || (now.Count < _counted.Keys && !ignored.Contains("NODELETE"));
+        }
+        catch (KvException failure) when (failure is KvRevisionException or KvAuthorizationException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Handles one line. Returns null to continue, or the reason why the stream is lost.</summary>
@@ -218,6 +258,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         {
             _next = _next > 0 ? _next : revision + 1;
             _wasOpen = true;
+            _member = response.Header?.MemberId;
             _refusals = 0;
             sink.Verbose(FormattableString.Invariant($"POST {endpoint.Text}{Path}: watching from revision {_next}"));
         }

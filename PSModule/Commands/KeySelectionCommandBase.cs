@@ -16,7 +16,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     internal const string ByRange = "Range";
     internal const string ByRow = "InputObject";
 
-    /// <summary>The keys, with wildcards unless they are piped or -Prefix is given. Case-sensitive.</summary>
+    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]

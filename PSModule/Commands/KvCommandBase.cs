@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Management.Automation;
+using System.Reflection;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
@@ -226,9 +227,23 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     }
 
     /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may contain any character, so
-    /// they are never patterns.</summary>
+    /// they are exact, except as in <see cref="IsPipedPattern"/>.</summary>
     private protected bool IsPiped(string parameter) =>
         !_typed.Contains(parameter) && MyInvocation.BoundParameters.TryGetValue(parameter, out var value) && value is not null;
+
+    /// <summary>The current pipeline item if it is a string. PowerShell has no public way to distinguish that from a property.</summary>
+    private protected string? PipedText =>
+        (typeof(Cmdlet).GetProperty("CurrentPipelineObject", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(this) as PSObject)?.BaseObject as string;
+
+    /// <summary>For cmdlets that only read: true if the name is a piped string with *, and nothing has exactly this name.</summary>
+    private protected bool IsPipedPattern(string name, Func<bool> exists) => name.Contains("*") && PipedText == name && !exists();
+
+    /// <summary>Replaces a piped key by a pattern if <see cref="IsPipedPattern"/> holds at a revision.</summary>
+    private protected KeyRange ExpandPiped(KeyRange range, long revision = 0, bool isSerializable = false) =>
+        range.IsSingle && KvText.Decode(range.Start) is var name && IsPipedPattern(name, () => Send((client, call) => client.RangeAsync(
+            new RangeRequest { Key = range.Start, Revision = revision, Serializable = isSerializable, CountOnly = true }, call)).Count > 0)
+            ? KeyRange.Pattern(name)
+            : range;
 
     /// <summary>Selects the specified or the default connection for all requests.</summary>
     private protected void Use()
@@ -273,6 +288,22 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             {
                 yield return row;
             }
+        }
+    }
+
+    /// <summary>Gives up a lock or leadership, and returns whether it was still held. If the request fails, the renewals end all the
+    /// same.</summary>
+    private protected bool Release(Claim claim, Func<KvClient, KvCall, Task<PlainResponse>> removeKey)
+    {
+        try
+        {
+            var isLost = Send((_, call) => claim.IsLostAsync(call));
+            Send(removeKey);
+            return !isLost;
+        }
+        finally
+        {
+            claim.Release(WriteVerbose, Stop);
         }
     }
 

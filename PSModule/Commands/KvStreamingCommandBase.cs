@@ -55,7 +55,7 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
                 piped.Properties.Add(new PSNoteProperty(parameter.Key, parameter.Value));
             }
 
-            _input.Add(piped);
+            _input.Add(PipedText is { } text ? new PSObject(text) : piped);
         }
     }
 

@@ -1,7 +1,9 @@
 using System;
 using System.Management.Automation;
+using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
@@ -11,6 +13,8 @@ namespace Kv.PowerShell.Commands;
 public abstract class QueueCommandBase : KvConnectedCommandBase
 {
     private static readonly TimeSpan Patience = TimeSpan.FromDays(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span, text like 5m, or
     /// seconds.</summary>
@@ -19,36 +23,76 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     [ValidateTimeToLive]
     public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Waits with a new lease, which the caller must keep alive.</summary>
-    private protected (T Won, LeaseKeeper Keeper) Acquire<T>(Func<KvClient, long, KvCall, Task<T>> request, string late)
+    /// <summary>Waits with a new lease, which the caller must keep alive. After a failure, it joins the queue again with another lease,
+    /// because the abandoned request may still delete its key.</summary>
+    private protected (T Won, LeaseKeeper Keeper) Acquire<T>(string name, Func<KvClient, long, KvCall, Task<T>> request, string late)
     {
-        var keeper = Send((client, call) => LeaseKeeper.GrantAsync(client, TimeToLive, call));
-        var isWon = false;
-        try
+        var deadline = new KvDeadline(GivenTimeout ?? Patience, Stop);
+        // Without a time limit, a cluster that is unavailable from the start is an error.
+        for (var mayRetry = GivenTimeout is not null; ; Pause(RetryPause))
         {
-            var won = Acquire(keeper.Lease.Id, request, late);
-            isWon = true;
-            return (won, keeper);
-        }
-        finally
-        {
-            if (!isWon)
+            LeaseKeeper? unused = null;
+            try
             {
-                keeper.End(WriteVerbose, Stop);
+                var limit = deadline.Left < Used.OperationTimeout ? deadline.Left : Used.OperationTimeout;
+                var keeper = unused = Send((client, call) => LeaseKeeper.GrantAsync(client, TimeToLive, call), limit);
+                mayRetry = true;
+                var won = Acquire(name, keeper.Lease.Id, request, late, deadline.Left, keeper);
+                unused = null;
+                return (won, keeper);
+            }
+            catch (KvException failure) when (mayRetry && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
+                && (failure is KvConnectionException or KvTimeoutException || unused is { IsLost: true }))
+            {
+                WriteVerbose($"Cannot wait for '{Printable.Line(name)}'; retrying: {(failure.InnerException as KvException ?? failure).Message}");
+            }
+            finally
+            {
+                unused?.End(WriteVerbose, Stop, isLate: true);
             }
         }
     }
 
     /// <summary>Waits with an existing lease.</summary>
-    private protected T Acquire<T>(long lease, Func<KvClient, long, KvCall, Task<T>> request, string late)
+    private protected T Acquire<T>(
+        string name, long lease, Func<KvClient, long, KvCall, Task<T>> request, string late, TimeSpan? limit = null, LeaseKeeper? keeper = null)
     {
+        Session.FlushWrites();
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
+        var call = new KvCall(limit ?? GivenTimeout ?? Patience, end.Token);
+        var waiting = request(Used.Client, lease, call);
         try
         {
-            return Send((client, call) => request(client, lease, call), GivenTimeout ?? Patience);
+            KeyValue? previous = null;
+            for (var pause = RetryPause; Task.WaitAny([waiting], pause) < 0; pause = CheckInterval)
+            {
+                var reading = Used.Client.FirstInQueueAsync(name, new KvCall(CheckInterval, end.Token));
+                var first = Task.WaitAny(waiting, reading) == 1 ? Wait(reading) : null;
+                if (first is { Lease: 0 } && first.CreateRevision != previous?.CreateRevision)
+                {
+                    WriteWarning($"'{name}' is waiting behind the key '{KvText.Decode(first.Key)}', which has no lease and never expires. Move that key, or use another name.");
+                }
+
+                // A frozen member would never report that it is this session's turn.
+                if (keeper is { IsLost: true } || (first?.Lease == lease && previous?.Lease == lease))
+                {
+                    Used.Client.Http.Connections.Replace();
+                    throw new KvTimeoutException("The member stopped responding.");
+                }
+
+                previous = first;
+            }
+
+            return Wait(waiting);
         }
         catch (KvTimeoutException failure)
         {
             throw new KvTimeoutException(late, failure) { Code = failure.Code, Endpoint = failure.Endpoint };
+        }
+        finally
+        {
+            end.Cancel();
+            WriteNotes(call);
         }
     }
 }

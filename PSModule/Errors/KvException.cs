@@ -37,6 +37,9 @@ public abstract class KvException : Exception
     /// <summary>True if all later items of the same command would also fail.</summary>
     internal bool EndsCommand { get; init; }
 
+    /// <summary>True if the time ran out while a large response was arriving, so that a smaller one may succeed.</summary>
+    internal bool IsSlow { get; init; }
+
     internal ErrorRecord ToErrorRecord(object? target)
     {
         var record = new ErrorRecord(this, ErrorId, Category, target);

@@ -9,15 +9,17 @@ internal static class CsvSink
 {
     private static readonly char[] Special = [',', ';', '\t', '|', '"', '\r', '\n', ' ', '#'];
 
-    public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows)
+    public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows, bool escapesFormulas)
     {
-        var hasFormula = rows.Any(static row => FormulaEscape.IsNeeded(row.Key) || FormulaEscape.IsNeeded(PlainFormat.Text(row.Key, row.Value)));
+        var hasFormula = escapesFormulas
+            && rows.Any(static row => FormulaEscape.IsNeeded(row.Key) || FormulaEscape.IsNeeded(PlainFormat.Text(row.Key, row.Value)));
         text.WriteLine(hasFormula ? "Key,Value," + FormulaEscape.Column : "Key,Value");
         foreach (var (key, bytes) in rows)
         {
             var value = PlainFormat.Text(key, bytes);
-            var fields = $"{Field(key, FormulaEscape.Add(key))},{Field(key, FormulaEscape.Add(value))}";
-            text.WriteLine(hasFormula ? $"{fields},{FormulaEscape.Mark(key, value)}" : fields);
+            text.WriteLine(hasFormula
+                ? $"{Field(key, FormulaEscape.Add(key))},{Field(key, FormulaEscape.Add(value))},{FormulaEscape.Mark(key, value)}"
+                : $"{Field(key, key)},{Field(key, value)}");
         }
     }
 

@@ -25,6 +25,9 @@ internal sealed class JsonSource : IDisposable
         _json = new JsonTextReader(_lines) { DateParseHandling = DateParseHandling.None, FloatParseHandling = FloatParseHandling.Double };
     }
 
+    /// <summary>Whether to warn about entries that .NET binds differently from keys than from the file.</summary>
+    public bool IsAppSettings { get; set; }
+
     public void Dispose() => _json.Close();
 
     public IEnumerable<(string Key, byte[]? Value, int Line)> Read()
@@ -54,6 +57,7 @@ internal sealed class JsonSource : IDisposable
     {
         if (_json.TokenType is not (JsonToken.StartObject or JsonToken.StartArray))
         {
+            WarnOfBinding(_json.TokenType == JsonToken.Null, key!, "the text \"null\"");
             yield return (key!, PlainFormat.Bytes(Scalar()), _json.LineNumber);
             yield break;
         }
@@ -69,6 +73,7 @@ internal sealed class JsonSource : IDisposable
         {
             var name = isArray ? FormattableString.Invariant($"{count}") : (string)_json.Value!;
             count++;
+            WarnOfBinding(name.Contains("/"), name, "nested sections");
             if (!isArray)
             {
                 NextInside();
@@ -83,6 +88,15 @@ internal sealed class JsonSource : IDisposable
         if (count == 0 && key is not null)
         {
             yield return (key, null, _json.LineNumber);
+        }
+    }
+
+    private void WarnOfBinding(bool differs, string name, string result)
+    {
+        if (IsAppSettings && differs)
+        {
+            _warn(FormattableString.Invariant(
+                $"line {_json.LineNumber}: .NET will bind '{name}' as {result}. To bind like the file, store it as one key and use AddKvJsonConfiguration"));
         }
     }
 

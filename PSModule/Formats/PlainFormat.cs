@@ -14,7 +14,7 @@ public static class PlainFormat
     private static readonly UTF8Encoding Strict = new(false, true);
 
     /// <summary>Reads a file key by key.</summary>
-    /// <param name="format">Json, Yaml, Toml, Env or Csv.</param>
+    /// <param name="format">Json, Yaml, Toml, Env, Csv, or AppSettings for the JSON of a .NET application.</param>
     /// <param name="open">Opens the file. It is read again to explain an error.</param>
     /// <param name="separator">Joins the names of nested maps to a key.</param>
     /// <param name="warn">Called with the line of everything that is skipped.</param>
@@ -51,8 +51,8 @@ public static class PlainFormat
             case "Env":
                 EnvSink.Write(text, rows, warn);
                 break;
-            case "Csv":
-                CsvSink.Write(text, rows);
+            case "Csv" or "RawCsv":
+                CsvSink.Write(text, rows, escapesFormulas: format == "Csv");
                 break;
             default:
                 throw new ArgumentOutOfRangeException(nameof(format));
@@ -88,7 +88,7 @@ public static class PlainFormat
     private static IEnumerable<(string Key, byte[]? Value, int Line)> Rows(
         string format, TextReader text, Func<TextReader> open, string separator, Action<string> warn, Func<string, bool> isTaken) => format switch
         {
-            "Json" => new JsonSource(text, separator, warn, isTaken).Read(),
+            "Json" or "AppSettings" => new JsonSource(text, separator, warn, isTaken) { IsAppSettings = format == "AppSettings" }.Read(),
             "Yaml" => new YamlSource(text, open, separator, warn, isTaken).Read(),
             "Toml" => new TomlSource(text, separator).Read(),
             "Env" => new EnvSource(text, warn).Read(),

@@ -391,3 +391,12 @@ Describe 'The libraries that read files' {
         Invoke-Shell ($order.ForEach{ $script[$_] } -join '; ') | Should -Be $order
     }
 }
+
+Describe 'A CSV file for programs' {
+    It 'has values without the protective apostrophe' {
+        Set-KvKey java/heap '-Xmx2g'
+        $null = Export-KvKey $TestDrive/java.csv -Prefix java/ -NoFormulaEscape
+        Get-Content $TestDrive/java.csv | Should -Be 'Key,Value', 'heap,-Xmx2g'
+        { Export-KvKey $TestDrive/java.json -NoFormulaEscape } | Should -Throw '*needs the format Csv*'
+    }
+}

@@ -1,4 +1,4 @@
-# Tests that piped names are exact, even if they look like patterns.
+# Tests that piped names are exact, even if they look like patterns. Only reading cmdlets expand a plain string with *.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -16,9 +16,18 @@ Describe 'A piped key' {
             $item = Set-KvKey $key 1 -PassThru 3> $null | ForEach-Object $Convert
             ($item | Get-KvKey).Key | Should -Be $key
             ($item | Remove-KvKey -Force -PassThru).Key | Should -Be $key
-            $item | Test-KvKey | Should -BeFalse
+            $item | Test-KvKey | Should -Be ($item -is [string] -and $key -eq 'a*')
         }
         (Get-KvKey 'a[0]').Value | Should -Be kept
+    }
+
+    It 'is a pattern for reading if it is a string with * that names no key' {
+        $watch = @{ FromRevision = (Set-KvKey app/a 1 -PassThru).ModRevision; First = 1 }
+        ('app/*' | Get-KvKey).Key | Should -Be app/a
+        'app/*', 'none/*' | Test-KvKey | Should -Be $true, $false
+        ('app/*' | Watch-KvKey @watch).Key | Should -Be app/a
+        ('app/*' | Watch-KvKey @watch -AsJob | Receive-Job -Wait -AutoRemoveJob).Key | Should -Be app/a
+        { 'app/*' | Remove-KvKey -Force } | Should -Throw '*pass it as an argument*'
     }
 
     It 'is watched under its exact name, also in a job' {
@@ -44,12 +53,13 @@ Describe 'A piped name' {
         $item = [pscustomobject]@{ Name = 'n[0]' }
         ($item | Get-KvUser).Name | Should -Be 'n[0]'
         ($item | Get-KvRole).Name | Should -Be 'n[0]'
+        ('n0*' | Get-KvUser).Name, ('n0*' | Get-KvRole).Name | Should -Be n0, n0
     }
 
     It 'selects no other member' {
         $item = [pscustomobject]@{ Name = 'spec-n[1]' }
         { $item | Get-KvMember } | Should -Throw -ErrorId 'KvMemberNotFound*'
         { $item | Remove-KvMember -WhatIf } | Should -Throw -ErrorId 'KvMemberNotFound*'
-        ('spec-n1' | Get-KvMember).Name | Should -Be spec-n1
+        ('spec-n1', '*-n1' | Get-KvMember).Name | Should -Be spec-n1, spec-n1
     }
 }

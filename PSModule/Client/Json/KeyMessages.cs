@@ -36,6 +36,9 @@ internal sealed class RangeRequest
     [JsonProperty("count_only")]
     public bool CountOnly { get; set; }
 
+    [JsonProperty("min_mod_revision")]
+    public long MinModRevision { get; set; }
+
     public RangeRequest Clone() => (RangeRequest)MemberwiseClone();
 }
 

@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
@@ -10,7 +11,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvRole))]
 public sealed class GetKvRoleCommand : KvConnectedCommandBase
 {
-    /// <summary>The names of the roles, with wildcards unless they are piped. By default, all roles.</summary>
+    /// <summary>The names of the roles, with wildcards unless they come from piped objects. By default, all roles.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -19,7 +20,7 @@ public sealed class GetKvRoleCommand : KvConnectedCommandBase
 
     /// <inheritdoc/>
     protected override void ProcessRecord() =>
-        ForEach(Name, name => ForEach(IsPiped(nameof(Name)) ? [name] : NamePatterns.Expand(name, All), Read));
+        ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>
         Send(static (client, call) => client.AuthReadAsync("role/list", EmptyRequest.Instance, call)).Roles;

@@ -297,7 +297,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         RetryInterval = TimeSpan.FromSeconds(RetryIntervalSec),
         Proxy = Proxy,
         SslProtocols = SslProtocol,
-        ClientCertificate = ClientCertificate(),
+        ClientCertificate = ClientCertificate(out var issuers),
+        ClientIssuers = issuers,
         Authorities = new X509Certificate2Collection(Authorities()),
         SkipCertificateCheck = SkipCertificateCheck
             || string.Equals(Environment.GetEnvironmentVariable("ETCDCTL_INSECURE_SKIP_TLS_VERIFY"), "true", StringComparison.OrdinalIgnoreCase),
@@ -306,8 +307,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         AllowsUnencryptedLogin = AllowUnencryptedAuthentication,
     };
 
-    private X509Certificate2? ClientCertificate()
+    private X509Certificate2? ClientCertificate(out X509Certificate2Collection issuers)
     {
+        issuers = [];
         if (CertificateThumbprint is not null)
         {
             return CertificateFiles.FromStore(CertificateThumbprint);
@@ -324,7 +326,14 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             };
         }
 
-        return file is null ? Certificate : CertificateFiles.WithKey(FullPath(file), key is null ? null : FullPath(key));
+        if (file is null)
+        {
+            return Certificate;
+        }
+
+        var own = CertificateFiles.WithKey(FullPath(file), key is null ? null : FullPath(key));
+        issuers = CertificateFiles.Issuers(FullPath(file), own);
+        return own;
     }
 
     private X509Certificate2[] Authorities()

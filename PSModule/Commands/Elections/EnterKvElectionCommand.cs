@@ -34,6 +34,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
         Try(Name, () =>
         {
             var (answer, keeper) = Acquire(
+                Name,
                 (client, lease, call) => client.CampaignAsync(Name, KvText.Encode(Value), lease, call),
                 $"The election '{Name}' was not won in time.");
             WriteObject(new KvCandidacy(Used.Client, Name, Value, answer.Leader, keeper));

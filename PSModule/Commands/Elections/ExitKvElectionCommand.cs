@@ -19,10 +19,7 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
     {
         if (ShouldProcess($"election '{candidacy.Name}'", "Resign"))
         {
-            var isLost = Send((_, call) => candidacy.Claim.IsLostAsync(call));
-            Send((client, call) => client.ResignAsync(candidacy.Message, call));
-            candidacy.Claim.Release(WriteVerbose, Stop);
-            if (isLost)
+            if (!Release(candidacy.Claim, (client, call) => client.ResignAsync(candidacy.Message, call)))
             {
                 WriteWarning($"The leadership of '{candidacy.Name}' was lost before this session resigned.");
             }

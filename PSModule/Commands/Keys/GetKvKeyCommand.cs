@@ -92,13 +92,14 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         {
             try
             {
+                var selection = ExpandPiped(range, Revision, Serializable);
                 if (CountOnly)
                 {
-                    WriteObject(Count(range));
+                    WriteObject(Count(selection));
                 }
                 else
                 {
-                    Read(range);
+                    Read(selection);
                 }
             }
             catch (KvException failure)

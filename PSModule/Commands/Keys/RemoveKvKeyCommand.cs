@@ -75,7 +75,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
     {
         if (ShouldProcess(range.Description, "Remove") && Delete(range.Start, null) == 0)
         {
-            throw KeyAdvice.NotFound(range.Start);
+            throw KeyAdvice.NotFound(range.Start, IsPiped(nameof(Key)));
         }
     }
 

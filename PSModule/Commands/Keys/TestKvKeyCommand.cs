@@ -21,7 +21,7 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
     public SwitchParameter Serializable { get; set; }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Ranges(), range => WriteObject(Exists(range)));
+    protected override void ProcessRecord() => ForEach(Ranges(), range => WriteObject(Exists(ExpandPiped(range, Revision, Serializable))));
 
     private bool Exists(KeyRange range)
     {

@@ -25,7 +25,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     private readonly List<KeyRange> _ranges = [];
     private int _emitted;
 
-    /// <summary>The keys, with wildcards unless they are piped or -Prefix is given. Case-sensitive.</summary>
+    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
@@ -88,22 +88,23 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
 
-    private protected override void Take()
+    private protected override void Take() => Try(Key, () =>
     {
-        _ranges.AddRange(ParameterSetName switch
+        List<KeyRange> ranges = [.. ParameterSetName switch
         {
             ByLiteral => LiteralKey!.Select(KeyRange.Single),
             ByPrefix => Key!.Select(KeyRange.Prefix),
             ByRange => [KeyRange.Interval(From, To)],
-            _ when IsPiped(nameof(Key)) => Key!.Select(KeyRange.Single),
+            _ when IsPiped(nameof(Key)) => Key!.Select(key => ExpandPiped(KeyRange.Single(key))),
             _ => Key!.Select(KeyRange.Pattern),
-        });
+        }];
+        _ranges.AddRange(ranges);
         if (ParameterSetName == ByKey)
         {
             // A watch of such a key would never emit anything and give no hint.
-            Key!.Where(key => IsPiped(nameof(Key)) || KeyRange.Pattern(key).IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
+            Key!.Where((_, i) => ranges[i].IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
         }
-    }
+    });
 
     private protected override void TakeForJob() => Take();
 

@@ -21,10 +21,10 @@ public abstract class LockCommandBase : QueueCommandBase
     {
         if (givenLease > 0)
         {
-            return new KvLock(Used.Client, Name, Acquire(givenLease, LockAsync, Late), givenLease, null);
+            return new KvLock(Used.Client, Name, Acquire(Name, givenLease, LockAsync, Late), givenLease, null);
         }
 
-        var (key, keeper) = Acquire(LockAsync, Late);
+        var (key, keeper) = Acquire(Name, LockAsync, Late);
         return new KvLock(Used.Client, Name, key, keeper.Lease.Id, keeper);
     }
 

@@ -28,12 +28,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         {
             if (ShouldProcess($"lock '{held.Name}'", "Release"))
             {
-                var isLost = Send((_, call) => held.Claim.IsLostAsync(call));
-
-                // Remove the key first, so that the next waiting client does not have to wait for the lease.
-                Send((client, call) => client.UnlockAsync(held.RawKey, call));
-                held.Claim.Release(WriteVerbose, Stop);
-                if (isLost)
+                if (!Release(held.Claim, (client, call) => client.UnlockAsync(held.RawKey, call)))
                 {
                     WriteWarning($"The lock '{held.Name}' was lost before it was released.");
                 }

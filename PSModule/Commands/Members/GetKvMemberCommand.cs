@@ -12,7 +12,7 @@ public sealed class GetKvMemberCommand : KvConnectedCommandBase
 {
     private KvMember[] _known = [];
 
-    /// <summary>The names of the members, with wildcards unless they are piped.</summary>
+    /// <summary>The names of the members, with wildcards unless they come from piped objects.</summary>
     [Parameter(ParameterSetName = "Name", Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -47,7 +47,8 @@ public sealed class GetKvMemberCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        foreach (var member in MemberMatches.Find(_known, Id, Name ?? ["*"], IsPiped(nameof(Name)), Report))
+        var isExact = IsPiped(nameof(Name)) && !IsPipedPattern(Name![0], () => _known.Any(member => member.Name == Name[0]));
+        foreach (var member in MemberMatches.Find(_known, Id, Name ?? ["*"], isExact, Report))
         {
             WriteObject(member);
         }

@@ -48,6 +48,11 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter AsArray { get; set; }
 
+    /// <summary>Writes values such as -Xmx2g without a leading apostrophe. Only for CSV files that programs read: a spreadsheet would
+    /// evaluate such values as formulas.</summary>
+    [Parameter]
+    public SwitchParameter NoFormulaEscape { get; set; }
+
     /// <summary>Exports the keys at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
@@ -73,6 +78,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         {
             not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray => throw new KvValueException(
                 KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-AsArray needs the format Json, Yaml or Toml, not {format}."),
+            not KvFileFormat.Csv when NoFormulaEscape => throw new KvValueException(
+                KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-NoFormulaEscape needs the format Csv, not {format}."),
             KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
             KvFileFormat.Folder => WriteFolder(range, path),
             _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
@@ -105,7 +112,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         using var file = new StreamWriter(part) { NewLine = "\n" };
         try
         {
-            FormatLibrary.Write(format.ToString(), file, Separator, AsArray, Pass(), what => WriteWarning($"{path}: {what}."));
+            FormatLibrary.Write(NoFormulaEscape ? "RawCsv" : format.ToString(), file, Separator, AsArray, Pass(), what => WriteWarning($"{path}: {what}."));
         }
         catch (InvalidDataException exception)
         {

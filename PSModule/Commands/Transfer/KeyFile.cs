@@ -73,7 +73,9 @@ internal sealed class KeyFile
     private IEnumerable<KeyValue> ReadText(Action<string> warn)
     {
         TextFile.Check(_path);
-        foreach (var row in ReadPlain(seen => Located(FormatLibrary.Read(Format.ToString(), () => TextFile.Open(_path), _separator, what => warn($"{_path}, {what}."), seen.Has)), warn))
+        var isAppSettings = Format == KvFileFormat.Json && Path.GetFileName(_path).StartsWith("appsettings", StringComparison.OrdinalIgnoreCase);
+        var format = isAppSettings ? "AppSettings" : Format.ToString();
+        foreach (var row in ReadPlain(seen => Located(FormatLibrary.Read(format, () => TextFile.Open(_path), _separator, what => warn($"{_path}, {what}."), seen.Has)), warn))
         {
             yield return row;
         }

@@ -1,0 +1,133 @@
+// The HTTP connections to a cluster. Behind a load balancer, each stays with one member, so all are replaced after a failure.
+
+using System;
+using System.Collections.Generic;
+using System.Net;
+using System.Net.Http;
+using System.Net.Http.Headers;
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Kv.PowerShell.Client;
+
+internal sealed class HttpConnections(KvClientOptions options) : IDisposable
+{
+    private const int ConnectionsPerServer = 64;
+
+    /// <summary>The number of running requests of each client. Disposing a client would cancel them.</summary>
+    private readonly Dictionary<HttpClient, int> _requests = [];
+    private HttpClient? _current;
+    private bool _isDisposed;
+
+    public async Task<T> UseAsync<T>(Func<HttpClient, Task<T>> send)
+    {
+        HttpClient client;
+        lock (_requests)
+        {
+            client = _isDisposed ? throw new ObjectDisposedException(nameof(HttpConnections)) : _current ??= Create();
+            _requests[client] = _requests.TryGetValue(client, out var count) ? count + 1 : 1;
+        }
+
+        try
+        {
+            return await send(client).ConfigureAwait(false);
+        }
+        finally
+        {
+            lock (_requests)
+            {
+                _requests[client]--;
+                DisposeIfUnused(client);
+            }
+        }
+    }
+
+    /// <summary>Makes later requests open new connections.</summary>
+    public void Replace()
+    {
+        lock (_requests)
+        {
+            if (_current is { } previous)
+            {
+                _current = null;
+                DisposeIfUnused(previous);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        List<HttpClient> clients;
+        lock (_requests)
+        {
+            (_isDisposed, clients) = (true, [.. _requests.Keys]);
+        }
+
+        clients.ForEach(static client => client.Dispose());
+    }
+
+    private static void Set(object target, string property, object? value) => target.GetType().GetProperty(property).SetValue(target, value);
+
+    private static object Get(object target, string property) => target.GetType().GetProperty(property).GetValue(target);
+
+    private void DisposeIfUnused(HttpClient client)
+    {
+        if (client != _current && _requests[client] == 0)
+        {
+            _requests.Remove(client);
+            client.Dispose();
+        }
+    }
+
+    private HttpClient Create()
+    {
+        var handler = (options.ClientIssuers.Count > 0 ? CreateHandlerWithChain() : null) ?? CreateHandler();
+        Set(handler, nameof(HttpClientHandler.AllowAutoRedirect), false);
+        Set(handler, nameof(HttpClientHandler.UseCookies), false);
+        Set(handler, nameof(HttpClientHandler.UseProxy), options.Proxy is not null);
+        Set(handler, nameof(HttpClientHandler.Proxy), options.Proxy is null ? null : new WebProxy(options.Proxy));
+        Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), ConnectionsPerServer);
+        var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        client.DefaultRequestHeaders.ExpectContinue = false;
+        client.DefaultRequestHeaders.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+        return client;
+    }
+
+    private HttpClientHandler CreateHandler()
+    {
+        var trust = ServerTrust.For(options);
+        var handler = new HttpClientHandler
+        {
+            SslProtocols = options.SslProtocols,
+            ServerCertificateCustomValidationCallback = (request, certificate, chain, errors) => trust(request.RequestUri.Host, certificate, chain, errors),
+        };
+        if (options.ClientCertificate is { } own)
+        {
+            handler.ClientCertificateOptions = ClientCertificateOption.Manual;
+            handler.ClientCertificates.Add(own);
+        }
+
+        return handler;
+    }
+
+    /// <summary>Sending intermediate authorities needs types that .NET Standard lacks. Returns null before PowerShell 7.4, which sends
+    /// only those in the system's store.</summary>
+    private HttpMessageHandler? CreateHandlerWithChain()
+    {
+        if (typeof(SslStream).Assembly.GetType("System.Net.Security.SslClientAuthenticationOptions")?.GetProperty("ClientCertificateContext") is not { } context)
+        {
+            return null;
+        }
+
+        var handler = (HttpMessageHandler)Activator.CreateInstance(typeof(HttpClient).Assembly.GetType("System.Net.Http.SocketsHttpHandler"));
+        var (tls, trust) = (Get(handler, "SslOptions"), ServerTrust.For(options));
+        var create = context.PropertyType.GetMethod("Create", [typeof(X509Certificate2), typeof(X509Certificate2Collection), typeof(bool)]);
+        context.SetValue(tls, create.Invoke(null, [options.ClientCertificate, options.ClientIssuers, true]));
+        Set(tls, "EnabledSslProtocols", options.SslProtocols);
+        Set(tls, nameof(RemoteCertificateValidationCallback), new RemoteCertificateValidationCallback(
+            (stream, certificate, chain, errors) => trust((string)Get(stream, "TargetHostName"), certificate as X509Certificate2, chain, errors)));
+        return handler;
+    }
+}
