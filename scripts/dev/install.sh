@@ -120,6 +120,9 @@ install_clients() {
   [ -n "${CHROMIUM:-}" ] || command -v chromium google-chrome >/dev/null || more+=(chromium-headless-shell)
   packages curl fish fontconfig-config libgrpc-java libguava-java libnetty-java libperfmark-java nghttp2-client nginx-light \
     openssl procps python3 python3-etcd python3-grpcio zsh "${more[@]}"
+  # Installing the package would start it on this machine.
+  [ -e $keyring ] || packages debian-archive-keyring
+  [ -x artifacts/haproxy/usr/sbin/haproxy ] || unpack artifacts/haproxy bookworm haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1
   for client in tests/Compat/{NpmEtcd3,NodeEtcd}; do
     [ "$client/node_modules/.package-lock.json" -nt "$client/package-lock.json" ] ||
       npm ci --prefix "$client" --ignore-scripts --no-audit --no-fund --loglevel error

@@ -1,6 +1,8 @@
 using System.Text.Json.Serialization;
 using Kv.Testing;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
+using NSubstitute;
 
 namespace Kv.Client.Tests;
 
@@ -109,6 +111,7 @@ public sealed partial class DocsTests(SharedServer shared)
         #region lease
         await using var lease = await kv.GrantLeaseAsync(TimeSpan.FromSeconds(30));
         await kv.PutAsync("worker/a", "http://10.0.0.7", lease);
+        await kv.PutAsync("session/7", "anna", TimeSpan.FromMinutes(20));   // expires; is not renewed
         #endregion
         Assert.Equal(lease.Id, (await kv.GetAsync("worker/a"))!.LeaseId);
         await lease.DisposeAsync();
@@ -156,8 +159,45 @@ public sealed partial class DocsTests(SharedServer shared)
         Assert.Contains("no-such-flag", (await Assert.ThrowsAsync<InvalidOperationException>(() => KvTestServer.StartAsync(["--no-such-flag"]))).Message);
     }
 
+    [Fact]
+    public async Task Settings_file()
+    {
+        await shared.Client.PutAsync("shop/appsettings.json", """{"Types": {"text/html": "page"}}""");
+        var connectionString = shared.ConnectionString;
+        var builder = HostingTests.CreateBuilder(connectionString);
+        #region settings file
+        builder.AddKvJsonConfiguration("kv", "shop/appsettings.json");
+
+        // Without a host. AddKv loads a prefix instead.
+        var settings = new ConfigurationBuilder().AddKvJson(connectionString, "shop/appsettings.json").Build();
+        #endregion
+        using var host = builder.Build();
+        using var root = (IDisposable)settings;
+        Assert.Equal(("page", "page"), (builder.Configuration["Types:text/html"], settings["Types:text/html"]));
+    }
+
+    [Fact]
+    public async Task Substitutes()
+    {
+        using var loss = new CancellationTokenSource();
+        #region substitute
+        var kv = Substitute.For<IKvClient>();                   // NSubstitute, or any other library
+        kv.GetAsync("app/color").Returns(KvFakes.Entry("app/color", "blue"));
+        kv.LockAsync("deploy").Returns(KvFakes.Lock("deploy", lost: loss.Token));
+        kv.Transaction().Returns(_ => KvFakes.Transaction(succeeded: true));
+        #endregion
+        var held = await kv.LockAsync("deploy");
+        var billing = new Billing(kv).RunAsync(held, held.Lost);
+        await loss.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => billing);
+
+        var first = KvFakes.Snapshot(1, (await kv.GetAsync("app/color"))!);
+        await using var view = KvFakes.View(first, new[] { KvFakes.Batch(2, [KvFakes.Entry("new", "")], "app/color") }.ToAsyncEnumerable());
+        Assert.Equal(["new"], (await view.WaitForChangeAsync(first)).Entries.Keys);
+    }
+
     #region leader service
-    internal sealed class Billing(KvClient kv) : IKvLeaderService
+    internal sealed class Billing(IKvClient kv) : IKvLeaderService
     {
         public async Task RunAsync(KvLock held, CancellationToken stop)
         {

@@ -114,4 +114,26 @@ public sealed class KeyTests(SharedServer server)
         await Assert.ThrowsAnyAsync<ArgumentException>(() => _kv.PutAsync("\ud800", ""));
         await Assert.ThrowsAsync<ArgumentNullException>(() => _kv.GetAllAsync(null!));
     }
+
+    [Fact]
+    public async Task Keys_that_are_not_text_stay_distinct_and_can_be_used()
+    {
+        await Command.TryWithInputAsync(
+            Tools.KvCtl, "\nput \"raw/\\xfe\" 1\nput \"raw/\\xff\" 2\n\n\n", [$"--endpoints={server.Server.Endpoint}", .. EtcdCtl.Patience, "txn"]);
+        await using var view = await _kv.OpenViewAsync("raw/");
+        var both = view.Current;
+        Assert.Equal(2, both.Entries.Count);
+        Assert.True(await _kv.DeleteAsync(both.Entries.Keys.First()));
+        Assert.Equal("2", Assert.Single((await view.WaitForChangeAsync(both)).Entries).Value.Value.ToString());
+        await Assert.ThrowsAnyAsync<ArgumentException>(() => _kv.PutAsync("\udcc3\udca4", "the bytes of ä"));
+    }
+
+    [Fact]
+    public async Task A_key_with_a_fixed_time_expires_while_its_client_runs()
+    {
+        await _kv.PutAsync("brief", "", TimeSpan.FromSeconds(5));
+        await Eventually.Holds(() => _kv.TryCreateAsync("brief", "", TimeSpan.FromHours(1)), "the key expires");
+        Assert.False(await _kv.TryCreateAsync("brief", "", TimeSpan.FromHours(1)));
+        Assert.NotEqual(0, (await _kv.GetAsync("brief"))!.LeaseId);
+    }
 }

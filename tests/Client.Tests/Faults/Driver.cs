@@ -10,6 +10,19 @@ internal enum Outcome
     Unknown,
 }
 
+/// <summary>Where and how the clients connect.</summary>
+internal sealed record Access(string[] Urls, string? Authority = null, Issued? Identity = null)
+{
+    public string ConnectionString => $"Endpoints={string.Join(',', Urls)};User=root;Password=pw"
+        + (Identity is null ? "" : $";CaFile={Authority};CertFile={Identity.Certificate};KeyFile={Identity.Key}");
+
+    public string[] Flags =>
+    [
+        $"--endpoints={string.Join(',', Urls)}", "--user=root:pw",
+        .. Identity is null ? (string[])[] : [$"--cacert={Authority}", $"--cert={Identity.Certificate}", $"--key={Identity.Key}"],
+    ];
+}
+
 /// <summary>Uses one client as its users do, with at most one lock and one watch.</summary>
 internal abstract class Driver(string name) : IDisposable
 {
@@ -45,9 +58,13 @@ internal abstract class Driver(string name) : IDisposable
 }
 
 /// <summary>The clients, which go through each failure together.</summary>
-internal sealed class Drivers : List<Driver>, IDisposable
+internal sealed class Drivers(IDisposable? balancer) : List<Driver>, IDisposable
 {
     public Task EachAsync(Func<Driver, Task> step) => Task.WhenAll(this.Select(driver => Task.Run(() => step(driver))));
 
-    public void Dispose() => ForEach(driver => driver.Dispose());
+    public void Dispose()
+    {
+        ForEach(driver => driver.Dispose());
+        balancer?.Dispose();
+    }
 }

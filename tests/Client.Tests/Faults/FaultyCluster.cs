@@ -1,10 +1,15 @@
 namespace Kv.Client.Tests.Faults;
 
 /// <summary>Three members with authentication, whose peer connections can be cut.</summary>
-public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
+/// <param name="isCompany">Whether clients know only the address of HAProxy, and an intermediate authority has issued all certificates.
+/// Members trust only the root, and clients only the intermediate.</param>
+public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyncLifetime
 {
-    private readonly TestCluster _cluster = TestCluster.Plan(3, Elections.AsShipped, "--bcrypt-cost=4");
+    private readonly TestCluster _cluster = isCompany ? TestCluster.PlanSecure(3, Elections.AsShipped) : TestCluster.Plan(3, Elections.AsShipped);
     private readonly Dictionary<Server, (Relay Relay, int Port)> _peers = [];
+    private readonly Dictionary<string, int> _healthPorts = [];
+    private Access _direct = null!;
+    private string[] _tls = [];
 
     /// <summary>A client that observes and changes the cluster for the test.</summary>
     public KvClient Admin { get; private set; } = null!;
@@ -17,9 +22,20 @@ public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
+        _direct = new(Endpoints.Split(','));
+        if (isCompany)
+        {
+            using var root = new TestCertificates(_cluster.Directory);
+            using var issuer = new TestCertificates(_cluster.Directory, "issuer", root);
+            var node = issuer.IssueNode("node");
+            _tls = TestCertificates.Flags(node.Certificate, node.Key, root.AuthorityFile);
+            _direct = _direct with { Authority = issuer.AuthorityFile, Identity = issuer.Issue("user", "root", []) };
+        }
+
         foreach (var member in Members)
         {
             var port = Ports.FreeOne();
+            _healthPorts[member.ClientUrl] = Ports.FreeOne();
             member.Program = isEtcd ? Tools.Etcd : null;
             _peers[member] = (new Relay(new Uri(member.PeerUrl).Port, port), port);
         }
@@ -27,7 +43,7 @@ public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
         await Task.WhenAll(Members.Select(StartAsync));
         await RunAsync("user", "add", "root:pw");
         await RunAsync("auth", "enable");
-        Admin = new KvClient($"Endpoints={Endpoints};User=root;Password=pw;Timeout=120");
+        Admin = new KvClient($"{_direct.ConnectionString};Timeout=120");
     }
 
     public Task DisposeAsync()
@@ -39,11 +55,18 @@ public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
     }
 
     /// <summary>Creates one of each client. The library alone also runs against etcd.</summary>
-    internal Drivers Connect(IEnumerable<string> urls) => isEtcd
-        ? [new LibraryDriver([.. urls])]
-        : [new LibraryDriver([.. urls]), new KvctlDriver([.. urls]), new ModuleDriver([.. urls])];
+    internal Drivers Connect(IEnumerable<string> urls)
+    {
+        var (balancer, url) = isCompany ? StartBalancer([.. urls]) : default;
+        var access = _direct with { Urls = isCompany ? [url] : [.. urls] };
+        var clients = new Drivers(balancer) { new LibraryDriver(access), new BlockedDriver(access) };
+        clients.AddRange(isEtcd ? [] : [new KvctlDriver(access), new ModuleDriver(access)]);
+        return clients;
+    }
 
-    internal Task StartAsync(Server member) => member.Start($"--listen-peer-urls=http://127.0.0.1:{_peers[member].Port}").WhenReadyAsync();
+    internal Task StartAsync(Server member) => member.Start([
+        .. _tls, "--bcrypt-cost=4", $"--listen-peer-urls={new Uri(member.PeerUrl).Scheme}://127.0.0.1:{_peers[member].Port}",
+        $"--listen-metrics-urls=http://127.0.0.1:{_healthPorts[member.ClientUrl]}"]).WhenReadyAsync();
 
     internal Task<string> RunAsync(params string[] arguments) => RunWithInputAsync("", arguments);
 
@@ -53,7 +76,7 @@ public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
         CommandResult result = null!;
         await Eventually.Holds(async () =>
         {
-            result = await Command.TryWithInputAsync(Tools.KvCtl, input, [$"--endpoints={Endpoints}", "--user=root:pw", .. arguments]);
+            result = await Command.TryWithInputAsync(Tools.KvCtl, input, [.. _direct.Flags, .. arguments]);
             return result.ExitCode == 0 || result.Error.Contains("already exists") || result.Error.Contains("has been compacted");
         }, $"kvctl {string.Join(' ', arguments)} succeeds");
         return result.Output;
@@ -89,7 +112,7 @@ public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
     /// <summary>Waits until a lock that nobody renews has expired.</summary>
     internal async Task OutlastLocksAsync()
     {
-        using (var abandoned = new LibraryDriver(Endpoints.Split(',')))
+        using (var abandoned = new LibraryDriver(_direct))
         {
             await abandoned.LockAsync("canary");
         }
@@ -121,6 +144,23 @@ public abstract class FaultyCluster(bool isEtcd) : IAsyncLifetime
             await StartAsync(member);
         }));
     }
+
+    /// <summary>New connections go to the first server until its health check fails. Existing ones stay, as with a Service in
+    /// Kubernetes.</summary>
+    private (ServerProcess Process, string Url) StartBalancer(string[] urls)
+    {
+        var (port, usr) = (Ports.FreeOne(), Path.GetFullPath($"{Tools.HaProxy}/../.."));
+        var file = Path.Combine(_cluster.Directory, $"haproxy-{port}.cfg");
+        File.WriteAllLines(file, [
+            "global", "maxconn 200", "listen kv", $"bind 127.0.0.1:{port}", "option httpchk GET /health", "option redispatch",
+            "timeout connect 5s", "timeout client 10m", "timeout server 10m",
+            .. urls.Select((url, i) => $"server s{i} {new Uri(url).Authority}{(i > 0 ? " backup" : "")}"
+                + (urls.Length > 1 && _healthPorts.TryGetValue(url, out var health) ? $" check port {health} inter 1s fall 1 rise 1" : ""))]);
+        var libraries = string.Join(':', Directory.GetDirectories($"{usr}/lib").Append($"{usr}/lib"));
+        return (ServerProcess.Start(Tools.HaProxy, ["-f", file], new Dictionary<string, string> { ["LD_LIBRARY_PATH"] = libraries }), $"https://127.0.0.1:{port}");
+    }
+
+    public sealed class OfCompany() : FaultyCluster(isEtcd: false, isCompany: true);
 
     public sealed class OfKv() : FaultyCluster(isEtcd: false);
 

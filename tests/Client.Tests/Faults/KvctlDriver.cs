@@ -3,9 +3,9 @@ using System.Text.RegularExpressions;
 
 namespace Kv.Client.Tests.Faults;
 
-internal sealed class KvctlDriver(string[] urls) : Driver("kvctl")
+internal sealed class KvctlDriver(Access access) : Driver("kvctl")
 {
-    private readonly string[] _flags = [$"--endpoints={string.Join(',', urls)}", "--user=root:pw"];
+    private readonly string[] _flags = access.Flags;
     private Process? _holder;
     private Process? _watch;
 

@@ -1,10 +1,10 @@
 namespace Kv.Client.Tests.Faults;
 
-internal sealed class LibraryDriver(string[] urls) : Driver("library")
+internal class LibraryDriver(Access access, string name = "library") : Driver(name)
 {
     private KvLock? _held;
 
-    public KvClient Client { get; } = new($"Endpoints={string.Join(',', urls)};User=root;Password=pw;Timeout=20;LockTimeToLive={LockSeconds}");
+    public KvClient Client { get; } = new($"{access.ConnectionString};Timeout=20;LockTimeToLive={LockSeconds}");
 
     public override async Task<Outcome> PutAsync(string key) => await Record.ExceptionAsync(() => Client.PutAsync(key, "x")) switch
     {

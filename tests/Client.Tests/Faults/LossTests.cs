@@ -50,13 +50,14 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
         {
             // The previous client's failure has closed this one's connections.
             await Eventually.Holds(async () => await client.PutAsync("connected") == Outcome.Applied, $"{client.Name} is connected");
-            var key = one.FatalKey = other.FatalKey = $"unanswered-{client.Name}";
+            var key = client.Name.PadRight(12_000, 'x');
+            one.MutesLargeRequests = other.MutesLargeRequests = true;
             var writing = client.PutAsync(key);
-            await Eventually.Holds(async () => await cluster.Admin.GetAsync(key) is not null, $"{key} is written");
-            one.FatalKey = other.FatalKey = null;
+            await Eventually.Holds(async () => await cluster.Admin.GetAsync(key) is not null, $"{client.Name} has written");
+            one.MutesLargeRequests = other.MutesLargeRequests = false;
             one.Reset();
             other.Reset();
-            Assert.Equal((key, Outcome.Unknown, 1), (key, await writing, (await cluster.Admin.GetAsync(key))!.Version));
+            Assert.Equal((client.Name, Outcome.Unknown, 1), (client.Name, await writing, (await cluster.Admin.GetAsync(key))!.Version));
         }
     }
 
@@ -104,7 +105,7 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
         var from = await cluster.CreateAsync(prefix + "old");
         clients.ForEach(client => client.Watch(prefix, from));
         await clients.EachAsync(client => client.WhenSeenAsync(prefix + "old"));
-        return await clients.OfType<LibraryDriver>().Single().Client.OpenViewAsync(prefix);
+        return await clients.OfType<LibraryDriver>().First().Client.OpenViewAsync(prefix);
     }
 
     [Trait("Runs", "alone")]
@@ -113,4 +114,8 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
     public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
+
+    [Trait("Tier", "interop")]
+    [Trait("Runs", "alone")]
+    public sealed class InCompany(FaultyCluster.OfCompany cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfCompany>;
 }

@@ -96,4 +96,8 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
     public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
+
+    [Trait("Tier", "interop")]
+    [Trait("Runs", "alone")]
+    public sealed class InCompany(FaultyCluster.OfCompany cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfCompany>;
 }

@@ -5,13 +5,13 @@ using System.Net;
 namespace Kv.Client.Tests.Faults;
 
 /// <summary>Writes, lock and watch have their own sessions, so that none benefits from the failover of another.</summary>
-internal sealed class ModuleDriver(string[] urls) : Driver("module")
+internal sealed class ModuleDriver(Access access) : Driver("module")
 {
     private static readonly Lock Opening = new();
 
-    private readonly PowerShell _writer = Connect(urls);
-    private readonly PowerShell _holder = Connect(urls);
-    private readonly PowerShell _watcher = Connect(urls);
+    private readonly PowerShell _writer = Connect(access);
+    private readonly PowerShell _holder = Connect(access);
+    private readonly PowerShell _watcher = Connect(access);
 
     public override async Task<Outcome> PutAsync(string key) =>
         await RunAsync(_writer, $"try {{ Set-KvKey {key} x; 'applied' }} catch {{ \"$($_.FullyQualifiedErrorId) $_\" }}") switch
@@ -43,7 +43,7 @@ internal sealed class ModuleDriver(string[] urls) : Driver("module")
         return RunAsync(_watcher, $"try {{ Watch-KvKey {prefix} -Prefix -FromRevision {from} | ForEach-Object {{ $seen.Enqueue($_.Key) }} }} catch {{ \"$_\" }}");
     }
 
-    private static PowerShell Connect(string[] urls)
+    internal static PowerShell Connect(Access access, int waitSeconds = 120)
     {
         // PowerShell cannot open its first sessions concurrently.
         lock (Opening)
@@ -51,13 +51,14 @@ internal sealed class ModuleDriver(string[] urls) : Driver("module")
             var state = InitialSessionState.CreateDefault2();
             state.ImportPSModule(Path.Combine(DocsPage.Repository, "artifacts/Kv/Kv.psd1"));
             var shell = PowerShell.Create(state);
-            shell.AddScript("$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] -Credential $args[1] -WaitSec 120")
-                .AddArgument(urls).AddArgument(new PSCredential("root", new NetworkCredential("", "pw").SecurePassword)).Invoke();
+            var tls = access.Identity is var (certificate, key, _) ? $" -CACertificateFile '{access.Authority}' -CertificateFile '{certificate}' -KeyFile '{key}'" : "";
+            shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] -Credential $args[1] -WaitSec {waitSeconds}{tls}")
+                .AddArgument(access.Urls).AddArgument(new PSCredential("root", new NetworkCredential("", "pw").SecurePassword)).Invoke();
             return shell;
         }
     }
 
-    private static async Task<string> RunAsync(PowerShell shell, string script)
+    internal static async Task<string> RunAsync(PowerShell shell, string script)
     {
         shell.Commands.Clear();
         return Assert.Single(await shell.AddScript(script).InvokeAsync()).ToString();

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 
 namespace Kv.Client.Tests.Faults;
 
@@ -12,9 +11,9 @@ internal sealed class Relay : IDisposable
     private readonly int _target;
     private readonly ConcurrentDictionary<Socket, bool> _open = new();
 
-    public Relay(int port, int target)
+    public Relay(int port, int target, string scheme = "http")
     {
-        (_listener, _target, Url) = (new(IPAddress.Loopback, port), target, $"http://127.0.0.1:{port}");
+        (_listener, _target, Url) = (new(IPAddress.Loopback, port), target, $"{scheme}://127.0.0.1:{port}");
         _listener.Start();
         _ = Task.Run(AcceptAsync);
     }
@@ -27,10 +26,13 @@ internal sealed class Relay : IDisposable
     /// <summary>A process whose connections are held back.</summary>
     public int? CutProcess { get; set; }
 
-    /// <summary>After a request with this key, a connection gets no more responses.</summary>
-    public string? FatalKey { get; set; }
+    /// <summary>Whether a connection gets no more responses after a request of several kilobytes.</summary>
+    public bool MutesLargeRequests { get; set; }
 
-    public static Relay To(string url) => new(Ports.FreeOne(), new Uri(url).Port);
+    /// <summary>The speed of each connection; 0 for no limit.</summary>
+    public int BytesPerSecond { get; set; }
+
+    public static Relay To(string url) => new(Ports.FreeOne(), new Uri(url).Port, new Uri(url).Scheme);
 
     /// <summary>Closes all connections. Data that was held back is lost.</summary>
     public void Reset()
@@ -47,9 +49,6 @@ internal sealed class Relay : IDisposable
         _listener.Dispose();
         Reset();
     }
-
-    private static bool Contains(ReadOnlySpan<byte> data, string key) =>
-        data.IndexOf(Encoding.UTF8.GetBytes(key)) >= 0 || data.IndexOf(Encoding.UTF8.GetBytes(JsonClient.Base64(key))) >= 0;
 
     /// <summary>Returns whether a process has the socket with a local port; null if the list of sockets changed while it was
     /// read.</summary>
@@ -91,7 +90,7 @@ internal sealed class Relay : IDisposable
             var buffer = new byte[65_536];
             while (await from.ReceiveAsync(buffer) is > 0 and var count)
             {
-                if (from == client && FatalKey is { } key && Contains(buffer.AsSpan(0, count), key))
+                if (from == client && MutesLargeRequests && count > 4000)
                 {
                     isMuted = true;
                 }
@@ -105,6 +104,7 @@ internal sealed class Relay : IDisposable
                     }
                 }
 
+                await Task.Delay(BytesPerSecond == 0 ? 0 : 1000 * count / BytesPerSecond);
                 await to.SendAsync(buffer.AsMemory(0, count));
             }
         }

@@ -1,0 +1,88 @@
+using System.Text;
+using System.Text.Json;
+using Kv.Client.Tests.Faults;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Kv.Client.Tests;
+
+[Collection(SharedServer.Name)]
+public sealed class SettingsTests(SharedServer server) : IDisposable
+{
+    private static readonly string[] Names = ["Mail", "text/html", "a:b", "", "0", "ä 密", "x.y", "/", "quote\""];
+    private static readonly string[] Values = ["null", "\"null\"", "true", "1.10", "-1e5", "\"\"", "\"a\\n\\u00e4 ß\"", "\"2026-01-01T00:00:00Z\""];
+
+    private readonly KvClient _kv = server.Client;
+    private readonly string _file = Path.Combine(Directory.CreateTempSubdirectory("kv-settings-").FullName, "appsettings.json");
+
+    public void Dispose() => Directory.Delete(Path.GetDirectoryName(_file)!, recursive: true);
+
+    [Fact]
+    public async Task A_stored_file_binds_like_the_file()
+    {
+        using var shell = ModuleDriver.Connect(new([server.Server.Endpoint]));
+        var random = new Random(1);
+        for (var i = 0; i < 60; i++)
+        {
+            await File.WriteAllTextAsync(_file, Map(3), random.GetItems([new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode], 1)[0]);
+            await (i % 2 == 0
+                ? ModuleDriver.RunAsync(shell, $"Set-KvKey generated.json ([IO.File]::ReadAllText('{_file}')); 'done'")
+                : (Task)_kv.PutAsync("generated.json", await File.ReadAllBytesAsync(_file)));
+            using var expected = (ConfigurationRoot)new ConfigurationBuilder().AddJsonFile(_file).Build();
+            using var actual = (ConfigurationRoot)new ConfigurationBuilder().AddKvJson(server.ConnectionString, "generated.json").Build();
+            Assert.Equal(expected.AsEnumerable(), actual.AsEnumerable());
+        }
+
+        string Map(int depth) =>
+            $"{{ // comment\r\n{string.Concat(Names.Where(_ => random.Next(3) == 0).Select(name => $"{JsonSerializer.Serialize(name)}: {Value(depth)},"))}}}";
+
+        string Value(int depth) => (depth == 0 ? 2 : random.Next(4)) switch
+        {
+            0 => Map(depth - 1),
+            1 => $"[{string.Join(',', Enumerable.Range(0, random.Next(3)).Select(_ => Value(depth - 1)))}]",
+            _ => Values[random.Next(Values.Length)],
+        };
+    }
+
+    [Fact]
+    public async Task A_missing_or_invalid_file_stops_the_start_but_not_a_running_application()
+    {
+        var builder = HostingTests.CreateBuilder(server.ConnectionString);
+        var missing = Assert.Throws<InvalidDataException>(() => new ConfigurationBuilder().AddKvJson(server.ConnectionString, "file.json").Build());
+        Assert.Contains("the key does not exist", missing.Message);
+        builder.AddKvJsonConfiguration("kv", "file.json", optional: true);
+        using var host = builder.Build();
+        var health = host.Services.GetRequiredService<HealthCheckService>();
+
+        await _kv.PutAsync("file.json", """{"Color": "blue"}""");
+        await Eventually.Holds(() => builder.Configuration["Color"] == "blue", "the settings arrive");
+        await _kv.PutAsync("file.json", "{");
+        await Eventually.Holds(async () => (await health.CheckHealthAsync()).Status == HealthStatus.Degraded, "the mistake is reported");
+        Assert.Equal("blue", builder.Configuration["Color"]);
+        await _kv.PutAsync("file.json", "{}");
+        await Eventually.Holds(() => builder.Configuration["Color"] is null, "the correction arrives");
+    }
+
+    [Fact]
+    public async Task The_import_and_the_application_warn_where_keys_bind_differently()
+    {
+        await File.WriteAllTextAsync(_file, """{"Mail": {"Host": "new", "Proxy": null}, "Types": {"text/html": 1}}""");
+        await _kv.Transaction().Put("store/mail/host", "old").Put("store-admin/a", "").CommitAsync();
+        using var shell = ModuleDriver.Connect(new([server.Server.Endpoint]));
+        Assert.Matches(
+            "'Mail/Proxy' as the text.*'text/html' as nested",
+            await ModuleDriver.RunAsync(shell, $"$null = Import-KvKey '{_file}' -Prefix store -WarningVariable seen; \"$seen\""));
+
+        using var log = new TestLog();
+        var builder = HostingTests.CreateBuilder(server.ConnectionString);
+        builder.AddKvConfiguration("kv", "store").Services.AddSingleton<ILoggerFactory>(log);
+        using var host = builder.Build();
+        await host.StartAsync();
+        Assert.All(["store/mail/host hides store/Mail/Host", "store/Mail/Proxy binds as", "such as store-admin/a"], text => Assert.Contains(text, log.Text));
+        using var plain = (ConfigurationRoot)new ConfigurationBuilder().AddKv(server.ConnectionString, "store/").Build();
+        Assert.Equal("old", plain["Mail:Host"]);
+    }
+}
