@@ -37,7 +37,7 @@ function Update-BackdatedSource {
 
 function Publish-Project([string] $Title, [string] $Name, [string] $Folder) {
     Write-Output "  ${Title}: started"
-    dotnet publish "$root/$Name/$Name.csproj" -c Release -o "$state/new/$Folder" -v quiet --nologo
+    dotnet publish "$root/$Name/$(Split-Path -Leaf $Name).csproj" -c Release -o "$state/new/$Folder" -v quiet --nologo
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
     Write-Output "  ${Title}: done after $([int] $clock.Elapsed.TotalSeconds) s"
 }
@@ -69,7 +69,7 @@ try {
     $sources = Get-Checksum
     Update-BackdatedSource
     Publish-Project kvnode Node.CSharp kvnode
-    Publish-Project kvctl Ctl.CSharp kvnode
+    Publish-Project kvctl Clients/Ctl.CSharp kvnode
     Copy-Item "$state/new/kvnode/kvctl.exe" "$state/new/kvnode/etcdctl.exe"
     Publish-Project 'PowerShell module' PSModule Kv
     Move-Output

@@ -5,4 +5,4 @@
 # usage: damage.sh [--share N (test one in N flips, cuts and swaps)] [--rounds N (batches in the log)] [--only TEXT (in the file's name)]
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
-exec dotnet run --project "$root/tests/Damage" -c Release -- "$@"
+exec dotnet run --project "$root/tests/Unit/Damage" -c Release -- "$@"

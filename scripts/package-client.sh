@@ -8,7 +8,7 @@ node=$(mktemp -d)
 trap 'rm -rf "$node"' EXIT
 
 dotnet publish Node.CSharp "${quiet[@]}" -p:AsTool=true -p:UseAppHost=false -o "$node"
-for project in Protocol.CSharp Client.CSharp Client.Hosting Client.Testing; do
+for project in Common/Protocol.CSharp Clients/Client.CSharp Clients/Client.Hosting Clients/Client.Testing; do
   dotnet pack $project "${quiet[@]}" -p:NodeDirectory="$node" -o artifacts/packages
 done
 echo "created the packages of the .NET client in artifacts/packages"

@@ -14,7 +14,7 @@ $quiet = '-c', 'Release', '-v', 'quiet', '--nologo'
 dotnet publish "$root/PSModule/PSModule.csproj" @quiet -o $module
 dotnet publish "$root/Node.CSharp/Node.CSharp.csproj" @quiet -p:AsTool=true -p:UseAppHost=false -o "$module/kvnode"
 # kvctl.exe is for Windows, and the script kvctl for other systems.
-dotnet publish "$root/Ctl.CSharp/Ctl.CSharp.csproj" @quiet -p:AsTool=true -r win-x64 -o "$module/kvnode"
+dotnet publish "$root/Clients/Ctl.CSharp/Ctl.CSharp.csproj" @quiet -p:AsTool=true -r win-x64 -o "$module/kvnode"
 [System.IO.File]::WriteAllText("$module/kvnode/kvctl", "#!/bin/sh`nexec dotnet `"`${0%/*}/kvctl.dll`" `"`$@`"`n")
 $package = Compress-PSResource $module $packages -PassThru
 # Installing restores the permissions in the package, but creating it does not store them.

@@ -61,8 +61,8 @@ pack_tool() { # package id, project, dotnet pack options...
   echo "created $packages/$1.$version.nupkg"
 }
 pack_tool kvnode $project
-pack_tool kvctl Ctl.CSharp/Ctl.CSharp.csproj
-pack_tool kvctl-etcdctl Ctl.CSharp/Ctl.CSharp.csproj -p:AsEtcdctl=true
+pack_tool kvctl Clients/Ctl.CSharp/Ctl.CSharp.csproj
+pack_tool kvctl-etcdctl Clients/Ctl.CSharp/Ctl.CSharp.csproj -p:AsEtcdctl=true
 scripts/package-client.sh
 
 dotnet pwsh -NoProfile -File scripts/package-module.ps1

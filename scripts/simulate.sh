@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Simulates whole clusters of the real node code in one thread; each seed injects different faults (tests/Simulation).
+# Simulates whole clusters of the real node code in one thread; each seed injects different faults (tests/Simulation/Node.Simulation).
 #   scripts/simulate.sh --seeds 20000 [--from S] [--threads T]   checks, seeds and simulated hours per minute
 #   scripts/simulate.sh --from S --seeds 1                       one seed, with the end of its trace if it fails
 #   scripts/simulate.sh --from S --seeds 1 --record DIR          the same, recorded for `kvnode replay DIR`
@@ -7,20 +7,20 @@
 #   scripts/simulate.sh --backup [--seeds N] [--from S]          months of a backup with outages, clock jumps, new keys and pruning
 #   scripts/simulate.sh --join [--seeds N] [--from S]            machines that join, with wipes and a crash at each step
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
-#   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Mutants/Bugs
-#   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Core.Simulation)
-#   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Core.Exhaustive)
+#   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs
+#   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Simulation/Core.Simulation)
+#   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Simulation/Core.Exhaustive)
 set -euo pipefail
 cd "$(dirname "$0")/.."
-project=tests/Simulation
+project=tests/Simulation/Node.Simulation
 case ${1:-} in
-  --core) project=tests/Core.Simulation; shift ;;
-  --exhaustive) project=tests/Core.Exhaustive; shift ;;
+  --core) project=tests/Simulation/Core.Simulation; shift ;;
+  --exhaustive) project=tests/Simulation/Core.Exhaustive; shift ;;
 esac
 root=.
 arguments=(simulate)
 while [ $# -gt 0 ]; do
-  if [ "$1" = --mutant ] && [ -f "tests/Mutants/Bugs/${2:-}.patch" ]; then
+  if [ "$1" = --mutant ] && [ -f "tests/Simulation/Mutants/Bugs/${2:-}.patch" ]; then
     export KV_MUTANT=$2
     root=artifacts/mutants
     shift
@@ -31,6 +31,6 @@ while [ $# -gt 0 ]; do
   shift
 done
 build=(dotnet build "$project" -c Release -v quiet --nologo)
-[ $root = . ] || build=(tests/Mutants/build.sh "$project")
+[ $root = . ] || build=(tests/Simulation/Mutants/build.sh "$project")
 log=$("${build[@]}") || { echo "$log" >&2; exit 1; }
 exec dotnet "$root/$project/bin/Release/net10.0/$(basename "$project").dll" "${arguments[@]}"

@@ -1,5 +1,5 @@
 #!/usr/bin/env pwsh
-# Builds Kv and runs the tests that do not depend on Linux: the core, the checkers, the module and, on Windows, tests/Windows.
+# Builds Kv and runs the tests that do not depend on Linux: the core, the checkers, the module and, on Windows, tests/EndToEnd/Windows.
 # Needs only the .NET SDK. The last line is "N passed, N failed"; reports are in TestResults/portable.
 [CmdletBinding()]
 param()
@@ -35,10 +35,10 @@ try {
     dotnet tool restore --ignore-failed-sources
     if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
     foreach ($project in 'Core.FSharp.Tests', 'Checking.Tests') {
-        Invoke-Suite $project { dotnet test "tests/$project" -c Release --nologo --logger "trx;LogFileName=$args" }
+        Invoke-Suite $project { dotnet test "tests/Unit/$project" -c Release --nologo --logger "trx;LogFileName=$args" }
     }
     foreach ($folder in @('Pester'; if ($env:OS -eq 'Windows_NT') { 'Windows' })) {
-        Invoke-Suite $folder { dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 "tests/$folder" -ResultPath "$args" }
+        Invoke-Suite $folder { dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 "tests/EndToEnd/$folder" -ResultPath "$args" }
     }
 }
 finally { Pop-Location }

@@ -55,7 +55,7 @@ add() { # phase, job
 }
 
 tier_standard() {
-  add computing 'project Simulation'
+  add computing 'project Node.Simulation'
   add computing 'project Core.FSharp.Tests'
   add computing 'project Core.Exhaustive'
   add computing 'project Fuzz'
@@ -80,8 +80,8 @@ tier_faults() {
 tier_quick() {
   add clusters 'project Node.CSharp.Tests'
   add computing 'project Core.FSharp.Tests'
-  add computing 'KV_SIM_SEEDS=100 xunit Core.Simulation tests/Core.Simulation DisplayName~seeds'
-  add computing 'xunit PSModule.Tests tests/PSModule.Tests "$(named .Surface. .Values. .Help. DocsTests)"'
+  add computing 'KV_SIM_SEEDS=100 xunit Core.Simulation tests/Simulation/Core.Simulation DisplayName~seeds'
+  add computing 'xunit PSModule.Tests tests/EndToEnd/PSModule.Tests "$(named .Surface. .Values. .Help. DocsTests)"'
 }
 
 tier_interop() {
@@ -99,12 +99,12 @@ tier_interop() {
 tier_system() {
   needs+=' etcd compiler system'
   add clusters 'live system Compat as_root'
-  add alone 'xunit Torture tests/Torture "$standard" as_root'
+  add alone 'xunit Torture tests/EndToEnd/Torture "$standard" as_root'
 }
 
 tier_remoting() {
   needs+=' etcd compiler system machines'
-  add alone 'with_nodes suite Remoting as_root tests/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/Remoting'
+  add alone 'with_nodes suite Remoting as_root tests/EndToEnd/Remoting/run.sh dotnet pwsh -NoProfile -File scripts/dev/test-module.ps1 -NoCluster -ResultPath REPORT tests/EndToEnd/Remoting'
 }
 
 tier_chart() {
@@ -114,7 +114,7 @@ tier_chart() {
 
 tier_packages() {
   needs+=' etcd system release'
-  add packaging 'step release tests/Compat/make-packages.sh'
+  add packaging 'step release tests/EndToEnd/Compat/Packaging/make-packages.sh'
   add clusters 'live packages Compat as_root'
   add alone 'client_faults packages'
 }
@@ -123,19 +123,19 @@ tier_packages() {
 tier_native() {
   needs+=' conda etcd compiler clients system'
   add packaging 'step "native programs" scripts/build-native.sh'
-  add clusters 'KVNODE=$PWD/artifacts/kvnode-native/kvnode xunit Compat-native tests/Compat "$native" as_root'
+  add clusters 'KVNODE=$PWD/artifacts/kvnode-native/kvnode xunit Compat-native tests/EndToEnd/Compat "$native" as_root'
   native=$(named .{AuthReference,Backup,ClusterKey,ConfigFile,Discovery,JsonReference,Metrics,Observing,Replay,Snapshot,Tls}Tests.)
 }
 
 tier_windows() {
   needs+=' wine'
-  add packaging 'step "Windows programs" tests/Windows/Wine/build.sh && touch "$scratch/windows"'
+  add packaging 'step "Windows programs" tests/EndToEnd/Windows/Wine/build.sh && touch "$scratch/windows"'
   add wine 'under_wine Pester'
   add wine 'under_wine Windows'
 }
 
 tier_mutants() {
-  add computing 'step "planted bugs" tests/Mutants/build.sh && { mutants Simulation; mutants Core.Simulation; mutants Core.Exhaustive; }'
+  add computing 'step "planted bugs" tests/Simulation/Mutants/build.sh && { mutants Node.Simulation; mutants Core.Simulation; mutants Core.Exhaustive; }'
 }
 
 named() { # parts of test names; prints a filter
@@ -143,7 +143,7 @@ named() { # parts of test names; prints a filter
 }
 
 project() { # project
-  xunit "$1" "tests/$1" "$standard"
+  xunit "$1" tests/*/"$1" "$standard"
 }
 
 # Most nodes run for only a few seconds, so start counting calls for recompilation after two seconds (7D0), and skip the warm-up.
@@ -152,16 +152,16 @@ with_nodes() {
 }
 
 live() { # tier, project, launcher
-  with_nodes xunit "$2-$1" "tests/$2" "${!1}&Runs!=alone" "${@:3}"
+  with_nodes xunit "$2-$1" tests/*/"$2" "${!1}&Runs!=alone" "${@:3}"
 }
 
 one_by_one() { # tier
-  with_nodes xunit "Compat-$1-alone" tests/Compat "${!1}&Runs=alone" serially
+  with_nodes xunit "Compat-$1-alone" tests/EndToEnd/Compat "${!1}&Runs=alone" serially
 }
 
 # These mostly wait for leases, so their classes run side by side.
 client_faults() { # tier
-  with_nodes xunit "Client.Tests-$1-alone" tests/Client.Tests "${!1}&Runs=alone"
+  with_nodes xunit "Client.Tests-$1-alone" tests/EndToEnd/Client.Tests "${!1}&Runs=alone"
 }
 
 serially() {
@@ -169,11 +169,11 @@ serially() {
 }
 
 under_wine() { # folder in tests
-  [ ! -e "$scratch/windows" ] || with_nodes suite "$1-wine" as_root tests/Windows/Wine/run.sh REPORT "tests/$1"
+  [ ! -e "$scratch/windows" ] || with_nodes suite "$1-wine" as_root tests/EndToEnd/Windows/Wine/run.sh REPORT "tests/EndToEnd/$1"
 }
 
 mutants() { # project
-  xunit "$1-mutants" "artifacts/mutants/tests/$1" Tier=mutants
+  xunit "$1-mutants" "artifacts/mutants/tests/Simulation/$1" Tier=mutants
 }
 
 build() {

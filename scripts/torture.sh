@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests clusters of real nodes under load while processes, networks, disks and clocks fail (tests/Torture), and checks all results
+# Tests clusters of real nodes under load while processes, networks, disks and clocks fail (tests/EndToEnd/Torture), and checks all results
 # that clients received. Needs root; uses its own hosts, links and mounts, which disappear with it.
 #   scripts/torture.sh --minutes 10               3 members, 5, then 1 voter with learners; reports faults, operations and violations
 #   scripts/torture.sh --fault HungSync …         one lasting fault per round, during which the cluster must stay available
@@ -29,7 +29,7 @@ if [ "${1:-}" = --no-build ]; then
   shift
 else
   [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
-  dotnet build "$root/tests/Torture" -c Release -v quiet --nologo -clp:NoSummary >&2
+  dotnet build "$root/tests/EndToEnd/Torture" -c Release -v quiet --nologo -clp:NoSummary >&2
 fi
 exec unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private sh -c '
-  mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && dotnet "$@"' sh "$root/tests/Torture/bin/Release/net10.0/Torture.dll" "$@"
+  mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && dotnet "$@"' sh "$root/tests/EndToEnd/Torture/bin/Release/net10.0/Torture.dll" "$@"

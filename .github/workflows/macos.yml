@@ -23,8 +23,8 @@ jobs:
           dotnet-version: 10.0.x
       - run: dotnet build Mixed.sln -c Release
       # Most other suites depend on Linux.
-      - run: dotnet test tests/Core.FSharp.Tests -c Release --no-build
-      - run: dotnet test tests/Checking.Tests -c Release --no-build
+      - run: dotnet test tests/Unit/Core.FSharp.Tests -c Release --no-build
+      - run: dotnet test tests/Unit/Checking.Tests -c Release --no-build
       - run: scripts/build.sh
       - name: Quick start
         run: |

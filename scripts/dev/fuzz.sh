@@ -5,8 +5,8 @@
 #        fuzz.sh --try TARGET FILE
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
-dotnet build "$root/tests/Fuzz" -c Release -v quiet --nologo >&2
+dotnet build "$root/tests/Unit/Fuzz" -c Release -v quiet --nologo >&2
 case "${1:-}" in
-  --list | --try) exec "$root/tests/Fuzz/bin/Release/net10.0/Fuzz" "$@" ;;
+  --list | --try) exec "$root/tests/Unit/Fuzz/bin/Release/net10.0/Fuzz" "$@" ;;
 esac
-exec "$root/tests/Fuzz/bin/Release/net10.0/Fuzz" --cases "$root/tests/Fuzz/cases" "$@"
+exec "$root/tests/Unit/Fuzz/bin/Release/net10.0/Fuzz" --cases "$root/tests/Unit/Fuzz/cases" "$@"

@@ -14,14 +14,14 @@ case $(uname -s)-$(ldd /bin/sh 2>&1) in
 esac
 here+=-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
 rid=${2:-$here}
-publish=(dotnet publish Ctl.CSharp/Ctl.CSharp.csproj -c Release -v quiet --nologo -o "$dir" -r "$rid" -p:UseCurrentRuntimeIdentifier=false)
+publish=(dotnet publish Clients/Ctl.CSharp/Ctl.CSharp.csproj -c Release -v quiet --nologo -o "$dir" -r "$rid" -p:UseCurrentRuntimeIdentifier=false)
 compiler=$(command -v clang || command -v gcc || true)
 # With another C library, clang no longer finds libgcc.
 [ -z "${KV_SYSROOT:-}" ] || compiler=gcc
 # Debug symbols would take a quarter of the time, and are not shipped.
 native=(-p:PublishAot=true -p:CppCompilerAndLinker="$compiler" -p:NativeDebugSymbols=false)
 # The SDK does not link again when only the C library has changed.
-rm -f Ctl.CSharp/bin/native/Release/*/"$rid"/native/kvctl
+rm -f Clients/Ctl.CSharp/bin/native/Release/*/"$rid"/native/kvctl
 if [ "$rid" != "$here" ] || [ -z "$compiler" ] || [ "${KV_NATIVE:-}" = 0 ]; then
   "${publish[@]}" "${@:3}"
 elif ! "${publish[@]}" "${native[@]}"; then

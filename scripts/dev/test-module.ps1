@@ -1,14 +1,14 @@
 #!/usr/bin/env pwsh
-# Runs the module's Pester tests (tests/Pester) on a shared cluster.
+# Runs the module's Pester tests (tests/EndToEnd/Pester) on a shared cluster.
 #   dotnet tool restore; dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-ResultPath FILE]
 # ResultPath is a report file in NUnit 2.5 format. The exit code is 1 if a test failed.
 [CmdletBinding(PositionalBinding = $false)]
 param(
-    [Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/Pester",
+    [Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/EndToEnd/Pester",
     [string] $ResultPath,
-    # For tests/Remoting, which installs its own clusters.
+    # For tests/EndToEnd/Remoting, which installs its own clusters.
     [switch] $NoCluster,
-    # For tests/Windows/Wine/run.sh. There is no SDK under Wine.
+    # For tests/EndToEnd/Windows/Wine/run.sh. There is no SDK under Wine.
     [switch] $Wine
 )
 $ErrorActionPreference = 'Stop'
@@ -18,8 +18,8 @@ if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
 Import-Module "$root/artifacts/Kv/Kv.psd1"
 if ($Wine) { Import-Module "$root/artifacts/Pester/Pester.psd1" }
 else {
-    dotnet restore "$root/tests/PSModule.Tests" -v quiet
-    Import-Module "$(dotnet msbuild "$root/tests/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"
+    dotnet restore "$root/tests/EndToEnd/PSModule.Tests" -v quiet
+    Import-Module "$(dotnet msbuild "$root/tests/EndToEnd/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"
 }
 
 $configuration = New-PesterConfiguration
@@ -49,7 +49,7 @@ try {
 }
 finally {
     Get-KvConnection | Disconnect-KvCluster
-    . "$root/tests/Pester/common.ps1"
+    . "$root/tests/EndToEnd/Pester/common.ps1"
     Save-NodeLog spec
     Remove-KvCluster spec -Force -Confirm:$false
     Remove-Item $env:KV_CLUSTER_HOME -Recurse

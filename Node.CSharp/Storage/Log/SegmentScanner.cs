@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Kv.Node.Storage.Log;
 
 /// <summary>Reads the records of a segment and checks its end. A crash can only leave a torn tail; anything else is
-/// damage. docs/wal-format.md explains the rule.</summary>
+/// damage. docs/internals/wal-format.md explains the rule.</summary>
 internal sealed class SegmentScanner
 {
     private readonly BufferedFileReader _segment;

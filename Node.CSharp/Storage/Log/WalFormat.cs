@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Kv.Node.Storage.Log;
 
-/// <summary>Sizes and names of the log's files. docs/wal-format.md describes the format.</summary>
+/// <summary>Sizes and names of the log's files. docs/internals/wal-format.md describes the format.</summary>
 internal static class WalFormat
 {
     /// <summary>Version of segments in new files, whose last record is followed by zeros.</summary>

@@ -194,7 +194,7 @@ internal sealed partial class WriteAheadLog
     }
 
     /// <summary>Records in the log that everything before this point is durable. This record is not synced separately.
-    /// It only helps to distinguish damage from a torn tail (docs/wal-format.md).</summary>
+    /// It only helps to distinguish damage from a torn tail (docs/internals/wal-format.md).</summary>
     private void Confirm()
     {
         var chain = _chain;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Kv.Node.Storage.Snapshots;
 
-/// <summary>Sizes and names of snapshot files. docs/wal-format.md describes the format, which is also used to send
+/// <summary>Sizes and names of snapshot files. docs/internals/wal-format.md describes the format, which is also used to send
 /// snapshots to other members.</summary>
 internal static class SnapshotFormat
 {

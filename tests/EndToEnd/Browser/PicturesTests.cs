@@ -31,7 +31,7 @@ public sealed class PicturesTests
         foreach (var file in Pictures.SelectMany(picture => new[] { $"{picture.Name}-light.png", $"{picture.Name}-dark.png" }))
         {
             Assert.Contains($"images/{file}", page, StringComparison.Ordinal);
-            Assert.True(File.Exists(Path.Combine(Folder, file)), $"{file}: KV_WRITE_GOLDENS=1 dotnet test tests/Browser --filter PicturesTests");
+            Assert.True(File.Exists(Path.Combine(Folder, file)), $"{file}: KV_WRITE_GOLDENS=1 dotnet test tests/EndToEnd/Browser --filter PicturesTests");
         }
     }
 

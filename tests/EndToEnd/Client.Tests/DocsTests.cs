@@ -12,7 +12,7 @@ public sealed partial class DocsTests(SharedServer shared)
 {
     [Fact]
     public void The_page_has_the_code_that_is_tested() => Assert.All(
-        DocsPage.Regions("tests/Client.Tests/DocsTests.cs"),
+        DocsPage.Regions("tests/EndToEnd/Client.Tests/DocsTests.cs"),
         region =>
         {
             var (page, code) = region.Name == "readme" ? ("../README.md", AsProgram(region.Code)) : ("dotnet.md", region.Code);

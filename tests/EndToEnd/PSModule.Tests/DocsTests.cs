@@ -28,7 +28,7 @@ public sealed class DocsTests
     /// <summary>Scripts depend on the parameters and their positions. Get-Help shows the syntax to users.</summary>
     [Fact]
     public void Syntax() => Commands.MatchesFile(
-        Commands.Source("tests", "PSModule.Tests", "Goldens", "syntax.txt"),
+        Commands.Source("tests", "EndToEnd", "PSModule.Tests", "Goldens", "syntax.txt"),
         string.Concat(Commands.Imported.Values.SelectMany(command =>
             command.ParameterSets.Select(set => $"{command.Name} {set}\n").Order(StringComparer.Ordinal))));
 

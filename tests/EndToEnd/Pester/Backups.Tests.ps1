@@ -4,7 +4,7 @@ BeforeAll { . "$PSScriptRoot/common.ps1" }
 
 Describe 'A continuous backup' {
     BeforeAll {
-        $page = Get-Content "$PSScriptRoot/../../docs/backups.md" -Raw
+        $page = Get-Content "$PSScriptRoot/../../../docs/backups.md" -Raw
         $create, $restore, $undo = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
             $_.Groups[1].Value.Replace('/mnt/backup/kv', "$TestDrive/backup") -replace "'[-0-9 ]*13:05'", '$time'
         }

@@ -7,7 +7,7 @@ Describe 'The demo' {
         function Out-Host { $input | Out-String }
         $folders = Join-Path ([System.IO.Path]::GetTempPath()) 'kv-demo-*'
         $before = @(Get-Item $folders).Count
-        $shown = & "$PSScriptRoot/../../scripts/demo.ps1" | Out-String
+        $shown = & "$PSScriptRoot/../../../scripts/demo.ps1" | Out-String
         'demo-n3', 'Healthy', 'https://127.0.0.1:', 'anna', 'KvPermissionDenied', 'app/job/5', 'app/worker/7', 'demo.db', 'copy-n1', 'Degraded' |
             ForEach-Object { $shown | Should -Match $_ }
         @(Get-Item $folders).Count | Should -Be $before
@@ -15,7 +15,7 @@ Describe 'The demo' {
 
     It 'refuses a folder that has other files' {
         $file = New-Item $TestDrive/mine.txt
-        { & "$PSScriptRoot/../../scripts/demo.ps1" -Path $TestDrive } | Should -Throw '*is not empty*'
+        { & "$PSScriptRoot/../../../scripts/demo.ps1" -Path $TestDrive } | Should -Throw '*is not empty*'
         $file.FullName | Should -Exist
     }
 }

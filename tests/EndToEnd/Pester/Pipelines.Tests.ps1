@@ -3,7 +3,7 @@
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $null = Connect-SpecCluster
-    $page = Get-Content "$PSScriptRoot/../../docs/pipelines.md" -Raw
+    $page = Get-Content "$PSScriptRoot/../../../docs/pipelines.md" -Raw
     [regex]::Match($page, '(?s)<!-- kv\.ps1 -->\s*```powershell\n(.*?)```').Groups[1].Value | Set-Content $TestDrive/kv.ps1
 
     $null = New-Item -ItemType Directory $TestDrive/config/db

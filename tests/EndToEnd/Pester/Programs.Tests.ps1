@@ -12,7 +12,7 @@ Describe 'A program in the current directory' -Tag Unix {
         try {
             [Environment]::CurrentDirectory = $TestDrive
             Uninstall-KvService -Root $TestDrive/root -Confirm:$false
-            { Get-KvSnapshot $TestDrive/bash -NodePath $PSScriptRoot/../../artifacts/kvnode/kvnode.dll } | Should -Throw -ErrorId 'KvSnapshotInvalid*'
+            { Get-KvSnapshot $TestDrive/bash -NodePath $PSScriptRoot/../../../artifacts/kvnode/kvnode.dll } | Should -Throw -ErrorId 'KvSnapshotInvalid*'
         }
         finally { [Environment]::CurrentDirectory = $directory }
         "$TestDrive/ran" | Should -Not -Exist

@@ -1,6 +1,6 @@
 # Checks the scripts for features that stock macOS and Windows lack, and how scripts/test.ps1 counts.
 
-BeforeAll { $scripts = Convert-Path "$PSScriptRoot/../../scripts" }
+BeforeAll { $scripts = Convert-Path "$PSScriptRoot/../../../scripts" }
 
 Describe 'Shell scripts for macOS' {
     It 'use nothing like <Example>' -ForEach @(

@@ -20,7 +20,7 @@ Describe 'The installer on Windows' -Tag Unix {
         function Get-Item {
             [pscustomobject] @{ PSPath = 'registry' } | Add-Member GetValue -MemberType ScriptMethod -Value { $registry.Path } -PassThru
         }
-        $install = "$PSScriptRoot/../../scripts/install-service.ps1"
+        $install = "$PSScriptRoot/../../../scripts/install-service.ps1"
     }
 
     AfterAll { $env:OS, $env:ProgramFiles, $env:ProgramData = $saved }
@@ -32,7 +32,7 @@ Describe 'The installer on Windows' -Tag Unix {
     }
 
     It 'installs the folder of a machine, and changes single settings' {
-        $from = "$PSScriptRoot/../../artifacts/kvnode"
+        $from = "$PSScriptRoot/../../../artifacts/kvnode"
         $plan = New-KvCluster windows -HostName a -Tls -Path "$TestDrive/plan"
         { & $install -From $from -Join a } | Should -Throw '*needs both*'
         & $install -From $from -Config $plan.ConfigurationPath -Join a, b -NoStart

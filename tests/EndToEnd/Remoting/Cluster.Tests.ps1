@@ -2,7 +2,7 @@
 
 BeforeAll {
     . "$PSScriptRoot/../Pester/common.ps1"
-    $repository = Convert-Path "$PSScriptRoot/../.."
+    $repository = Convert-Path "$PSScriptRoot/../../.."
     $PSNativeCommandUseErrorActionPreference = $true
     $secret = "$(New-Guid)"
     $root = [pscredential]::new('root', (ConvertTo-SecureString " `"ä' $secret " -AsPlainText))

@@ -4,7 +4,7 @@
 # usage: machine.sh NAME
 set -euo pipefail
 name=$1 root=${MACHINES:?start this script through run.sh}/$1 cgroup=$MACHINES_CGROUP/$1
-repository=$(cd "$(dirname "$0")/../.." && pwd)
+repository=$(cd "$(dirname "$0")/../../.." && pwd)
 
 write() { # file, lines...
   printf '%s\n' "${@:2}" >"$1"

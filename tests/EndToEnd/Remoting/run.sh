@@ -3,7 +3,7 @@
 # "scripts/dev/install.sh machines".
 # usage: run.sh COMMAND...
 set -euo pipefail
-cd "$(dirname "$0")/../.."
+cd "$(dirname "$0")/../../.."
 
 if [ -z "${MACHINES:-}" ]; then
   MACHINES=$(mktemp -d)
@@ -13,7 +13,7 @@ if [ -z "${MACHINES:-}" ]; then
   trap 'rm -rf "$MACHINES"; find "$MACHINES_CGROUP" -type d -delete' EXIT
   mkdir "$MACHINES_CGROUP"
   timeout --foreground --signal KILL 30m \
-    unshare --net --pid --fork --kill-child --mount-proc --propagation private tests/Remoting/run.sh "$@"
+    unshare --net --pid --fork --kill-child --mount-proc --propagation private tests/EndToEnd/Remoting/run.sh "$@"
   exit
 fi
 

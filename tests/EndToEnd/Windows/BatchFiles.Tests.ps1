@@ -3,7 +3,7 @@
 BeforeAll {
     . "$PSScriptRoot/../Pester/common.ps1"
     $wrapper = Join-Path $TestDrive 'my node.cmd'
-    Set-Content $wrapper "@`"$(Convert-Path $PSScriptRoot/../../artifacts/kvnode/kvnode.exe)`" %*"
+    Set-Content $wrapper "@`"$(Convert-Path $PSScriptRoot/../../../artifacts/kvnode/kvnode.exe)`" %*"
     $node = New-KvCluster batch -Count 1 -Path (Join-Path $TestDrive 'R&D')
 }
 

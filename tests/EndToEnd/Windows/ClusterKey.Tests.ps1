@@ -2,7 +2,7 @@
 Describe 'A cluster key on Windows' -Tag NotOnWine {
     BeforeAll {
         function Invoke-ClusterKey {
-            $output = & "$PSScriptRoot/../../artifacts/kvnode/kvnode.exe" cluster-key @args 2>&1
+            $output = & "$PSScriptRoot/../../../artifacts/kvnode/kvnode.exe" cluster-key @args 2>&1
             $LASTEXITCODE | Should -Be 0 -Because "$output"
             $output
         }

@@ -3,7 +3,7 @@ Describe 'kvctl on Windows' {
         . "$PSScriptRoot/../Pester/common.ps1"
         Add-Type -Path "$PSScriptRoot/TestConsole.cs"
         $null = Connect-SpecCluster
-        $kvctl = Convert-Path "$PSScriptRoot/../../artifacts/kvnode/kvctl.exe"
+        $kvctl = Convert-Path "$PSScriptRoot/../../../artifacts/kvnode/kvctl.exe"
         $patience = '--dial-timeout=120s', '--command-timeout=120s'
         $flags = $patience + "--endpoints=$((Get-KvNode spec-n1).ClientUrl)"
         $text = "gr`u{fc}n-`u{416}`u{20ac}"

@@ -4,7 +4,7 @@
 Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
     BeforeAll {
         . "$PSScriptRoot/../Pester/common.ps1"
-        $artifacts = Convert-Path "$PSScriptRoot/../../artifacts"
+        $artifacts = Convert-Path "$PSScriptRoot/../../../artifacts"
         $step = "$artifacts/Kv/service/machine.ps1"
         $folders = @{ DataDirectory = 'data'; LogDirectory = 'member/wal' }
         $installer = @{

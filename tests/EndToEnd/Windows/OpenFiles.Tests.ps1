@@ -96,7 +96,7 @@ Describe 'Nodes whose files are open in another program' {
     }
 
     It 'still reject a second node in the same directory' {
-        $output = & "$PSScriptRoot/../../artifacts/kvnode/kvnode.exe" $nodes[0].Arguments 2>&1
+        $output = & "$PSScriptRoot/../../../artifacts/kvnode/kvnode.exe" $nodes[0].Arguments 2>&1
         $LASTEXITCODE | Should -Be 1
         "$output" | Should -Match 'data directory in use by another process'
     }

@@ -2,7 +2,7 @@
 
 BeforeAll {
     . "$PSScriptRoot/../Pester/common.ps1"
-    $root = Convert-Path "$PSScriptRoot/../.."
+    $root = Convert-Path "$PSScriptRoot/../../.."
     $ports = 2379, 22379, 32379
     # Never write to the user's own cluster.
     if ($used = $ports | Where-Object { Test-Port $_ }) { throw "These tests need port $used. Stop the program that uses it." }

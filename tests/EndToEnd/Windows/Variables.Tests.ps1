@@ -5,6 +5,6 @@ Describe 'A variable in lowercase' {
 
     It 'is a setting' {
         $env:etcd_heartbeat_interval = 'often'
-        & "$PSScriptRoot/../../artifacts/kvnode/kvnode.exe" check 2>&1 | Out-String | Should -Match 'ETCD_HEARTBEAT_INTERVAL'
+        & "$PSScriptRoot/../../../artifacts/kvnode/kvnode.exe" check 2>&1 | Out-String | Should -Match 'ETCD_HEARTBEAT_INTERVAL'
     }
 }

@@ -1,4 +1,4 @@
-// Runs the short scenarios, and tests the search itself. Planted bugs (tests/Mutants) test its rules.
+// Runs the short scenarios, and tests the search itself. Planted bugs (tests/Simulation/Mutants) test its rules.
 module Kv.Core.Exhaustive.SearchTests
 
 open System

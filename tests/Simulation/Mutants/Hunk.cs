@@ -49,5 +49,5 @@ public sealed record Hunk(string Patch, string File, IReadOnlyList<string> Lines
         return positions is [var only] ? only : throw Failure($"its context occurs {positions.Length} times instead of once");
     }
 
-    private InvalidDataException Failure(string reason) => new($"{Patch} does not apply to {File}: {reason}; update it in tests/Mutants/Bugs");
+    private InvalidDataException Failure(string reason) => new($"{Patch} does not apply to {File}: {reason}; update it in tests/Simulation/Mutants/Bugs");
 }

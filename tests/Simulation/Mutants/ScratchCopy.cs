@@ -6,7 +6,7 @@ namespace Kv.PlantedBugs;
 public static class ScratchCopy
 {
     private static readonly string[] Projects =
-        ["Client.CSharp", "Core.FSharp", "Node.CSharp", "Protocol.CSharp", "Shared.CSharp", "tests/Core.Exhaustive", "tests/Core.Simulation", "tests/Simulation", "tests/Mutants"];
+        ["Clients/Client.CSharp", "Core.FSharp", "Node.CSharp", "Common/Protocol.CSharp", "Common/Shared.CSharp", "tests/Simulation/Core.Exhaustive", "tests/Simulation/Core.Simulation", "tests/Simulation/Node.Simulation", "tests/Simulation/Mutants"];
 
     private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt"];
 
@@ -21,7 +21,7 @@ public static class ScratchCopy
     {
         byte[] Read(string name) => File.ReadAllBytes(Path.Combine(repository, name));
         var files = Projects.SelectMany(project => Sources(repository, project)).Concat(RootFiles).ToDictionary(name => name, Read);
-        files["Directory.Build.targets"] = Read("tests/Mutants/Overlay/Overlay.targets");
+        files["Directory.Build.targets"] = Read("tests/Simulation/Mutants/Overlay/Overlay.targets");
         foreach (var (name, text) in PatchedFiles(repository))
         {
             files[name] = Encoding.UTF8.GetBytes(text);

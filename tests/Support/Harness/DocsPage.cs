@@ -1,6 +1,4 @@
 // Parts of the pages in docs/ that are generated from the code. Each is between two comments with its name.
-using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace Harness;
@@ -21,7 +19,6 @@ internal static class DocsPage
     /// <param name="part">The name in the comments around the part.</param>
     /// <param name="made">The generated text, without the comments.</param>
     /// <exception cref="InvalidDataException">The page has a different text.</exception>
-    [MethodImpl(MethodImplOptions.NoInlining)]
     public static void HasPart(string page, string part, string made)
     {
         var path = Path.Combine(Repository, "docs", page);
@@ -41,12 +38,12 @@ internal static class DocsPage
         }
         else if (text[start..stop] != made)
         {
-            var project = Assembly.GetCallingAssembly().GetName().Name;
+            var project = Path.GetRelativePath(Repository, Path.Combine(AppContext.BaseDirectory, "../../.."));
             var (old, present) = (text[start..stop].Split('\n'), made.Split('\n'));
             throw new InvalidDataException(
                 $"docs/{page} is outdated in the part {part}:\n"
                 + string.Concat(old.Except(present).Select(line => $"- {line}\n").Concat(present.Except(old).Select(line => $"+ {line}\n")))
-                + $"To update it, run:\n{WriteVariable}=1 dotnet test tests/{project} --filter DocsTests");
+                + $"To update it, run:\n{WriteVariable}=1 dotnet test {project} --filter DocsTests");
         }
     }
 

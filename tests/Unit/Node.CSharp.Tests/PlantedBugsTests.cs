@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Kv.Node.Tests;
 
-/// <summary>Checks the patches in tests/Mutants without building them.</summary>
+/// <summary>Checks the patches in tests/Simulation/Mutants without building them.</summary>
 public sealed partial class PlantedBugsTests
 {
     [Fact]
@@ -25,10 +25,10 @@ public sealed partial class PlantedBugsTests
     [Theory]
     [InlineData("Core.FSharp")]
     [InlineData("Node.CSharp")]
-    [InlineData("Client.CSharp")]
-    [InlineData("Ctl.CSharp")]
+    [InlineData("Clients/Client.CSharp")]
+    [InlineData("Clients/Ctl.CSharp")]
     [InlineData("PSModule")]
-    [InlineData("Shared.CSharp")]
+    [InlineData("Common/Shared.CSharp")]
     public void Product_code_has_no_variants_for_tests(string project) => Assert.Empty(
         from name in ScratchCopy.Sources(DocsPage.Repository, project)
         where Path.GetExtension(name) is ".cs" or ".fs"

@@ -63,7 +63,7 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
         {
             // Other packages come from the cache, and ours must not end up in it.
             var cache = (await Command.RunAsync("dotnet", "nuget", "locals", "global-packages", "--list")).Split(": ")[1].Trim();
-            File.Copy(Path.Combine(DocsPage.Repository, "tests/Client.Tests/Packages/Program.cs"), Path.Combine(_directory, "Program.cs"));
+            File.Copy(Path.Combine(DocsPage.Repository, "tests/EndToEnd/Client.Tests/Packages/Program.cs"), Path.Combine(_directory, "Program.cs"));
             await File.WriteAllTextAsync(Path.Combine(_directory, "App.csproj"), $"""
                 <Project Sdk="Microsoft.NET.Sdk.Web">
                   <PropertyGroup>

@@ -71,7 +71,7 @@ public sealed class HostsTests : IDisposable
         {
             await StartAsync(ServerProcess.Start(Tools.Python,
             [
-                Path.Combine(Tools.Scripts, "../tests/Compat/dns.py"), TestHosts.BridgeAddress,
+                Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Members/dns.py"), TestHosts.BridgeAddress,
                 .. Enumerable.Range(0, 3).SelectMany(i => new[]
                 {
                     $"h{i}.kv.test={TestHosts.AddressOf(i)}", $"_etcd-server{suffix}._tcp.kv.test=h{i}.kv.test:2380",
@@ -103,7 +103,7 @@ public sealed class HostsTests : IDisposable
         {
             await StartAsync(ServerProcess.Start(Tools.Python,
             [
-                Path.Combine(Tools.Scripts, "../tests/Compat/dns.py"), TestHosts.BridgeAddress,
+                Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Members/dns.py"), TestHosts.BridgeAddress,
                 $"h0.kv.test={TestHosts.AddressOf(0)}", "_etcd-client._tcp.kv.test=h0.kv.test:2379", "_etcd-client-blue._tcp.kv.test=h0.kv.test:2379",
             ]));
             await Member(hosts, 0, $"http://{TestHosts.AddressOf(0)}:2380", ["--enable-v2"]).WhenReadyAsync();
@@ -136,7 +136,7 @@ public sealed class HostsTests : IDisposable
             await hosts.CutAsync(0);
             var dns = hosts.Start(0, Tools.Python,
             [
-                Path.Combine(Tools.Scripts, "../tests/Compat/dns.py"), "127.0.0.1",
+                Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Members/dns.py"), "127.0.0.1",
                 "h0.kv.test=127.0.0.1", "_etcd-server._tcp.kv.test=h0.kv.test:2380",
             ]);
             await StartAsync(dns);
@@ -161,7 +161,7 @@ public sealed class HostsTests : IDisposable
         {
             await StartAsync(ServerProcess.Start(Tools.Python,
             [
-                Path.Combine(Tools.Scripts, "../tests/Compat/dns.py"), TestHosts.BridgeAddress,
+                Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Members/dns.py"), TestHosts.BridgeAddress,
                 "h9.kv.test=172.17.8.109", "_etcd-server._tcp.kv.test=h9.kv.test:2380",
             ]));
             var stranger = Member(hosts, 0, $"http://{TestHosts.AddressOf(0)}:2380", ["--discovery-srv", "kv.test"]);

@@ -27,7 +27,7 @@ public sealed class NpmEtcd3Tests(ReferencePair pair) : IClassFixture<ReferenceP
     private static async Task<(int ExitCode, string Output, string Error)> RunAsync(string program, string url)
     {
         var modules = Path.Combine(Tools.NpmPrograms, "node_modules/etcd3");
-        Assert.True(Directory.Exists(modules), "etcd3 is missing: run npm ci in tests/Compat/NpmEtcd3");
+        Assert.True(Directory.Exists(modules), "etcd3 is missing: run npm ci in tests/EndToEnd/Compat/OtherClients/NpmEtcd3");
         var start = new ProcessStartInfo(Tools.NodeJs)
         {
             ArgumentList = { Path.Combine(Tools.NpmPrograms, program), url["http://".Length..] },

@@ -116,7 +116,7 @@ public sealed class PackageTests : IDisposable
             ["NUGET_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(user, ".nuget/packages"),
         };
         var walk = await Command.TryAsync(
-            "dotnet", environment, "pwsh", "-NoProfile", "-File", Path.Combine(Tools.Scripts, "../tests/Compat/use-module.ps1"), Packages);
+            "dotnet", environment, "pwsh", "-NoProfile", "-File", Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Packaging/use-module.ps1"), Packages);
         Assert.True(walk.ExitCode == 0, walk.Error + walk.Output);
         // Assert.Matches would show only the start of the output.
         Assert.True(Regex.IsMatch(walk.Output, "3 added, 0 changed, 0 removed.*\n.*nothing to do.*\nhello\nOK\n$"), walk.Error + walk.Output);
@@ -173,7 +173,7 @@ public sealed class PackageTests : IDisposable
     private static string Only(string pattern) =>
         Directory.Exists(Packages) && Directory.GetFiles(Packages, pattern) is [var one]
             ? one
-            : throw new InvalidOperationException($"not one {pattern} in {Packages}: run tests/Compat/make-packages.sh");
+            : throw new InvalidOperationException($"not one {pattern} in {Packages}: run tests/EndToEnd/Compat/Packaging/make-packages.sh");
 
     /// <summary>The environment of a machine without .NET.</summary>
     private static Dictionary<string, string> WithoutDotnet { get; } = new() { ["DOTNET_ROOT"] = "/nonexistent", ["PATH"] = "/usr/bin:/bin" };

@@ -3,8 +3,8 @@
 param([string] $Packages)
 $ErrorActionPreference = 'Stop'
 if (-not $Packages) {
-    & "$PSScriptRoot/../../scripts/package-module.ps1"
-    $Packages = Convert-Path "$PSScriptRoot/../../artifacts/packages"
+    & "$PSScriptRoot/../../../../scripts/package-module.ps1"
+    $Packages = Convert-Path "$PSScriptRoot/../../../../artifacts/packages"
 }
 Set-Location $HOME
 # The default time limits are too short for a busy machine.

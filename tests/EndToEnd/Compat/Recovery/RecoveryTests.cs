@@ -17,7 +17,7 @@ public sealed class RecoveryTests : IAsyncLifetime
     private const string All = "http://n1:2379,http://n2:2379,http://n3:2379";
     private const int Keys = 200;
 
-    private static readonly string Here = Path.Combine(Tools.Scripts, "../tests/Compat/Recovery");
+    private static readonly string Here = Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Recovery");
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-recovery-").FullName;
     private readonly List<string> _played = [];

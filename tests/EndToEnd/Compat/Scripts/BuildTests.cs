@@ -49,7 +49,7 @@ public sealed class BuildTests
     [Fact]
     public Task A_node_runs_from_the_current_sources_or_not_at_all() => RunAsync("sh", """
         echo 'echo second' >>Node.CSharp/kvnode
-        for project in Core.FSharp Ctl.CSharp Node.CSharp PSModule; do FAIL=$project scripts/run-node.sh && exit 1; done
+        for project in Core.FSharp Clients/Ctl.CSharp Node.CSharp PSModule; do FAIL=$project scripts/run-node.sh && exit 1; done
         scripts/run-node.sh | grep second
         """);
 
@@ -72,7 +72,7 @@ public sealed class BuildTests
 
     private static async Task RunAsync(string kind, string commands)
     {
-        var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/Compat/Scripts/fake-repository.sh"), kind, commands);
+        var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/EndToEnd/Compat/Scripts/fake-repository.sh"), kind, commands);
         Assert.True(result.ExitCode == 0, result.Error + result.Output);
     }
 }

@@ -177,7 +177,7 @@ public sealed class ScriptTests
 
     internal static async Task RunAsync(string commands)
     {
-        var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/Compat/Scripts/sandbox.sh"), commands);
+        var result = await Command.TryAsync(Path.Combine(DocsPage.Repository, "tests/EndToEnd/Compat/Scripts/sandbox.sh"), commands);
         Assert.True(result.ExitCode == 0, result.Error + result.Output);
     }
 }

@@ -2,7 +2,7 @@
 # Runs shell commands in a temporary repository that has the real scripts, a stand-in for dotnet, and one complete build.
 # usage: fake-repository.sh sh|macos|windows COMMANDS
 set -euo pipefail
-root=$(cd "$(dirname "$0")/../../.." && pwd)
+root=$(cd "$(dirname "$0")/../../../.." && pwd)
 unset STRICT_BUILD
 kind=$1 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -10,11 +10,11 @@ mkdir -p "$work/a clone/deploy" "$work/path"
 cd "$work/a clone"
 cp -R "$root/scripts" "$root/.config" .
 for input in $(grep -v '^#' scripts/dev/build-inputs.txt); do
-  if [ -d "$root/$input" ]; then mkdir "$input"; else cp "$root/$input" "$input"; fi
+  if [ -d "$root/$input" ]; then mkdir -p "$input"; else cp "$root/$input" "$input"; fi
 done
 printf '#!/bin/sh\necho first\n' >Node.CSharp/kvnode
 chmod +x Node.CSharp/kvnode
-touch Ctl.CSharp/kvctl PSModule/{Kv.psd1,extra}
+touch Clients/Ctl.CSharp/kvctl PSModule/{Kv.psd1,extra}
 
 # Publishing copies the project's files. Every command fails if an argument contains $FAIL.
 cat >"$work/path/dotnet" <<'END'
@@ -29,7 +29,7 @@ chmod +x "$work/path/dotnet"
 ln -s dotnet "$work/path/clang"
 
 if [ "$kind" = windows ]; then
-  touch Ctl.CSharp/kvctl.exe
+  touch Clients/Ctl.CSharp/kvctl.exe
   dotnet tool restore >/dev/null
   export FAKE_PATH=$work/path:$PATH
   build() { OS=Windows_NT dotnet pwsh -NoProfile -Command '$env:PATH = $env:FAKE_PATH; ./scripts/build.ps1'; }

@@ -5,7 +5,7 @@
 set -euo pipefail
 [ $$ = 1 ] || exec timeout --signal KILL 11m unshare --net --pid --fork --kill-child --mount-proc --propagation private "$0" "$@"
 here=$(cd "$(dirname "$0")" && pwd)
-root=$(cd "$here/../../.." && pwd)
+root=$(cd "$here/../../../.." && pwd)
 ip link set lo up
 # This also hides the sockets of the machine's systemd.
 mount -t tmpfs sandbox /run

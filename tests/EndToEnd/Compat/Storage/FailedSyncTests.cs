@@ -23,7 +23,7 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
     {
         Directory.CreateDirectory(Root);
         var library = Path.Combine(_cluster.Directory, "failing-sync.so");
-        await Command.RunAsync("/usr/bin/gcc", "-shared", "-fPIC", "-o", library, Path.Combine(DocsPage.Repository, "tests/Compat/failing-sync.c"), "-ldl");
+        await Command.RunAsync("/usr/bin/gcc", "-shared", "-fPIC", "-o", library, Path.Combine(DocsPage.Repository, "tests/EndToEnd/Compat/Storage/failing-sync.c"), "-ldl");
         (Node.Environment["LD_PRELOAD"], Node.Environment["SYNC_ROOT"]) = (library, Root);
     }
 

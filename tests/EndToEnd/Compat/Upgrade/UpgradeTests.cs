@@ -6,7 +6,7 @@ using Xunit;
 namespace Compat.Upgrade;
 
 /// <summary>Opens a data directory of every previous format. Each is stored as an archive together with the data that a client
-/// saw at that time. KV_WRITE_FORMAT=N creates format-N.tar.gz when the format has changed (docs/wal-format.md).</summary>
+/// saw at that time. KV_WRITE_FORMAT=N creates format-N.tar.gz when the format has changed (docs/internals/wal-format.md).</summary>
 public sealed class UpgradeTests : IDisposable
 {
     private static readonly string Releases = Path.Combine(Tools.Scripts, "../tests/testdata/releases");

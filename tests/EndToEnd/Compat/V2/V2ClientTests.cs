@@ -16,7 +16,7 @@ public sealed class V2ClientTests(V2ReferencePair servers) : IClassFixture<V2Ref
     public Task Nodes_client_sees_what_it_sees_of_etcd()
     {
         var modules = Path.Combine(Path.GetDirectoryName(Tools.NodeEtcdProgram)!, "node_modules/node-etcd");
-        Assert.True(Directory.Exists(modules), "node-etcd is missing: run npm ci in tests/Compat/NodeEtcd");
+        Assert.True(Directory.Exists(modules), "node-etcd is missing: run npm ci in tests/EndToEnd/Compat/OtherClients/NodeEtcd");
         return SameWalkAsync(Tools.NodeJs, Tools.NodeEtcdProgram);
     }
 

@@ -1,4 +1,4 @@
-// Tests the cmdlets for continuous backups against fake servers and programs. tests/Pester/Backups.Tests.ps1 uses a real backup.
+// Tests the cmdlets for continuous backups against fake servers and programs. tests/EndToEnd/Pester/Backups.Tests.ps1 uses a real backup.
 
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;

@@ -1,4 +1,4 @@
-// Tests the prompt of Restore-KvKey. tests/Pester/Restore.Tests.ps1 covers the rest.
+// Tests the prompt of Restore-KvKey. tests/EndToEnd/Pester/Restore.Tests.ps1 covers the rest.
 
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;

@@ -20,7 +20,7 @@ public sealed class ViewTests
         using var shell = new Shell();
         shell.Run("$null = Connect-KvCluster $a", gateway.Url).WithoutErrors();
         shell.Run("Get-KvKey job/ -Prefix | Out-Default; Get-KvKey job/ -Prefix -AsByteStream | Out-Default").WithoutErrors();
-        Commands.MatchesFile(Commands.Source("tests", "PSModule.Tests", "Goldens", "keys-table.txt"), Rendered(shell));
+        Commands.MatchesFile(Commands.Source("tests", "EndToEnd", "PSModule.Tests", "Goldens", "keys-table.txt"), Rendered(shell));
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class ViewTests
         using var shell = new Shell();
         shell.Run("$null = Connect-KvCluster $a", gateway.Url).WithoutErrors();
         shell.Run("Get-KvMember -NoStatus | Out-Default").WithoutErrors();
-        Commands.MatchesFile(Commands.Source("tests", "PSModule.Tests", "Goldens", "members-table.txt"), Rendered(shell));
+        Commands.MatchesFile(Commands.Source("tests", "EndToEnd", "PSModule.Tests", "Goldens", "members-table.txt"), Rendered(shell));
     }
 
     [Theory]

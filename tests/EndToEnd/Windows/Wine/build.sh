@@ -2,9 +2,9 @@
 # Fills artifacts/windows with the programs that run.sh needs. Run "dotnet tool restore" first.
 # usage: build.sh [PART...]     tools (.NET, PowerShell and Pester), kvnode, kvctl or module; the default is all of them
 set -euo pipefail
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/../../../.."
 out=artifacts/windows
-project=tests/Windows/Wine/Packages.proj
+project=tests/EndToEnd/Windows/Wine/Packages.proj
 publish=(dotnet publish -c Release -v quiet --nologo)
 program=(-r win-x64 -p:UseCurrentRuntimeIdentifier=false -p:RunAnalyzers=false -o $out/kvnode)
 
@@ -30,7 +30,7 @@ build_tools() {
 build_kvnode() { "${publish[@]}" Node.CSharp "${program[@]}"; }
 
 build_kvctl() {
-  "${publish[@]}" Ctl.CSharp "${program[@]}"
+  "${publish[@]}" Clients/Ctl.CSharp "${program[@]}"
   cp $out/kvnode/{kvctl,etcdctl}.exe
 }
 

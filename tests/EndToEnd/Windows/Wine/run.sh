@@ -3,7 +3,7 @@
 # usage: run.sh REPORT PATH...     paths are relative to the repository
 set -euo pipefail
 report=$(realpath "${1:?usage: run.sh REPORT PATH...}")
-cd "$(dirname "$0")/../../.."
+cd "$(dirname "$0")/../../../.."
 wine=$PWD/artifacts/wine/usr/lib/wine
 work=$(mktemp -d)
 # Debian's Wine crashes if TMPDIR is set.
@@ -36,7 +36,7 @@ export WINEPATH='C:\Program Files\pwsh'
 # The specs expect a built repository. The space in its path exposes missing quotes.
 copy="$WINEPREFIX/drive_c/kv sources"
 mkdir -p "$copy/artifacts"
-cp -r --parents README.md PSModule/Remote/*.ps1 deploy docs scripts tests/{Pester,Windows,testdata} "$copy"
+cp -r --parents README.md PSModule/Remote/*.ps1 deploy docs scripts tests/{EndToEnd/{Pester,Windows},testdata} "$copy"
 cp -rL artifacts/windows/{kvnode,Kv,Pester} "$copy/artifacts"
 echo 'exit 0' >"$copy/scripts/build.ps1"
 cd "$copy"

@@ -7,7 +7,7 @@ namespace Kv.Node.Tests.Platform;
 /// <summary>Keeps syncs whose failure would go unnoticed out of kvnode, kvctl and the module.</summary>
 public sealed partial class SyncRulesTests
 {
-    private static readonly string[] Projects = ["Node.CSharp", "Ctl.CSharp", "PSModule", "Shared.CSharp"];
+    private static readonly string[] Projects = ["Node.CSharp", "Clients/Ctl.CSharp", "PSModule", "Common/Shared.CSharp"];
 
     /// <summary>These only wrap a rename, so the rule applies to their callers.</summary>
     private static readonly string[] Wrappers = ["FileInUse.cs", "WindowsDeletion.cs"];

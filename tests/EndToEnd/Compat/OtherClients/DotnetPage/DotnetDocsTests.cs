@@ -13,7 +13,7 @@ public sealed class DotnetDocsTests(DotnetDocsTests.SecureNode node) : IClassFix
 {
     [Fact]
     public void The_page_has_the_code_that_is_tested() => Assert.All(
-        DocsPage.Regions("tests/Compat/DotnetPage/DotnetDocsTests.cs"), region => DocsPage.HasPart("dotnet.md", region.Name, region.Code));
+        DocsPage.Regions("tests/EndToEnd/Compat/OtherClients/DotnetPage/DotnetDocsTests.cs"), region => DocsPage.HasPart("dotnet.md", region.Name, region.Code));
 
     [Fact]
     public async Task Keys()

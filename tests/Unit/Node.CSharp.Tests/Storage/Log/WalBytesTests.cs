@@ -1,4 +1,4 @@
-// Checks the on-disk format from docs/wal-format.md, which later releases must read, against hand-written bytes instead of our
+// Checks the on-disk format from docs/internals/wal-format.md, which later releases must read, against hand-written bytes instead of our
 // own reader.
 using Kv.Core;
 using Kv.Core.Raft;
