@@ -6,9 +6,9 @@ namespace Kv.PlantedBugs;
 public static class ScratchCopy
 {
     private static readonly string[] Projects =
-        ["Clients/Client.CSharp", "Core.FSharp", "Node.CSharp", "Common/Protocol.CSharp", "Common/Shared.CSharp", "tests/Simulation/Core.Exhaustive", "tests/Simulation/Core.Simulation", "tests/Simulation/Node.Simulation", "tests/Simulation/Mutants"];
+        ["Clients/Client.CSharp", "Common", "Core.FSharp", "Node.CSharp", "tests/Simulation"];
 
-    private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt"];
+    private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt", "tests/Directory.Build.props"];
 
     /// <summary>Returns the text of the files with bugs, by relative path.</summary>
     /// <exception cref="InvalidDataException">A patch does not apply.</exception>
