@@ -23,8 +23,11 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - name: ci
-            run: ${{ github.event_name == 'schedule' && 'scripts/test.sh --all' || '.ci/run' }}
+          - name: standard
+            run: scripts/test.sh ${{ github.event_name == 'schedule' && '--all' || '' }}
+          - { name: faults, run: scripts/test.sh --faults }
+          - { name: interop, run: scripts/test.sh --interop }
+          - { name: system, run: scripts/test.sh --system }
           - { name: remoting, run: scripts/test.sh --remoting }
           - { name: chart, run: scripts/test.sh --chart }
           - { name: packages, run: scripts/test.sh --packages }

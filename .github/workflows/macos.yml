@@ -21,11 +21,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - run: dotnet build Mixed.sln -c Release
-      # Most other suites depend on Linux.
-      - run: dotnet test tests/Unit/Core.FSharp.Tests -c Release --no-build
-      - run: dotnet test tests/Unit/Checking.Tests -c Release --no-build
-      - run: scripts/build.sh
+      - run: scripts/test.sh
       - name: Quick start
         run: |
           scripts/run-node.sh &
@@ -34,3 +30,8 @@ jobs:
           artifacts/kvnode/kvctl put greeting hello
           artifacts/kvnode/kvctl get greeting | grep hello
           pwsh -Command 'Import-Module ./artifacts/Kv/Kv.psd1; Connect-KvCluster | Out-Null; (Get-KvKey greeting).Value' | grep hello
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: TestResults
+          path: TestResults

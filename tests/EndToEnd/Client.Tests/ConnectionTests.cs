@@ -36,6 +36,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_silent_address_does_not_hold_up_the_next()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);

@@ -16,6 +16,7 @@ public sealed class EndpointTests
         Assert.Equal(url, Endpoint.Parse(text, hasTls).Url.ToString());
 
     [Theory]
+    [Trait("Needs", "linux")]
     [InlineData("unix:kv.sock", false, "kv.sock")]
     [InlineData("unixs:/run/kv", true, "/run/kv")]
     [InlineData("unix://localhost:1", false, "localhost:1")]
@@ -23,6 +24,7 @@ public sealed class EndpointTests
         Assert.Equal(new Endpoint(text, isTls, "localhost", 2379, path), Endpoint.Parse(text, hasTls: false));
 
     [Theory]
+    [Trait("Needs", "linux")]
     [InlineData("unix:")]
     [InlineData("'n1':2379")]
     [InlineData("ftp://n1")]

@@ -20,9 +20,13 @@ public sealed class SharedServer : ICollectionFixture<SharedServer>, IAsyncLifet
     public async Task InitializeAsync()
     {
         // The package copies the node to this place.
-        var link = Path.Combine(AppContext.BaseDirectory, "kvnode");
-        File.Delete(link);
-        Directory.CreateSymbolicLink(link, Path.GetDirectoryName(Tools.KvNode)!);
+        var source = Path.GetDirectoryName(Tools.KvNode)!;
+        var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "kvnode")).FullName;
+        foreach (var file in Directory.GetFiles(source).Where(file => Path.GetExtension(file) is ".dll" or ".json"))
+        {
+            File.Copy(file, Path.Combine(folder, Path.GetFileName(file)), overwrite: true);
+        }
+
         Server = await KvTestServer.StartAsync();
         Client = new KvClient(ConnectionString);
     }

@@ -4,6 +4,7 @@ using Xunit;
 namespace Kv.Ctl.Tests;
 
 [Collection(OneByOne.Name)]
+[Trait("Needs", "linux")]
 public sealed class CompletionTests(TwoStores servers)
 {
     [Fact]

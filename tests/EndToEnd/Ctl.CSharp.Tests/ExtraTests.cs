@@ -37,6 +37,7 @@ public sealed class ExtraTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Keys_and_values_may_be_any_bytes()
     {
         var ctl = $"'{Cli.Program}' --endpoints={servers.KvUrl} {string.Join(' ', EtcdCtl.Patience)}";

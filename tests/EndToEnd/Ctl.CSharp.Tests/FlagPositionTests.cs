@@ -61,6 +61,7 @@ public sealed class FlagPositionTests(TwoStores servers) : IClassFixture<TwoStor
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_peers_flag_takes_precedence_over_the_endpoints_variable()
     {
         using var list = new RunningCommand(

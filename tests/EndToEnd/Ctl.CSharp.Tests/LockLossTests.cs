@@ -11,6 +11,7 @@ public sealed class LockLossTests(TwoStores servers)
     private readonly Cli _ctl = new(servers.KvUrl);
 
     [Theory]
+    [Trait("Needs", "linux")]
     [InlineData("lock", "--ttl=600")]
     [InlineData("elect", "me")]
     public async Task A_holder_fails_when_its_key_is_deleted(string command, string argument)
@@ -21,6 +22,7 @@ public sealed class LockLossTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_waiter_whose_key_is_deleted_never_runs_its_program()
     {
         await _ctl.RunAsync("put", "queue/z", "");
@@ -31,6 +33,7 @@ public sealed class LockLossTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_program_gets_SIGTERM_when_the_lease_is_revoked()
     {
         using var holder = _ctl.Open(
@@ -40,6 +43,7 @@ public sealed class LockLossTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_holder_fails_while_its_renewal_hangs()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -11,6 +11,7 @@ public sealed class LongCommandTests(TwoStores servers)
     private readonly Cli _ctl = new(servers.KvUrl);
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_lock_is_held_until_the_process_is_stopped()
     {
         using var holder = _ctl.Open("lock", "resource");
@@ -23,6 +24,7 @@ public sealed class LongCommandTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_program_knows_its_lock_and_its_exit_code_is_returned()
     {
         var result = await Command.TryAsync(
@@ -33,6 +35,7 @@ public sealed class LongCommandTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task An_election_has_one_leader_at_a_time()
     {
         using var first = _ctl.Open("elect", "job", "one");
@@ -54,6 +57,7 @@ public sealed class LongCommandTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_watch_prints_a_change_on_one_line_and_runs_a_program_with_it()
     {
         var start = $"{long.Parse(await _ctl.RevisionAsync(), null) + 1}";
@@ -64,6 +68,7 @@ public sealed class LongCommandTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_watch_ends_with_the_reader_of_its_output()
     {
         await _ctl.RunAsync("put", "piped", "1");
@@ -79,6 +84,7 @@ public sealed class LongCommandTests(TwoStores servers)
 
     /// <summary>A write to a connection that the server has closed raises this signal.</summary>
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_lock_survives_SIGPIPE()
     {
         using var holder = _ctl.Open("lock", "pipe");
@@ -88,6 +94,7 @@ public sealed class LongCommandTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_mirror_has_all_keys_and_then_every_change()
     {
         var mirror = new Cli(servers.OtherUrl);
@@ -107,6 +114,7 @@ public sealed class LongCommandTests(TwoStores servers)
 
     /// <summary>The check takes a minute. Ctrl+C ends it early, and it still cleans up and reports.</summary>
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_performance_is_checked()
     {
         const string prefix = "/etcdctl-check-perf/";

@@ -39,6 +39,7 @@ public sealed class SnapshotTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_device_or_directory_is_not_replaced_by_a_snapshot()
     {
         foreach (var path in new[] { "/dev/null", _directory })

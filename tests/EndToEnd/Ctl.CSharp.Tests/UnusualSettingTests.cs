@@ -9,6 +9,7 @@ namespace Kv.Ctl.Tests;
 public sealed class UnusualSettingTests(TwoStores servers)
 {
     [Theory]
+    [Trait("Needs", "linux")]
     [InlineData("lock", "--ttl=600")]
     [InlineData("elect", "me")]
     public async Task An_interrupt_releases_the_key_of_a_background_job(string command, string argument)
@@ -40,6 +41,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
     public async Task Endpoints_may_be_quoted() => Assert.Equal("OK\n", await new Cli($"\"{servers.KvUrl}\",\"{servers.KvUrl}\"").RunAsync("put", "quoted", "1"));
 
     [Theory]
+    [Trait("Needs", "linux")]
     [InlineData("put")]
     [InlineData("set")]
     public async Task A_full_output_device_is_an_error_of_one_line(string command)
@@ -60,6 +62,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_node_with_a_socket_and_users_but_without_v2()
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
@@ -79,6 +82,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_lease_is_kept_alive_after_failed_renewals()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -1,4 +1,4 @@
-# Checks the scripts for features that stock macOS and Windows lack, and how scripts/test.ps1 counts.
+# Checks the scripts for features that stock macOS and Windows lack.
 
 BeforeAll { $scripts = Convert-Path "$PSScriptRoot/../../../scripts" }
 
@@ -14,7 +14,7 @@ Describe 'Shell scripts for macOS' {
         @{ Example = 'sed -i s/a/b/'; Pattern = '\b(sed -\w*[iz]|readlink -[efm]|stat -c|date (-u )?-d|grep -\w*P|(cp|mv|ln) -\w*[tT]|install -D|base64 -w|head -n -)| -printf |%N' }
     ) {
         $Example | Should -MatchExactly $Pattern
-        $forLinux = 'install.sh', 'install-service.sh', 'release.sh', 'suites.sh', 'test.sh', 'torture.sh'
+        $forLinux = 'install.sh', 'install-service.sh', 'release.sh', 'torture.sh'
         $files = Get-ChildItem $scripts -Recurse -Filter *.sh | Where-Object Name -NotIn $forLinux
         $files.Name | Should -Contain build.sh
         # A line may use a feature after checking for it.
@@ -29,32 +29,5 @@ Describe 'For Windows PowerShell 5.1' {
         $tokens = $null
         $null = [System.Management.Automation.Language.Parser]::ParseInput($text, [ref] $tokens, [ref] $null)
         $tokens | Where-Object Kind -Match '^(AndAnd|OrOr|Question)' | Should -BeNullOrEmpty
-    }
-}
-
-Describe 'test.ps1' {
-    BeforeAll {
-        Copy-Item $scripts/test.ps1 (New-Item -ItemType Directory $TestDrive/scripts)
-        $saved, $env:OS = $env:OS, 'Windows_NT'
-
-        function dotnet {
-            $global:LASTEXITCODE = $args[0] -eq 'pwsh' ? $Code : 0
-            if ($args[0] -eq 'pwsh' -and $Counts) { Set-Content $args[-1] "<test-results $Counts />" }
-            if ($args[0] -eq 'test') {
-                Set-Content ($args[-1] -split '=', 2)[1] '<TestRun><ResultSummary><Counters executed="5" failed="0" /></ResultSummary></TestRun>'
-            }
-        }
-    }
-
-    AfterAll { $env:OS = $saved }
-
-    It 'ends with "<Summary>"' -ForEach @(
-        @{ Counts = 'total="3" failures="0"'; Code = 0; Summary = '16 passed, 0 failed' }
-        @{ Counts = 'total="3" failures="2"'; Code = 1; Summary = '12 passed, 4 failed' }
-        @{ Counts = 'total="3" failures="0"'; Code = 1; Summary = '16 passed, 2 failed' }
-        @{ Counts = $null; Code = 0; Summary = '10 passed, 2 failed' }
-    ) {
-        (& $TestDrive/scripts/test.ps1)[-1] | Should -Be $Summary
-        $LASTEXITCODE | Should -Be ($Summary -like '* 0 failed' ? 0 : 1)
     }
 }

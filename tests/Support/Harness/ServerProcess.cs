@@ -1,17 +1,14 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 
 namespace Harness;
 
 /// <summary>A server process of a test: kvnode, or etcd as the reference. It is controlled by its pid, and killed when the test
 /// ends.</summary>
-internal sealed partial class ServerProcess : IDisposable
+internal sealed class ServerProcess : IDisposable
 {
-    private const int SigKill = 9;
-    private const int SigStop = 19;
-    private const int SigContinue = 18;
-    private const int SigTerm = 15;
+    /// <summary>As the value of an environment variable, removes the variable.</summary>
+    public const string Unset = "(unset)";
 
     private readonly Process _process;
     private readonly string? _dataDirectory;
@@ -34,7 +31,7 @@ internal sealed partial class ServerProcess : IDisposable
 
         foreach (var (name, value) in environment ?? new Dictionary<string, string>())
         {
-            start.Environment[name] = value;
+            start.Environment[name] = value == Unset ? null : value;
         }
 
         _dataDirectory = start.ArgumentList.SkipWhile(argument => argument != "--data-dir").ElementAtOrDefault(1);
@@ -107,21 +104,15 @@ internal sealed partial class ServerProcess : IDisposable
 
     public void Kill()
     {
-        _ = kill(_process.Id, SigKill);
+        _process.Kill();
         _process.WaitForExit();
     }
 
-    /// <summary>Requests a graceful shutdown.</summary>
-    public void Terminate() => _ = kill(_process.Id, SigTerm);
+    public void Terminate() => _process.Terminate();
 
-    /// <summary>Suspends all threads. On a busy machine, they may keep running for a while after the signal.</summary>
-    public void Pause()
-    {
-        _ = kill(_process.Id, SigStop);
-        SpinWait.SpinUntil(() => _process.HasExited || Directory.GetDirectories($"/proc/{_process.Id}/task").All(IsStopped));
-    }
+    public void Pause() => _process.Pause();
 
-    public void Resume() => _ = kill(_process.Id, SigContinue);
+    public void Resume() => _process.Resume();
 
     public void Dispose()
     {
@@ -163,21 +154,4 @@ internal sealed partial class ServerProcess : IDisposable
             _ready.TrySetResult();
         }
     }
-
-    private static bool IsStopped(string thread)
-    {
-        try
-        {
-            var status = File.ReadAllText(Path.Combine(thread, "stat"));
-            return status[status.LastIndexOf(')') + 2] == 'T';
-        }
-        catch (IOException)
-        {
-            // The process has exited.
-            return true;
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "kill")]
-    private static partial int kill(int pid, int signal);
 }

@@ -6,6 +6,7 @@ internal static class Tools
 {
     private const string JavaPackages = "/usr/share/java";
 
+    private static readonly string Extension = OperatingSystem.IsWindows() ? ".exe" : "";
     private static readonly string Root = FindRoot();
 
     /// <summary>The folder with the scripts.</summary>
@@ -13,10 +14,10 @@ internal static class Tools
 
     /// <summary>The node under test.</summary>
     public static string KvNode => Find(
-        "KVNODE", Path.Combine(Root, "artifacts/kvnode/kvnode"), "run scripts/build.sh");
+        "KVNODE", Path.Combine(Root, "artifacts/kvnode/kvnode" + Extension), "run scripts/build.sh");
 
     /// <summary>The kvctl next to the node.</summary>
-    public static string KvCtl => Path.Combine(Path.GetDirectoryName(KvNode)!, "kvctl");
+    public static string KvCtl => Path.Combine(Path.GetDirectoryName(KvNode)!, "kvctl" + Extension);
 
     /// <summary>Debian 12's etcdctl (3.4).</summary>
     public static string EtcdCtl => Find(

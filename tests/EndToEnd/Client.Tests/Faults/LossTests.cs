@@ -1,6 +1,7 @@
 namespace Kv.Client.Tests.Faults;
 
 /// <summary>When a lock, a response or history is lost, the client reports it.</summary>
+[Trait("Needs", "linux")]
 public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
 {
     public Task InitializeAsync() => cluster.RepairAsync();

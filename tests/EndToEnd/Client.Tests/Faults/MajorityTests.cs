@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 namespace Kv.Client.Tests.Faults;
 
 /// <summary>With a healthy majority, no lock is lost, no write is repeated and no event is missed.</summary>
+[Trait("Needs", "linux")]
 public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
 {
     public Task InitializeAsync() => cluster.RepairAsync();

@@ -50,6 +50,7 @@ public sealed class NetworkTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Kvctl_uses_the_proxy_if_it_cannot_connect_directly()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -72,6 +72,7 @@ public sealed class OutageTests(SharedServer server) : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Each_client_names_an_ordinary_key_that_blocks_its_lock()
     {
         await _admin.PutAsync("plain/setting", "");

@@ -62,6 +62,7 @@ public sealed class HttpTests(OneNode node) : IClassFixture<OneNode>, IDisposabl
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Health_version_and_metrics_answer()
     {
         Assert.Equal("""{"health":"true","reason":""}""", await _http.GetStringAsync("/health"));

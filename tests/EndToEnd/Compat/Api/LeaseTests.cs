@@ -39,6 +39,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task An_orderly_change_of_leader_keeps_what_a_lease_has_left()
     {
         using var cluster = await TestCluster.StartAsync(3);

@@ -89,6 +89,7 @@ public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAs
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_waiter_on_a_member_that_stops_keeps_its_place_at_another()
     {
         await GrantAsync(1, 2, 3);

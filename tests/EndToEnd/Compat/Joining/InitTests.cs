@@ -10,6 +10,7 @@ namespace Compat.Joining;
 public sealed class InitTests
 {
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Nodes_wait_until_init_has_reached_all_of_them_and_then_require_a_login()
     {
         using var hosts = await JoiningHosts.CreateAsync(2);
@@ -60,6 +61,7 @@ public sealed class InitTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_waiting_node_satisfies_systemd_and_stops_normally()
     {
         using var hosts = await JoiningHosts.CreateAsync(1);

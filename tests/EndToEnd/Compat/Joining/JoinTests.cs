@@ -73,6 +73,7 @@ public sealed class JoinTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_learner_that_was_added_by_hand_stays_one_even_after_losing_its_data()
     {
         using var hosts = await JoiningHosts.CreateAsync(2);

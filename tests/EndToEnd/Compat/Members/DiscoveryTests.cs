@@ -5,6 +5,7 @@ using Xunit;
 namespace Compat;
 
 [Trait("Tier", "faults")]
+[Trait("Needs", "linux")]
 public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-discovery-");

@@ -13,6 +13,7 @@ public sealed class MonitoringTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_metrics_port_serves_metrics_and_health_and_nothing_else()
     {
         var url = $"http://127.0.0.1:{Ports.FreeOne()}";

@@ -8,6 +8,7 @@ namespace Compat.Recovery;
 public sealed class CopiedDataTests
 {
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_clone_and_a_restored_follower_exit_and_name_the_cause()
     {
         using var cluster = await TestCluster.StartAsync(3);

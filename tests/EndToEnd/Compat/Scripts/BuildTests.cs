@@ -6,6 +6,7 @@ namespace Compat.Scripts;
 /// <summary>Tests when build.sh and the Windows part of build.ps1 build. Each line must succeed. fake-repository.sh defines
 /// <c>build</c>, and has run it once.</summary>
 [Trait("Tier", "faults")]
+[Trait("Needs", "linux")]
 public sealed class BuildTests
 {
     public static TheoryData<string> Kinds { get; } = ["sh", "windows"];

@@ -9,6 +9,7 @@ namespace Compat.Scripts;
 /// <summary>Builds a small project with the repository's settings and two feeds, which report an advisory about its
 /// dependency.</summary>
 [Trait("Tier", "faults")]
+[Trait("Needs", "linux")]
 public sealed class WarningTests : IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv für A, B ").FullName;

@@ -115,6 +115,7 @@ public sealed class AuditLogTests : IDisposable
 
     /// <summary>A pipe without a reader behaves like a disk that hangs.</summary>
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_disk_that_stands_still_holds_no_put_up_and_what_was_left_out_is_counted()
     {
         await Command.RunAsync("mkfifo", File);
@@ -146,6 +147,7 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_full_disk_holds_no_put_up_and_is_told()
     {
         using var cluster = await TestCluster.StartAsync(1, "--audit-log", "/dev/full");
@@ -154,6 +156,7 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_file_is_put_aside_when_it_is_full_and_few_are_kept()
     {
         using var cluster = await TestCluster.StartAsync(

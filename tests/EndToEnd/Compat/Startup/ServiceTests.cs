@@ -13,6 +13,7 @@ public sealed class ServiceTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task It_hears_when_the_node_is_ready_that_it_lives_and_that_it_stops()
     {
         var path = Path.Combine(_directory.FullName, "notify");

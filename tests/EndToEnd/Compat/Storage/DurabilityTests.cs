@@ -100,6 +100,7 @@ public sealed class DurabilityTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task An_orderly_stop_hands_leadership_over_and_exits_with_0()
     {
         using var cluster = await TestCluster.StartAsync(3);

@@ -19,6 +19,7 @@ public sealed class UpgradeTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
+    [Trait("Needs", "linux")]
     [MemberData(nameof(Archives))]
     public async Task The_data_of_a_release_opens_in_this_one(string release)
     {
@@ -34,6 +35,7 @@ public sealed class UpgradeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_present_format_is_written_when_it_is_asked_for()
     {
         using (var node = await StartAsync())

@@ -55,6 +55,7 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_backup_is_restored_with_its_time_and_the_warnings_are_shown()
     {
         var program = FakeProgram.Create("echo 'kvnode: warning: using an older snapshot' >&2; echo \"$@\"");
@@ -68,6 +69,7 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_time_may_end_in_UTC_but_must_not_be_ambiguous()
     {
         const string restore = "try { Restore-KvSnapshot -From x -At $a -DataDirectory $b -NodePath $c -Confirm:$false -Verbose } catch { \"$_\" }";
@@ -77,6 +79,7 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_restored_cluster_does_not_continue_the_backup_of_the_old_one()
     {
         var program = FakeProgram.Create("exit 0");
@@ -90,6 +93,7 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Keys_come_from_the_backup_if_the_history_is_compacted()
     {
         await using var gateway = new FakeGateway(static request => request.Path == "/kv/backup"

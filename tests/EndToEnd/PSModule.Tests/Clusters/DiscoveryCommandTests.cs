@@ -56,6 +56,7 @@ public sealed class DiscoveryCommandTests(NodeFixture nodes) : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void The_configuration_of_machines_is_what_the_script_writes()
     {
         var token = _shell.Run("New-KvDiscoveryToken 3 -Registry $a", nodes.Endpoints[0]).WithoutErrors().Single<KvDiscoveryToken>();

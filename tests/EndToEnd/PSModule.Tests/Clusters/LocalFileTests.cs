@@ -12,6 +12,7 @@ public sealed class LocalFileTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void Behind_a_link_the_file_is_replaced_and_the_link_stays()
     {
         var (target, link) = (In("target"), In("link"));
@@ -29,6 +30,7 @@ public sealed class LocalFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_device_is_never_replaced()
     {
         File.CreateSymbolicLink(In("link"), "/dev/null");
@@ -37,6 +39,7 @@ public sealed class LocalFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void What_a_linked_log_had_before_is_not_read_again()
     {
         File.WriteAllText(In("target"), "an earlier start, a long line: ready to serve client requests\n");

@@ -82,6 +82,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_program_that_ends_is_reported_with_what_it_said()
     {
         var program = FakeProgram.Create("echo the disk is on fire >&2; exit 1");
@@ -95,6 +96,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_program_that_is_never_ready_is_reported_and_left_running()
     {
         var program = FakeProgram.Create("echo still thinking; exec sleep 60");
@@ -105,6 +107,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_program_that_ignores_the_request_to_stop_is_killed()
     {
         var program = FakeProgram.Create("trap '' TERM; echo ready to serve client requests; while true; do sleep 1; done");
@@ -115,6 +118,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_process_that_cannot_be_remembered_is_ended()
     {
         var program = FakeProgram.Create("while true; do sleep 1; done");
@@ -133,6 +137,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void Arguments_with_odd_characters_reach_the_program()
     {
         var program = FakeProgram.Create("for a in \"$@\"; do printf '[%s]\\n' \"$a\"; done; echo ready to serve client requests; exec sleep 60");

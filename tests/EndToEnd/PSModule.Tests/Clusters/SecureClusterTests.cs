@@ -96,6 +96,7 @@ public sealed class SecureClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void Nodes_are_restarted_one_by_one_and_keep_what_they_have()
     {
         _shell.Run("New-KvCluster roll -Count 3 -Path $a | Start-KvNode", Inside("roll")).WithoutErrors();

@@ -7,6 +7,7 @@ using PSModule.Tests.Hosting;
 namespace PSModule.Tests.Clusters;
 
 [Collection(NodeFixture.Name)]
+[Trait("Needs", "linux")]
 public sealed class ServiceCommandTests : IDisposable
 {
     private readonly Shell _shell = new();

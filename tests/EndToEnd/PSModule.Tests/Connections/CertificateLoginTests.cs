@@ -27,6 +27,7 @@ public sealed class CertificateLoginTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_module_logs_in_by_certificate_but_pages_and_proxies_cannot()
     {
         using var node = Start(TestPaths.NodeProgram);

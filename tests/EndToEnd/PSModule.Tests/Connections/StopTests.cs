@@ -98,6 +98,7 @@ public sealed class StopTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Waiting_for_a_node_is_given_up()
     {
         using var shell = new Shell();

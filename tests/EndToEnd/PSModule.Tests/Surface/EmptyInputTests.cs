@@ -15,6 +15,7 @@ namespace PSModule.Tests.Surface;
 /// <summary>Runs alone, because it changes environment variables.</summary>
 [CollectionDefinition(nameof(EmptyInputTests), DisableParallelization = true)]
 [Collection(nameof(EmptyInputTests))]
+[Trait("Needs", "linux")]
 public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
 {
     private const string Row = """{"key":"eA==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}""";

@@ -27,6 +27,7 @@ public sealed class SettingsTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void Values_of_PowerShell_become_those_of_flags() => Assert.Equal(
         ["true", "90s", "1,x", "4294967296", null],
         SettingChanges.Read(new Hashtable { ["--a"] = true, ["B"] = TimeSpan.FromMinutes(1.5), ["c"] = new object[] { 1, "x" }, ["d"] = 4L << 30, ["e"] = null }).Values);

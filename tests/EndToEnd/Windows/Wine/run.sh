@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs Pester files in PowerShell for Windows, on a new Wine machine. Run "scripts/dev/install.sh wine" and build.sh first.
-# usage: run.sh REPORT PATH...     paths are relative to the repository
+# Runs Pester files, or a built xunit project, on a new Wine machine. Run "scripts/dev/install.sh wine" and build.sh first.
+# usage: run.sh REPORT PATH...     paths are relative to the repository; options of xunit's console may follow a project
 set -euo pipefail
 report=$(realpath "${1:?usage: run.sh REPORT PATH...}")
 cd "$(dirname "$0")/../../../.."
@@ -32,6 +32,17 @@ done
 "$wine/wineserver" -w
 ln -s "$PWD"/artifacts/windows/{dotnet,pwsh} "$WINEPREFIX/drive_c/Program Files"
 export WINEPATH='C:\Program Files\pwsh'
+
+tests=$2/bin/Release/net10.0/${2##*/}
+if [ -e "$tests.dll" ]; then
+  # There is no SDK for dotnet test. The copy must be in the repository, and xunit's console next to the tests.
+  copy=artifacts/windows/${2##*/}
+  rm -rf "$copy" && mkdir "$copy" && cp artifacts/windows/xunit/*.{dll,exe} "$copy" && cp -r "${tests%/*}/." "$copy"
+  [ ! -d "$copy/runtimes/win" ] || cp "$copy"/runtimes/win/lib/*/*.dll "$copy"
+  cp "$tests.runtimeconfig.json" "$copy/xunit.console.runtimeconfig.json"
+  "$wine/wine64" "$copy/xunit.console.exe" "$copy/${2##*/}.dll" -notrait Needs=linux -notrait Wine=unsupported -nunit "Z:$report" "${@:3}"
+  exit
+fi
 
 # The specs expect a built repository. The space in its path exposes missing quotes.
 copy="$WINEPREFIX/drive_c/kv sources"

@@ -37,6 +37,7 @@ public sealed class RotatingFileTests : IDisposable
     }
 
     [Theory]
+    [Trait("Needs", "linux")]
     [InlineData(null, UnixFileMode.UserRead | UnixFileMode.UserWrite)]
     [InlineData(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead)]
     public void It_is_private_unless_somebody_made_the_first_one_readable(UnixFileMode? first, UnixFileMode expected)
@@ -95,6 +96,7 @@ public sealed class RotatingFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void Of_a_link_the_file_behind_it_is_put_aside()
     {
         var volume = Directory.CreateDirectory(_directory.Path("volume"));

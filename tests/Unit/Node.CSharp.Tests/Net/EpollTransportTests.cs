@@ -12,6 +12,7 @@ using Xunit;
 
 namespace Kv.Node.Tests.Net;
 
+[Trait("Needs", "linux")]
 public sealed class EpollTransportTests : IAsyncLifetime
 {
     private IConnectionListener _listener = null!;

@@ -8,6 +8,7 @@ namespace Kv.Node.Tests.Platform;
 public sealed class BackgroundThreadsTests
 {
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Beside_a_busy_program_it_gets_what_any_thread_gets()
     {
         using var thread = new BackgroundThreads("test", 1);

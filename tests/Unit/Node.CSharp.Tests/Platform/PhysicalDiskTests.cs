@@ -72,6 +72,7 @@ public sealed class PhysicalDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void WhatIsFreedIsGoneUnlessItHasAnotherName()
     {
         const int Length = 10 << 20;
@@ -113,6 +114,7 @@ public sealed class PhysicalDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void AReplacedFileIsNotTheOneThatOthersHaveOpen()
     {
         var path = _directory.Path("file");
@@ -125,6 +127,7 @@ public sealed class PhysicalDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void OnlyAFileIsReplaced()
     {
         var (pipe, link, file) = (_directory.Path("pipe"), _directory.Path("link"), _directory.Path("file"));

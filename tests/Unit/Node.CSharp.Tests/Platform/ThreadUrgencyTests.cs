@@ -11,6 +11,7 @@ public sealed class ThreadUrgencyTests
     private static readonly Version KnowsSlices = new(6, 12);
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void An_urgent_thread_keeps_its_priority_and_gets_a_shorter_slice()
     {
         var (before, after) = OnItsThread(ThreadUrgency.Raise, ThisThread.Niceness);
@@ -21,6 +22,7 @@ public sealed class ThreadUrgencyTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_policy_that_the_operator_has_chosen_stays()
     {
         var (_, after) = OnItsThread(

@@ -1,0 +1,119 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+
+namespace Runner;
+
+/// <summary>Runs jobs, and keeps their logs and reports in a folder.</summary>
+internal sealed class TestRun
+{
+    /// <summary>Tunes .NET for short runs of many processes. DefaultsTests runs a cluster without any of this.</summary>
+    private static readonly Dictionary<string, string> Tuning = new()
+    {
+        // Profile-guided optimization takes a quarter of the compilers' time.
+        ["DOTNET_TieredPGO"] = "0",
+        // Recompile methods after 1,000 calls instead of 30, or 200 in kvnode.
+        ["DOTNET_TC_CallCountThreshold"] = "3E8",
+        // Protecting compiled code takes 5% of the startup time, and spinning a third of an idle process's CPU time.
+        ["DOTNET_EnableWriteXorExecute"] = "0",
+        ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0",
+        // Reusing the build processes of an earlier run fails if they end together with their terminal.
+        ["MSBUILDDISABLENODEREUSE"] = "1",
+        ["DOTNET_CLI_TELEMETRY_OPTOUT"] = "1",
+        ["POWERSHELL_TELEMETRY_OPTOUT"] = "1",
+        ["POWERSHELL_UPDATECHECK"] = "Off",
+    };
+
+    /// <summary>Most nodes run for only a few seconds, so they skip the warm-up, and start counting calls after two seconds.</summary>
+    private static readonly Dictionary<string, string> NodeTuning = new() { ["DOTNET_TC_CallCountingDelayMs"] = "7D0", ["KVNODE_WARM_UP"] = "0" };
+
+    private readonly ConcurrentDictionary<string, Report> _reports = new();
+    private readonly string _logs;
+
+    public TestRun(string logs)
+    {
+        Directory.CreateDirectory(logs).Delete(recursive: true);
+        _logs = Directory.CreateDirectory(logs).FullName;
+    }
+
+    public bool HasFailed(string job) => _reports.TryGetValue(job, out var report) && report.Failures.Count > 0;
+
+    /// <summary>Runs a command in the foreground, where sudo can ask for a password.</summary>
+    public bool Prepare(params string[] command)
+    {
+        using var process = Process.Start(OperatingSystem.IsWindows() ? new ProcessStartInfo(command[0], command[1..]) : new("env", command))!;
+        process.WaitForExit();
+        _reports[command[0]] = Report.OfStep(string.Join(' ', command), process.ExitCode, []);
+        return process.ExitCode == 0;
+    }
+
+    public async ValueTask RunAsync(IEnumerable<Job> queue, Phase phase)
+    {
+        foreach (var job in queue)
+        {
+            var (path, clock) = (Path.Combine(_logs, job.Name), Stopwatch.StartNew());
+            var evidence = Directory.CreateDirectory(path);
+            var (exitCode, log) = await ExecuteAsync(job, path, phase >= Phase.Clusters ? NodeTuning : []);
+            var isSuite = job.Command.Any(argument => argument.Contains(Job.ReportFile, StringComparison.Ordinal));
+            var report = _reports[job.Name] = isSuite
+                ? Report.OfSuite(job.Name, exitCode, log, File.Exists($"{path}.xml") ? await File.ReadAllTextAsync($"{path}.xml") : "")
+                : Report.OfStep(job.Name, exitCode, log);
+            var result = isSuite ? $"{report.Passed} of {report.Passed + report.Failures.Count} tests passed" : exitCode == 0 ? "done" : "FAILED";
+            var cpu = log.LastOrDefault(line => line.EndsWith(" s of CPU time", StringComparison.Ordinal)) is { } line ? $", {line}" : "";
+            Console.WriteLine(string.Join('\n', [
+                .. HasFailed(job.Name) ? log : [], $"   {job.Name}: {result} ({clock.Elapsed.TotalSeconds:0} s{cpu})", .. report.Slowest]));
+            Tidy(evidence, keepsLogs: isSuite && HasFailed(job.Name));
+            if (!isSuite && exitCode != 0)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Prints the failures and the sum of the results, and returns the exit code.</summary>
+    public int Summarize()
+    {
+        var (passed, failures) = (_reports.Values.Sum(report => report.Passed), _reports.Values.SelectMany(report => report.Failures).ToList());
+        string[] hint = failures.Count > 0 ? [$"Logs, reports and the recordings of the nodes are in {Path.GetRelativePath(".", _logs)}"] : [];
+        var summary = string.Join('\n', [.. failures, .. hint, $"{passed} passed, {failures.Count} failed\n"]);
+        File.WriteAllText(Path.Combine(_logs, "summary.txt"), summary);
+        Console.Write(summary);
+        return failures.Count > 0 || passed == 0 ? 1 : 0;
+    }
+
+    private static void Tidy(DirectoryInfo evidence, bool keepsLogs)
+    {
+        try
+        {
+            if (!keepsLogs)
+            {
+                evidence.Delete(recursive: true);
+                return;
+            }
+
+            var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+            evidence.GetFiles("*", options).Where(file => file.Extension is not (".log" or ".rec")).ToList().ForEach(file => file.Delete());
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            Console.WriteLine($"   cannot clean up {evidence.Name}: {problem.Message}");
+        }
+    }
+
+    private static async Task<(int ExitCode, string[] Log)> ExecuteAsync(Job job, string path, Dictionary<string, string> more)
+    {
+        var command = Array.ConvertAll(job.Command, argument => argument.Replace(Job.Evidence, path, StringComparison.Ordinal));
+        var start = OperatingSystem.IsWindows()
+            ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{string.Join(' ', command.Select(argument => $"\"{argument}\""))} <nul >\"{path}.log\" 2>&1\"")
+            : new ProcessStartInfo("bash", ["tests/Support/Runner/isolate.sh", $"{path}.log", job.IsRoot ? "root" : "user", .. command]);
+        foreach (var (name, value) in Tuning.Concat(more).Concat(job.Variables).Append(new("TEST_NODE_LOGS", path)))
+        {
+            start.Environment[name] = value;
+        }
+
+        using var process = Process.Start(start)!;
+        await process.WaitForExitAsync();
+        // On Windows, a compiler server may still have the file open.
+        using var log = new StreamReader(File.Open($"{path}.log", FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+        return (process.ExitCode, (await log.ReadToEndAsync()).TrimEnd().Split('\n'));
+    }
+}
