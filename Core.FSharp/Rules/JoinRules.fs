@@ -172,9 +172,6 @@ type JoinRules private () =
             verified request check JoinAction.Remove old
         | _ -> wait JoinObstacle.NoQuorum null
 
-    /// How long a learner must have been connected before a join promotes it.
-    static member SettleTime = TimeSpan.FromSeconds 10.0
-
     /// True for a learner that requests its own promotion. A join adds it with its name, and it publishes its
     /// client URLs only as a voter. A learner that was added by hand has both or neither. So the difference needs
     /// no new command, and survives the loss of the learner's disk.
@@ -219,7 +216,8 @@ type JoinRules private () =
 
     /// The next step for a learner that requests its promotion, and has applied the log up to `applied`.
     /// `recentCommit` was the leader's commit index at most a few seconds ago. Like every promotion, this one
-    /// also requires the learner to store a new entry (`StoreMachine.CheckChange`).
+    /// also requires the learner to store a new entry (`StoreMachine.CheckChange`). The learner must have been
+    /// connected for `settleTime`.
     static member Promotion
         (
             store: StoreState,
@@ -227,7 +225,8 @@ type JoinRules private () =
             acceptsJoins: bool,
             id: NodeId,
             applied: LogIndex,
-            recentCommit: LogIndex
+            recentCommit: LogIndex,
+            settleTime: TimeSpan
         ) : JoinStep =
         let cluster = store.Data.Cluster
         let found = cluster.Members |> Array.tryFind (fun known -> known.Id = id)
@@ -243,7 +242,7 @@ type JoinRules private () =
                 refuse JoinObstacle.AddedByHand learner
             elif applied < recentCommit then
                 wait JoinObstacle.CatchingUp learner
-            elif not (leader.IsConnected(id, JoinRules.SettleTime)) then
+            elif not (leader.IsConnected(id, settleTime)) then
                 wait JoinObstacle.Settling learner
             elif not (hasQuorum cluster leader) then
                 wait JoinObstacle.NoQuorum null

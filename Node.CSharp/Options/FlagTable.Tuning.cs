@@ -30,5 +30,15 @@ internal static partial class FlagTable
                 ? o with { Tuning = o.Tuning with { ValueReleaseInterval = v } }
                 : throw new FormatException("expected a duration of at least 1s"),
             o => o.Tuning.ValueReleaseInterval),
+        Duration("join-settle-time", Advanced, "Time that a joining member must stay connected before the leader promotes it.",
+            (o, v) => o with { JoinSettleTime = SecondsBetween(v, 1, 600) }, o => o.JoinSettleTime),
+        Duration("backup-upload-interval", Advanced, "Interval at which the log is added to the backup.",
+            (o, v) => o with { BackupUploadInterval = SecondsBetween(v, 1, 5) }, o => o.BackupUploadInterval),
+        Duration("backup-takeover-timeout", Advanced, "Time without progress after which another member continues the backup.",
+            (o, v) => o with { BackupTakeoverTimeout = SecondsBetween(v, 8, 60) }, o => o.BackupTakeoverTimeout),
     ];
+
+    private static TimeSpan SecondsBetween(TimeSpan time, int minimum, int maximum) => time.TotalSeconds >= minimum && time.TotalSeconds <= maximum
+        ? time
+        : throw new FormatException($"expected a duration from {minimum}s to {maximum}s");
 }

@@ -110,6 +110,14 @@ internal sealed record NodeOptions
     /// <summary>0 to derive the budget for responses from the available memory.</summary>
     public long ResponseMemoryBytes { get; init; }
 
+    public TimeSpan JoinSettleTime { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>With the default and the time that uploads take, a backup is less than ten seconds behind.</summary>
+    public TimeSpan BackupUploadInterval { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>An uploader counts as failed if it has not stored anything, or had nothing to store, for this long.</summary>
+    public TimeSpan BackupTakeoverTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
     public int MaxTxnOps { get; init; } = 128;
 
     public int MaxRequestBytes { get; init; } = 1_572_864;

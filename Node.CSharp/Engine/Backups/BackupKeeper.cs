@@ -14,9 +14,6 @@ internal sealed class BackupKeeper : IDisposable
 {
     public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Interval of uploads. With the time they take, the backup is less than ten seconds behind.</summary>
-    private static readonly TimeSpan UploadInterval = TimeSpan.FromSeconds(5);
-
     /// <summary>Interval at which the other members ask for the progress.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(2);
 
@@ -26,9 +23,6 @@ internal sealed class BackupKeeper : IDisposable
     /// <summary>Number of upload intervals after which a first backup begins even if most members do not report on it. They may
     /// run without <c>--backup-to</c>.</summary>
     private const int UnansweredMax = 6;
-
-    /// <summary>A member counts as failed if it has not stored anything, or had nothing to store, for this long.</summary>
-    private static readonly TimeSpan FailedAfter = TimeSpan.FromSeconds(20);
 
     /// <summary>Maximum time of the last upload before the node stops.</summary>
     private static readonly TimeSpan FinishTime = TimeSpan.FromSeconds(5);
@@ -129,14 +123,14 @@ internal sealed class BackupKeeper : IDisposable
     {
         Backup = _identity.Backup,
         IsUploading = _isUploading && _failures.Problem.Length == 0
-            && _node.Clock.GetElapsedTime(Math.Max(_uploadedAt, Math.Max(_writer.ProgressAt, _upkeep.ProgressAt))) < FailedAfter,
+            && _node.Clock.GetElapsedTime(Math.Max(_uploadedAt, Math.Max(_writer.ProgressAt, _upkeep.ProgressAt))) < _node.Options.BackupTakeoverTimeout,
     };
 
     /// <summary>Starts the next upload if it is due. Called every second.</summary>
     public void Check() => _barrier.Run(() =>
     {
         if (!_finishing.IsCancellationRequested
-            && (_startedAt == 0 || _node.Clock.GetElapsedTime(_startedAt) >= (_isUploading ? UploadInterval : AskInterval)))
+            && (_startedAt == 0 || _node.Clock.GetElapsedTime(_startedAt) >= (_isUploading ? _node.Options.BackupUploadInterval : AskInterval)))
         {
             _round.Start(() => _node.Host.Threads.Run(RunAsync));
         }
@@ -144,7 +138,7 @@ internal sealed class BackupKeeper : IDisposable
         _timing.Start(TimeEntriesAsync);
 
         // While uploads work, times reach the backup within seconds, and a sync would only compete with the log's.
-        _node.AppendTimes!.Save(_marks, syncs: Age > 2 * UploadInterval);
+        _node.AppendTimes!.Save(_marks, syncs: Age > 2 * _node.Options.BackupUploadInterval);
     });
 
     /// <summary>Uploads the last entries before the node stops. Every member does so, because the uploader may have stopped before it

@@ -9,9 +9,6 @@ namespace Kv.Node.Engine.Backups;
 /// the same everywhere.</summary>
 internal sealed class BackupWriter
 {
-    /// <summary>How long other members may take to upload entries that this one no longer has.</summary>
-    private static readonly TimeSpan WaitForOthers = TimeSpan.FromSeconds(40);
-
     /// <summary>Pause between the pieces of an upload. Several seconds of log in one burst would slow down the member's clients.</summary>
     private static readonly TimeSpan PiecePause = TimeSpan.FromMilliseconds(100);
 
@@ -139,7 +136,8 @@ internal sealed class BackupWriter
     private void GiveUpLog()
     {
         _missing = _missing?.Index == End.Last ? _missing : (End.Last, _node.Clock.GetTimestamp());
-        if (_peers.MayHaveOtherUploader && _node.Clock.GetElapsedTime(_missing.Value.Since) < WaitForOthers)
+        // Another member needs time to take over, and to upload the entries that this one no longer has.
+        if (_peers.MayHaveOtherUploader && _node.Clock.GetElapsedTime(_missing.Value.Since) < 2 * _node.Options.BackupTakeoverTimeout)
         {
             throw new BackupStoreException($"the local log no longer has entry {End.Last + 1}, waiting for another member to upload it");
         }

@@ -24,7 +24,8 @@ internal sealed class JoinKeeper(NodeContext node, ReplicationSubsystem replicat
 
     public Task<JoinReply> PromoteAsync(PromotionQuery query, CancellationToken token) => RunAsync(
         name: null,
-        (state, _) => JoinRules.Promotion(state, membership.ConditionsOf(state), node.Options.Joins, query.Id, query.Applied, query.RecentCommit),
+        (state, _) => JoinRules.Promotion(
+            state, membership.ConditionsOf(state), node.Options.Joins, query.Id, query.Applied, query.RecentCommit, node.Options.JoinSettleTime),
         token);
 
     private static MembershipRequest? ChangeOf(JoinStep step) => step.Action switch
@@ -48,7 +49,7 @@ internal sealed class JoinKeeper(NodeContext node, ReplicationSubsystem replicat
                 var step = await ChangeAsync(name, state => decide(state, callback.Check), bounded.Token);
                 if (step.Action != JoinAction.Verify)
                 {
-                    return Reply(step.Action, JoinTexts.Of(step, callback.Text));
+                    return Reply(step.Action, JoinTexts.Of(step, callback.Text, node.Options.JoinSettleTime));
                 }
 
                 // Without the mutex, so that an unreachable node delays no other.

@@ -17,7 +17,7 @@ internal static class JoinTexts
         + "and start the others after moving their data away";
 
     /// <param name="callback">What the leader found at the member's URLs.</param>
-    public static string Of(JoinStep step, string callback) => step.Obstacle switch
+    public static string Of(JoinStep step, string callback, TimeSpan settleTime) => step.Obstacle switch
     {
         JoinObstacle.None => "",
         JoinObstacle.NotLeader or JoinObstacle.NotMember => "the leader has changed",
@@ -33,7 +33,7 @@ internal static class JoinTexts
         JoinObstacle.TooManyLearners => $"learner {Show(step.Member)} leaves no room for another: raise --max-learners on all members",
         JoinObstacle.NoQuorum => "too few voters have a stable connection to the leader; if this lasts, start or remove the missing ones",
         JoinObstacle.AddedByHand => "this learner was added by hand",
-        JoinObstacle.Settling => $"the learner must stay connected for {JoinRules.SettleTime.TotalSeconds} s",
+        JoinObstacle.Settling => $"the learner must stay connected for {settleTime.TotalSeconds} s",
         JoinObstacle.CatchingUp => "the learner is catching up",
         _ => throw new ArgumentOutOfRangeException(nameof(step)),
     };

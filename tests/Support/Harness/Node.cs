@@ -50,6 +50,11 @@ internal sealed class Node : IDisposable
     {
         Process?.Dispose();
         string[] command = [.. Launcher, Program ?? Tools.KvNode, .. _flags, .. more];
+        if (command.Contains("--backup-to") && Program is null)
+        {
+            command = [.. command, "--backup-upload-interval=1s", "--backup-takeover-timeout=8s"];
+        }
+
         Process = ServerProcess.Start(command[0], command[1..], Environment);
         return Process;
     }

@@ -56,8 +56,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
     /// <summary>The native build can differ where code uses reflection or libraries.</summary>
     private static readonly string NativeTests = Named(
-        ".AuthReferenceTests. .BackupTests .ClusterKeyTests. .ConfigFileTests. .DiscoveryTests. .JsonReferenceTests. .MetricsTests. "
-        + ".ObservingTests. .ReplayTests. .SnapshotTests. .TlsTests.");
+        ".AuthReferenceTests. .BackupTests. .BackupHistoryTests. .BackupStoreTests. .ClusterKeyTests. .ConfigFileTests. .DiscoveryTests. "
+        + ".JsonReferenceTests. .MetricsTests. .ObservingTests. .ReplayTests. .SnapshotTests. .TlsTests.");
 
     /// <summary>Long jobs come first in each phase.</summary>
     private (string Tiers, Phase Phase, Job Job)[] Table =>

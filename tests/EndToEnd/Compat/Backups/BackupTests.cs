@@ -1,8 +1,5 @@
-using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
@@ -11,19 +8,13 @@ using Xunit;
 namespace Compat.Backups;
 
 [Trait("Tier", "interop")]
-public sealed partial class BackupTests : IDisposable
+public sealed class BackupTests : BackupTestBase
 {
-    private const string Missing = "does not contain the cluster's backup";
-
-    private readonly string _directory = Directory.CreateTempSubdirectory("kv-backups-").FullName;
-
-    public void Dispose() => Directory.Delete(_directory, recursive: true);
-
     [Fact]
     public async Task An_encrypted_backup_in_a_bucket_has_everything_and_survives_an_outage_of_the_store()
     {
-        using var store = await ObjectStore.StartAsync(Path.Combine(_directory, "store"));
-        var keys = Path.Combine(_directory, "backup.key");
+        using var store = await ObjectStore.StartAsync(Path.Combine(Folder, "store"));
+        var keys = Path.Combine(Folder, "backup.key");
         await File.WriteAllTextAsync(keys, Convert.ToBase64String(RandomNumberGenerator.GetBytes(32)) + "\n");
         using var cluster = TestCluster.Plan(3, "--backup-to", store.Address("prod"), "--backup-key-file", keys);
         Array.ForEach(cluster.Nodes, node => AddTo(node.Environment, ObjectStore.Credentials()));
@@ -55,14 +46,14 @@ public sealed partial class BackupTests : IDisposable
 
         store.Kill();
         Assert.DoesNotContain(
-            Directory.EnumerateFiles(Path.Combine(_directory, "store"), "*", SearchOption.AllDirectories),
+            Directory.EnumerateFiles(Path.Combine(Folder, "store"), "*", SearchOption.AllDirectories),
             file => File.ReadAllBytes(file).AsSpan().IndexOf("crimson-plaintext"u8) >= 0);
     }
 
     [Fact]
     public async Task Rejected_credentials_are_reported_but_not_revealed()
     {
-        using var store = await ObjectStore.StartAsync(Path.Combine(_directory, "store"));
+        using var store = await ObjectStore.StartAsync(Path.Combine(Folder, "store"));
         using var cluster = TestCluster.Plan(1, "--backup-to", store.Address("prod"));
         var node = cluster.Nodes[0];
         AddTo(node.Environment, ObjectStore.Credentials("wr0ng-secret"));
@@ -96,7 +87,7 @@ public sealed partial class BackupTests : IDisposable
     [Trait("Tier", "system")]
     public async Task A_full_file_system_delays_the_backup_but_no_writes()
     {
-        using var disk = await SmallDisk.MountAsync("ext4", Path.Combine(_directory, "disk"));
+        using var disk = await SmallDisk.MountAsync("ext4", Path.Combine(Folder, "disk"));
         var backup = Path.Combine(disk.Directory, "kv");
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
         var node = cluster.Nodes[0];
@@ -118,7 +109,7 @@ public sealed partial class BackupTests : IDisposable
     [Fact]
     public async Task Lost_and_damaged_files_are_reported_with_their_times()
     {
-        var backup = Path.Combine(_directory, "backup");
+        var backup = Path.Combine(Folder, "backup");
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
         var node = cluster.Nodes[0];
         // The log follows the first snapshot.
@@ -146,16 +137,16 @@ public sealed partial class BackupTests : IDisposable
         var damaged = await TryKvNodeAsync("backup", "verify", backup);
         Assert.Equal(1, damaged.ExitCode);
         Assert.Matches("^damaged: the log from [0-9TZ:-]+ to [0-9TZ:-]+ is damaged", damaged.Output);
-        var early = await KvNodeAsync("snapshot", "restore", "--from", backup, "--at", Text(times[0]), "--to-file", Path.Combine(_directory, "early.db"));
+        var early = await KvNodeAsync("snapshot", "restore", "--from", backup, "--at", Text(times[0]), "--to-file", Path.Combine(Folder, "early.db"));
         Assert.Contains("revision 2", early, StringComparison.Ordinal);
-        var late = await TryKvNodeAsync("snapshot", "restore", "--from", backup, "--to-file", Path.Combine(_directory, "late.db"));
+        var late = await TryKvNodeAsync("snapshot", "restore", "--from", backup, "--to-file", Path.Combine(Folder, "late.db"));
         Assert.Contains("is damaged, so restore an earlier or a later point in time", late.Error, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task If_an_outage_outlasts_the_local_log_the_backup_continues_with_a_snapshot_and_reports_the_gap()
     {
-        var backup = Path.Combine(_directory, "backup");
+        var backup = Path.Combine(Folder, "backup");
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup, "--backup-backlog-bytes", "1000000", "--snapshot-count", "5");
         var node = cluster.Nodes[0];
         using var client = new Client(node.ClientUrl);
@@ -201,7 +192,7 @@ public sealed partial class BackupTests : IDisposable
     [Fact]
     public async Task A_member_that_starts_without_its_share_waits_for_it_or_for_the_operator()
     {
-        var backup = Path.Combine(_directory, "backup");
+        var backup = Path.Combine(Folder, "backup");
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
         var node = cluster.Nodes[0];
         await WhenUploadedAsync(node);
@@ -242,7 +233,7 @@ public sealed partial class BackupTests : IDisposable
     public async Task A_backup_larger_than_memory_is_verified_and_restored()
     {
         const int count = 400;
-        var backup = Path.Combine(_directory, "backup");
+        var backup = Path.Combine(Folder, "backup");
         using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.Nodes[0];
         await PutLargeAsync(0);
@@ -262,11 +253,11 @@ public sealed partial class BackupTests : IDisposable
             Assert.Equal(LargeValue(i), Assert.Single(found.Kvs).Value);
         }
 
-        var file = Path.Combine(_directory, "kv.db");
+        var file = Path.Combine(Folder, "kv.db");
         await KvNodeAsync("snapshot", "restore", "--from", backup, "--to-file", file);
-        Assert.Contains($"{count} keys", await KvNodeAsync("snapshot", "restore", file, "--data-dir", Path.Combine(_directory, "again")), StringComparison.Ordinal);
+        Assert.Contains($"{count} keys", await KvNodeAsync("snapshot", "restore", file, "--data-dir", Path.Combine(Folder, "again")), StringComparison.Ordinal);
         File.Delete(file);
-        Assert.Empty(Directory.EnumerateFiles(_directory));
+        Assert.Empty(Directory.EnumerateFiles(Folder));
 
         async Task PutLargeAsync(int first)
         {
@@ -289,7 +280,7 @@ public sealed partial class BackupTests : IDisposable
     [Fact]
     public async Task Another_cluster_cannot_use_the_same_destination()
     {
-        var backup = Path.Combine(_directory, "backup");
+        var backup = Path.Combine(Folder, "backup");
         using var cluster = await TestCluster.StartAsync(1, "--backup-to", backup);
         var node = cluster.Nodes[0];
         await WhenUploadedAsync(node);
@@ -314,64 +305,5 @@ public sealed partial class BackupTests : IDisposable
 
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("--at, --revision, --list, --to-file and --backup-key-file require --from", refused.Error, StringComparison.Ordinal);
-    }
-
-    private static void AddTo(Dictionary<string, string> environment, Dictionary<string, string> more)
-    {
-        foreach (var (name, value) in more)
-        {
-            environment[name] = value;
-        }
-    }
-
-    private static async Task<JsonNode?> StatusAsync(Node node)
-    {
-        using var http = new HttpClient();
-        return JsonNode.Parse(await http.GetStringAsync($"{node.ClientUrl}/kv/backup"));
-    }
-
-    private static Task WhenMissingAsync(Node node) => Eventually.Holds(
-        async () => ((string)(await StatusAsync(node))!["problem"]!).Contains(Missing, StringComparison.Ordinal),
-        "the member reports the empty destination");
-
-    /// <summary>Waits until the backup has everything that is in the cluster now.</summary>
-    private static async Task WhenUploadedAsync(Node node)
-    {
-        var now = DateTimeOffset.UtcNow;
-        await Eventually.Holds(
-            async () => (string?)(await StatusAsync(node))!["latest"] is { } latest && DateTimeOffset.Parse(latest, CultureInfo.InvariantCulture) > now,
-            $"the backup includes {Text(now)}");
-    }
-
-    private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
-
-    /// <summary>Runs a command that may use only 128 MB of memory for its objects. A restore has 14 MB of them at a time, but near
-    /// its limit, the runtime sometimes fails to reuse the memory of large arrays.</summary>
-    private static Task<CommandResult> TryKvNodeAsync(params string[] arguments) => Command.TryAsync(
-        Tools.KvNode, new Dictionary<string, string>(ObjectStore.Credentials()) { ["DOTNET_GCHeapHardLimit"] = "0x8000000" }, arguments);
-
-    private static string? OldestLogOf(Node node) => Directory.EnumerateFiles(node.DataDirectory, "*.wal", SearchOption.AllDirectories).Min();
-
-    [GeneratedRegex("[0-9-]+T[0-9:]+Z")]
-    private static partial Regex Time();
-
-    private static async Task<string> KvNodeAsync(params string[] arguments)
-    {
-        var result = await TryKvNodeAsync(arguments);
-        Assert.True(result.ExitCode == 0, result.Error + result.Output);
-        return result.Output;
-    }
-
-    /// <summary>Starts a new cluster with a restored state.</summary>
-    private async Task<Node> RestoreAsync(params string[] source)
-    {
-        var ports = Ports.Free(2);
-        var node = new Node("r1", _directory, "http", ports[0], ports[1], $"r1=http://127.0.0.1:{ports[1]}");
-        await KvNodeAsync([
-            "snapshot", "restore", .. source, "--name", node.Name, "--data-dir", node.DataDirectory, "--initial-cluster", $"r1={node.PeerUrl}",
-            "--initial-advertise-peer-urls", node.PeerUrl,
-        ]);
-        await node.Start().WhenReadyAsync();
-        return node;
     }
 }

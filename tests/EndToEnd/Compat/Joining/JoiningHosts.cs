@@ -15,6 +15,9 @@ internal sealed class JoiningHosts(int count) : IDisposable
 
     public Dictionary<string, string> Environment { get; } = [];
 
+    /// <summary>The flags that prevent elections and shorten waits.</summary>
+    public string[] Tuning { get; set; } = [Elections.Rare, "--join-settle-time=1s", "--backup-upload-interval=1s"];
+
     public static async Task<JoiningHosts> CreateAsync(int count)
     {
         var hosts = new JoiningHosts(count);
@@ -34,7 +37,7 @@ internal sealed class JoiningHosts(int count) : IDisposable
             Tools.KvNode,
             [
                 "--cluster-key-file", PathOf("kv.key"), "--join", List(join), "--host", List(host), "--data-dir", PathOf($"n{host}"),
-                "--listen-client-urls", ClientUrl(host), "--listen-metrics-urls", $"http://127.0.0.1:{_ports[host][2]}", Elections.Rare, .. more,
+                "--listen-client-urls", ClientUrl(host), "--listen-metrics-urls", $"http://127.0.0.1:{_ports[host][2]}", .. Tuning, .. more,
             ],
             Environment));
         return _processes[^1];

@@ -23,7 +23,7 @@ export DOTNET_CLI_HOME=${DOTNET_CLI_HOME:-$HOME} NUGET_PACKAGES=${NUGET_PACKAGES
 export HOME=/run/home
 mkdir -p $HOME/.local/share
 export PATH=$here:/usr/local/bin:$PATH:/usr/sbin TMPDIR=/run/tmp KV_CLUSTER_HOME=/run/clusters
-export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m ETCD_ELECTION_TIMEOUT=10000
+export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m ETCD_ELECTION_TIMEOUT=10000 ETCD_JOIN_SETTLE_TIME=1s
 
 # Waits until the node on a port is healthy. Fails if the latest background command has ended.
 healthy() {

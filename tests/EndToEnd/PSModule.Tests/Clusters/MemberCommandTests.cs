@@ -8,7 +8,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Clusters;
 
-[Collection(NodeFixture.Name)]
+[Collection("own clusters")]
 public sealed class MemberCommandTests
 {
     [Fact]

@@ -7,7 +7,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Clusters;
 
-[Collection(NodeFixture.Name)]
+[Collection("own clusters")]
 public sealed class NodeCommandTests : IDisposable
 {
     private readonly Shell _shell = new();

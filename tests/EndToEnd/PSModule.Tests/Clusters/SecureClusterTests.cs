@@ -6,7 +6,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Clusters;
 
-[Collection(NodeFixture.Name)]
+[Collection("own clusters")]
 [Trait("Tier", "faults")]
 public sealed class SecureClusterTests : IDisposable
 {

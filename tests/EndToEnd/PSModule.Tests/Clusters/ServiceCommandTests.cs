@@ -6,7 +6,7 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Clusters;
 
-[Collection(NodeFixture.Name)]
+[Collection("own clusters")]
 [Trait("Needs", "linux")]
 public sealed class ServiceCommandTests : IDisposable
 {

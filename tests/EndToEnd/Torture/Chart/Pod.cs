@@ -119,7 +119,7 @@ internal sealed class Pod(ControlPlane kubernetes, JsonNode manifest, int host)
 
     private async Task<Dictionary<string, string>> EnvironmentAsync()
     {
-        var environment = new Dictionary<string, string>();
+        var environment = new Dictionary<string, string> { ["ETCD_JOIN_SETTLE_TIME"] = "1s" };
         foreach (var variable in Items(Container["env"]))
         {
             environment[$"{variable["name"]}"] = (variable["valueFrom"] switch

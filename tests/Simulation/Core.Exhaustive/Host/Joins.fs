@@ -28,7 +28,7 @@ let private conditionsOf (turn: Turn) (isConnected: NodeId -> bool) : ChangeCond
     Connected =
         Membership.members turn.Self.Store.Mark.Value.Configuration
         |> Array.filter isConnected
-        |> Array.map (fun id -> struct (id, Nullable JoinRules.SettleTime))
+        |> Array.map (fun id -> struct (id, Nullable(TimeSpan.FromSeconds 10.0)))
     Raft = turn.Raft.Status
     RequestedAt = 0UL<index>
 }
@@ -82,7 +82,15 @@ let receive (turn: Turn) (from: int) (message: JoinMessage) =
         let conditions = conditionsOf turn (fun _ -> true)
 
         let step =
-            JoinRules.Promotion(storeOf turn, conditions, true, id, applied, turn.Raft.Commit)
+            JoinRules.Promotion(
+                storeOf turn,
+                conditions,
+                true,
+                id,
+                applied,
+                turn.Raft.Commit,
+                TimeSpan.Zero
+            )
 
         if step.Action = JoinAction.Promote then
             turn.Goals.Add Promotion

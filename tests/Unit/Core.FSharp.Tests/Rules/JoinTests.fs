@@ -229,7 +229,8 @@ type JoinTests() =
                     true,
                     NodeId 4,
                     LogIndex applied,
-                    LogIndex 50
+                    LogIndex 50,
+                    TimeSpan.FromSeconds 10.0
                 )
             )
 

@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Compat.Backups;
 
-public sealed partial class BackupTests
+[Trait("Tier", "interop")]
+public sealed class BackupStoreTests : BackupTestBase
 {
     [Theory]
     [InlineData(false)]
@@ -13,9 +14,9 @@ public sealed partial class BackupTests
     {
         await using var store = new StrictStore();
         await store.StartAsync();
-        var cache = Directory.CreateDirectory(Path.Combine(_directory, ".aws/sso/cache")).FullName;
-        await File.WriteAllTextAsync(Path.Combine(_directory, "token"), "identity");
-        await File.WriteAllTextAsync(Path.Combine(_directory, ".aws/config"), $"""
+        var cache = Directory.CreateDirectory(Path.Combine(Folder, ".aws/sso/cache")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(Folder, "token"), "identity");
+        await File.WriteAllTextAsync(Path.Combine(Folder, ".aws/config"), $"""
             [profile work]
             region = {StrictStore.Region}
             sso_session = test
@@ -32,12 +33,12 @@ public sealed partial class BackupTests
             $$"""{"startUrl":"{{store.Url}}","region":"us-east-1","accessToken":"token","expiresAt":"{{Text(DateTimeOffset.UtcNow.AddDays(1))}}"}""");
         string[] identity = isSso
             ? ["AWS_PROFILE=work"]
-            : [$"AWS_WEB_IDENTITY_TOKEN_FILE={_directory}/token", "AWS_ROLE_ARN=arn:aws:iam::000000000000:role/backup", $"AWS_REGION={StrictStore.Region}"];
+            : [$"AWS_WEB_IDENTITY_TOKEN_FILE={Folder}/token", "AWS_ROLE_ARN=arn:aws:iam::000000000000:role/backup", $"AWS_REGION={StrictStore.Region}"];
         using var cluster = TestCluster.Plan(
             1, "--backup-to", $"s3://bucket/kv?endpoint={store.Url}", "--backup-snapshot-interval=0s", "--backup-keep-log=0s", "--backup-keep-snapshots=0s",
             "--backup-keep-daily=0s");
         var node = cluster.Nodes[0];
-        node.Launcher = [.. ObjectStore.Isolated(_directory, store.Url), .. identity];
+        node.Launcher = [.. ObjectStore.Isolated(Folder, store.Url), .. identity];
 
         await node.Start().WhenLoggedAsync("uploaded to");
         var first = store.Names.First(name => name.StartsWith("kv/snapshots/", StringComparison.Ordinal));

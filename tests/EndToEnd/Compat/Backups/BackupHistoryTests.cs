@@ -5,9 +5,10 @@ using Xunit;
 
 namespace Compat.Backups;
 
-public sealed partial class BackupTests
+[Trait("Tier", "interop")]
+public sealed class BackupHistoryTests : BackupTestBase
 {
-    private string Backup => Path.Combine(_directory, "backup");
+    private string Backup => Path.Combine(Folder, "backup");
 
     [Fact]
     public async Task Times_survive_a_restart_during_an_outage_and_a_rolled_back_disk_is_refused()
@@ -140,9 +141,9 @@ public sealed partial class BackupTests
     [Fact]
     public async Task A_backup_of_the_first_layout_restores_and_continues()
     {
-        await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, "tests/testdata/backups/layout-1.tar.gz"), "-C", _directory);
-        string[] both = ["--backup-key-file", Path.Combine(_directory, "both.key")], second = ["--backup-key-file", Path.Combine(_directory, "second.key")];
-        var time = (await File.ReadAllTextAsync(Path.Combine(_directory, "after-k2"))).Trim();
+        await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, "tests/testdata/backups/layout-1.tar.gz"), "-C", Folder);
+        string[] both = ["--backup-key-file", Path.Combine(Folder, "both.key")], second = ["--backup-key-file", Path.Combine(Folder, "second.key")];
+        var time = (await File.ReadAllTextAsync(Path.Combine(Folder, "after-k2"))).Trim();
         Assert.Equal("5", await CountAsync(second));
         Assert.Matches(@"\(number 1 in the key file\): needed.*\n.*\(not in the key file\): needed", await KvNodeAsync(["backup", "list", Backup, .. second]));
         await File.WriteAllTextAsync(Path.Combine(Backup, "cluster.json"), "");
@@ -150,7 +151,7 @@ public sealed partial class BackupTests
 
         using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, "--backup-snapshot-interval=1s", .. both]);
         var node = cluster.Nodes[0];
-        Directory.Move(Path.Combine(_directory, "data"), node.DataDirectory);
+        Directory.Move(Path.Combine(Folder, "data"), node.DataDirectory);
         await node.Start("--initial-cluster-state=existing").WhenReadyAsync();
         await node.Process!.WhenLoggedAsync("uploaded to");
         await WhenUploadedAsync(node);
