@@ -119,6 +119,7 @@
         'service/install-service.ps1'
         'service/install-service.sh'
         'service/kvnode.service'
+        'service/user-data'
         'service/machine.ps1'
         'en-US/Kv.dll-Help.xml'
         'en-US/about_Kv.help.txt'

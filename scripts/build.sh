@@ -10,13 +10,9 @@ case $* in
   *) sed -n '4,5s/^# //p' "$0" >&2; exit 2 ;;
 esac
 cd "$(dirname "$0")/.."
-# Has the checksums of the last build's sources, the names of its outputs, and its kind once it is complete.
 state=artifacts/build
 
-checksums() {
-  find $(grep -v '^#' scripts/dev/build-inputs.txt) \( -name bin -o -name obj -o -name '*.kv' \) -prune -o -type f -exec cksum {} + |
-    LC_ALL=C sort
-}
+cache() { dotnet msbuild scripts/dev/BuildCache.proj -nologo -v:quiet -p:Kind=$kind "$@" 9<&-; }
 
 # True if programs find their runtime without DOTNET_ROOT.
 has_system_runtime() {
@@ -27,20 +23,6 @@ has_system_runtime() {
   return 1
 }
 
-is_current() {
-  if [ -e $state/private-runtime ] && has_system_runtime; then return 1; fi
-  grep -qsx -e full -e $kind $state/complete && [ "$(checksums)" = "$(cat $state/sources)" ] || return 1
-  while read -r file; do [ -e "artifacts/$file" ] || return 1; done <$state/outputs
-}
-
-# MSBuild compares times, so it would miss a file that was replaced by an older one, or edited during the last build.
-touch_backdated_sources() {
-  [ -e $state/sources ] || return 0
-  LC_ALL=C comm -13 $state/sources - <<<"$sources" | while read -r _ _ file; do
-    [ "$file" -nt $state/sources ] || touch "$file"
-  done
-}
-
 step() { # title, command...
   echo "  $1: started"
   "${@:2}"
@@ -48,7 +30,6 @@ step() { # title, command...
 }
 
 publish() {
-  . scripts/dev/compilers.sh
   [ $kind = full ] || export KV_NATIVE=0
   # If the only .NET is in a home directory, the programs must find it in shells without DOTNET_ROOT. They can store only a relative
   # path, so it leads through the root. It takes precedence wherever it exists.
@@ -59,7 +40,6 @@ publish() {
     export AppHostRelativeDotNet=$(printf '../%.0s' {1..32})${DOTNET_ROOT#/} AppHostDotNetSearch='AppRelative;EnvironmentVariable;Global'
   fi
   local quiet=(-c Release -v quiet --nologo)
-  rm -rf $state/new
   # The two sides of the pipe run at the same time, and Ctrl-C stops both. kvnode waits until the core is built.
   exec 3>&1
   {
@@ -74,33 +54,18 @@ publish() {
   }
 }
 
-# Works file by file, because nodes may be running from these folders, and may have their data there.
-replace_outputs() {
-  if [ -e $state/outputs ]; then
-    while read -r file; do [ -e "$state/new/$file" ] || rm -f "artifacts/$file"; done <$state/outputs
-  fi
-  (cd $state/new && find . ! -type d) >$state/outputs
-  while read -r file; do
-    mkdir -p "artifacts/${file%/*}"
-    mv -f "$state/new/$file" "artifacts/$file"
-  done <$state/outputs
-}
-
-if is_current; then exit; fi
+command -v dotnet >/dev/null || { echo "build.sh: install the .NET SDK 10 first: https://dotnet.microsoft.com/download" >&2; exit 1; }
+. scripts/dev/compilers.sh
 mkdir -p $state
 # One build at a time. macOS has Perl, but no flock.
-exec 9>>$state/lock
-if command -v flock >/dev/null; then flock 9; else perl -e 'flock STDOUT, 2 or die $!' >&9; fi
-if is_current; then exit; fi
+exec 9<$state
+if command -v flock >/dev/null; then flock 9; else perl -e 'flock STDIN, 2 or die $!' <&9; fi
+if [ -e $state/private-runtime ] && has_system_runtime; then rm -f $state/complete; fi
+is_current=$(cache -t:Begin -getProperty:IsCurrent)
+if [[ $is_current == *true ]]; then exit; fi
 
-command -v dotnet >/dev/null || { echo "build.sh: install the .NET SDK 10 first: https://dotnet.microsoft.com/download" >&2; exit 1; }
 echo "building Kv; the first build takes a few minutes"
-rm -f $state/complete
-sources=$(checksums)
-touch_backdated_sources
 # Compiler servers outlive the build, and must not inherit the lock.
-(exec 9>&-; publish)
-replace_outputs
-echo "$sources" >$state/sources
-echo $kind >$state/complete
+(exec 9<&-; publish)
+cache -t:Finish
 echo "built artifacts/kvnode/kvnode, artifacts/kvnode/kvctl and artifacts/Kv/Kv.psd1"

@@ -62,17 +62,8 @@ if [ -n "$key" ]; then
 fi
 
 for name in "$@"; do
-  cat >"$directory/$name.user-data" <<USERDATA
-#cloud-config
-etcd:
-  name: $name
-  data-dir: /var/lib/kvnode/data
-  discovery: $discovery
-  advertise-client-urls: http://\$public_ipv4:2379
-  initial-advertise-peer-urls: http://\$private_ipv4:2380
-  listen-client-urls: http://0.0.0.0:2379
-  listen-peer-urls: http://\$private_ipv4:2380
-USERDATA
+  text=$(sed "s/@name@/$name/" "$(dirname "$0")/../deploy/user-data")
+  printf '%s\n' "${text%@discovery@*}$discovery${text#*@discovery@}" >"$directory/$name.user-data"
 done
 unit >"$directory/kvnode.service"
 echo "$directory/kvnode.service"

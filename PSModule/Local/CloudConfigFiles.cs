@@ -44,18 +44,7 @@ internal static class CloudConfigFiles
         Regex.Replace(File.ReadAllText(ServiceFiles.PathOf(ServiceFiles.Unit)), "^ExecStart=.*", Start, RegexOptions.Multiline);
 
     private static string UserData(string name, string discovery) =>
-        $"""
-        #cloud-config
-        etcd:
-          name: {name}
-          data-dir: /var/lib/kvnode/data
-          discovery: {discovery}
-          advertise-client-urls: http://$public_ipv4:2379
-          initial-advertise-peer-urls: http://$private_ipv4:2380
-          listen-client-urls: http://0.0.0.0:2379
-          listen-peer-urls: http://$private_ipv4:2380
-
-        """;
+        File.ReadAllText(ServiceFiles.PathOf("user-data")).Replace("@name@", name).Replace("@discovery@", discovery);
 
     private static string WriteFile(string folder, string name, string text)
     {

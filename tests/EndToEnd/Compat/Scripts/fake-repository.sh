@@ -4,14 +4,13 @@
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
 unset STRICT_BUILD
+export REAL_DOTNET=$(command -v dotnet)
 kind=$1 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-mkdir -p "$work/a clone/deploy" "$work/path"
+mkdir -p "$work/a clone" "$work/path"
 cd "$work/a clone"
-cp -R "$root/scripts" "$root/.config" .
-for input in $(grep -v '^#' scripts/dev/build-inputs.txt); do
-  if [ -d "$root/$input" ]; then mkdir -p "$input"; else cp "$root/$input" "$input"; fi
-done
+cp -R "$root"/{scripts,deploy,.config,global.json,THIRD-PARTY-NOTICES.txt} .
+mkdir -p Clients/Ctl.CSharp Core.FSharp Node.CSharp PSModule
 printf '#!/bin/sh\necho first\n' >Node.CSharp/kvnode
 chmod +x Node.CSharp/kvnode
 touch Clients/Ctl.CSharp/kvctl PSModule/{Kv.psd1,extra}
@@ -20,6 +19,7 @@ touch Clients/Ctl.CSharp/kvctl PSModule/{Kv.psd1,extra}
 cat >"$work/path/dotnet" <<'END'
 #!/usr/bin/env bash
 [[ -z $FAIL || $* != *$FAIL* ]] || exit 1
+[ "$1" != msbuild ] || exec "$REAL_DOTNET" "$@"
 [ "$1" = publish ] || exit 0
 project=${2%/*}
 until [ "$1" = -o ]; do shift; done

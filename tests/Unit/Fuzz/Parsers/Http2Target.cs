@@ -88,7 +88,7 @@ internal sealed class Http2Target() : Target("http2")
             TryAccept = new GrpcRoutes([new StubRpc(StubRpc.Echo)], [new StubStreamRpc()], messageBytesMax: 100).TryAccept,
             StreamsMax = 3,
             PingMinTime = TimeSpan.FromSeconds(1),
-            Clock = new StoppedClock(),
+            Clock = new FakeTimeProvider(),
             Logger = NullLogger.Instance,
         }).RunAsync().WaitAsync(Eventually.Patience).GetAwaiter().GetResult();
         transport.Output.Complete();
@@ -147,9 +147,4 @@ internal sealed class Http2Target() : Target("http2")
         string.Join(' ', frames.Select(frame => frame.Type).Distinct().Order());
 
     private sealed record Duplex(PipeReader Input, PipeWriter Output) : IDuplexPipe;
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override long GetTimestamp() => 1;
-    }
 }

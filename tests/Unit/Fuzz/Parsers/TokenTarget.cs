@@ -44,7 +44,7 @@ internal sealed class TokenTarget() : Target("token")
         var secret = Path.GetTempFileName();
         File.WriteAllText(secret, "0123456789abcdef0123456789abcdef");
         var options = new JwtOptions("HS256", "", secret, TimeSpan.FromDays(1));
-        var tokens = new JwtTokens(options, JwtKey.Load(options), new StoppedClock());
+        var tokens = new JwtTokens(options, JwtKey.Load(options), new FakeTimeProvider(DateTimeOffset.FromUnixTimeSeconds(1_700_000_000)));
         File.Delete(secret);
         issued = [Issue(tokens, "alice"), Issue(tokens, "root")];
         return tokens;
@@ -55,9 +55,4 @@ internal sealed class TokenTarget() : Target("token")
 
     private static string Encode(string text) =>
         System.Buffers.Text.Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
-    }
 }

@@ -26,14 +26,14 @@ public sealed class JwtTests : IDisposable
     [InlineData("ES256")]
     public async Task A_certificate_alone_verifies_tokens(string method)
     {
-        var clock = new SettableClock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var (issuer, options) = Make(method, clock);
         using AsymmetricAlgorithm key = method == "RS256" ? RSA.Create() : ECDsa.Create();
         key.ImportFromPem(File.ReadAllText(options.PrivateKeyFile));
         CertificateRequest request = key is RSA rsa
             ? new("CN=jwt", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
             : new("CN=jwt", (ECDsa)key, HashAlgorithmName.SHA256);
-        using var certificate = request.CreateSelfSigned(clock.Now, clock.Now.AddDays(1));
+        using var certificate = request.CreateSelfSigned(clock.GetUtcNow(), clock.GetUtcNow().AddDays(1));
         File.WriteAllText(options.PublicKeyFile, certificate.ExportCertificatePem());
 
         options = options with { PrivateKeyFile = "" };
@@ -45,7 +45,7 @@ public sealed class JwtTests : IDisposable
     [MemberData(nameof(Methods))]
     public async Task A_token_says_whose_it_is_until_it_ends(string method)
     {
-        var clock = new SettableClock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var (own, options) = Make(method, clock);
         var token = await own.IssueAsync("ann", 7, default);
         var caller = await own.FindAsync(token, default);
@@ -73,7 +73,7 @@ public sealed class JwtTests : IDisposable
             Assert.Null(await own.FindAsync(bad, default));
         }
 
-        clock.Now += TimeSpan.FromMinutes(2) + TimeSpan.FromSeconds(1);
+        clock.Advance(TimeSpan.FromMinutes(2) + TimeSpan.FromSeconds(1));
         Assert.Null(await own.FindAsync(token, default));
     }
 
@@ -84,9 +84,9 @@ public sealed class JwtTests : IDisposable
     [InlineData("""{"alg":"HS512"}""", 0, false)]
     public async Task A_token_from_another_issuer_with_the_same_key_is_valid_within_its_lifetime(string header, int startsIn, bool isValid)
     {
-        var clock = new SettableClock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var (tokens, options) = Make("HS256", clock);
-        var start = clock.Now.ToUnixTimeSeconds() + startsIn;
+        var start = clock.GetUtcNow().ToUnixTimeSeconds() + startsIn;
         var claims = $$"""{"username":"änn","revision":7,"iss":"login","aud":"kv","nbf":{{start}},"exp":{{start + 300}}}""";
         var signed = $"{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(header))}.{Base64Url.EncodeToString(Encoding.UTF8.GetBytes(claims))}";
         var signature = HMACSHA256.HashData(File.ReadAllBytes(options.PrivateKeyFile), Encoding.ASCII.GetBytes(signed));
@@ -99,7 +99,7 @@ public sealed class JwtTests : IDisposable
     [Fact]
     public async Task A_token_of_another_key_or_method_is_refused()
     {
-        var clock = new SettableClock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
         var (first, _) = Make("RS256", clock);
         var (second, _) = Make("RS256", clock, "other");
         var (pss, _) = Make("PS256", clock);
@@ -138,7 +138,7 @@ public sealed class JwtTests : IDisposable
     [Fact]
     public void A_curve_must_be_that_of_the_method()
     {
-        Make("ES384", new SettableClock());
+        Make("ES384", new FakeTimeProvider(DateTimeOffset.UtcNow));
         var options = JwtOptions.Parse($"jwt,sign-method=ES256,priv-key={Path.Combine(_directory, "ES384.key")}")!;
         Assert.Contains("384 bits, not 256", Assert.Throws<OptionsException>(() => JwtKey.Load(options)).Message, StringComparison.Ordinal);
     }
@@ -195,12 +195,5 @@ public sealed class JwtTests : IDisposable
         }
 
         return text.ToString();
-    }
-
-    private sealed class SettableClock : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = DateTimeOffset.UtcNow;
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }

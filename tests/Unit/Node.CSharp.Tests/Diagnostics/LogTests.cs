@@ -127,12 +127,7 @@ public sealed class LogTests
     }
 
     private static ILoggerFactory Factory(string format, string level, Stream output) => LoggerFactory.Create(logging =>
-        logging.AddNodeLog(new NodeOptions { LogFormat = format, LogLevel = level }, output, new FixedClock()));
-
-    private sealed class FixedClock : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => new(2026, 1, 2, 3, 4, 5, 678, TimeSpan.Zero);
-    }
+        logging.AddNodeLog(new NodeOptions { LogFormat = format, LogLevel = level }, output, new FakeTimeProvider(new(2026, 1, 2, 3, 4, 5, 678, TimeSpan.Zero))));
 
     private sealed class BrokenStream : MemoryStream
     {

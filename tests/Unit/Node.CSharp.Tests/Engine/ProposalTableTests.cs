@@ -30,7 +30,7 @@ public sealed class ProposalTableTests
     [Fact]
     public void Members_and_restarts_that_begin_at_the_same_moment_share_no_id()
     {
-        var clock = new StoppedClock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
         var ids = new HashSet<ulong>();
         for (var table = 0; table < 50; table++)
         {
@@ -87,10 +87,5 @@ public sealed class ProposalTableTests
 
         static async Task<string> ErrorOf(ValueTask<Outcome> caller) =>
             (await Assert.ThrowsAsync<EtcdException>(() => caller.AsTask())).Message;
-    }
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch;
     }
 }

@@ -88,30 +88,30 @@ public sealed class ConnectionEndTests
     [Fact]
     public async Task A_silent_client_is_asked_for_a_sign_of_life_and_given_up_without_one()
     {
-        var clock = new StepClock();
+        var clock = new FakeTimeProvider();
         await using var client = await Http2Harness.StartAsync(new Http2Server
         {
             KeepAliveInterval = TimeSpan.FromSeconds(10),
             KeepAliveTimeout = TimeSpan.FromSeconds(5),
             Clock = clock,
         });
-        clock.Now += TimeSpan.FromSeconds(9);
+        clock.Advance(TimeSpan.FromSeconds(9));
         client.Beat();
         Assert.Empty(await client.TakeAllAsync());
 
         client.IsAlive = false;
-        clock.Now += TimeSpan.FromSeconds(10);
+        clock.Advance(TimeSpan.FromSeconds(10));
         client.Beat();
         var ping = await client.NextAsync();
         Assert.Equal((FrameType.Ping, FrameFlags.None), Http2Harness.TypeOf(ping));
         await client.SendAsync(FrameBytes.Of(FrameType.Ping, FrameFlags.Ack, 0, ping.Payload));
 
-        clock.Now += TimeSpan.FromSeconds(6);
+        clock.Advance(TimeSpan.FromSeconds(6));
         client.Beat();
         Assert.False(client.Connection.ConnectionClosed.IsCancellationRequested);
-        clock.Now += TimeSpan.FromSeconds(10);
+        clock.Advance(TimeSpan.FromSeconds(10));
         client.Beat();
-        clock.Now += TimeSpan.FromSeconds(6);
+        clock.Advance(TimeSpan.FromSeconds(6));
         var closed = new TaskCompletionSource();
         await using var closing = client.Connection.ConnectionClosed.Register(closed.SetResult);
         client.Beat();
@@ -178,14 +178,5 @@ public sealed class ConnectionEndTests
     {
         var number = BinaryPrimitives.ReadInt32BigEndian(message);
         return [.. Enumerable.Repeat((byte)number, number % 10 == 0 ? number * 100 : number)];
-    }
-
-    private sealed class StepClock : TimeProvider
-    {
-        public TimeSpan Now { get; set; } = TimeSpan.FromSeconds(1);
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 }

@@ -224,7 +224,7 @@ public sealed class ProtocolRulesTests
     [InlineData("empty data")]
     public async Task A_flood_of_frames_that_ask_for_nothing_ends_the_connection(string kind)
     {
-        await using var client = await Http2Harness.StartAsync(new Http2Server { Unary = (_, _) => { }, Clock = new StoppedClock() });
+        await using var client = await Http2Harness.StartAsync(new Http2Server { Unary = (_, _) => { }, Clock = new FakeTimeProvider() });
         await client.SendAsync(Headers(1, FrameBytes.CallBlock));
         for (var i = 0; i < 30_000; i++)
         {
@@ -286,10 +286,5 @@ public sealed class ProtocolRulesTests
             : this(name, 0, null, frames)
         {
         }
-    }
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override long GetTimestamp() => 1;
     }
 }
