@@ -26,9 +26,17 @@ namespace Kv.Node.Tests;
 public sealed class DocsTests
 {
     [Fact]
+    public void The_index_lists_every_page()
+    {
+        var docs = Path.Combine(Repository, "docs");
+        var pages = Directory.GetFiles(docs, "*.md", SearchOption.AllDirectories).Select(page => Path.GetRelativePath(docs, page).Replace('\\', '/'));
+        Assert.All(pages.Except(["README.md"]), page => Assert.Contains($"]({page})", File.ReadAllText(Path.Combine(docs, "README.md")), StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void Links_lead_to_files_and_headings()
     {
-        var pages = Directory.GetFiles(Path.Combine(Repository, "docs"))
+        var pages = Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories)
             .Concat(Directory.GetFiles(Repository, "*.md"))
             .ToDictionary(path => path, path => Regex.Replace(File.ReadAllText(path), "^```.*?^```", "", RegexOptions.Multiline | RegexOptions.Singleline));
         foreach (var (page, text) in pages)

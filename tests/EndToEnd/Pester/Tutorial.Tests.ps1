@@ -1,0 +1,21 @@
+# Runs docs/tutorial.md in a new shell, and compares each result that a comment promises.
+
+Describe 'The tutorial' {
+    It 'works as written' {
+        . "$PSScriptRoot/common.ps1"
+        $root = Convert-Path "$PSScriptRoot/../../.."
+        $code = [regex]::Matches((Get-Content "$root/docs/tutorial.md" -Raw), '(?s)```powershell\n(.*?)```').ForEach({ $_.Groups[1].Value }) -join ''
+        $promised = [regex]::Matches($code, '# returns (.*)').ForEach({ "result: $($_.Groups[1])" })
+        Set-Content $TestDrive/tutorial.ps1 @(
+            '$ErrorActionPreference = "Stop"'
+            '$PSDefaultParameterValues = @{ "*-KvNode:TimeoutSec" = 120; "Connect-KvCluster:OperationTimeoutSeconds" = 120 }'
+            $code -replace '(?m)^(.*?) +# returns .*', '"result: $$($1)"'
+            '"result: the end"'
+        )
+        try { $output = Invoke-Shell "Set-Location -LiteralPath '$root'; & '$TestDrive/tutorial.ps1'" }
+        finally { if (Get-KvNode tutorial-*) { Remove-KvCluster tutorial -Force -Confirm:$false } }
+
+        $promised.Count | Should -Be 5
+        $output -like 'result: *' | Should -Be ($promised + 'result: the end')
+    }
+}
