@@ -35,6 +35,6 @@ internal static partial class Log
     [LoggerMessage(10, LogLevel.Warning, "Cannot join the queue of a lock; retrying: {Reason}")]
     public static partial void LockDelayed(this ILogger logger, string reason);
 
-    [LoggerMessage(11, LogLevel.Warning, "Lease {Lease:x} is not revoked yet, because the cluster is unavailable; its keys remain until it is revoked or expires")]
+    [LoggerMessage(11, LogLevel.Warning, "Lease {Lease:x} has not been revoked yet, because the cluster is unavailable; its keys remain until it is revoked or expires")]
     public static partial void RevokeDelayed(this ILogger logger, long lease);
 }

@@ -21,7 +21,7 @@ public static class KvConfigurationExtensions
     }
 
     /// <summary>Loads one key whose value is a JSON file. It binds exactly like the file. The other parameters are as for
-    /// <see cref="AddKv"/>.</summary>
+    /// <see cref="AddKv"/>. As with a file, invalid JSON fails the build even if it is optional.</summary>
     public static IConfigurationBuilder AddKvJson(
         this IConfigurationBuilder builder, string connectionString, string key, bool optional = false, TimeSpan? startupTimeout = null,
         Action<KvClientOptions>? configure = null)

@@ -1,7 +1,6 @@
 // The calls of etcd's lock and election services. A waiting call must not be retried at another endpoint while the first
 // attempt may still run: both use the lease's place in the queue, and canceling the first attempt removes it.
 
-using System.Linq;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -28,14 +27,14 @@ internal static class ConcurrencyCalls
     public static Task<PlainResponse> ResignAsync(this KvClient client, LeaderKey leader, KvCall call) =>
         client.SendAsync<PlainResponse>("/v3/election/resign", new ElectionRequest { Leader = leader }, true, call);
 
-    /// <summary>Reads the oldest key of a lock or election; null if there is none, or if it cannot be read.</summary>
-    public static async Task<KeyValue?> FirstInQueueAsync(this KvClient client, string name, KvCall call)
+    /// <summary>Reads the oldest key of a lock or election, if there is one; null if it cannot be read.</summary>
+    public static async Task<KeyValue[]?> FirstInQueueAsync(this KvClient client, string name, KvCall call)
     {
         var queue = KeyRange.Prefix(name + "/");
         try
         {
             var oldest = new RangeRequest { Key = queue.Start, RangeEnd = queue.End, SortTarget = "CREATE", SortOrder = "ASCEND", Limit = 1 };
-            return (await client.RangeAsync(oldest, call).ConfigureAwait(false)).Kvs.FirstOrDefault();
+            return (await client.RangeAsync(oldest, call).ConfigureAwait(false)).Kvs;
         }
         catch (KvException)
         {

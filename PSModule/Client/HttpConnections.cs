@@ -1,4 +1,5 @@
-// The HTTP connections to a cluster. Behind a load balancer, each stays with one member, so all are replaced after a failure.
+// The HTTP connections to a cluster. Behind a load balancer, each stays with one member. A silent one is closed with its
+// request, and all are replaced when a member reports that it is unavailable.
 
 using System;
 using System.Collections.Generic;
@@ -15,11 +16,34 @@ namespace Kv.PowerShell.Client;
 internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 {
     private const int ConnectionsPerServer = 64;
+    private const int CopiesMax = 4;
 
     /// <summary>The number of running requests of each client. Disposing a client would cancel them.</summary>
     private readonly Dictionary<HttpClient, int> _requests = [];
     private HttpClient? _current;
     private bool _isDisposed;
+
+    /// <summary>Sends a repeatable request again, on another connection, each time that no response has begun after a delay. The first
+    /// result counts. Without a delay, sends it once.</summary>
+    public static async Task<HttpResponseMessage> RaceAsync(
+        Func<CancellationToken, Task<HttpResponseMessage>> send, TimeSpan? delay, CancellationToken stop, int copies = CopiesMax)
+    {
+        if (delay is null || copies == 1)
+        {
+            return await send(stop).ConfigureAwait(false);
+        }
+
+        using var own = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var others = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var first = send(own.Token);
+        var later = Task.Delay(delay.Value, others.Token).ContinueWith(
+            _ => RaceAsync(send, delay, others.Token, copies - 1), others.Token, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default).Unwrap();
+        var winner = await Task.WhenAny(first, later).ConfigureAwait(false);
+        var (loser, end) = winner == first ? (later, others) : (first, own);
+        end.Cancel();
+        _ = loser.ContinueWith(static late => late.Result.Dispose(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+        return await winner.ConfigureAwait(false);
+    }
 
     public async Task<T> UseAsync<T>(Func<HttpClient, Task<T>> send)
     {

@@ -153,13 +153,15 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         where T : class, IResponse
     {
         var order = Endpoints.InOrder();
+        // A single endpoint may be a load balancer, where another connection reaches another member.
+        TimeSpan? resendAfter = isRead && order.Length == 1 ? TimeSpan.FromSeconds(Math.Max(1, call.Timeout.TotalSeconds / 5)) : null;
         foreach (var endpoint in order)
         {
             var left = order.Length - failures.Count;
             using var limit = deadline.Slice(isRead ? left : 1);
             try
             {
-                var response = await AttemptAsync<T>(endpoint, path, body, limit, call).ConfigureAwait(false);
+                var response = await AttemptAsync<T>(endpoint, path, body, limit, call, resendAfter).ConfigureAwait(false);
                 if (failures.Count > 0)
                 {
                     call.Warn($"{failures[failures.Count - 1].Message}; now using {endpoint.Text}.");
@@ -184,13 +186,13 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     }
 
     private async Task<T> AttemptAsync<T>(
-        KvEndpoint endpoint, string path, byte[] body, CancellationTokenSource limit, KvCall call)
+        KvEndpoint endpoint, string path, byte[] body, CancellationTokenSource limit, KvCall call, TimeSpan? resendAfter = null)
         where T : class, IResponse
     {
         var elapsed = Stopwatch.StartNew();
         try
         {
-            var response = await Http.PostAsync<T>(endpoint, path, body, call.Verbose, limit.Token, call.Stop).ConfigureAwait(false);
+            var response = await Http.PostAsync<T>(endpoint, path, body, resendAfter, call.Verbose, limit.Token, call.Stop).ConfigureAwait(false);
             call.Verbose(FormattableString.Invariant(
                 $"POST {endpoint.Text}{path}: revision {response.Header?.Revision ?? 0}, {elapsed.ElapsedMilliseconds} ms"));
             return response;

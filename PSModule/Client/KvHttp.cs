@@ -48,11 +48,11 @@ internal sealed class KvHttp : IDisposable
     }
 
     /// <summary>Sends a request with the login, and returns the parsed response. The limit is canceled at the deadline and by the
-    /// user; stop only by the user.</summary>
+    /// user; stop only by the user. For resendAfter, see <see cref="HttpConnections.RaceAsync"/>.</summary>
     public Task<T> PostAsync<T>(
-        KvEndpoint endpoint, string path, byte[] body, Action<string> note, CancellationToken limit, CancellationToken stop)
+        KvEndpoint endpoint, string path, byte[] body, TimeSpan? resendAfter, Action<string> note, CancellationToken limit, CancellationToken stop)
         where T : class =>
-        UseAsync(endpoint, login => PostAsync<T>(endpoint, path, body, login, limit), note, limit, stop);
+        UseAsync(endpoint, login => PostAsync<T>(endpoint, path, body, login, resendAfter, limit), note, limit, stop);
 
     /// <summary>Sends a request with the login, and returns when the headers of a streamed response have arrived. The caller
     /// disposes the response, which ends the stream.</summary>
@@ -100,11 +100,6 @@ internal sealed class KvHttp : IDisposable
         catch (Exception exception) when (!stop.IsCancellationRequested
             && (exception is OperationCanceledException || TransportError.Is(exception)))
         {
-            if (endpoint.Proven || _options.Proxy is not null)
-            {
-                Connections.Replace();
-            }
-
             endpoint.Proven = false;
             throw await TransportError.ExplainAsync(exception, endpoint, _options, elapsed.Elapsed, stop).ConfigureAwait(false);
         }
@@ -169,12 +164,12 @@ internal sealed class KvHttp : IDisposable
     /// <summary>Sends a request with this token, or without one.</summary>
     /// <exception cref="KvException">The server returned an error, or the response is not JSON.</exception>
     public async Task<T> PostAsync<T>(
-        KvEndpoint endpoint, string path, byte[] body, string? login, CancellationToken token)
+        KvEndpoint endpoint, string path, byte[] body, string? login, TimeSpan? resendAfter, CancellationToken token)
         where T : class
     {
         using var text = await Connections.UseAsync(async client =>
         {
-            using var response = await SendAsync(client, endpoint, path, body, login, token).ConfigureAwait(false);
+            using var response = await HttpConnections.RaceAsync(end => SendAsync(client, endpoint, path, body, login, end), resendAfter, token).ConfigureAwait(false);
             return await ReadAsync(response, token).ConfigureAwait(false);
         }).ConfigureAwait(false);
         try
@@ -389,7 +384,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                     Name = user.UserName,
                     Password = Plain(user.Password),
                 });
-                _token = (await http.PostAsync<AuthenticateResponse>(endpoint, Path, body, null, stop).ConfigureAwait(false)).Token;
+                _token = (await http.PostAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop).ConfigureAwait(false)).Token;
             }
 
             return _token;

@@ -17,7 +17,6 @@ internal sealed class LeaseKeeper : IDisposable
     private const int NotesMax = 100;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RevokePause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan AttemptMin = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StoppedWait = TimeSpan.FromMilliseconds(300);
 
@@ -109,11 +108,6 @@ internal sealed class LeaseKeeper : IDisposable
     /// <summary>At most a day, because a timer cannot wait for months.</summary>
     private TimeSpan Interval => TimeSpan.FromTicks(Math.Min(_life.Ticks / RenewalsPerLife, TimeSpan.TicksPerDay));
 
-    /// <summary>A call divides its time among the endpoints. A single one may be a load balancer, so it also gets several
-    /// attempts.</summary>
-    private TimeSpan AttemptLimit => _client.Endpoints.Count > 1 || Interval < AttemptMin ? Interval
-        : TimeSpan.FromTicks(Math.Max(Interval.Ticks / 3, AttemptMin.Ticks));
-
     private async Task RunAsync()
     {
         try
@@ -140,7 +134,7 @@ internal sealed class LeaseKeeper : IDisposable
     {
         try
         {
-            var call = new KvCall(AttemptLimit, _stop.Token);
+            var call = new KvCall(Interval, _stop.Token);
             await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
             while (call.TryTakeNote(out var note))
             {

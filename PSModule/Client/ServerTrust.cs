@@ -5,6 +5,7 @@ using System;
 using System.Linq;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Node.Net;
 
@@ -12,6 +13,8 @@ namespace Kv.PowerShell.Client;
 
 internal static class ServerTrust
 {
+    private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
+
     /// <summary>Creates the validation callback for these options. Its first argument is the host.</summary>
     /// <exception cref="CertificateRefusedException">The certificate is not trusted or not valid.</exception>
     public static Func<string, X509Certificate2?, X509Chain?, SslPolicyErrors, bool> For(KvClientOptions options) =>
@@ -43,6 +46,7 @@ internal static class ServerTrust
             own.ChainPolicy.VerificationFlags = X509VerificationFlags.AllowUnknownCertificateAuthority;
             own.ChainPolicy.ExtraStore.AddRange(roots);
             own.ChainPolicy.ExtraStore.AddRange(chain?.ChainElements.Cast<X509ChainElement>().Select(static sent => sent.Certificate).ToArray() ?? []);
+            own.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerUsage));
             own.Build(certificate);
             if (own.LeadsTo(roots))
             {
@@ -56,11 +60,8 @@ internal static class ServerTrust
             return null;
         }
 
-        const X509ChainStatusFlags Authority = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
-        var problems = (chain?.ChainStatus ?? []).Where(static s => (s.Status & Authority) == 0 && s.Status != X509ChainStatusFlags.NoError)
-            .Select(static s => s.StatusInformation.Trim().TrimEnd('.')).Distinct().ToList();
-        return problems.Count > 0
-            ? new CertificateRefusedException($"the certificate of the server ({certificate.Subject}) is not valid: {string.Join("; ", problems)}", null)
+        return chain?.FindFault() is { } fault
+            ? new CertificateRefusedException($"the certificate of the server ({certificate.Subject}) is not valid: {fault}", null)
             : new CertificateRefusedException(
                 $"the certificate of the server was issued by '{certificate.Issuer}', which is not trusted",
                 "Specify the certificate of the issuing authority with -CACertificateFile.");

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using System.Management.Automation;
 using System.Threading;
 using System.Threading.Tasks;
@@ -44,7 +45,7 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
             catch (KvException failure) when (mayRetry && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
                 && (failure is KvConnectionException or KvTimeoutException || unused is { IsLost: true }))
             {
-                WriteVerbose($"Cannot wait for '{Printable.Line(name)}'; retrying: {(failure.InnerException as KvException ?? failure).Message}");
+                WriteVerbose($"The wait for '{Printable.Line(name)}' was interrupted; retrying: {(failure.InnerException as KvException ?? failure).Message}");
             }
             finally
             {
@@ -64,19 +65,21 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         try
         {
             KeyValue? previous = null;
+            var turns = 0;
             for (var pause = RetryPause; Task.WaitAny([waiting], pause) < 0; pause = CheckInterval)
             {
                 var reading = Used.Client.FirstInQueueAsync(name, new KvCall(CheckInterval, end.Token));
-                var first = Task.WaitAny(waiting, reading) == 1 ? Wait(reading) : null;
+                var queue = Task.WaitAny(waiting, reading) == 1 ? Wait(reading) : null;
+                var first = queue?.FirstOrDefault();
                 if (first is { Lease: 0 } && first.CreateRevision != previous?.CreateRevision)
                 {
                     WriteWarning($"'{name}' is waiting behind the key '{KvText.Decode(first.Key)}', which has no lease and never expires. Move that key, or use another name.");
                 }
 
-                // A frozen member would never report that it is this session's turn.
-                if (keeper is { IsLost: true } || (first?.Lease == lease && previous?.Lease == lease))
+                // A frozen member would never add the key, or never report that it is this session's turn.
+                turns = queue is not null && (first is null || first.Lease == lease) ? turns + 1 : 0;
+                if (keeper is { IsLost: true } || turns > 1)
                 {
-                    Used.Client.Http.Connections.Replace();
                     throw new KvTimeoutException("The member stopped responding.");
                 }
 

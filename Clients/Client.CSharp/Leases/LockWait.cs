@@ -10,18 +10,13 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
     private KvUnavailableException? _failure;
     private bool _hasRival;
 
-    /// <summary>Even a free lock takes a few calls, for which a very short timeout leaves no time.</summary>
-    private TimeSpan CallLimit => timeout == Timeout.InfiniteTimeSpan ? timeout
-        : timeout == TimeSpan.Zero ? connection.Settings.CommandTimeout
-        : TimeSpan.FromTicks(Math.Max(timeout.Ticks, connection.Settings.FailoverTimeout.Ticks * 2));
-
     /// <summary>Returns null if the time ran out behind another holder.</summary>
     /// <exception cref="KvUnavailableException">The time ran out before the cluster reported a holder.</exception>
     public async Task<KvLock?> RunAsync(CancellationToken stop)
     {
         using var patience = new CancellationTokenSource(timeout, connection.Time);
-        using var limit = new CancellationTokenSource(CallLimit, connection.Time);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, limit.Token);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var limiting = LimitAsync(end);
         try
         {
             KvLock? held;
@@ -37,6 +32,11 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
         {
             connection.ThrowIfStopped(stop);
             return _hasRival ? null : throw _failure ?? connection.Unavailable();
+        }
+        finally
+        {
+            await end.CancelAsync().ConfigureAwait(false);
+            await limiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -55,6 +55,21 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
         {
             lease.End(reason);
         }
+    }
+
+    /// <summary>Ends the calls at the timeout. Even a free lock takes several, so a short timeout is extended while they succeed, up to
+    /// the limit of any call.</summary>
+    private async Task LimitAsync(CancellationTokenSource end)
+    {
+        var (begun, settings) = (connection.Time.GetTimestamp(), connection.Settings);
+        await Task.Delay(timeout == TimeSpan.Zero ? settings.CommandTimeout : timeout, connection.Time, end.Token).ConfigureAwait(false);
+        while (connection.Time.GetElapsedTime(begun) is var elapsed && elapsed < settings.CommandTimeout
+            && Background.Shorter(elapsed, connection.SinceSuccess) < settings.FailoverTimeout * 2)
+        {
+            await connection.PauseAsync(end.Token).ConfigureAwait(false);
+        }
+
+        await end.CancelAsync().ConfigureAwait(false);
     }
 
     private async Task<KvLock?> QueueAsync(CancellationToken stop, CancellationToken patience)

@@ -50,6 +50,9 @@ internal sealed class Connection : IDisposable
     /// <inheritdoc cref="MemberPool.Latest"/>
     public Endpoint? Latest => _members.Latest;
 
+    /// <inheritdoc cref="MemberPool.SinceSuccess"/>
+    public TimeSpan SinceSuccess => _members.SinceSuccess;
+
     public LeaseGuard Guard { get; }
 
     public CancellationToken Closed => _closed.Token;
@@ -147,6 +150,7 @@ internal sealed class Connection : IDisposable
                 headers = await member.Login.GetAsync().WaitAsync(time, Time, token).ConfigureAwait(false);
                 var result = await attempt(state, member, new(needsLeader ? headers.WithLeader : headers.Plain, deadline, token)).ConfigureAwait(false);
                 member.NoteResponse();
+                _members.NoteSuccess();
                 return result;
             }
             catch (Exception problem) when (problem is RpcException or TimeoutException or OperationCanceledException)

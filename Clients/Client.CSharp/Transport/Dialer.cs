@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Node.Net;
 
 namespace Kv.Client.Transport;
 
@@ -77,7 +78,9 @@ internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
         {
             var reason = chain?.ChainStatus.FirstOrDefault().StatusInformation.Trim();
-            return $"the certificate is not trusted: it was issued by {certificate.Issuer}; specify that authority with {settings.Names.Authority} ({reason})";
+            return chain?.FindFault() is { } fault
+                ? $"the certificate is not trusted: it was issued by {certificate.Issuer}, but is invalid ({fault})"
+                : $"the certificate is not trusted: it was issued by {certificate.Issuer}; specify that authority with {settings.Names.Authority} ({reason})";
         }
 
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()

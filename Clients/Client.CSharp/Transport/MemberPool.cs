@@ -19,6 +19,7 @@ internal sealed class MemberPool : IDisposable
     private readonly Lock _gate = new();
     private volatile Task<MemberChannel>? _choice;
     private volatile MemberChannel? _latest;
+    private long _succeeded;
 
     public MemberPool(ClientSettings settings, IReadOnlyList<Endpoint> endpoints, CancellationToken closed)
     {
@@ -35,6 +36,9 @@ internal sealed class MemberPool : IDisposable
 
     /// <summary>Why the last search found no member; null if it found one.</summary>
     public string? Problem { get; private set; }
+
+    /// <summary>The time since a call or a search last succeeded.</summary>
+    public TimeSpan SinceSuccess => TimeSpan.FromMilliseconds(Environment.TickCount64 - Volatile.Read(ref _succeeded));
 
     public static string NoResponse(ClientSettings settings, string endpoints) =>
         $"{endpoints} did not respond in time; the cluster may have no leader{(settings.IsCommand ? $" ({settings.Names.Timeout})" : "")}";
@@ -69,6 +73,8 @@ internal sealed class MemberPool : IDisposable
 
         _settings.Logger?.MemberFailed(member.Endpoint.Text, reason);
     }
+
+    public void NoteSuccess() => Volatile.Write(ref _succeeded, Environment.TickCount64);
 
     public void Dispose() => Array.ForEach(_members, member => member.Dispose());
 
@@ -116,6 +122,7 @@ internal sealed class MemberPool : IDisposable
                 {
                     if (probe.Problem is null)
                     {
+                        NoteSuccess();
                         return probe.Member;
                     }
 

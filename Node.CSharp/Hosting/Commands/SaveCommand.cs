@@ -66,7 +66,8 @@ internal sealed class SaveCommand
         catch (Exception problem) when (problem is KvException or FormatException)
         {
             var source = command._endpoint.OriginalString;
-            throw new IOException($"cannot get a snapshot from {source}: {problem.Message.Replace($"{source}: ", "", StringComparison.Ordinal)}", problem);
+            var reason = problem.Message.Replace($"{source}: ", "", StringComparison.Ordinal).Replace(source, "it", StringComparison.Ordinal);
+            throw new IOException($"cannot get a snapshot from {source}: {reason}", problem);
         }
 
         System.Console.Out.WriteLine($"Snapshot saved at {path}");

@@ -43,7 +43,7 @@ internal sealed class ModuleDriver(Access access) : Driver("module")
         return RunAsync(_watcher, $"try {{ Watch-KvKey {prefix} -Prefix -FromRevision {from} | ForEach-Object {{ $seen.Enqueue($_.Key) }} }} catch {{ \"$_\" }}");
     }
 
-    internal static PowerShell Connect(Access access, int waitSeconds = 120)
+    internal static PowerShell Connect(Access access, bool waits = true)
     {
         // PowerShell cannot open its first sessions concurrently.
         lock (Opening)
@@ -52,7 +52,7 @@ internal sealed class ModuleDriver(Access access) : Driver("module")
             state.ImportPSModule(Path.Combine(DocsPage.Repository, "artifacts/Kv/Kv.psd1"));
             var shell = PowerShell.Create(state);
             var tls = access.Identity is var (certificate, key, _) ? $" -CACertificateFile '{access.Authority}' -CertificateFile '{certificate}' -KeyFile '{key}'" : "";
-            shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] -Credential $args[1] -WaitSec {waitSeconds}{tls}")
+            shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] -Credential $args[1] {(waits ? "-WaitSec" : "-OperationTimeoutSeconds")} 120{tls}")
                 .AddArgument(access.Urls).AddArgument(new PSCredential("root", new NetworkCredential("", "pw").SecurePassword)).Invoke();
             return shell;
         }

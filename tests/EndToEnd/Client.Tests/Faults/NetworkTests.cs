@@ -113,7 +113,7 @@ public sealed class NetworkTests
             using var kv = new KvClient($"{access.ConnectionString};Timeout={(isTrusted ? 120 : 1)}");
             Assert.Equal(isTrusted, await Record.ExceptionAsync(() => kv.PingAsync()) is null);
             Assert.Matches(isTrusted ? "^$" : "certificate", (await Command.TryAsync(Tools.KvCtl, [.. access.Flags, .. EtcdCtl.Patience, "get", "a"])).Error);
-            Assert.Matches(isTrusted ? "^$" : "certificate", Record.Exception(() => ModuleDriver.Connect(access, isTrusted ? 120 : 10).Dispose())?.Message ?? "");
+            Assert.Matches(isTrusted ? "^$" : "certificate", Record.Exception(() => ModuleDriver.Connect(access, waits: isTrusted).Dispose())?.Message ?? "");
         }
     }
 

@@ -86,6 +86,22 @@ public sealed class OutageTests(SharedServer server) : IDisposable
             shell, "try { Lock-KvResource plain -TimeoutSec 120 -WarningAction Stop } catch { \"$_\" }"));
     }
 
+    [Fact]
+    public async Task A_short_timeout_gets_a_free_lock_over_a_slow_link()
+    {
+        using var kv = new KvClient($"Endpoints={_relay.Url};Timeout=120;FailoverTimeout=5;LockTimeToLive=600");
+        _relay.Latency = 1000;
+        Assert.NotNull(await kv.TryLockAsync("far", TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
+    public async Task A_read_of_the_module_leaves_a_silent_connection()
+    {
+        using var shell = ModuleDriver.Connect(new([_relay.Url]));
+        _relay.FreezeOpen();
+        Assert.Equal("False", await ModuleDriver.RunAsync(shell, "Test-KvKey none -TimeoutSec 30"));
+    }
+
     private KvClient Connect(int timeout) => _log.Connect($"Endpoints={_relay.Url};Timeout={timeout};LockTimeToLive=600");
 
     /// <summary>The requests so far are lost.</summary>

@@ -29,10 +29,16 @@ internal sealed class Relay : IDisposable
     /// <summary>Whether a connection gets no more responses after a request of several kilobytes.</summary>
     public bool MutesLargeRequests { get; set; }
 
+    /// <summary>The delay of all data, in milliseconds.</summary>
+    public int Latency { get; set; }
+
     /// <summary>The speed of each connection; 0 for no limit.</summary>
     public int BytesPerSecond { get; set; }
 
     public static Relay To(string url) => new(Ports.FreeOne(), new Uri(url).Port, new Uri(url).Scheme);
+
+    /// <summary>Holds back the data of the open connections, but not of new ones.</summary>
+    public void FreezeOpen() => _open.Keys.ToList().ForEach(socket => _open.TryUpdate(socket, false, true));
 
     /// <summary>Closes all connections. Data that was held back is lost.</summary>
     public void Reset()
@@ -83,7 +89,8 @@ internal sealed class Relay : IDisposable
         await Task.WhenAny(CopyAsync(client, server), CopyAsync(server, client));
         _open.TryRemove(client, out _);
 
-        bool IsHeldBack() => IsCut || (CutProcess is { } pid && (owners[pid] = owners.GetValueOrDefault(pid) ?? Owns(pid, source)) != false);
+        bool IsHeldBack() => IsCut || !_open.GetValueOrDefault(client)
+            || (CutProcess is { } pid && (owners[pid] = owners.GetValueOrDefault(pid) ?? Owns(pid, source)) != false);
 
         async Task CopyAsync(Socket from, Socket to)
         {
@@ -104,7 +111,7 @@ internal sealed class Relay : IDisposable
                     }
                 }
 
-                await Task.Delay(BytesPerSecond == 0 ? 0 : 1000 * count / BytesPerSecond);
+                await Task.Delay(BytesPerSecond == 0 ? Latency : 1000 * count / BytesPerSecond);
                 await to.SendAsync(buffer.AsMemory(0, count));
             }
         }
