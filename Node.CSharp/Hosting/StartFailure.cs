@@ -34,6 +34,8 @@ internal static class StartFailure
             OutOfMemoryException => "out of memory, or too many threads: raise the memory limit or the thread limit (TasksMax in the "
                 + $"service's unit, the container's PID limit, or ulimit -u); {DescribeHeap(GC.GetGCMemoryInfo())}",
             IOException or SocketException or UnauthorizedAccessException => OneLine(error.Message),
+            // Windows rejects a path that has only spaces.
+            ArgumentException { ParamName: "path" } => "a file or directory in the settings has a blank or invalid name",
             _ => null,
         };
 

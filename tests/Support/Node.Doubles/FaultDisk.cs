@@ -81,6 +81,7 @@ internal sealed class FaultDisk : IDisk
 
     public IDiskFile Create(string path)
     {
+        path = DiskPath.Of(path);
         Step();
         RequireRoom(FullFor.Create, path);
         RequireUnused(path);
@@ -94,25 +95,26 @@ internal sealed class FaultDisk : IDisk
     public IDiskFile OpenRead(string path)
     {
         Step();
-        OnOpen?.Invoke(path);
+        OnOpen?.Invoke(DiskPath.Of(path));
         return new FaultHandle(this, path, Find(path));
     }
 
     public void CreateDirectory(string path) => Step();
 
-    public bool Exists(string path) => _names.ContainsKey(path);
+    public bool Exists(string path) => _names.ContainsKey(DiskPath.Of(path));
 
     public IReadOnlyList<string> List(string directory)
     {
         Step();
         return [.. _names.Keys
-            .Where(path => Path.GetDirectoryName(path) == directory)
+            .Where(path => DiskPath.IsIn(path, directory))
             .Select(path => Path.GetFileName(path))
             .Order(StringComparer.Ordinal)];
     }
 
     public void Rename(string from, string to)
     {
+        (from, to) = (DiskPath.Of(from), DiskPath.Of(to));
         Step();
         RequireRoom(FullFor.Rename, from);
         RequireUnused(from);
@@ -127,6 +129,7 @@ internal sealed class FaultDisk : IDisk
 
     public void Delete(string path)
     {
+        path = DiskPath.Of(path);
         Step();
         RequireUnused(path);
         ChangeNames(names => names.Remove(path));
@@ -134,7 +137,7 @@ internal sealed class FaultDisk : IDisk
 
     public bool DeleteUnlessInUse(string path)
     {
-        if (!InUse.Contains(path))
+        if (!InUse.Contains(DiskPath.Of(path)))
         {
             Delete(path);
         }
@@ -250,7 +253,7 @@ internal sealed class FaultDisk : IDisk
         }
     }
 
-    private FaultFile Find(string path) => _names.TryGetValue(path, out var file)
+    private FaultFile Find(string path) => _names.TryGetValue(DiskPath.Of(path), out var file)
         ? file
         : throw new DiskFailureException("open", path, new FileNotFoundException("no such file"));
 

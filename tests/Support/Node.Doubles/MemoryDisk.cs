@@ -16,7 +16,7 @@ internal sealed class MemoryDisk : IDisk
 
     public string[] Paths => [.. _files.Keys.Order(StringComparer.Ordinal)];
 
-    public MemoryFile this[string path] => _files.TryGetValue(path, out var file)
+    public MemoryFile this[string path] => _files.TryGetValue(DiskPath.Of(path), out var file)
         ? file
         : throw new DiskFailureException("open", path, new FileNotFoundException("no such file"));
 
@@ -33,10 +33,11 @@ internal sealed class MemoryDisk : IDisk
     }
 
     /// <summary>Replaces the content of a file.</summary>
-    public void Put(string path, byte[] content) => _files[path] = new MemoryFile(this, content);
+    public void Put(string path, byte[] content) => _files[DiskPath.Of(path)] = new MemoryFile(this, content);
 
     public IDiskFile Create(string path)
     {
+        path = DiskPath.Of(path);
         Changes++;
         var file = new MemoryFile(this, []);
         _files[path] = file;
@@ -51,14 +52,15 @@ internal sealed class MemoryDisk : IDisk
     {
     }
 
-    public bool Exists(string path) => _files.ContainsKey(path);
+    public bool Exists(string path) => _files.ContainsKey(DiskPath.Of(path));
 
     public IReadOnlyList<string> List(string directory) =>
-        [.. _files.Keys.Where(path => Path.GetDirectoryName(path) == directory).Select(path => Path.GetFileName(path))
+        [.. _files.Keys.Where(path => DiskPath.IsIn(path, directory)).Select(path => Path.GetFileName(path))
             .Order(StringComparer.Ordinal)];
 
     public void Rename(string from, string to)
     {
+        (from, to) = (DiskPath.Of(from), DiskPath.Of(to));
         Changes++;
         var file = this[from];
         _files.Remove(from);
@@ -67,6 +69,7 @@ internal sealed class MemoryDisk : IDisk
 
     public void Delete(string path)
     {
+        path = DiskPath.Of(path);
         if (_files.Remove(path))
         {
             Changes++;

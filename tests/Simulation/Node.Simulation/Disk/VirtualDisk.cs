@@ -1,3 +1,4 @@
+using Kv.Node.Doubles;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Values;
 using Kv.Simulation.Cluster;
@@ -77,6 +78,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
 
     public IDiskFile Create(string path)
     {
+        path = DiskPath.Of(path);
         var power = Operate();
         RequireRoom("create", path);
         var file = new Inode();
@@ -89,7 +91,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     public IDiskFile OpenRead(string path)
     {
         var power = Operate();
-        return _names.TryGetValue(path, out var file)
+        return _names.TryGetValue(DiskPath.Of(path), out var file)
             ? new VirtualFile(this, path, file, power)
             : throw Failure("open", path, "no such file");
     }
@@ -103,17 +105,18 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     public bool Exists(string path)
     {
         Operate();
-        return _names.ContainsKey(path);
+        return _names.ContainsKey(DiskPath.Of(path));
     }
 
     public IReadOnlyList<string> List(string directory)
     {
         Operate();
-        return [.. _names.Keys.Where(path => Path.GetDirectoryName(path) == directory).Select(path => Path.GetFileName(path)!)];
+        return [.. _names.Keys.Where(path => DiskPath.IsIn(path, directory)).Select(path => Path.GetFileName(path)!)];
     }
 
     public void Rename(string from, string to)
     {
+        (from, to) = (DiskPath.Of(from), DiskPath.Of(to));
         Operate();
         MayRequireRoom("rename", from);
         if (!_names.TryGetValue(from, out var file))
@@ -126,6 +129,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
 
     public void Delete(string path)
     {
+        path = DiskPath.Of(path);
         Operate();
         if (_names.ContainsKey(path))
         {
@@ -142,12 +146,12 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
             throw Failure("sync directory", directory, "input/output error");
         }
 
-        foreach (var change in _unsyncedNames.FindAll(change => change.Directory == directory))
+        foreach (var change in _unsyncedNames.FindAll(change => change.IsIn(directory)))
         {
             change.Apply(_durableNames);
         }
 
-        _unsyncedNames.RemoveAll(change => change.Directory == directory);
+        _unsyncedNames.RemoveAll(change => change.IsIn(directory));
     }
 
     /// <summary>Some processes are told that only a few values fit, so that they clean their files in several rounds.</summary>
@@ -247,7 +251,7 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     /// <summary>A single step in the file system's journal, so that a rename is atomic.</summary>
     private sealed record NameChange(string? Removed, string? Added, Inode? File)
     {
-        public string? Directory => Path.GetDirectoryName(Added ?? Removed);
+        public bool IsIn(string directory) => DiskPath.IsIn((Added ?? Removed)!, directory);
 
         public void Apply(SortedDictionary<string, Inode> names)
         {

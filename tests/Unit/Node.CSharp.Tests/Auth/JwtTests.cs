@@ -24,6 +24,7 @@ public sealed class JwtTests : IDisposable
     [Theory]
     [InlineData("RS256")]
     [InlineData("ES256")]
+    [Trait("Wine", "unsupported")]
     public async Task A_certificate_alone_verifies_tokens(string method)
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -43,6 +44,7 @@ public sealed class JwtTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Methods))]
+    [Trait("Wine", "unsupported")]
     public async Task A_token_says_whose_it_is_until_it_ends(string method)
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
@@ -136,6 +138,7 @@ public sealed class JwtTests : IDisposable
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public void A_curve_must_be_that_of_the_method()
     {
         Make("ES384", new FakeTimeProvider(DateTimeOffset.UtcNow));

@@ -1,4 +1,5 @@
 // Tests the first start: the ids of a new cluster are computed, and those of an existing one are requested.
+using System.Net.Sockets;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
@@ -115,7 +116,7 @@ public sealed class BootstrapTests
         var alone = await Assert.ThrowsAsync<OptionsException>(
             () => IdentifyAsync(Load("--initial-cluster-state=existing")));
 
-        Assert.EndsWith($"responded: {dead}: Connection refused", problem.Message, StringComparison.Ordinal);
+        Assert.EndsWith($"responded: {dead}: {new SocketException((int)SocketError.ConnectionRefused).Message}", problem.Message, StringComparison.Ordinal);
         Assert.EndsWith("(there is none)", alone.Message, StringComparison.Ordinal);
     }
 

@@ -89,6 +89,7 @@ public sealed class NodeMetricsTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_process_is_described_by_real_numbers()
     {
         var text = await ExportAsync(new NodeMetrics());

@@ -109,6 +109,7 @@ public sealed class RotatingFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_file_that_another_program_has_emptied_begins_again_at_its_start()
     {
         using var file = Open("{}");
@@ -123,6 +124,7 @@ public sealed class RotatingFileTests : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_file_that_was_deleted_is_made_again_once_it_is_full()
     {
         using var file = Open("{\"maxsize\":1}");

@@ -32,7 +32,7 @@ public sealed class LostLogTests
         }
 
         var problem = await Assert.ThrowsAsync<DataDirectoryException>(() => OpenAsync(disk));
-        Assert.Contains("/data/kv has snapshots but no log in /data/kv/member/wal", problem.Message, StringComparison.Ordinal);
+        Assert.Contains("/data/kv has snapshots but no log in /data/kv/member/wal", DiskPath.Of(problem.Message), StringComparison.Ordinal);
         Assert.Contains("--wal-dir", problem.Message, StringComparison.Ordinal);
     }
 

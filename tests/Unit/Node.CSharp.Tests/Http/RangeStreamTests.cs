@@ -62,13 +62,14 @@ public sealed class RangeStreamTests(NodeFixture fixture) : IClassFixture<NodeFi
     [InlineData(true, false, true)]
     public async Task Counts_keys_and_old_revisions_are_served(bool countOnly, bool keysOnly, bool isOld)
     {
-        await FillAsync("options/", 15, 5);
-        var revision = (await RangeAsync(new RangeRequest { Key = Text("options/") })).Header.Revision;
-        await FillAsync("options/", 20, 6);
+        var prefix = $"options{isOld}";
+        await FillAsync($"{prefix}/", 15, 5);
+        var revision = (await RangeAsync(new RangeRequest { Key = Text($"{prefix}/") })).Header.Revision;
+        await FillAsync($"{prefix}/", 20, 6);
         var request = new RangeRequest
         {
-            Key = Text("options/"),
-            RangeEnd = Text("options0"),
+            Key = Text($"{prefix}/"),
+            RangeEnd = Text($"{prefix}0"),
             CountOnly = countOnly,
             KeysOnly = keysOnly,
             Revision = isOld ? revision : 0,

@@ -10,6 +10,7 @@ using Xunit;
 namespace Kv.Node.Tests.Net;
 
 /// <summary>The key's file, its commands and settings, and what happens to certificates as time passes.</summary>
+[Trait("Wine", "unsupported")]
 public sealed class ClusterKeyTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-key-");

@@ -36,6 +36,7 @@ public sealed class ListenUrlsTests
     [InlineData("unixs://localhost:12345", "localhost:12345")]
     [InlineData("UNIX:/run/a b.sock", "/run/a b.sock")]
     [InlineData("unix://localhost:99999.1.sock", "localhost:99999.1.sock")]
+    [Trait("Wine", "unsupported")]
     public void A_socket_is_the_path_behind_the_slashes(string url, string path) =>
         Assert.Equal(path, Assert.Single(ListenUrls.Resolve(Assert.Single(UrlList.Parse(url)))).ToString());
 }

@@ -5,6 +5,7 @@ using Xunit;
 
 namespace Kv.Node.Tests.Net;
 
+[Trait("Wine", "unsupported")]
 public sealed class TlsIdentityTests
 {
     [Fact]

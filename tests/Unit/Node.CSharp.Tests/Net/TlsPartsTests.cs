@@ -22,6 +22,7 @@ public sealed class TlsPartsTests : IDisposable
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(40)]
+    [Trait("Wine", "unsupported")]
     public void A_revocation_list_knows_its_serial_numbers(int revoked)
     {
         using var authority = Make("CN=ca");
@@ -64,6 +65,7 @@ public sealed class TlsPartsTests : IDisposable
     [InlineData("PKCS#8", false)]
     [InlineData("SEC 1", true)]
     [InlineData("encrypted", false)]
+    [Trait("Wine", "unsupported")]
     public void A_certificate_is_found_by_its_key(string form, bool isOwnFirst)
     {
         using var authority = Make("CN=ca");
@@ -92,6 +94,7 @@ public sealed class TlsPartsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public void An_own_certificate_is_kept_until_it_is_over()
     {
         var now = DateTimeOffset.UtcNow;
@@ -118,6 +121,7 @@ public sealed class TlsPartsTests : IDisposable
     [InlineData("localhost", true)]
     [InlineData("192.0.2.1", false)]
     [InlineData("no-such-host.invalid", false)]
+    [Trait("Wine", "unsupported")]
     public async Task A_client_calls_from_a_host_its_certificate_is_for(string hosts, bool expected)
     {
         using var certificate = Make("CN=client", hosts.Split(',', StringSplitOptions.RemoveEmptyEntries));
@@ -127,6 +131,7 @@ public sealed class TlsPartsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public async Task A_client_that_is_gone_before_its_host_is_looked_up_causes_no_error()
     {
         using var certificate = Make("CN=client", "no-such-host.invalid");
@@ -144,6 +149,7 @@ public sealed class TlsPartsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public void A_common_name_is_found_in_any_subject()
     {
         using var plain = Make("CN=root");

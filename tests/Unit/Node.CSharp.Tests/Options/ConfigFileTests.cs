@@ -279,7 +279,7 @@ public sealed class ConfigFileTests : IDisposable
         var problem = Assert.Throws<OptionsException>(
             () => OptionsLoader.Load(["--config-file", "/nonexistent/kv.yml"], new Dictionary<string, string>()));
 
-        Assert.Contains("/nonexistent/kv.yml", problem.Message, StringComparison.Ordinal);
+        Assert.Contains(Path.GetFullPath("/nonexistent/kv.yml"), problem.Message, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', problem.Message);
     }
 

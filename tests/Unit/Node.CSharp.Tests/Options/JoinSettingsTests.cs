@@ -24,6 +24,7 @@ public sealed class JoinSettingsTests
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public void The_default_host_is_this_machine_as_it_is_listed()
     {
         var machine = Dns.GetHostName().ToLowerInvariant();

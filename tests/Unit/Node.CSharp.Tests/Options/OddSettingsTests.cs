@@ -7,6 +7,7 @@ using Xunit;
 
 namespace Kv.Node.Tests.Options;
 
+[Trait("Wine", "unsupported")]
 public sealed class OddSettingsTests : IDisposable
 {
     private const int Seed = 23;

@@ -54,6 +54,7 @@ public sealed class PeerEndpointsTests
     [InlineData(412, "member ID mismatch: this is member 2, the request is for 3", "1", "c1", "3")]
     [InlineData(412, "member ID mismatch: this member has the sender's id 2", "2", "c1", "2")]
     [InlineData(410, "member 9 has been removed from the cluster", "9", "c1", "2")]
+    [Trait("Wine", "unsupported")]
     public async Task Requests_of_strangers_are_refused_with_a_reason(int status, string reason, string from, string cluster, string to)
     {
         await using var b = await TestMember.StartAsync(2);
@@ -256,7 +257,7 @@ public sealed class PeerEndpointsTests
         void OnFailure(Uri url, string reason) => failures.Enqueue((url, reason));
         var dead = TestMember.DeadUrl();
         var answers = await client.FindClustersAsync([dead, b.Url], patience, OnFailure, CancellationToken.None);
-        Assert.Equal([(dead, "Connection refused")], failures);
+        Assert.Equal([(dead, new SocketException((int)SocketError.ConnectionRefused).Message)], failures);
         var nobody = await client.FindClustersAsync([dead], patience, OnFailure, CancellationToken.None);
 
         var cluster = Assert.Single(answers);

@@ -57,7 +57,7 @@ public sealed class FilesInUseTests
 
         _disk.InUse.Clear();
         store.Prune(keep: 1);
-        Assert.Equal([newest.Path], _disk.Paths());
+        Assert.Equal([DiskPath.Of(newest.Path)], _disk.Paths());
     }
 
     [Fact]

@@ -61,7 +61,8 @@ public sealed class SalvagedDirectoryTests
                 else
                 {
                     Assert.Contains(
-                        refusal is DataDirectoryException ? "run \"kvnode salvage /data/kv\"" : "truncated", refusal.Message, StringComparison.Ordinal);
+                        refusal is DataDirectoryException ? $"run \"kvnode salvage {ShellText.QuotePath("/data/kv")}\"" : "truncated",
+                        refusal.Message, StringComparison.Ordinal);
                     Salvage(disk);
                 }
             }

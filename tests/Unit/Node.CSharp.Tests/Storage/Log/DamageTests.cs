@@ -101,7 +101,7 @@ public sealed class DamageTests
         var entry = Records(disk, path).Find(record => record.Type == RecordType.Entry);
         disk.Flip(path, entry.Start + WalFormat.RecordHeaderBytes + WalFormat.EntryHeaderBytes + 5, 0x08);
 
-        Assert.Equal(path, Assert.Throws<CorruptLogException>(() => recovered.EntriesAfter(NoMark)).File);
+        Assert.Equal(path, DiskPath.Of(Assert.Throws<CorruptLogException>(() => recovered.EntriesAfter(NoMark)).File));
         Assert.Equal(Describe(all[5..]), Describe(recovered.EntriesAfter(Mark(5))));
     }
 
@@ -177,7 +177,7 @@ public sealed class DamageTests
         {
             disk.Resize(path, length);
             var damage = Assert.Throws<CorruptLogException>(() => Recover(disk));
-            Assert.Equal((path, length < WalFormat.HeaderBytes ? 0 : length), (damage.File, damage.Offset));
+            Assert.Equal((path, length < WalFormat.HeaderBytes ? 0 : length), (DiskPath.Of(damage.File), damage.Offset));
         }
     }
 
@@ -188,7 +188,7 @@ public sealed class DamageTests
         var paths = disk.Paths();
         disk.Delete(paths[2]);
         var damage = Assert.Throws<CorruptLogException>(() => Recover(disk));
-        Assert.Equal(paths[1], damage.File);
+        Assert.Equal(paths[1], DiskPath.Of(damage.File));
         Assert.Contains("segment 0000000000000003, which is missing", damage.Message, StringComparison.Ordinal);
     }
 
@@ -220,7 +220,7 @@ public sealed class DamageTests
         var paths = disk.Paths();
         disk.Delete(paths[1]);
         var damage = Assert.Throws<CorruptLogException>(() => Recover(disk));
-        Assert.Equal(paths[2], damage.File);
+        Assert.Equal(paths[2], DiskPath.Of(damage.File));
         Assert.Contains("0000000000000002", damage.Message, StringComparison.Ordinal);
     }
 
@@ -237,7 +237,7 @@ public sealed class DamageTests
 
         var foreign = other.Content("/other/0000000000000001-0000000000000001.wal");
         disk.Open(path).Write(foreign, 0);
-        Assert.Equal(path, Assert.Throws<CorruptLogException>(() => Recover(disk)).File);
+        Assert.Equal(path, DiskPath.Of(Assert.Throws<CorruptLogException>(() => Recover(disk)).File));
     }
 
     [Fact]
@@ -281,7 +281,7 @@ public sealed class DamageTests
         var copy = disk.Copy();
         copy.Flip(path, at, mask);
         var damage = Assert.Throws<CorruptLogException>(() => Recover(copy));
-        Assert.Equal(path, damage.File);
+        Assert.Equal(path, DiskPath.Of(damage.File));
         var expected = at < WalFormat.HeaderBytes ? 0 : records.Find(record => at < record.End).Start;
         Assert.True(damage.Offset == expected, $"byte {at}: offset {damage.Offset}, expected {expected}");
     }

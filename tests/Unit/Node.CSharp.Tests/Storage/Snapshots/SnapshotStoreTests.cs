@@ -39,7 +39,7 @@ public sealed class SnapshotStoreTests
     public void FileNameHasTermAndIndex()
     {
         var info = Store(new FaultDisk()).Save(State(26));
-        Assert.Equal($"{SnapDirectory}/0000000000000001-000000000000001a.snapshot", info.Path);
+        Assert.Equal($"{SnapDirectory}/0000000000000001-000000000000001a.snapshot", DiskPath.Of(info.Path));
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class SnapshotStoreTests
                 Assert.True(loaded.Info.Index == 200 || (!isSaved && loaded.Info.Index == 100));
                 Assert.Empty(loaded.Damaged);
                 survivor.Prune(1);
-                Assert.Equal([loaded.Info.Path], next.Paths());
+                Assert.Equal([DiskPath.Of(loaded.Info.Path)], next.Paths());
             }
 
             if (isSaved)
@@ -157,7 +157,7 @@ public sealed class SnapshotStoreTests
         Assert.Equal(20, log.EntriesAfter(loaded.Mark).Length);
 
         // The damaged snapshot is renamed, so that the next start ignores it, and it does not count as kept.
-        Assert.Contains(newest.Path + ".damaged", disk.Paths());
+        Assert.Contains(DiskPath.Of(newest.Path) + ".damaged", disk.Paths());
         Assert.Empty(Store(disk).LoadNewest(log).Damaged);
     }
 
@@ -178,7 +178,7 @@ public sealed class SnapshotStoreTests
         Assert.InRange(damage.Offset, 1, 5000);
         Assert.StartsWith(
             $"snapshot damaged: {newest.Path} at offset {damage.Offset}: ", damage.Message, StringComparison.Ordinal);
-        Assert.Contains(newest.Path, disk.Paths());
+        Assert.Contains(DiskPath.Of(newest.Path), disk.Paths());
     }
 
     [Fact]
@@ -197,7 +197,7 @@ public sealed class SnapshotStoreTests
         var log = RecoverLog(disk, Puts(30));
         var info = Store(disk).Save(State(10));
         disk.Rename(info.Path, PathOf(20));
-        Assert.Equal(PathOf(20), Assert.Throws<DamagedSnapshotException>(() => Store(disk).LoadNewest(log)).File);
+        Assert.Equal(PathOf(20), DiskPath.Of(Assert.Throws<DamagedSnapshotException>(() => Store(disk).LoadNewest(log)).File));
     }
 
     [Fact]

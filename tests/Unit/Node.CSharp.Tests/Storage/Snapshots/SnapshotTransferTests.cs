@@ -39,7 +39,7 @@ public sealed class SnapshotTransferTests
         Assert.Equal(ValueReader.Hash(state), ValueReader.Hash(received));
         Assert.Equal(1, stream.ReadByte());
         Assert.Equal(_disk.Content(info.Path).Length, info.SizeBytes);
-        Assert.Equal(PathOf(500), info.Path);
+        Assert.Equal(PathOf(500), DiskPath.Of(info.Path));
         Assert.Contains(PathOf(500), _disk.Crash(CrashKind.NothingUnsynced, new Random(1)).Paths());
     }
 
