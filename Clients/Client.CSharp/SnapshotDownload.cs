@@ -14,9 +14,12 @@ internal static class SnapshotDownload
     {
         try
         {
+            // A login without a time limit would be repeated forever.
+            await connection.ConnectAsync().ConfigureAwait(false);
             // Repeating a download without a time limit might never end.
             var version = await connection.RunAsync(file, CopyAsync, new(IsRepeatable: false, limit), CancellationToken.None).ConfigureAwait(false);
-            return FindDamage(file) is { } damage ? throw new KvException(damage, StatusCode.DataLoss) : version;
+            Verify(file);
+            return version;
         }
         catch (KvOutcomeUnknownException problem)
         {
@@ -38,12 +41,13 @@ internal static class SnapshotDownload
     }
 
     /// <summary>Compares the hash at the end of the file with its content.</summary>
-    private static string? FindDamage(Stream file)
+    /// <exception cref="KvException">They differ.</exception>
+    public static void Verify(Stream file)
     {
         var length = file.Length - SHA256.HashSizeInBytes;
         if (length <= 0 || length % 512 != 0)
         {
-            return "the server sent an incomplete snapshot";
+            throw new KvException("the server sent an incomplete snapshot", StatusCode.DataLoss);
         }
 
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -57,6 +61,9 @@ internal static class SnapshotDownload
 
         var stored = new byte[SHA256.HashSizeInBytes];
         file.ReadExactly(stored);
-        return hash.GetHashAndReset().AsSpan().SequenceEqual(stored) ? null : "the snapshot was damaged in transit: checksum mismatch";
+        if (!hash.GetHashAndReset().AsSpan().SequenceEqual(stored))
+        {
+            throw new KvException("the snapshot was damaged in transit: checksum mismatch", StatusCode.DataLoss);
+        }
     }
 }

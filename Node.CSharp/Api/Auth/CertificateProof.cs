@@ -18,6 +18,16 @@ internal static class CertificateProof
 
     private static ReadOnlySpan<byte> SignedText => "Kv login by client certificate"u8;
 
+    /// <summary>Returns the header's value for a certificate with its private key; null if that is neither RSA nor ECDSA.</summary>
+    public static string? Of(X509Certificate2 certificate)
+    {
+        using var rsa = certificate.GetRSAPrivateKey();
+        using var ecdsa = certificate.GetECDsaPrivateKey();
+        var signature = rsa?.SignData(SignedText, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            ?? ecdsa?.SignData(SignedText, HashAlgorithmName.SHA256);
+        return signature is null ? null : Convert.ToBase64String(signature);
+    }
+
     public static bool IsIn(ICallMetadata call)
     {
         if (call.ClientCertificate is not { } certificate || call.Find(Header) is not { } proof)

@@ -61,7 +61,7 @@ internal sealed class SaveCommand
         try
         {
             using var connection = new Connection(command.ReadSettings());
-            await PrivateFiles.WriteWholeAsync(path, file => SnapshotDownload.RunAsync(connection, file, Timeout.InfiniteTimeSpan));
+            await PrivateFiles.WriteWholeAsync(path, file => command.DownloadAsync(connection, file));
         }
         catch (Exception problem) when (problem is KvException or FormatException)
         {
@@ -84,6 +84,23 @@ internal sealed class SaveCommand
 
     private static TimeSpan ParseTimeout(string text) =>
         GoDuration.Parse(text) is { Ticks: > 0 } time ? Background.Clamp(time) : throw new FormatException("expected a duration such as 30s");
+
+    private async Task<string> DownloadAsync(Connection connection, FileStream file)
+    {
+        try
+        {
+            return await SnapshotDownload.RunAsync(connection, file, Timeout.InfiniteTimeSpan);
+        }
+        catch (KvException problem) when (file.Length == 0 && !problem.Message.StartsWith("etcdserver: ", StringComparison.Ordinal))
+        {
+            if (await GatewayDownload.TryAsync(connection.Settings, _endpoint, file))
+            {
+                return "";
+            }
+
+            throw;
+        }
+    }
 
     private ClientSettings ReadSettings()
     {

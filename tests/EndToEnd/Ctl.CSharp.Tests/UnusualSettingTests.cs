@@ -102,6 +102,18 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Fact]
+    public async Task Kvnode_saves_a_snapshot_from_a_port_without_grpc()
+    {
+        var url = $"http://127.0.0.1:{Ports.FreeOne()}";
+        using var cluster = await TestCluster.StartAsync(1, "--bcrypt-cost=4", $"--listen-client-http-urls={url}");
+        await new Cli(cluster.Endpoints).RunAsync("user", "add", "root:pw");
+        await new Cli(cluster.Endpoints).RunAsync("auth", "enable");
+        string[] save = ["snapshot", "save", $"{cluster.Directory}/saved.db", "--endpoints", url, "--dial-timeout=2m", "--user"];
+        Assert.Contains("authentication failed", (await Command.TryAsync(Tools.KvNode, [.. save, "root:wrong"])).Error, StringComparison.Ordinal);
+        Assert.StartsWith("Snapshot saved", await Command.RunAsync(Tools.KvNode, [.. save, "root:pw"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_revoked_certificate_certainly_changes_nothing()
     {
         using var cluster = TestCluster.PlanSecure(1);
