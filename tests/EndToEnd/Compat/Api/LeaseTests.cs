@@ -8,12 +8,12 @@ namespace Compat;
 
 /// <summary>Leases over gRPC on a real cluster: through any member, during leader changes, and in large numbers.</summary>
 [Trait("Tier", "faults")]
-public sealed class LeaseTests
+public sealed class LeaseTests(ThreeNodes shared) : IClassFixture<ThreeNodes>
 {
     [Fact]
     public async Task Every_member_answers_for_leases_whoever_leads()
     {
-        using var cluster = await TestCluster.StartAsync(3);
+        var cluster = shared.Cluster;
         using var first = new Client(cluster.Nodes[0].ClientUrl);
         var granted = await first.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 300, ID = 77 });
         Assert.Equal((77, 300), (granted.ID, granted.TTL));
@@ -93,10 +93,10 @@ public sealed class LeaseTests
     public async Task Thousands_are_kept_alive_over_one_stream_of_a_follower()
     {
         const int Count = 1_000;
-        using var cluster = await TestCluster.StartAsync(3);
+        var cluster = shared.Cluster;
         var leader = await cluster.LeaderAsync();
         using var client = new Client(cluster.Nodes.First(node => node != leader).ClientUrl);
-        var ids = Enumerable.Range(1, Count).Select(i => (long)i).ToArray();
+        var ids = Enumerable.Range(Count, Count).Select(i => (long)i).ToArray();
         await Task.WhenAll(ids.Select(
             id => client.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = 600, ID = id }).ResponseAsync));
 
