@@ -41,7 +41,9 @@ internal static class PrivateFiles
         try
         {
             T result;
-            await using (var file = Open(part, FileMode.Create, FileAccess.ReadWrite, FileShare.None))
+            // An existing file would keep its mode.
+            File.Delete(part);
+            await using (var file = Open(part, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.None))
             {
                 result = await write(file);
                 DiskSync.File(file);
