@@ -109,7 +109,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true }),
         ("faults interop", Alone, Xunit("tests/EndToEnd/Compat", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
         // These mostly wait for leases, so several classes run side by side.
-        ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(3))),
+        ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
         ("chart", Alone, Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")) with { IsRoot = true }),
         ("remoting", Alone, new("Remoting", ["tests/EndToEnd/Remoting/run.sh", .. Pester, "-NoCluster", "tests/EndToEnd/Remoting"]) { IsRoot = true }),
