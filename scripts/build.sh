@@ -54,6 +54,10 @@ publish() {
   }
 }
 
+if ! command -v dotnet >/dev/null && [ -e $state/complete ]; then
+  echo "build.sh: dotnet is not in the PATH; using the last build, which may be outdated" >&2
+  exit
+fi
 command -v dotnet >/dev/null || { echo "build.sh: install the .NET SDK 10 first: https://dotnet.microsoft.com/download" >&2; exit 1; }
 . scripts/dev/compilers.sh
 mkdir -p $state

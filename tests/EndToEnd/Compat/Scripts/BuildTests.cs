@@ -15,6 +15,7 @@ public sealed class BuildTests
     [MemberData(nameof(Kinds))]
     public Task A_current_build_prints_and_writes_nothing(string kind) => RunAsync(kind, """
         mkdir Node.CSharp/obj
+        ln -s nowhere 'Node.CSharp/.#unsaved.cs'
         touch Node.CSharp/kvnode Node.CSharp/obj/cache README.md
         before=$(find . -printf '%p %C@\n')
         build 2>&1 | diff - /dev/null
