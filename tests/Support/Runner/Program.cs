@@ -19,6 +19,8 @@ if (!OperatingSystem.IsLinux() && (programs.Length > 0 || names.Contains("mutant
 
 var suites = new Suites(tiers);
 var usesSudo = !Environment.IsPrivilegedProcess && Enum.GetValues<Phase>().SelectMany(suites.In).Any(job => job.IsRoot);
+// Tests of a program that did not build would mislead.
+string[] builds = ["build", .. suites.In(Phase.Computing).Where(job => job.Queue == "programs").Select(job => job.Name)];
 var run = new TestRun(Path.GetFullPath($"TestResults/{string.Join('-', names)}"));
 // sudo asks for the password only once.
 using var sudo = usesSudo ? new Timer(_ => Process.Start("sudo", "-n -v").Dispose(), null, 60_000, 60_000) : null;
@@ -27,7 +29,7 @@ if ((!usesSudo || run.Prepare("sudo", "true"))
     && (programs.Length == 0 || run.Prepare(["scripts/dev/install.sh", .. programs]))
     && run.Prepare("dotnet", "tool", "restore", "--ignore-failed-sources"))
 {
-    foreach (var phase in Enum.GetValues<Phase>().Where(phase => suites.In(phase).Any()).TakeWhile(_ => !run.HasFailed("build") && !run.HasFailed("programs")))
+    foreach (var phase in Enum.GetValues<Phase>().Where(phase => suites.In(phase).Any()).TakeWhile(_ => !builds.Any(run.HasFailed)))
     {
         Console.WriteLine($"== {phase}");
         var clock = Stopwatch.StartNew();

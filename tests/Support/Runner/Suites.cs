@@ -25,6 +25,9 @@ internal sealed record Job(string Name, params string[] Command)
 
     public bool IsRoot { get; init; }
 
+    /// <summary>Whether nodes skip their warm-up and delay recompilation.</summary>
+    public bool TunesNodes { get; init; } = true;
+
     public Dictionary<string, string> Variables { get; init; } = [];
 
     /// <summary>Jobs with the same queue run one after another, and end at the first failed step.</summary>
@@ -106,7 +109,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Live("interop", "Differential"),
         Live("standard interop", "Client.Tests"),
 
-        ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true }),
+        ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true, TunesNodes = false }),
         ("faults interop", Alone, Xunit("tests/EndToEnd/Compat", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
         // These mostly wait for leases, so several classes run side by side.
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace Runner;
 
@@ -52,7 +53,7 @@ internal sealed class TestRun
         {
             var (path, clock) = (Path.Combine(_logs, job.Name), Stopwatch.StartNew());
             var evidence = Directory.CreateDirectory(path);
-            var (exitCode, log) = await ExecuteAsync(job, path, phase >= Phase.Clusters ? NodeTuning : []);
+            var (exitCode, log) = await ExecuteAsync(job, path, phase >= Phase.Clusters && job.TunesNodes ? NodeTuning : []);
             var isSuite = job.Command.Any(argument => argument.Contains(Job.ReportFile, StringComparison.Ordinal));
             var report = _reports[job.Name] = isSuite
                 ? Report.OfSuite(job.Name, exitCode, log, File.Exists($"{path}.xml") ? await File.ReadAllTextAsync($"{path}.xml") : "")
@@ -111,6 +112,9 @@ internal sealed class TestRun
         }
 
         using var process = Process.Start(start)!;
+        // Ctrl+C reaches the job by itself, but SIGTERM only this process. The delay keeps the next job from starting.
+        using var termination = OperatingSystem.IsWindows() ? null
+            : PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => Process.Start("sh", ["-c", $"(sleep 1; kill {process.Id}) &"]).Dispose());
         await process.WaitForExitAsync();
         // On Windows, a compiler server may still have the file open.
         using var log = new StreamReader(File.Open($"{path}.log", FileMode.Open, FileAccess.Read, FileShare.ReadWrite));

@@ -99,6 +99,7 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_login_is_not_sent_in_the_clear_to_members_elsewhere()
     {
         // This is a loopback address, but not one that is recognized as such.
