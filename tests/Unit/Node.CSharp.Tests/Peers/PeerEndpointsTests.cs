@@ -54,7 +54,6 @@ public sealed class PeerEndpointsTests
     [InlineData(412, "member ID mismatch: this is member 2, the request is for 3", "1", "c1", "3")]
     [InlineData(412, "member ID mismatch: this member has the sender's id 2", "2", "c1", "2")]
     [InlineData(410, "member 9 has been removed from the cluster", "9", "c1", "2")]
-    [Trait("Wine", "unsupported")]
     public async Task Requests_of_strangers_are_refused_with_a_reason(int status, string reason, string from, string cluster, string to)
     {
         await using var b = await TestMember.StartAsync(2);

@@ -298,7 +298,7 @@ public sealed class DamageTests
         copy.Flip(path, at, 0x04);
         var recovered = Recover(copy);
         var start = at < records[^1].End ? records.Find(record => at < record.End).Start : records[^1].End;
-        Assert.Equal((path, start), (recovered.Repair!.File, recovered.Repair.Offset));
+        Assert.Equal((path, start), (DiskPath.Of(recovered.Repair!.File), recovered.Repair.Offset));
         var found = Describe(recovered.EntriesAfter(NoMark));
         Assert.InRange(found.Length, least.Length, most.Length);
         Assert.Equal(Describe(most[..found.Length]), found);
