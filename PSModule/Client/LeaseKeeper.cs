@@ -71,7 +71,7 @@ internal sealed class LeaseKeeper : IDisposable
     /// Reports the results of renewals on the caller's thread.</summary>
     /// <param name="note">Receives the results.</param>
     /// <param name="stop">The command's token.</param>
-    /// <param name="isLate">Whether the caller's time is up, so that it waits only briefly.</param>
+    /// <param name="isLate">Whether the caller's time is up, so that it waits only for a tenth of a request's limit.</param>
     public void End(Action<string> note, CancellationToken stop, bool isLate = false)
     {
         Dispose();
@@ -80,7 +80,8 @@ internal sealed class LeaseKeeper : IDisposable
             note(text);
         }
 
-        RevokeAsync().Wait(isLate || stop.IsCancellationRequested ? StoppedWait : EndLimit);
+        var limit = isLate ? TimeSpan.FromTicks(Math.Min(_client.Options.OperationTimeout.Ticks / 10, EndLimit.Ticks)) : EndLimit;
+        RevokeAsync().Wait(stop.IsCancellationRequested ? StoppedWait : limit);
     }
 
     /// <summary>Continues past the time to live, because a new leader starts that time again.</summary>
