@@ -7,7 +7,7 @@ cd "$(dirname "$0")/../../../.."
 wine=$PWD/artifacts/wine/usr/lib/wine
 work=$(mktemp -d)
 # Debian's Wine crashes if TMPDIR is set.
-unset TMPDIR DISPLAY WAYLAND_DISPLAY DOTNET_ROOT KVNODE
+unset TMPDIR DISPLAY WAYLAND_DISPLAY "${!DOTNET_ROOT@}" DOTNET_HOST_PATH KVNODE
 export HOME=$work WINEPREFIX=$work/machine WINEDEBUG=-all LC_ALL=C.UTF-8 NO_COLOR=1
 export POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off
 [ -z "${TEST_NODE_LOGS:-}" ] || TEST_NODE_LOGS=Z:$TEST_NODE_LOGS
