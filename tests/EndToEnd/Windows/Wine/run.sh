@@ -23,8 +23,9 @@ trap clean_up EXIT
 
 # Without the overrides, Wine offers to download Mono and Gecko.
 WINEDLLOVERRIDES=mscoree,mshtml= "$wine/wine64" wineboot --init
-# Wine has no ICU. Services get their variables from the registry.
-for variable in DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_EnableWriteXorExecute=0 'DOTNET_ROOT=C:\Program Files\dotnet'; do
+# Wine has no ICU, and sometimes drops a connection when a pool thread exits. Services get their variables from the registry.
+for variable in DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_ThreadsToKeepAlive=1000 \
+  'DOTNET_ROOT=C:\Program Files\dotnet'; do
   "$wine/wine64" reg add 'HKLM\System\CurrentControlSet\Control\Session Manager\Environment' /v "${variable%=*}" /d "${variable#*=}" /f >/dev/null
 done
 # Shut down: after the first boot, new services are found only intermittently.

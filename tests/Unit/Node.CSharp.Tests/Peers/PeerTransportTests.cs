@@ -280,7 +280,9 @@ public sealed class PeerTransportTests
         Assert.Contains("etcd_network_peer_sent_failures_total{To=\"2\"} 12\n", await a.ExportMetricsAsync(), StringComparison.Ordinal);
     }
 
+    /// <summary>Under Wine, closing a socket does not end a blocked send.</summary>
     [Fact]
+    [Trait("Wine", "unsupported")]
     public async Task A_peer_that_stops_reading_is_given_up_after_the_write_timeout()
     {
         using var stalled = new TcpListener(IPAddress.Loopback, 0);
