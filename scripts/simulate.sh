@@ -4,7 +4,7 @@
 #   scripts/simulate.sh --from S --seeds 1                       one seed, with the end of its trace if it fails
 #   scripts/simulate.sh --from S --seeds 1 --record DIR          the same, recorded for `kvnode replay DIR`
 #   scripts/simulate.sh --etcd [--seeds N] [--from S]            clusters of etcd members that kvnode replaces
-#   scripts/simulate.sh --backup [--seeds N] [--from S]          months of a backup with outages, clock jumps, new keys and pruning
+#   scripts/simulate.sh --backup [--seeds N] [--from S]          months of a backup with outages, clock jumps, new keys and lost objects
 #   scripts/simulate.sh --join [--seeds N] [--from S]            machines that join, with wipes and a crash at each step
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs

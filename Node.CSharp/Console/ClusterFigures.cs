@@ -48,7 +48,7 @@ internal sealed class ClusterFigures(
             Alarms: [.. state.Alarms.Select(alarm => new AlarmView(
                 PeerHeaders.Hex(alarm.Item1), Alarms.NameOf(alarm.Item2)))],
             Members: [.. state.Members.Select(member => View(state, member, since))],
-            Backup: backups is null ? null : new BackupView(Math.Round(backups.Age.TotalSeconds), backups.IsLate, backups.Report.Problem));
+            Backup: backups is null ? null : new BackupView(backups.Report.Latest > 0 ? Math.Round(backups.Age.TotalSeconds) : null, backups.IsLate, backups.Report.Problem));
     }
 
     /// <summary>Returns why this member cannot serve logins, writes and linearizable reads: <c>quorum</c>, <c>leader</c> or

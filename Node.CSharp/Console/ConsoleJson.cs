@@ -34,10 +34,10 @@ internal sealed record ClusterView(
     string Self, string Cluster, long Time, string? Leader, string? Outage, long LeaderSince, long Revision, long Keys, long Bytes, long Quota,
     IReadOnlyList<AlarmView> Alarms, IReadOnlyList<MemberView> Members, BackupView? Backup);
 
-/// <param name="Age">Seconds since the latest restorable point.</param>
+/// <param name="Age">Seconds since the latest restorable point; null if none is known.</param>
 /// <param name="IsLate">True if the backup is further behind than a few failed uploads explain.</param>
 /// <param name="Problem">Why the backup does not progress; empty if it does.</param>
-internal sealed record BackupView(double Age, bool IsLate, string Problem);
+internal sealed record BackupView(double? Age, bool IsLate, string Problem);
 
 /// <param name="Member">The ID of the member that raised the alarm.</param>
 /// <param name="Kind"><c>NOSPACE</c> or <c>CORRUPT</c>.</param>

@@ -26,4 +26,7 @@ internal static partial class Log
 
     [LoggerMessage(647, LogLevel.Warning, "a start from another directory would replace this member: set --data-dir to an absolute path ({Reason})")]
     public static partial void LocationNotSaved(this ILogger logger, string reason);
+
+    [LoggerMessage(648, LogLevel.Information, "restored {Summary}")]
+    public static partial void Restored(this ILogger logger, string summary);
 }

@@ -163,9 +163,9 @@ internal sealed class StateMetrics
         Gauge(factory, "etcd_debugging_mvcc_keys_total", "Keys in the store.", r => r.Keys);
         Gauge(factory, "etcd_debugging_mvcc_current_revision", "Current revision.", r => r.Revision);
         Gauge(factory, "etcd_debugging_mvcc_compact_revision", "Compact revision.", r => r.CompactRevision);
-        Gauge(factory, "kv_backup_age_seconds", "Time since the latest restorable point of the backup; 0 without backups.", r => r.BackupAge);
-        Gauge(factory, "kv_backup_checked_timestamp_seconds", "When the last check of all parts of the backup ended; 0 if none has.", r => r.BackupCheckedAt);
-        Gauge(factory, "kv_backup_damaged_snapshots", "Retained snapshots of the backup that are known to be damaged.", r => r.DamagedBackupSnapshots);
+        Gauge(factory, "kv_backup_age_seconds", "Time since the latest restorable point of the backup, or since the start if none is known; 0 without backups.", r => r.BackupAge);
+        Gauge(factory, "kv_backup_checked_timestamp_seconds", "When the last check of the backup ended; 0 if none has.", r => r.BackupCheckedAt);
+        Gauge(factory, "kv_backup_damaged_snapshots", "Retained snapshots of the backup that are known to be damaged, or whose log is.", r => r.DamagedBackupSnapshots);
         Gauge(factory, "etcd_debugging_lease_total", "Leases in the store.", r => r.Leases);
         Gauge(factory, "etcd_debugging_auth_revision", "Number that increases with each change to users and roles.", r => r.AuthRevision);
     }

@@ -86,7 +86,7 @@ internal static class ClientApi
             .AddSingleton<DebugVarsEndpoint>()
             .AddSingleton<VersionEndpoint>()
             .AddSingleton<RevisionEndpoint>()
-            .AddSingleton(new BackupEndpoint(engine.Store, engine.Backups))
+            .AddSingleton(services => new BackupEndpoint(engine.Store, services.GetRequiredService<RpcGate>(), engine.Backups))
             .AddSingleton(new JoinsEndpoint(engine.Joins))
             .AddSingleton<ClientHttp>();
     }

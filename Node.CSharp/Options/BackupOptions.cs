@@ -3,6 +3,9 @@ namespace Kv.Node.Options;
 /// <summary>Settings of continuous backups.</summary>
 internal sealed record BackupOptions
 {
+    /// <summary>Keeps checks from running without a pause if all periods are zero.</summary>
+    private static readonly TimeSpan RetentionMin = TimeSpan.FromSeconds(20);
+
     /// <summary>A directory or <c>s3://bucket/prefix</c>; empty for no backup.</summary>
     public string To { get; init; } = "";
 
@@ -24,7 +27,10 @@ internal sealed record BackupOptions
     /// <summary>How long one snapshot per day is kept.</summary>
     public TimeSpan KeepDaily { get; init; } = TimeSpan.FromDays(30);
 
-    /// <summary>Time between two checks of all parts.</summary>
+    /// <summary>The longest period that the backup covers. No object that it needs gets older.</summary>
+    public TimeSpan Retention => new[] { KeepLog, KeepSnapshots, KeepDaily, SnapshotInterval, RetentionMin }.Max();
+
+    /// <summary>Time between two checks of all objects.</summary>
     public TimeSpan CheckInterval { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>Size of the parts of snapshots before compression.</summary>

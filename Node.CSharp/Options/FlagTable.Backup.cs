@@ -16,7 +16,7 @@ internal static partial class FlagTable
             (o, v) => o with { Backup = o.Backup with { KeepSnapshots = v } }, o => o.Backup.KeepSnapshots),
         Period("backup-keep-daily", "How long one snapshot per day is kept.",
             (o, v) => o with { Backup = o.Backup with { KeepDaily = v } }, o => o.Backup.KeepDaily),
-        Period("backup-check-interval", "Time between two checks of the backup, which download the data of all snapshots.",
+        Period("backup-check-interval", "Time between two checks of the backup, which download all of it.",
             (o, v) => o with { Backup = o.Backup with { CheckInterval = v } }, o => o.Backup.CheckInterval),
         Size("backup-backlog-bytes", Storage, "Maximum size of the local log that waits for an unreachable backup.", 0, long.MaxValue,
             (o, v) => o with { Backup = o.Backup with { BacklogBytes = v } }, o => o.Backup.BacklogBytes),

@@ -2,14 +2,17 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Kv.Node.Api.Auth;
+using Kv.Node.Api.Json;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Replication;
+using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Http;
 
 /// <summary>Serves <c>GET /kv/backup</c>: the progress of the backup. etcd has no such endpoint.</summary>
 /// <param name="backups">Null if this member makes no backups.</param>
-internal sealed class BackupEndpoint(ReplicatedStore store, BackupKeeper? backups = null)
+internal sealed class BackupEndpoint(ReplicatedStore store, RpcGate gate, BackupKeeper? backups)
 {
     public const string Path = "/kv/backup";
 
@@ -20,19 +23,40 @@ internal sealed class BackupEndpoint(ReplicatedStore store, BackupKeeper? backup
             return;
         }
 
-        await (backups is null
-            ? TextResponses.JsonAsync(context.Response, "{\"error\":\"this member makes no backups: --backup-to is not set\"}", StatusCodes.Status404NotFound)
-            : TextResponses.JsonAsync(context.Response, Describe(backups)));
+        if (backups is null)
+        {
+            await TextResponses.JsonAsync(context.Response, "{\"error\":\"this member makes no backups: --backup-to is not set\"}", StatusCodes.Status404NotFound);
+            return;
+        }
+
+        // Like metrics, this needs no login. So only root learns where the data is.
+        var refusal = store.State.Auth.IsEnabled ? await CheckRootAsync(context) : null;
+        await (refusal is not null && context.Request.Query.ContainsKey("details")
+            ? JsonErrors.WriteAsync(context.Response, refusal.Code, refusal.Message)
+            : TextResponses.JsonAsync(context.Response, Describe(backups, isOpen: refusal is null)));
+    }
+
+    private async Task<EtcdException?> CheckRootAsync(HttpContext context)
+    {
+        try
+        {
+            // The local state decides, so that the status does not wait for a quorum.
+            var caller = await gate.IdentifyAsync(CallOrigin.OfGateway(context), context.RequestAborted);
+            StoreErrors.ThrowIfAny(store.State.Auth.CheckRoot(caller));
+            return null;
+        }
+        catch (EtcdException refusal)
+        {
+            return refusal;
+        }
     }
 
     private static string? Text(long milliseconds) =>
         milliseconds > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(milliseconds).ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture) : null;
 
-    private string Describe(BackupKeeper keeper)
+    private static string Describe(BackupKeeper keeper, bool isOpen)
     {
         var report = keeper.Report;
-        // Like metrics, this needs no login. With authentication, it therefore does not reveal where the data is.
-        var isOpen = !store.State.Auth.IsEnabled;
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer))
         {
@@ -41,7 +65,7 @@ internal sealed class BackupEndpoint(ReplicatedStore store, BackupKeeper? backup
             json.WriteString("uploader", report.Uploader);
             json.WriteString("latest", Text(report.Latest));
             json.WriteNumber("age", Math.Round(keeper.Age.TotalSeconds, 3));
-            json.WriteString("problem", isOpen || report.Problem.Length == 0 ? report.Problem : "see the log of the member");
+            json.WriteString("problem", isOpen || report.Problem.Length == 0 ? report.Problem : "the backup has a problem: log in as root, or see the log of the member");
             json.WriteString("checked", Text(report.Checked * 1_000));
             json.WriteNumber("damaged", report.Damaged);
             json.WriteEndObject();

@@ -40,11 +40,14 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
     public bool HasBackup => backup is not null;
 
     public string? Backup() =>
-        backup is { IsLate: true } ? BackupAge : backup is { Report.Problem.Length: > 0 } ? $"{BackupAge}, and {BackupEndpoint.Path} reports a problem" : null;
+        backup is { Report.Problem.Length: > 0 } ? $"{BackupAge}, and {BackupEndpoint.Path} reports a problem"
+        : backup is { IsLate: true } or { Report.Latest: 0 } ? BackupAge
+        : null;
 
     /// <summary>Describes the latest point in time that can be restored.</summary>
-    public string BackupAge =>
-        string.Create(CultureInfo.InvariantCulture, $"the latest restorable point is {backup?.Age.TotalSeconds:F0} s old");
+    public string BackupAge => backup is { Report.Latest: 0 }
+        ? "the latest restorable point is unknown, or there is none"
+        : string.Create(CultureInfo.InvariantCulture, $"the latest restorable point is {backup?.Age.TotalSeconds:F0} s old");
 
     public string? Leader() => leadership.IsKnown ? null : "RAFT NO LEADER";
 

@@ -86,6 +86,7 @@ internal sealed class BackupKeeper : IDisposable
         get
         {
             var report = Volatile.Read(ref _report);
+            report = _isUploading && _upkeep.Loss is { Length: > 0 } loss ? report with { Latest = 0, Problem = loss } : report;
             return _failures.Problem is { Length: > 0 } problem ? report with { Problem = problem }
                 : !_isUploading ? report
                 : report with
@@ -123,7 +124,7 @@ internal sealed class BackupKeeper : IDisposable
     {
         Backup = _identity.Backup,
         IsUploading = _isUploading && _failures.Problem.Length == 0
-            && _node.Clock.GetElapsedTime(Math.Max(_uploadedAt, Math.Max(_writer.ProgressAt, _upkeep.ProgressAt))) < _node.Options.BackupTakeoverTimeout,
+            && (_upkeep.IsBeginning || _node.Clock.GetElapsedTime(Math.Max(_uploadedAt, _writer.ProgressAt)) < _node.Options.BackupTakeoverTimeout),
     };
 
     /// <summary>Starts the next upload if it is due. Called every second.</summary>
@@ -208,6 +209,11 @@ internal sealed class BackupKeeper : IDisposable
         if (!await MayUploadAsync() || await _writer.AttachAsync(() => _reads.ReadAsync().WaitAsync(token)) is not { } position)
         {
             return;
+        }
+
+        if (_report.Latest > 0 && (position.End is null || _writer.End.Last < position.Unreachable))
+        {
+            Advance(_report with { Latest = 0, Problem = "the latest state cannot be restored: the destination has lost objects" });
         }
 
         var attachedAt = _node.Clock.GetTimestamp();

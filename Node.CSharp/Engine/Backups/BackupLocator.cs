@@ -14,7 +14,7 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
     public async Task<BackupPosition?> FindAsync(Func<Task> catchUp, CancellationToken token)
     {
         var hadOwner = await destination.ExistsAsync(BackupNames.Owner, token);
-        var stored = await destination.ReadOwnerAsync(token);
+        var stored = await destination.ReadOwnerAsync(token, mayBeUnreadable: true);
         var archive = await BackupArchive.OpenAsync(destination, token);
 
         // If a share was mounted or unmounted meanwhile, some of these responses describe its empty mount point.
@@ -25,10 +25,13 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
 
         if (await archive.NewestAsync(token) is not { } newest)
         {
-            return await ClaimAsync(stored, hadOwner, token) is { } claimed ? new(claimed, claimed, null, null) : null;
+            // A lifecycle rule may have left only the log, which shows that the share is mounted.
+            return await ClaimAsync(stored, hadOwner || EndsInOwnHistory(archive), token) is { } claimed ? new(claimed, claimed, null, null) : null;
         }
 
-        var owner = (stored == BackupOwner.None ? null : stored) ?? newest.Manifest?.Owner ?? identity.Owner;
+        // The file with the owner has no checksum, so a manifest or the history overrules it.
+        var owner = newest.Manifest?.Owner ?? (newest.Problem is not null && EndsInOwnHistory(archive) ? identity.Owner : null)
+            ?? (stored == BackupOwner.None ? null : stored) ?? identity.Owner;
         if (owner is null || !identity.Owns(owner, store.State))
         {
             throw Foreign();
@@ -48,7 +51,7 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
             return null;
         }
 
-        if (state.AppliedIndex < last || Confirm(end) is not { } confirmed)
+        if (state.AppliedIndex < last || Confirm(end) is not { } confirmed || (end.Last < last && Confirm(archive.Pieces[^1]) is null))
         {
             throw Foreign();
         }
@@ -57,8 +60,11 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
         var previous = archive.Snapshots.LastOrDefault(snapshot => snapshot.Index < newest.Name.Index && snapshot.Index >= archive.LogStart);
         var gap = previous is null ? null : EndAfter(archive, previous);
         var closesGap = gap?.Last < newest.Name.Index && log.Find(gap.Last + 1, state.AppliedIndex, state.AppliedTerm, out _) == LogCoverage.Complete;
-        return new(owner, stored, newest, (closesGap ? Confirm(gap!) : null) ?? confirmed);
+        return new(owner, stored, newest, (closesGap ? Confirm(gap!) : null) ?? confirmed, end.Last < last ? last : 0, archive.Marked);
     }
+
+    private bool EndsInOwnHistory(BackupArchive archive) =>
+        archive.Pieces is [.., { End.IsKnown: true } piece] && identity.HistoryAt(piece.Last, piece.LastTerm) == piece.End;
 
     private BackupStoreException Foreign() => new(
         $"{destination.Address} has the backup of another cluster, or of this one before it was restored or rolled back: choose another directory "
@@ -102,7 +108,7 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
         }
 
         var end = EndAfter(archive, newest.Name);
-        if (end is not { Key: null, IsEmpty: false })
+        if (end is not { Key: null, IsEmpty: false } || !archive.CanRead(end))
         {
             return end;
         }
@@ -113,9 +119,9 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
             var entries = LogPiece.Decode(await destination.RequireAsync(end.Path, token), node.ClusterId, end);
             return end with { End = entries.Aggregate(end.Start, (hash, entry) => hash.Next(entry.Entry)) };
         }
-        catch (InvalidDataException)
+        catch (InvalidDataException damage)
         {
-            archive.Exclude(end);
+            archive.Exclude(end.Path, damage.Message);
             return await ReadEndAsync(archive, newest, token);
         }
     }
@@ -138,4 +144,7 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
 /// <param name="Stored">The content of the file with the owner; null if that is lost.</param>
 /// <param name="Snapshot">The newest snapshot; null if there is none.</param>
 /// <param name="End">The piece to continue after; null without a snapshot.</param>
-internal sealed record BackupPosition(BackupOwner Owner, BackupOwner? Stored, ListedSnapshot? Snapshot, LogPieceName? End);
+/// <param name="Unreachable">The last index of the log, if a gap separates it from the snapshot; otherwise 0.</param>
+/// <param name="Marked">See <see cref="BackupArchive.Marked"/>.</param>
+internal sealed record BackupPosition(
+    BackupOwner Owner, BackupOwner? Stored, ListedSnapshot? Snapshot, LogPieceName? End, ulong Unreachable = 0, IReadOnlySet<string>? Marked = null);

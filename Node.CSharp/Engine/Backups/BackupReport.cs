@@ -13,8 +13,8 @@ namespace Kv.Node.Engine.Backups;
 /// <param name="Problem">Why the log or the snapshots fail; empty if they do not.</param>
 /// <param name="Times">Second, first index and term of each <see cref="TimeMark"/>.</param>
 /// <param name="Ends">The last index of each mark; null from Kv 0.2.0, whose marks last until the next one.</param>
-/// <param name="Checked">When the last check of all parts ended, in seconds since 1970; 0 if unknown.</param>
-/// <param name="Damaged">Number of retained snapshots that are known to be damaged.</param>
+/// <param name="Checked">When the last check ended, in seconds since 1970; 0 if unknown.</param>
+/// <param name="Damaged">See <see cref="BackupUpkeep.Damaged"/>.</param>
 internal sealed record BackupReport(
     [property: JsonPropertyName("destination")] string Destination,
     [property: JsonPropertyName("backup")] string Backup,

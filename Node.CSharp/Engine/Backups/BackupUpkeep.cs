@@ -4,7 +4,7 @@ using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Backups;
 
-/// <summary>Prunes the backup, takes snapshots and checks their parts, one after the other. The uploads of the log do not wait for
+/// <summary>Prunes the backup, checks it and takes snapshots, one after the other. The uploads of the log do not wait for
 /// that.</summary>
 /// <param name="advancedAt">Returns when any member last extended the backup, as a timestamp of the node's clock.</param>
 internal sealed class BackupUpkeep(
@@ -16,8 +16,8 @@ internal sealed class BackupUpkeep(
 
     private readonly SnapshotCatalog _catalog = new();
     private readonly BackupPruner _pruner = new(node.Options.Backup, node.MemberId, node.Clock);
-    private readonly PartChecker _checker = new(node.Options.Backup.CheckInterval, values, node.Clock, (part, isRepaired) =>
-        node.Logger.BackupPartDamaged(part, isRepaired ? "uploaded it again" : "the snapshots that need it cannot be restored"));
+    private readonly BackupChecker _checker = new(node.Options.Backup, values, node.Clock, (problem, isRepaired) =>
+        node.Logger.BackupPartDamaged(problem, isRepaired ? "uploaded it again" : "the points in time that need it cannot be restored"));
 
     private Task _running = Task.CompletedTask;
     private long _endedAt;
@@ -25,14 +25,17 @@ internal sealed class BackupUpkeep(
     /// <summary>Why the last run failed; empty if it succeeded.</summary>
     public string Problem => failures.Problem;
 
-    /// <summary>Number of retained snapshots that are known to be damaged.</summary>
+    /// <summary>Why the latest state cannot be restored, until the first upload after a new snapshot; otherwise empty.</summary>
+    public string Loss { get; private set; } = "";
+
+    /// <summary>Number of retained snapshots that are known to be damaged, or whose log is.</summary>
     public int Damaged { get; private set; }
 
-    /// <inheritdoc cref="PartChecker.CheckedAt"/>
-    public long CheckedAt => _checker.CheckedAt;
+    /// <inheritdoc cref="BackupChecker.CheckedAt"/>
+    public long CheckedAt { get; private set; }
 
-    /// <summary>When the last part was stored, as a timestamp of the node's clock.</summary>
-    public long ProgressAt { get; private set; }
+    /// <summary>True while the log waits for a snapshot. On a slow link, other members would only take bandwidth from it.</summary>
+    public bool IsBeginning { get; private set; }
 
     /// <summary>The time counts in both directions, so that a snapshot with a wrong time does not delay the next one.</summary>
     public bool IsSnapshotDue(ListedSnapshot? newest, ulong index) =>
@@ -44,6 +47,7 @@ internal sealed class BackupUpkeep(
     /// <param name="read">The state with which the log of the backup ends.</param>
     public void Consider(BackupPosition position, TimedState read, HistoryHash history)
     {
+        Loss = _running.IsCompleted && !writer.IsDetached ? "" : Loss;
         if (_running.IsCompleted && (Problem.Length > 0
             ? HasPassed(RetryInterval)
             : HasPassed(PruneInterval) || _checker.IsDue || IsSnapshotDue(position.Snapshot, read.State.AppliedIndex)))
@@ -73,7 +77,16 @@ internal sealed class BackupUpkeep(
         await TryAsync(() => PruneAsync(archive));
         var (index, term) = (read.State.AppliedIndex, read.State.AppliedTerm);
         var first = new LogPieceName(read.Second, Math.Max(read.Second, read.Complete), index, index, term) { Start = history, End = history, Key = destination.Key };
-        await UploadAsync(archive, owner, read, history, previous: null, first);
+        IsBeginning = true;
+        try
+        {
+            await UploadAsync(archive, owner, read, history, previous: null, first);
+        }
+        finally
+        {
+            IsBeginning = false;
+        }
+
         writer.Detach();
     }
 
@@ -105,24 +118,17 @@ internal sealed class BackupUpkeep(
     {
         using var pin = values.Pin();
         var archive = await OpenAsync(owner);
-        var snapshots = await archive.DescribeAllAsync(node.Stopping);
 
-        // A destination that refuses deletions or fails to return old parts still gets snapshots.
-        var isFine = await TryAsync(async () => snapshots = await PruneAsync(archive));
-        await _checker.RepairMissingAsync(archive, snapshots, read.State, node.Stopping);
-        var isChecked = false;
-        isFine &= await TryAsync(async () => isChecked = await _checker.StepAsync(archive, snapshots, read.State, node.Stopping));
-        Damaged = (await archive.DescribeAllAsync(node.Stopping)).IntersectBy(snapshots.Select(kept => kept.Name), listed => listed.Name)
-            .Count(listed => listed.Problem is InvalidDataException);
-        if (await archive.NewestAsync(node.Stopping) is { } newest && newest.Name.Index <= read.State.AppliedIndex && IsSnapshotDue(newest, read.State.AppliedIndex))
+        // A destination that refuses deletions or repairs still gets snapshots.
+        var isFine = await TryAsync(() => PruneAsync(archive));
+        isFine &= await TryAsync(() => _checker.StepAsync(archive, owner, read.State, node.Stopping));
+        var (newest, index) = (await archive.NewestAsync(node.Stopping), read.State.AppliedIndex);
+        Damaged = (await archive.ListDamagedAsync(node.Stopping)).Count;
+        var loss = newest?.Problem?.Message ?? (newest is not null && archive.EndAfter(newest.Name.Index) < index ? "a part of its log is missing or damaged" : null);
+        (Loss, CheckedAt) = (loss is null ? Loss : $"the latest state cannot be restored: {loss}", _checker.CheckedAt);
+        if (newest?.Name.Index <= index && (loss is not null || IsSnapshotDue(newest, index)))
         {
             await UploadAsync(archive, owner, read, history, newest.Name, first: null);
-        }
-
-        if (isChecked)
-        {
-            // The next run reads the manifests again, which checks them as well.
-            _catalog.Keep([]);
         }
 
         if (isFine)
@@ -137,7 +143,7 @@ internal sealed class BackupUpkeep(
 
     private async Task PruneAsync(BackupOwner owner) => await PruneAsync(await OpenAsync(owner));
 
-    private Task<List<ListedSnapshot>> PruneAsync(BackupArchive archive) =>
+    private Task PruneAsync(BackupArchive archive) =>
         _pruner.PruneAsync(archive, node.Clock.GetElapsedTime(Math.Max(writer.ProgressAt, advancedAt())), node.Stopping);
 
     /// <param name="first">The piece with which the log begins; null if the backup has the log up to the snapshot.</param>
@@ -154,7 +160,6 @@ internal sealed class BackupUpkeep(
         {
             Previous = previous,
             Member = node.MemberId,
-            OnProgress = () => ProgressAt = node.Clock.GetTimestamp(),
         };
         try
         {

@@ -56,6 +56,9 @@ internal sealed class BackupWriter
     /// <inheritdoc cref="EntryTimes.IsSkewed"/>
     public bool IsSkewed { get; private set; }
 
+    /// <summary>True if <see cref="Position"/> is outdated.</summary>
+    public bool IsDetached => Volatile.Read(ref _isDetached);
+
     /// <summary>Looks up the position again before the next upload. Thread-safe.</summary>
     public void Detach() => Volatile.Write(ref _isDetached, true);
 
@@ -127,7 +130,7 @@ internal sealed class BackupWriter
             return false;
         }
 
-        var part = snapshot.Manifest?.Rows is { Length: > 0 } rows ? BackupNames.Parts + rows[_node.Host.Random.Next(rows.Length)].Part.Name : null;
+        var part = snapshot.Manifest?.Rows is { Length: > 0 } rows ? rows[_node.Host.Random.Next(rows.Length)].Part.Path : null;
         var paths = new[] { snapshot.Name.Path, part, _newest.Entries, _newest.Any }.OfType<string>().Distinct();
         return Array.TrueForAll(await Task.WhenAll(paths.Select(path => _destination.ExistsAsync(path, _node.Stopping))), exists => exists);
     }
@@ -153,6 +156,11 @@ internal sealed class BackupWriter
         }
 
         await (name.IsEmpty ? _destination.PutAsync(name.Path, content, _node.Stopping) : _destination.PutVerifiedAsync(name.Path, content, _node.Stopping));
+        if (Position?.Marked?.Contains(name.Path) is true)
+        {
+            await _destination.DeleteAsync([name.Path + BackupNames.Damaged], _node.Stopping);
+        }
+
         (_newest, ProgressAt) = ((name.IsEmpty ? _newest.Entries : name.Path, name.Path), _node.Clock.GetTimestamp());
         if (name.Kind == PieceKind.Untimed && (_warnedAt == 0 || _node.Clock.GetElapsedTime(_warnedAt) >= WarningInterval))
         {

@@ -38,10 +38,10 @@ internal sealed class ClusterInit(IReadOnlyList<Uri> hosts, IPeerQuestions peers
             null => new([$"{founder.Name}: {JoinTexts.Failure(reply.Outcome, reply.Reason)}"]),
             { IsFinal: true, Problem: var problem } => throw new OptionsException(problem),
             { ClusterId: 0, Problem: var problem } => new([problem]),
-            { ClusterId: var id } => new([$"created cluster {id:x} on {founder.Name}"]),
+            { ClusterId: var id, Restored: var restored } => new([$"created cluster {id:x} on {founder.Name}"], Restored: restored),
         };
     }
 }
 
 /// <param name="Ready">The status of a member once all hosts serve clients; null until then.</param>
-internal sealed record InitProgress(string[] Lines, MemberStatus? Ready = null);
+internal sealed record InitProgress(string[] Lines, MemberStatus? Ready = null, RestoreReport? Restored = null);

@@ -62,11 +62,19 @@ internal sealed record InitRequest(ulong Nonce = 0, string PasswordHash = "", Re
 /// <summary>A snapshot file or a backup, as seen from the node that restores it.</summary>
 /// <param name="Before">Seconds since 1970.</param>
 /// <param name="Bump">The number of revisions to skip.</param>
-internal sealed record RestoreSource(string File, string Backup, string KeyFile, long? Before, long? Revision, long Bump);
+internal sealed record RestoreSource(string File, string Backup, string KeyFile, long? Before, long? Revision, long Bump, bool AllowsPartial = false);
 
 /// <param name="ClusterId">0 if no cluster was created.</param>
 /// <param name="IsFinal">True if repeating the request will not solve the problem.</param>
-internal sealed record InitReply(ulong ClusterId, string Problem = "", bool IsFinal = false);
+/// <param name="Restored">Null if nothing was restored, and from Kv 0.3.0.</param>
+internal sealed record InitReply(ulong ClusterId, string Problem = "", bool IsFinal = false, RestoreReport? Restored = null) : IPeerDocument
+{
+    [JsonIgnore]
+    public bool IsValid => IPeerDocument.HasNoNull(Restored?.Warnings ?? []);
+}
+
+/// <param name="Summary">The source, revision and time of a restored state.</param>
+internal sealed record RestoreReport(string Summary, string[] Warnings);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]

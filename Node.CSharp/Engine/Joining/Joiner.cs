@@ -144,7 +144,7 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
             var self = new Member(NewId(), options.Name, _urls, [], false);
             var cluster = new ClusterIdentity(NewId(), self.Id, [self]);
             _origin = request.Restore is { } source ? await Restore(source, cluster) : NewCluster(cluster, request.PasswordHash);
-            return new(cluster.ClusterId);
+            return new(cluster.ClusterId, Restored: _origin.Restored);
         }
         catch (OptionsException problem)
         {
@@ -164,7 +164,7 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
 
 /// <summary>The id and the first state of a new member.</summary>
 /// <param name="Values">Holds the large values of a restored state until it is saved.</param>
-internal sealed record MemberOrigin(ulong MemberId, StoreState State, IDisposable? Values = null) : IDisposable
+internal sealed record MemberOrigin(ulong MemberId, StoreState State, IDisposable? Values = null, RestoreReport? Restored = null) : IDisposable
 {
     public void Dispose() => Values?.Dispose();
 }

@@ -81,8 +81,8 @@ internal static class BackupCommand
         const string summary = """
             Restores each snapshot and the log after it, and compares the result with the hash that the
             cluster computed for the next snapshot. Lists damaged and missing parts with the affected times.
-            The exit code is 1 if there are any. Large values are temporarily stored in the directory for
-            temporary files (TMPDIR).
+            The exit code is 1 if there are any. The data of all snapshots is temporarily stored in the
+            directory for temporary files (TMPDIR).
             """;
         if (!TryParse(source, "verify", summary, [source.KeyFlag], arguments))
         {
@@ -96,6 +96,11 @@ internal static class BackupCommand
         {
             isWhole = false;
             System.Console.Out.WriteLine($"damaged: {damage}");
+        }
+
+        if (archive.SingleCopies is > 0 and var single)
+        {
+            BackupSource.Warn($"objects with only one copy: {single}. A cluster of Kv 0.4.0 or later adds the second one while it runs");
         }
 
         if (isWhole)
@@ -119,7 +124,8 @@ internal static class BackupCommand
             return 0;
         }
 
-        using var restored = await source.ReadAsync(Path.GetTempPath());
+        using var restored = await source.ReadAsync(Path.GetTempPath(), BackupSource.Warn);
+        System.Console.Error.WriteLine($"kvnode: read {restored.Point}");
         var (_, found) = restored.State.Range(RangeRequest.OfPrefix(Encoding.UTF8.GetBytes(prefix)));
         await using var output = Terminal.OpenOutput();
         await using var json = new Utf8JsonWriter(output);

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using Kv.Core.Apply;
 using Kv.Node.Engine.Joining;
@@ -16,6 +15,7 @@ internal sealed class BackupSource
     private string _keyFile = "";
     private long? _before;
     private long? _revision;
+    private bool _allowsPartial;
 
     /// <summary>The backup as given; empty for none.</summary>
     public string From { get; set; } = "";
@@ -23,7 +23,7 @@ internal sealed class BackupSource
     public bool IsGiven => From.Length > 0;
 
     /// <summary>Whether there are flags that only apply to a backup.</summary>
-    public bool HasFlags => IsList || (File + _keyFile).Length > 0 || (_before ?? _revision) is not null;
+    public bool HasFlags => IsList || _allowsPartial || (File + _keyFile).Length > 0 || (_before ?? _revision) is not null;
 
     /// <summary>Whether to list the restore points only.</summary>
     public bool IsList { get; private set; }
@@ -51,31 +51,61 @@ internal sealed class BackupSource
             text => _before = ParseTime(text)),
         new CommandFlag("revision", "N", "Restore this revision instead of a time.",
             text => _revision = FlagValue.Integer(text, 1, long.MaxValue)),
+        new CommandFlag("allow-partial", "", "If the backup is damaged, restore what is left, and list what is missing or may be outdated.",
+            text => _allowsPartial = FlagValue.Boolean(text)),
         KeyFlag,
     ];
 
     /// <param name="keyFile">Used if the source names none.</param>
-    public static BackupSource Of(RestoreSource source, string keyFile) =>
-        new() { From = source.Backup, _keyFile = source.KeyFile.Length > 0 ? source.KeyFile : keyFile, _before = source.Before, _revision = source.Revision };
+    public static BackupSource Of(RestoreSource source, string keyFile) => new()
+    {
+        From = source.Backup,
+        _keyFile = source.KeyFile.Length > 0 ? source.KeyFile : keyFile,
+        _before = source.Before,
+        _revision = source.Revision,
+        _allowsPartial = source.AllowsPartial,
+    };
 
-    public RestoreSource ToSource(string snapshot, long bump) => new(snapshot, From, _keyFile, _before, _revision, bump);
+    /// <exception cref="OptionsException">The flags contradict each other.</exception>
+    public void CheckFlags()
+    {
+        if (_revision is not null && (_before is not null || _allowsPartial))
+        {
+            throw new OptionsException(_before is not null
+                ? "--at and --revision cannot be used together"
+                : "a partial restore cannot select a revision, because lost writes change the numbers: select a time instead");
+        }
+    }
+
+    public RestoreSource ToSource(string snapshot, long bump) => new(snapshot, From, _keyFile, _before, _revision, bump, _allowsPartial);
 
     /// <summary>Restores the selected state.</summary>
     /// <param name="target">See <see cref="TemporaryValues"/>.</param>
     /// <exception cref="IOException">The backup cannot be read, or does not contain the point in time.</exception>
-    public async Task<RestoredState> ReadAsync(string target)
+    public async Task<RestoredState> ReadAsync(string target, Action<string> warn)
     {
-        if (_before is not null && _revision is not null)
-        {
-            throw new OptionsException("--at and --revision cannot be used together");
-        }
-
+        CheckFlags();
         using var store = OpenStore();
         var archive = await BackupArchive.OpenAsync(store, CancellationToken.None);
-        var restored = await new BackupRestore(archive, target, Warn, CancellationToken.None).RunAsync(new RestorePoint(_before, _revision));
+        RestoredState restored;
+        try
+        {
+            restored = await new BackupRestore(archive, target, warn, CancellationToken.None).RunAsync(new RestorePoint(_before, _revision));
+        }
+        catch (DamagedBackupException refusal) when (refusal.HasLosses && _revision is null)
+        {
+            restored = !_allowsPartial
+                ? throw new DamagedBackupException(
+                    $"{refusal.Message}. If objects are only archived or unavailable, retrieve them and try again. If they are lost, add --allow-partial "
+                    + "(in PowerShell, -AllowPartial) to restore what is left")
+                : await new PartialRestore(archive, target, _before, CancellationToken.None).RunAsync()
+                    ?? throw new DamagedBackupException($"{refusal.Message}. A partial restore found no readable snapshot, or nothing after the nearest exact point");
+        }
+
+        restored.Losses.ForEach(warn);
         if (restored.Note is { } note)
         {
-            Warn(note);
+            warn(note);
         }
 
         return restored;
@@ -85,7 +115,7 @@ internal sealed class BackupSource
     /// <param name="adjust">Changes the state before it is written.</param>
     public async Task WriteFileAsync(Func<StoreState, StoreState> adjust)
     {
-        using var restored = await ReadAsync(File);
+        using var restored = await ReadAsync(File, Warn);
         var state = adjust(restored.State);
         await using (var file = PrivateFiles.Replace(File))
         {
@@ -99,8 +129,7 @@ internal sealed class BackupSource
             DiskSync.Name(file.Name);
         }
 
-        System.Console.Out.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"wrote {File}: revision {state.Revision} of {BackupNames.Text(restored.Second)}"));
+        System.Console.Out.WriteLine($"wrote {File}: {restored.Point}{(state.Revision == restored.State.Revision ? "" : $", as revision {state.Revision}")}");
     }
 
     /// <summary>Prints the restore points, and the keys that the backup needs.</summary>
@@ -109,8 +138,9 @@ internal sealed class BackupSource
     {
         using var store = OpenStore();
         var archive = await BackupArchive.OpenAsync(store, CancellationToken.None);
+        var keys = await archive.ListKeysAsync(CancellationToken.None);
         var timeline = await BackupTimeline.OfAsync(archive, CancellationToken.None);
-        var (ranges, keys) = (timeline.Ranges(), await archive.ListKeysAsync(CancellationToken.None));
+        var ranges = timeline.Ranges();
         var keyList = keys.Count == 0 ? "" : $",\"keys\":[{string.Join(',', keys.Select(use => $"\"{JsonEncodedText.Encode(use.Key)}\""))}]";
         foreach (var range in ranges)
         {
@@ -133,7 +163,8 @@ internal sealed class BackupSource
             throw new DamagedBackupException(timeline.ExplainEnd(timeline.Snapshots[^1]));
         }
 
-        if (timeline.Snapshots.LastOrDefault(snapshot => snapshot.Problem is not null) is { } unusable)
+        var damaged = await archive.ListDamagedAsync(CancellationToken.None);
+        if ((damaged.LastOrDefault() ?? timeline.Snapshots.LastOrDefault(snapshot => snapshot.Problem is not null)) is { } unusable)
         {
             Warn(timeline.ExplainEnd(unusable));
         }
@@ -156,5 +187,5 @@ internal sealed class BackupSource
         }
     }
 
-    private static void Warn(string text) => System.Console.Error.WriteLine($"kvnode: warning: {text}");
+    public static void Warn(string text) => System.Console.Error.WriteLine($"kvnode: warning: {text}");
 }

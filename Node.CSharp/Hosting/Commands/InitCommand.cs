@@ -30,6 +30,7 @@ internal sealed class InitCommand
     private string _passwordFile = "";
     private string _snapshot = "";
     private long _bump;
+    private bool _isReported;
 
     private InitCommand()
     {
@@ -90,11 +91,12 @@ internal sealed class InitCommand
 
     private void CheckFlags()
     {
+        _backup.CheckFlags();
         var files = new[] { _tls.CertFile, _tls.KeyFile, _tls.TrustedCaFile }.Count(file => file.Length > 0);
         var problem = files is 1 or 2 || (files == 0 && _options.ClusterKeyFile.Length == 0)
                 ? "kvnode init needs --cluster-key-file, or --peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
             : _snapshot.Length > 0 && _backup.IsGiven ? "--snapshot and --from cannot be used together"
-            : _backup.HasFlags && !_backup.IsGiven ? "--at, --revision and --backup-key-file require --from"
+            : _backup.HasFlags && !_backup.IsGiven ? "--allow-partial, --at, --revision and --backup-key-file require --from"
             : _bump > 0 && !Restores ? "--bump-revision requires --snapshot or --from"
             : _passwordFile.Length > 0 && Restores ? "--password-file cannot be used with --snapshot or --from: the saved users are restored"
             : _timeout < TimeSpan.Zero || _timeout > TimeSpan.FromDays(24) ? "--timeout must be between 0 and 24 days"
@@ -121,9 +123,11 @@ internal sealed class InitCommand
                 : new(PasswordHash: hash ?? Hash(password = SecretInput.ReadNewPassword(Names.RootUser)));
         });
         var member = await WaitAsync(init, limit.Token);
-        if (Restores && !isRequested)
+        if (Restores && !_isReported)
         {
-            System.Console.Error.WriteLine("kvnode: warning: the cluster already exists, so nothing was restored");
+            BackupSource.Warn(isRequested
+                ? "the node did not report what it restored: check its log for the time, the revision and warnings"
+                : "the cluster already exists, so nothing was restored");
         }
 
         if (!member.RequiresLogin)
@@ -153,6 +157,13 @@ internal sealed class InitCommand
             while (true)
             {
                 var progress = await init.StepAsync(limit);
+                if (progress.Restored is { } restored)
+                {
+                    Array.ForEach(restored.Warnings, warning => BackupSource.Warn(WaitLog.Printable(warning)));
+                    System.Console.Out.WriteLine($"restored {WaitLog.Printable(restored.Summary)}");
+                    _isReported = true;
+                }
+
                 foreach (var line in progress.Lines.Except(last))
                 {
                     System.Console.Out.WriteLine(WaitLog.Printable(line));

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Kv.Core.Apply;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Joining;
@@ -33,6 +32,7 @@ internal sealed class RestoreCommand
     private bool _isOptional;
     private long _bump;
     private readonly BackupSource _backup = new();
+    private readonly List<string> _warnings = [];
 
     private RestoreCommand()
     {
@@ -64,7 +64,7 @@ internal sealed class RestoreCommand
 
         if (!command._backup.IsGiven && command._backup.HasFlags)
         {
-            throw new OptionsException("--at, --revision, --list, --to-file and --backup-key-file require --from");
+            throw new OptionsException("--allow-partial, --at, --revision, --list, --to-file and --backup-key-file require --from");
         }
 
         await (command._backup.IsGiven ? command.RestoreBackupAsync() : Task.Run(() => command.Restore(path)));
@@ -76,26 +76,46 @@ internal sealed class RestoreCommand
     public static async Task<MemberOrigin> ReadAsync(RestoreSource source, NodeOptions options, ClusterIdentity cluster, ILogger logger)
     {
         var command = new RestoreCommand { _bump = source.Bump };
+        var shown = UrlCredentials.Hide(source.File + source.Backup);
         IDisposable? held = null;
         try
         {
-            logger.Restoring(UrlCredentials.Hide(source.File + source.Backup));
+            logger.Restoring(shown);
             if (source.File.Length > 0)
             {
                 var values = new TemporaryValues(options.DataDir);
                 held = values;
-                return new(cluster.MemberId, await Task.Run(() => command.ReadFile(new PhysicalDisk(), source.File, cluster, values)), held);
+                return Origin(await Task.Run(() => command.ReadFile(new PhysicalDisk(), source.File, cluster, values)), shown);
             }
 
-            var restored = await Task.Run(() => BackupSource.Of(source, options.Backup.KeyFile).ReadAsync(options.DataDir));
+            var restored = await Task.Run(() => BackupSource.Of(source, options.Backup.KeyFile).ReadAsync(options.DataDir, command.Warn));
             held = restored;
-            return new(cluster.MemberId, command.Bumped(restored.State, cluster.ClusterId, cluster.Members), held);
+            return Origin(command.Bumped(restored.State, cluster.ClusterId, cluster.Members), NameOf(shown, restored));
         }
         catch (Exception error) when (StartFailure.Explain(error) is { } reason)
         {
             held?.Dispose();
             throw new OptionsException(reason);
         }
+
+        MemberOrigin Origin(StoreState state, string name)
+        {
+            var report = new RestoreReport($"{name}: {command.Describe(state)}", [.. command._warnings]);
+            logger.Restored(report.Summary);
+            return new(cluster.MemberId, state, held, report);
+        }
+    }
+
+    private static string NameOf(string backup, RestoredState restored) =>
+        $"{(restored.Losses.Count > 0 ? "what is left of " : "")}{backup} as of {BackupNames.Text(restored.Second)}";
+
+    private string Describe(StoreState state) =>
+        $"revision {state.Revision}, {state.KeyCount} keys, {state.LeaseCount} leases{(_bump > 0 ? $"; the saved revision was {state.Revision - _bump}" : "")}";
+
+    private void Warn(string text)
+    {
+        _warnings.Add(text);
+        BackupSource.Warn(text);
     }
 
     private CommandSyntax Syntax() => new("snapshot restore", Summary,
@@ -187,12 +207,13 @@ internal sealed class RestoreCommand
 
         var asked = ClusterIdentity.OfNewCluster(options);
         RestoredDirectory.RequireEmpty(options);
-        using var restored = await _backup.ReadAsync(options.DataDir);
-        // Members restored to different points in time must not form a cluster.
-        var clusterId = ClusterIdentity.ClusterIdOf([asked.ClusterId, restored.State.ClusterId, restored.State.AppliedIndex]);
+        using var restored = await _backup.ReadAsync(options.DataDir, Warn);
+        // Members restored to different points in time, or with different losses, must not form a cluster.
+        ulong[] content = restored.Losses.Count > 0 ? [restored.State.StateHash()] : [];
+        var clusterId = ClusterIdentity.ClusterIdOf([asked.ClusterId, restored.State.ClusterId, restored.State.AppliedIndex, .. content]);
         var cluster = asked with { ClusterId = clusterId };
         var state = Bumped(restored.State, clusterId, cluster.Members);
-        Write(new PhysicalDisk(), options, cluster, state, $"{_backup.From} as of {BackupNames.Text(restored.Second)}");
+        Write(new PhysicalDisk(), options, cluster, state, NameOf(UrlCredentials.Hide(_backup.From), restored));
     }
 
     private void Restore(string path)
@@ -221,31 +242,27 @@ internal sealed class RestoreCommand
         var state = import.ToState(cluster.ClusterId, cluster.Members);
         foreach (var warning in import.Warnings)
         {
-            System.Console.Error.WriteLine($"kvnode: warning: {warning}");
+            Warn(warning);
         }
 
         if (EtcdDirectory.MayLackLogEntries(disk, path))
         {
-            System.Console.Error.WriteLine(
-                $"kvnode: warning: {path} may not contain the last writes, because its log has newer entries; start etcd there again and "
+            Warn($"{path} may not contain the last writes, because its log has newer entries; start etcd there again and "
                 + "save a snapshot to get all writes");
         }
 
         return state;
     }
 
-    private static void Write(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, string source)
+    private void Write(IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, string source)
     {
         foreach (var line in DirectoryPermissions.Restrict(options))
         {
-            System.Console.Error.WriteLine($"kvnode: warning: {line}");
+            Warn(line);
         }
 
         RestoredDirectory.Write(disk, options, cluster, state);
-        System.Console.Out.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"restored {source} into {options.DataDir}: revision {state.Revision}, {state.KeyCount} keys, {state.LeaseCount} leases; "
-            + $"member {cluster.MemberId:x} of cluster {cluster.ClusterId:x}"));
+        System.Console.Out.WriteLine($"restored {source} into {options.DataDir}: {Describe(state)}; member {cluster.MemberId:x} of cluster {cluster.ClusterId:x}");
     }
 
     private EtcdFileImport Read(IDisk disk, string path, TemporaryValues values)

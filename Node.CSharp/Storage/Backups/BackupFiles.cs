@@ -10,6 +10,8 @@ internal static class BackupFiles
 {
     private const int ObjectBytesMax = 512 << 20;
 
+    private const int ReadAttempts = 3;
+
     /// <summary>Size of the buffer with which objects are read back.</summary>
     private const int ComparedBytes = 256 << 10;
 
@@ -45,11 +47,13 @@ internal static class BackupFiles
     }
 
     /// <summary>Returns the owner of a backup; null if the file that names it is missing, damaged, or encrypted with a retired key.</summary>
-    public static async Task<BackupOwner?> ReadOwnerAsync(this IBackupStore store, CancellationToken token)
+    /// <param name="mayBeUnreadable">Whether a file that a working store does not return also counts as damaged.</param>
+    public static async Task<BackupOwner?> ReadOwnerAsync(this IBackupStore store, CancellationToken token, bool mayBeUnreadable = false)
     {
         try
         {
-            return await store.GetAsync(BackupNames.Owner, token) is { } content ? Parse(content, BackupJson.Default.BackupOwner, BackupNames.Owner) : null;
+            var content = await (mayBeUnreadable ? store.FetchAsync(BackupNames.Owner, token) : store.GetAsync(BackupNames.Owner, token));
+            return content is null ? null : Parse(content, BackupJson.Default.BackupOwner, BackupNames.Owner);
         }
         catch (Exception lost) when (lost is InvalidDataException || (lost is BackupStoreException { IsKeyMissing: true } && store.Keys.Count > 0))
         {
@@ -72,7 +76,7 @@ internal static class BackupFiles
     /// <exception cref="BackupStoreException">The store failed or contains a backup.</exception>
     public static async Task PrepareAsync(this IBackupStore store, CancellationToken token)
     {
-        if ((await store.ListAsync(BackupNames.Snapshots, token)).Count + (await store.ListAsync(BackupNames.Log, token)).Count > 0)
+        if ((await store.ListWithCopiesAsync(BackupNames.Snapshots, token)).Count + (await store.ListAsync(BackupNames.Log, token)).Count > 0)
         {
             throw new BackupStoreException($"{store.Address} already contains a backup: choose an empty directory or prefix");
         }
@@ -80,9 +84,51 @@ internal static class BackupFiles
         await store.TryCreateAsync(BackupNames.Owner, JsonSerializer.SerializeToUtf8Bytes(BackupOwner.None, BackupJson.Default.BackupOwner), token);
     }
 
-    /// <exception cref="InvalidDataException">The object is missing or damaged.</exception>
+    /// <summary>Returns the names of which a folder has at least one copy, in ordinal order.</summary>
+    /// <param name="paths">Receives the paths of all copies.</param>
+    public static async Task<SortedSet<string>> ListWithCopiesAsync(this IBackupStore store, string folder, CancellationToken token, HashSet<string>? paths = null)
+    {
+        var all = new SortedSet<string>(StringComparer.Ordinal);
+        foreach (var place in BackupNames.WithCopy(folder))
+        {
+            var names = await store.ListAsync(place, token);
+            all.UnionWith(names);
+            paths?.UnionWith(names.Select(name => place + name));
+        }
+
+        return all;
+    }
+
+    /// <summary>Downloads an object; null if it does not exist. If that keeps failing while the store responds to other requests, the fault
+    /// is the object's: it is archived, for example, or on a bad sector.</summary>
+    /// <exception cref="InvalidDataException">The object is unreadable or damaged.</exception>
+    /// <exception cref="BackupStoreException">The whole store fails, or a key is missing.</exception>
+    public static async Task<byte[]?> FetchAsync(this IBackupStore store, string name, CancellationToken token)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await store.GetAsync(name, token);
+            }
+            catch (BackupStoreException failure) when (!failure.IsKeyMissing && !(failure.IsThrottled && attempt == ReadAttempts))
+            {
+                if (attempt > 1)
+                {
+                    await store.ListAsync(BackupNames.Checks, token);
+                }
+
+                if (attempt == ReadAttempts)
+                {
+                    throw new InvalidDataException(failure.Message, failure);
+                }
+            }
+        }
+    }
+
+    /// <exception cref="InvalidDataException">The object is missing, unreadable or damaged.</exception>
     public static async Task<byte[]> RequireAsync(this IBackupStore store, string name, CancellationToken token) =>
-        await store.GetAsync(name, token) ?? throw new InvalidDataException($"{name} is missing");
+        await store.FetchAsync(name, token) ?? throw new InvalidDataException($"{name} is missing");
 
     /// <exception cref="InvalidDataException">The object is damaged.</exception>
     public static T Parse<T>(ReadOnlySpan<byte> content, JsonTypeInfo<T> type, string name)

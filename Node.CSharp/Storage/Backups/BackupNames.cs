@@ -18,13 +18,16 @@ internal static class BackupNames
     /// <summary>The data that snapshots share. In the first layout, each snapshot has a folder here.</summary>
     public const string Parts = "parts/";
 
+    /// <summary>Has a second copy of <see cref="Snapshots"/> and <see cref="Parts"/>, because all restore points may need the same object.</summary>
+    public const string Copies = "copies/";
+
     /// <summary>One empty object per snapshot in progress.</summary>
     public const string Uploads = "uploads/";
 
-    /// <summary>An empty object named after the second of the last complete check.</summary>
+    /// <summary>Empty objects named after the seconds of the last complete check and renewal.</summary>
     public const string Checks = "checks/";
 
-    /// <summary>Suffix of an empty object next to a part that failed its check.</summary>
+    /// <summary>Suffix of an empty object next to a part or piece that failed its check.</summary>
     public const string Damaged = ".damaged";
 
     /// <summary>Replaces the id of a key in the names of unencrypted objects.</summary>
@@ -33,6 +36,9 @@ internal static class BackupNames
     public const string DayFormat = "yyyy-MM-dd";
 
     public const int DaySeconds = 86_400;
+
+    /// <summary>Returns the paths of a part or manifest in the order of writing. They are deleted in reverse order.</summary>
+    public static IEnumerable<string> WithCopy(string path) => [path, Copies + path];
 
     /// <summary>Formats a time in UTC.</summary>
     /// <param name="second">Seconds since 1970.</param>

@@ -12,10 +12,10 @@ internal sealed class BackupPruner(BackupOptions options, ulong member, TimeProv
     /// <summary>For each ticket, the number of its parts and since when it has them.</summary>
     private Dictionary<string, (int Parts, long Since)> _uploads = [];
 
-    /// <summary>This member must not be uploading a snapshot.</summary>
+    /// <summary>This member must not be uploading a snapshot. The archive forgets expired objects even if they cannot be deleted, so that they
+    /// are not renewed.</summary>
     /// <param name="stalled">How long it has tried in vain to extend the log.</param>
-    /// <returns>The snapshots that are left.</returns>
-    public async Task<List<ListedSnapshot>> PruneAsync(BackupArchive archive, TimeSpan stalled, CancellationToken token)
+    public async Task PruneAsync(BackupArchive archive, TimeSpan stalled, CancellationToken token)
     {
         var now = clock.GetUtcNow().ToUnixTimeSeconds();
         var trusted = BackupRetention.TrustedTime(archive.Pieces, now, (long)stalled.TotalSeconds);
@@ -26,11 +26,13 @@ internal sealed class BackupPruner(BackupOptions options, ulong member, TimeProv
         // A damaged snapshot displaces no intact one, but stays for its time: it may be repaired, or only lack its key here.
         var expired = archive.Snapshots.TakeWhile(snapshot => start is not null && snapshot != start)
             .Except(BackupRetention.Keep(intact, options, trusted)).Except(BackupRetention.Keep(archive.Snapshots, options, trusted)).ToArray();
-        var paths = BackupRetention.Expired(archive.Pieces, start, now).Select(piece => piece.Path).Concat(expired.Select(snapshot => snapshot.Path));
-        await DeleteAsync(archive.Store, paths, token);
+        var pieces = BackupRetention.Expired(archive.Pieces, start, now).ToArray();
+        archive.Forget(expired, pieces);
+        var marks = archive.Marked.Where(path => path.StartsWith(BackupNames.Log, StringComparison.Ordinal)).Except(archive.Pieces.Select(piece => piece.Path));
+        await DeleteAsync(archive.Store, pieces.Select(piece => piece.Path).Concat(marks.Select(path => path + BackupNames.Damaged)), token);
+        await DeleteAsync(archive.Store, expired.SelectMany(snapshot => BackupNames.WithCopy(snapshot.Path).Reverse()), token);
         snapshots.RemoveAll(snapshot => expired.Contains(snapshot.Name));
         await DeletePartsAsync(archive, snapshots, token);
-        return snapshots;
     }
 
     private static Task DeleteAsync(IBackupStore store, IEnumerable<string> names, CancellationToken token) =>
@@ -71,7 +73,7 @@ internal sealed class BackupPruner(BackupOptions options, ulong member, TimeProv
         var paths = new List<string>();
         foreach (var path in unused.Select(part => BackupNames.Parts + part))
         {
-            paths.AddRange(path.EndsWith('/') ? (await store.ListAsync(path, token)).Select(name => path + name) : [path]);
+            paths.AddRange(path.EndsWith('/') ? (await store.ListAsync(path, token)).Select(name => path + name) : BackupNames.WithCopy(path).Reverse());
         }
 
         await DeleteAsync(store, paths, token);

@@ -11,6 +11,37 @@ internal sealed class BackupRestore(BackupArchive archive, string? target, Actio
     /// <exception cref="DamagedBackupException">The backup does not contain the point, or is damaged there.</exception>
     public async Task<RestoredState> RunAsync(RestorePoint point)
     {
+        try
+        {
+            return await RestoreAsync(point);
+        }
+        catch (DamagedBackupException refusal)
+        {
+            // An object that failed the cluster's check may have returned since, for example from an archive.
+            if (archive.Marked.Count > 0 && await TryMarkedAsync(point) is { } restored)
+            {
+                return restored;
+            }
+
+            throw new DamagedBackupException(refusal.Message) { HasLosses = (await archive.ListDamagedAsync(token)).Count > 0 };
+        }
+    }
+
+    private async Task<RestoredState?> TryMarkedAsync(RestorePoint point)
+    {
+        archive.Marked.Clear();
+        try
+        {
+            return await RestoreAsync(point);
+        }
+        catch (DamagedBackupException)
+        {
+            return null;
+        }
+    }
+
+    private async Task<RestoredState> RestoreAsync(RestorePoint point)
+    {
         var timeline = await BackupTimeline.OfAsync(archive, token);
 
         // A copy of a growing backup may end with a snapshot without its parts, which does not count.
@@ -22,9 +53,9 @@ internal sealed class BackupRestore(BackupArchive archive, string? target, Actio
                 var restored = await (point.Before is { } second ? AtTimeAsync(timeline, second)
                     : point.Revision is { } revision ? AtRevisionAsync(timeline, revision)
                     : LatestAsync(timeline, last));
-                if (_damage is not null)
+                if ((_damage ?? archive.BadCopies.Values.FirstOrDefault()) is { } problem)
                 {
-                    warn($"restored from other objects, because {_damage}");
+                    warn($"restored from other objects, because {problem}");
                 }
 
                 return restored;
@@ -52,6 +83,13 @@ internal sealed class BackupRestore(BackupArchive archive, string? target, Actio
                         $"the nearest exact point is revision {restored.State.Revision}, just before them");
                 }
             });
+        }
+
+        if (timeline.FirstLayoutAt(second) is { } index)
+        {
+            var last = await ReplayAsync(timeline.Intact.Last(snapshot => snapshot.Index <= index), restored => AdvanceAsync(restored, index));
+            last.Note = $"this is the last state that Kv 0.2.0 uploaded, of {BackupNames.Text(last.Second)}: that release did not record how long it was current";
+            return last;
         }
 
         var earlier = timeline.SnapshotAt(second) ?? throw Refusal(timeline.Explain(second), timeline.Nearest(second));

@@ -11,6 +11,9 @@ internal sealed class BackupTimeline
     /// <summary>Periods in time order, which exclude their start. The piece is null if the state is ambiguous or cannot be restored.</summary>
     private readonly List<(long From, long To, LogPieceName? Piece, bool IsAmbiguous)> _periods = [];
 
+    /// <summary>The last entry that Kv 0.2.0 uploaded; null if there is none, or it cannot be restored.</summary>
+    private readonly (ulong Index, long Second)? _firstLayoutEnd;
+
     private BackupTimeline(BackupArchive archive, List<ListedSnapshot> snapshots)
     {
         (_archive, Snapshots) = (archive, snapshots);
@@ -20,6 +23,8 @@ internal sealed class BackupTimeline
             _reach.Add((snapshot.Index, archive.EndAfter(snapshot.Index)));
         }
 
+        var end = FirstLayout.Ends(archive.Snapshots, archive.Pieces).DefaultIfEmpty().Max();
+        _firstLayoutEnd = end != default && end.Index >= archive.LogStart && !archive.IsLogLost && Reaches(end.Index, end.Index) ? end : null;
         LogPieceName[] pieces = [.. archive.Pieces, .. FirstLayout.Leaps(archive.Snapshots, archive.Pieces)];
         AddPeriods(pieces.Where(piece => piece.From < piece.To).Except(ClockJumps(pieces)));
     }
@@ -64,11 +69,18 @@ internal sealed class BackupTimeline
             : Intact.LastOrDefault(snapshot => snapshot.Second + 1 == second) ?? Intact.FirstOrDefault(snapshot => snapshot == earlier);
     }
 
+    /// <summary>Returns the last index of the first layout for the second after it, and for all later ones if the backup ends there. Kv 0.2.0
+    /// reported such times as restorable, but stored nothing while there were no writes.</summary>
+    public ulong? FirstLayoutAt(long second) => _firstLayoutEnd is { } end && second > end.Second && !PeriodAt(second).IsAmbiguous
+        && (second == end.Second + 1 || (_archive.Snapshots[^1].Key is null && _archive.Pieces.All(piece => piece.Key is null)))
+            ? end.Index
+            : null;
+
     /// <summary>Returns the seconds that can be restored, oldest first.</summary>
     public List<RestoreRange> Ranges()
     {
         var ranges = new List<RestoreRange>();
-        var single = Intact.Select(snapshot => snapshot.Second + 1)
+        var single = Intact.Select(snapshot => snapshot.Second + 1).Concat(_firstLayoutEnd is { } end ? [end.Second + 1] : [])
             .Where(second => PeriodAt(second) is { IsAmbiguous: false, Piece: null });
         foreach (var range in _periods.Where(period => period.Piece is { Kind: not PieceKind.Estimated }).Select(period => new RestoreRange(period.From + 1, period.To))
             .Concat(single.Select(second => new RestoreRange(second, second))).OrderBy(range => range.From))
@@ -93,8 +105,10 @@ internal sealed class BackupTimeline
         var after = _archive.Pieces.Where(piece => piece.To >= second).MinBy(piece => (piece.To, piece.Last));
         var snapshot = Snapshots.LastOrDefault(listed => listed.Name.Second < second);
         return snapshot is null ? $"the backup starts at {BackupNames.Text(Snapshots[0].Name.Second + 1)}, revision {Snapshots[0].Name.Revision}"
+            : Intact.Count == 0 ? ExplainEnd(snapshot)
             : PeriodAt(second).IsAmbiguous ? $"{BackupNames.Text(second)} occurred twice, because a clock was set back"
-            : after is null && !_archive.IsLogLost ? $"the backup ends before {BackupNames.Text(second)}, and the cluster may have had later writes"
+            : after is null && !_archive.IsLogLost
+                ? $"the backup ends before {BackupNames.Text(second)} (omit the time to get its latest state), and the cluster may have had later writes"
             : after is not null && before is not null && _archive.EndAfter(before.After) >= after.Last && Reaches(after.Last, after.Last)
                 ? $"the times of the writes around {BackupNames.Text(second)} are not known"
             : ExplainEnd(snapshot);
@@ -118,6 +132,11 @@ internal sealed class BackupTimeline
         if (next?.After <= end && _archive.CanRead(next))
         {
             return $"the log after {BackupNames.Text(next.From)} continues another history: two clusters have written to this backup";
+        }
+
+        if (next?.After <= end)
+        {
+            return $"the log from {BackupNames.Text(next.From)} to {BackupNames.Text(next.To)} is damaged or unreadable ({next.Path})";
         }
 
         var from = _archive.Pieces.LastOrDefault(piece => piece.Last == end)?.To ?? snapshot.Name.Second;

@@ -10,6 +10,8 @@ internal static class BackupVerification
     /// <exception cref="IOException">The backup has no snapshot or cannot be read.</exception>
     public static async IAsyncEnumerable<string> RunAsync(BackupArchive archive, string? target, [EnumeratorCancellation] CancellationToken token)
     {
+        using var downloads = archive.Verified = new DownloadCache(target);
+        archive.Marked.Clear();
         await foreach (var (message, remains) in FindAsync(archive, target, token))
         {
             // The cluster prunes and uploads while this runs.
@@ -17,6 +19,12 @@ internal static class BackupVerification
             {
                 yield return message;
             }
+        }
+
+        var now = archive.BadCopies.Count > 0 ? await BackupArchive.OpenAsync(archive.Store, token) : archive;
+        foreach (var (_, problem) in archive.BadCopies.Where(bad => now.Lists(BackupNames.Copies + bad.Key)))
+        {
+            yield return $"{problem}; the other copy is intact";
         }
     }
 
@@ -28,6 +36,8 @@ internal static class BackupVerification
             throw keyMissing;
         }
 
+        // Two states are on disk at a time, and the log adds to one of them.
+        archive.Verified!.ReservedBytes = 3 * timeline.Snapshots.Max(snapshot => snapshot.Manifest?.Rows.Sum(rows => rows.Bytes) ?? 0);
         var ends = archive.Pieces.Select(piece => (Index: piece.Last, Hash: piece.End, Second: piece.To))
             .Concat(archive.Snapshots.Select(snapshot => (snapshot.Index, Hash: snapshot.History, snapshot.Second)));
         if (ends.Where(end => end.Hash.IsKnown).GroupBy(end => end.Index).FirstOrDefault(same => same.Any(end => end.Hash != same.First().Hash)) is { } fork)
@@ -71,7 +81,8 @@ internal static class BackupVerification
                 if (piece.After <= state?.State.AppliedIndex
                     && await TryAsync(async () => state.Apply([.. (await state.ReadAsync(piece, token)).TakeWhile(entry => entry.Entry.Index <= next)])) is { } bad)
                 {
-                    yield return new(bad, now => piece.After >= now.LogStart);
+                    // The cluster may have marked it, and uploaded its entries again.
+                    yield return new(bad, now => piece.After >= now.LogStart && (now.CanRead(piece) || now.EndAfter(piece.After) < piece.Last));
                 }
             }
         }

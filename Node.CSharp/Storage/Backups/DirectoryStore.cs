@@ -15,6 +15,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
 
     public string Address => directory;
 
+    public Task<long?> FreeBytesAsync(CancellationToken token) => Task.FromResult<long?>(DiskSpace.Of(directory) is { Size: > 0 } space ? space.Free : null);
+
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
         WriteAsync(name, content, replaces: true, token);
 

@@ -43,6 +43,10 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         }
     }
 
+    public IBackupStore WithKey(string key) => new EncryptedStore(store, key == BackupNames.NoKey ? [] : [keys.First(known => $"{IdOf(known):x16}" == key)]);
+
+    public Task<long?> FreeBytesAsync(CancellationToken token) => store.FreeBytesAsync(token);
+
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) => store.PutAsync(name, Encrypt(name, content), token);
 
     public async Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
@@ -87,7 +91,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         await store.GetAsync(name, token) is { } content ? Decrypt(name, content) : null;
 
     public async Task<string> KeyOfAsync(string name, CancellationToken token) =>
-        await store.GetAsync(name, token) is { } bytes && IsEncrypted(bytes) ? $"{IdIn(bytes):x16}" : BackupNames.NoKey;
+        await store.FetchAsync(name, token) is { } bytes && IsEncrypted(bytes) ? $"{IdIn(bytes):x16}" : BackupNames.NoKey;
 
     public Task<bool> ExistsAsync(string name, CancellationToken token) => store.ExistsAsync(name, token);
 
@@ -109,6 +113,10 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
     /// <summary>Identifies a key without revealing it.</summary>
     private static ulong IdOf(byte[] key) => BinaryPrimitives.ReadUInt64LittleEndian(HMACSHA256.HashData(key, Magic));
 
+    /// <summary>The two copies of an object can replace each other.</summary>
+    private static byte[] Authenticated(string name) =>
+        Encoding.UTF8.GetBytes(name.StartsWith(BackupNames.Copies, StringComparison.Ordinal) ? name[BackupNames.Copies.Length..] : name);
+
     private static ulong IdIn(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes[KeyIdAt..]);
 
     private static bool IsEncrypted(ReadOnlySpan<byte> bytes) => bytes.Length >= HeaderBytes && bytes.StartsWith(Magic);
@@ -125,7 +133,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         RandomNumberGenerator.Fill(nonce);
         using var cipher = new AesGcm(keys[0], HeaderBytes - TagAt);
         cipher.Encrypt(
-            nonce, content.Span, bytes.AsSpan(HeaderBytes, content.Length), bytes.AsSpan(TagAt, HeaderBytes - TagAt), Encoding.UTF8.GetBytes(name));
+            nonce, content.Span, bytes.AsSpan(HeaderBytes, content.Length), bytes.AsSpan(TagAt, HeaderBytes - TagAt), Authenticated(name));
         return bytes.AsMemory(0, HeaderBytes + content.Length);
     }
 
@@ -162,7 +170,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         using var cipher = new AesGcm(key, HeaderBytes - TagAt);
         try
         {
-            cipher.Decrypt(bytes[NonceAt..TagAt], bytes[HeaderBytes..], bytes[TagAt..HeaderBytes], content, Encoding.UTF8.GetBytes(name));
+            cipher.Decrypt(bytes[NonceAt..TagAt], bytes[HeaderBytes..], bytes[TagAt..HeaderBytes], content, Authenticated(name));
         }
         catch (AuthenticationTagMismatchException)
         {

@@ -7,12 +7,15 @@ namespace Kv.Node.Storage.Backups;
 /// <summary>Reads what Kv 0.2.0 wrote: snapshots that share nothing, and a log without quiet periods.</summary>
 internal static class FirstLayout
 {
+    /// <summary>Returns the last entry of each object, and its time.</summary>
+    public static IEnumerable<(ulong Index, long Second)> Ends(IEnumerable<SnapshotName> snapshots, IEnumerable<LogPieceName> pieces) =>
+        snapshots.Where(snapshot => snapshot.Key is null).Select(snapshot => (snapshot.Index, snapshot.Second))
+            .Concat(pieces.Where(piece => piece.Key is null).Select(piece => (piece.Last, piece.To)));
+
     /// <summary>Returns the periods between the pieces.</summary>
     public static IEnumerable<LogPieceName> Leaps(IEnumerable<SnapshotName> snapshots, IReadOnlyList<LogPieceName> pieces)
     {
-        var ends = snapshots.Where(snapshot => snapshot.Key is null).Select(snapshot => (snapshot.Index, snapshot.Second))
-            .Concat(pieces.Where(piece => piece.Key is null).Select(piece => (Index: piece.Last, Second: piece.To)))
-            .ToLookup(end => end.Index, end => end.Second);
+        var ends = Ends(snapshots, pieces).ToLookup(end => end.Index, end => end.Second);
         return pieces.Where(piece => piece.Key is null && ends.Contains(piece.After))
             .Select(piece => new LogPieceName(ends[piece.After].Max(), piece.From, piece.After, piece.After, 0) { Kind = PieceKind.Leap });
     }

@@ -19,6 +19,12 @@ internal interface IBackupStore : IDisposable
     /// <summary>Downloads an object to find the id of its key.</summary>
     Task<string> KeyOfAsync(string name, CancellationToken token) => Task.FromResult(BackupNames.NoKey);
 
+    /// <summary>Returns the free space; null if it is unknown.</summary>
+    Task<long?> FreeBytesAsync(CancellationToken token) => Task.FromResult<long?>(null);
+
+    /// <summary>Returns a view that writes with one of the available keys, or with none. Do not dispose it.</summary>
+    IBackupStore WithKey(string key) => this;
+
     /// <summary>Stores an object. It becomes visible only when it is complete, and replaces an existing one.</summary>
     Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token);
 
@@ -53,6 +59,9 @@ internal sealed class BackupStoreException(string message, Exception? cause = nu
     /// <summary>True if the destination works, but returned other bytes than were written.</summary>
     public bool IsChanged { get; private init; }
 
+    /// <summary>True if the store asks for fewer requests, which says nothing about the object.</summary>
+    public bool IsThrottled { get; init; }
+
     public static BackupStoreException KeyMissing(IBackupStore store, string name, string key) => new(store.Keys.Count == 0
         ? $"{name} is encrypted: --backup-key-file is required"
         : $"{name} is encrypted with a key that is not in the key file (key {key})")
@@ -73,4 +82,8 @@ internal sealed class BackupStoreException(string message, Exception? cause = nu
 
 /// <summary>Thrown when a backup is damaged, incomplete or does not contain the requested point in time. The message
 /// names the affected time range.</summary>
-internal sealed class DamagedBackupException(string message) : IOException(message);
+internal sealed class DamagedBackupException(string message) : IOException(message)
+{
+    /// <summary>True if objects are lost, so that a partial restore may succeed.</summary>
+    public bool HasLosses { get; init; }
+}

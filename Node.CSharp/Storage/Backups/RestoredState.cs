@@ -24,21 +24,31 @@ internal sealed class RestoredState : IDisposable
     /// <summary>Why it may be older than requested; null if it is exact.</summary>
     public string? Note { get; set; }
 
+    /// <summary>What is missing or may be outdated; empty unless this is a partial restore.</summary>
+    public List<string> Losses { get; private init; } = [];
+
+    /// <summary>Its revision and time, for messages.</summary>
+    public string Point => $"revision {State.Revision} of {BackupNames.Text(Second)}{(Losses.Count > 0 ? ", incomplete" : "")}";
+
     /// <param name="target">Where the state keeps its large values (<see cref="TemporaryValues"/>); null for in memory.</param>
+    /// <param name="isPartial">Whether to skip unusable parts. The first layout cannot.</param>
     /// <exception cref="InvalidDataException">The snapshot is damaged, and now excluded from the archive.</exception>
-    public static async Task<RestoredState> LoadAsync(BackupArchive archive, SnapshotName name, string? target, CancellationToken token)
+    public static async Task<RestoredState> LoadAsync(BackupArchive archive, SnapshotName name, string? target, CancellationToken token, bool isPartial = false)
     {
         var values = target is null ? null : new TemporaryValues(target);
         try
         {
-            var loading = name.Key is null ? FirstLayout.LoadAsync(archive.Store, name, values, token) : SnapshotDownload.LoadAsync(archive, name, values, token);
-            return new(archive, name, await loading, values);
+            var losses = new List<string>();
+            var state = name.Key is null
+                ? await FirstLayout.LoadAsync(archive.Store, name, values, token)
+                : await SnapshotDownload.LoadAsync(archive, name, values, isPartial ? losses : null, token);
+            return new(archive, name, state, values) { Losses = losses };
         }
-        catch (InvalidDataException damage)
+        catch (Exception damage) when (damage is InvalidDataException or BackupStoreException { IsKeyMissing: true })
         {
             values?.Dispose();
             archive.Exclude(name, damage);
-            throw new InvalidDataException($"the snapshot of {BackupNames.Text(name.Second)} is damaged: {damage.Message}");
+            throw new InvalidDataException($"the snapshot of {BackupNames.Text(name.Second)} cannot be restored: {damage.Message}");
         }
     }
 
@@ -57,9 +67,9 @@ internal sealed class RestoredState : IDisposable
         }
         catch (Exception damage) when (damage is InvalidDataException or BackupStoreException { IsKeyMissing: true })
         {
-            _archive.Exclude(piece);
+            _archive.Exclude(piece.Path, damage.Message);
             throw new InvalidDataException(
-                $"the log from {BackupNames.Text(piece.From)} to {BackupNames.Text(piece.To)} is {(damage is InvalidDataException ? "damaged" : "unreadable")}, "
+                $"the log from {BackupNames.Text(piece.From)} to {BackupNames.Text(piece.To)} is {(damage is InvalidDataException { InnerException: null } ? "damaged" : "unreadable")}, "
                 + $"so restore an earlier or a later point in time ({piece.Path}: {damage.Message})");
         }
     }

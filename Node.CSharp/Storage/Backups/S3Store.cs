@@ -199,8 +199,9 @@ internal sealed class S3Store : IBackupStore
     {
         var config = new AmazonS3Config
         {
+            // WatchedStore ends requests that make no progress.
+            Timeout = ClientConfig.MaxTimeout,
             // A failed upload is repeated anyway, so report the problem soon.
-            Timeout = TimeSpan.FromSeconds(30),
             MaxErrorRetry = 2,
             // Many compatible stores do not know the newer checksums. Everything is read back and compared anyway.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
@@ -252,7 +253,10 @@ internal sealed class S3Store : IBackupStore
                 : failure.Message.StartsWith("Failed to resolve AWS credentials", StringComparison.Ordinal)
                 ? $"no credentials found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or create ~/.aws/credentials ({failure.Message.Trim()})"
                 : failure.Message;
-            throw new BackupStoreException($"cannot {operation} {name} in {Address}: {reason.ReplaceLineEndings(" ")}", failure);
+            throw new BackupStoreException($"cannot {operation} {name} in {Address}: {reason.ReplaceLineEndings(" ")}", failure)
+            {
+                IsThrottled = failure is AmazonServiceException and ({ ErrorCode: "SlowDown" } or { StatusCode: HttpStatusCode.TooManyRequests }),
+            };
         }
     }
 }

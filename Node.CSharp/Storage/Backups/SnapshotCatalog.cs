@@ -18,9 +18,11 @@ internal sealed class SnapshotCatalog
         _parts.IntersectWith(_manifests.Values.SelectMany(manifest => manifest?.Rows ?? []));
     }
 
+    public void Forget(SnapshotName name) => _manifests.Remove(name);
+
     /// <returns>The manifest without its tail; null in the first layout.</returns>
     /// <exception cref="InvalidDataException">The snapshot is missing or damaged.</exception>
-    public async Task<SnapshotManifest?> ReadAsync(IBackupStore store, SnapshotName name, CancellationToken token)
+    public async Task<SnapshotManifest?> ReadAsync(BackupArchive archive, SnapshotName name, CancellationToken token)
     {
         if (_manifests.TryGetValue(name, out var known))
         {
@@ -29,11 +31,11 @@ internal sealed class SnapshotCatalog
 
         if (name.Key is null)
         {
-            await FirstLayout.RequireAsync(store, name, token);
+            await FirstLayout.RequireAsync(archive.Store, name, token);
             return _manifests[name] = null;
         }
 
-        var manifest = await SnapshotManifest.ReadAsync(store, name, token);
+        var manifest = await SnapshotManifest.ReadAsync(archive, name, token);
         _parts.UnionWith(manifest.Rows);
         return _manifests[name] = manifest with { Rows = Array.ConvertAll(manifest.Rows, Shared), Tail = [] };
     }

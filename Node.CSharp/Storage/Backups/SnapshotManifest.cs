@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using K4os.Compression.LZ4;
+using System.Text.Json.Serialization;
 using Kv.Core.Mvcc;
 
 namespace Kv.Node.Storage.Backups;
@@ -18,15 +18,13 @@ internal sealed record SnapshotManifest(BackupOwner Owner, uint Hash, RowsPart[]
 
     public IEnumerable<Part> Parts() => Rows.Select(rows => rows.Part).Concat(Records);
 
-    /// <exception cref="InvalidDataException">The object is missing or damaged.</exception>
-    public static async Task<SnapshotManifest> ReadAsync(IBackupStore store, SnapshotName name, CancellationToken token)
-    {
-        var bytes = await store.RequireAsync(name.Path, token);
-        var json = bytes.AsSpan(Math.Min(bytes.Length, SHA256.HashSizeInBytes));
-        return bytes.AsSpan().StartsWith(SHA256.HashData(json))
-            ? BackupFiles.Parse(json, BackupJson.Default.SnapshotManifest, name.Path)
-            : throw new InvalidDataException($"{name.Path} is damaged");
-    }
+    public static StoredObject ObjectOf(SnapshotName name) => new(name.Path, name.Key, static bytes =>
+        bytes.Length > SHA256.HashSizeInBytes && bytes.AsSpan().StartsWith(SHA256.HashData(bytes.AsSpan(SHA256.HashSizeInBytes))));
+
+    /// <inheritdoc cref="BackupArchive.ReadAsync"/>
+    public static async Task<SnapshotManifest> ReadAsync(BackupArchive archive, SnapshotName name, CancellationToken token) => archive.Store.CanRead(name.Key)
+        ? BackupFiles.Parse((await archive.ReadAsync(ObjectOf(name), token)).AsSpan(SHA256.HashSizeInBytes), BackupJson.Default.SnapshotManifest, name.Path)
+        : throw BackupStoreException.KeyMissing(archive.Store, name.Path, name.Key!);
 
     public byte[] Encode()
     {
@@ -38,34 +36,12 @@ internal sealed record SnapshotManifest(BackupOwner Owner, uint Hash, RowsPart[]
 /// <summary>A compressed object in <see cref="BackupNames.Parts"/>.</summary>
 internal sealed record Part(string Name, string Hash)
 {
+    [JsonIgnore]
+    public string Path => BackupNames.Parts + Name;
+
     public static string HashOf(ReadOnlySpan<byte> packed) => Convert.ToHexStringLower(SHA256.HashData(packed).AsSpan(0, 16));
 
-    /// <summary>Returns the compressed content; null if it is missing or damaged.</summary>
-    public async Task<byte[]?> TryReadAsync(IBackupStore store, CancellationToken token)
-    {
-        try
-        {
-            return await store.GetAsync(BackupNames.Parts + Name, token) is { } packed && HashOf(packed) == Hash ? packed : null;
-        }
-        catch (Exception damage) when (damage is InvalidDataException or BackupStoreException { IsKeyMissing: true })
-        {
-            // The key has decrypted the manifest, so another id is damage.
-            return null;
-        }
-    }
-
-    /// <param name="onDamaged">Called before the exception is thrown.</param>
-    /// <exception cref="InvalidDataException">The part is missing or damaged.</exception>
-    public async Task<byte[]> UnpackAsync(IBackupStore store, Action<Part> onDamaged, CancellationToken token)
-    {
-        if (await TryReadAsync(store, token) is { } packed)
-        {
-            return LZ4Pickler.Unpickle(packed);
-        }
-
-        onDamaged(this);
-        throw new InvalidDataException($"{BackupNames.Parts}{Name} is missing or damaged");
-    }
+    public StoredObject ObjectIn(SnapshotName snapshot) => new(Path, snapshot.Key, packed => HashOf(packed) == Hash);
 }
 
 /// <summary>All rows that a state had between two positions. Rows never change, and new ones have higher revisions, so the part also

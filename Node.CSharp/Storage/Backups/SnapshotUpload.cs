@@ -27,9 +27,6 @@ internal sealed class SnapshotUpload(BackupArchive archive, SnapshotName name, S
     /// <summary>The uploading member, which deletes the remains of its own failed uploads without waiting.</summary>
     public ulong Member { get; init; }
 
-    /// <summary>Called after each new part.</summary>
-    public Action? OnProgress { get; init; }
-
     /// <param name="check">Called with the hash of the keys before the snapshot counts. May throw.</param>
     public async Task RunAsync(BackupOwner owner, ValueReader values, Func<uint, Task> check)
     {
@@ -42,17 +39,17 @@ internal sealed class SnapshotUpload(BackupArchive archive, SnapshotName name, S
         var manifest = new SnapshotManifest(owner, state.HashKv(0).Item2, [.. _rows], [.. _records], _tail.WrittenSpan.ToArray());
 
         // Another cluster may claim the destination until it has a snapshot.
-        if (manifest.Parts().Select(part => part.Name).Except(await _store.ListAsync(BackupNames.Parts, token)).Any()
+        if (manifest.Parts().Select(part => part.Name).Except(await _store.ListWithCopiesAsync(BackupNames.Parts, token)).Any()
             || !owner.IsSame(await _store.ReadOwnerAsync(token)))
         {
             throw new BackupStoreException($"snapshot not used: {_store.Address} lost a part of it or changed its owner during the upload");
         }
 
         await check(manifest.Hash);
-        await _store.PutVerifiedAsync(name.Path, manifest.Encode(), token);
-        if (!await _store.ExistsAsync(ticket, token) || (previous is not null && !await _store.ExistsAsync(Previous!.Path, token)))
+        await PutTwiceAsync(name.Path, manifest.Encode());
+        if (!await _store.ExistsAsync(ticket, token) || (previous is not null && !(await BackupArchive.ListSnapshotsAsync(_store, token)).Contains(Previous)))
         {
-            await _store.DeleteAsync([name.Path], token);
+            await _store.DeleteAsync([.. BackupNames.WithCopy(name.Path).Reverse()], token);
             throw new BackupStoreException("snapshot not used: another member may have pruned its parts during the upload");
         }
 
@@ -144,8 +141,15 @@ internal sealed class SnapshotUpload(BackupArchive archive, SnapshotName name, S
         }
 
         var added = new Part($"{name.PartPrefix}{++_added}", hash);
-        await _store.PutVerifiedAsync(BackupNames.Parts + added.Name, packed, token);
-        OnProgress?.Invoke();
+        await PutTwiceAsync(added.Path, packed);
         return added;
+    }
+
+    private async Task PutTwiceAsync(string path, ReadOnlyMemory<byte> content)
+    {
+        foreach (var copy in BackupNames.WithCopy(path))
+        {
+            await _store.PutVerifiedAsync(copy, content, token);
+        }
     }
 }

@@ -9,6 +9,9 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
     /// <summary>Limits the threads that abandoned requests can block.</summary>
     private const int RunningMax = 8;
 
+    /// <summary>The slowest supported upload. Buffers of the system accept megabytes at once, so a write shows no progress until it ends.</summary>
+    private const int BytesPerSecondMin = 20_000;
+
     private static readonly AsyncLocal<ITimer?> Deadline = new();
 
     private int _running;
@@ -23,11 +26,13 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
         Deadline.Value?.Change(Patience, Timeout.InfiniteTimeSpan);
     }
 
+    public Task<long?> FreeBytesAsync(CancellationToken token) => RunAsync("read", "the free space", store.FreeBytesAsync, token);
+
     public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
-        RunAsync("write", name, limit => DoneAsync(store.PutAsync(name, content, limit)), token);
+        RunAsync("write", name, limit => DoneAsync(store.PutAsync(name, content, limit)), token, content.Length);
 
     public Task PutVerifiedAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
-        RunAsync("write", name, limit => DoneAsync(store.PutVerifiedAsync(name, content, limit)), token);
+        RunAsync("write", name, limit => DoneAsync(store.PutVerifiedAsync(name, content, limit)), token, content.Length);
 
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token) =>
         RunAsync("write", name, limit => store.TryCreateAsync(name, content, limit), token);
@@ -50,7 +55,7 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
         return true;
     }
 
-    private async Task<T> RunAsync<T>(string operation, string name, Func<CancellationToken, Task<T>> request, CancellationToken token)
+    private async Task<T> RunAsync<T>(string operation, string name, Func<CancellationToken, Task<T>> request, CancellationToken token, int sentBytes = 0)
     {
         if (Volatile.Read(ref _running) >= RunningMax)
         {
@@ -58,7 +63,8 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
         }
 
         using var source = CancellationTokenSource.CreateLinkedTokenSource(token);
-        await using var deadline = clock.CreateTimer(_ => source.Cancel(), null, Patience, Timeout.InfiniteTimeSpan);
+        var patience = Patience + TimeSpan.FromSeconds(sentBytes / BytesPerSecondMin);
+        await using var deadline = clock.CreateTimer(_ => source.Cancel(), null, patience, Timeout.InfiniteTimeSpan);
         var limit = source.Token;
         Deadline.Value = deadline;
         try
@@ -67,7 +73,8 @@ internal sealed class WatchedStore(IBackupStore store, TimeProvider clock) : IBa
         }
         catch (Exception failure) when (!token.IsCancellationRequested && (failure is OperationCanceledException || limit.IsCancellationRequested))
         {
-            throw new BackupStoreException($"cannot {operation} {name} in {Address}: no progress for {Patience.TotalSeconds} s", failure);
+            var rate = patience > Patience ? $", or slower than {BytesPerSecondMin / 1_000} kB/s" : "";
+            throw new BackupStoreException($"cannot {operation} {name} in {Address}: no progress for {Patience.TotalSeconds} s{rate}", failure);
         }
     }
 

@@ -82,6 +82,14 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
     }
 
     [Fact]
+    public async Task It_shows_no_restore_point_for_a_backup_that_has_never_worked()
+    {
+        using var nodes = await TestCluster.StartAsync(1, "--backup-to", "/dev/null/backup");
+        await Chromium.VisitAsync($"{nodes.Nodes[0].ClientUrl}/console/", page =>
+            Assertions.Expect(page.Locator(".tiles")).ToContainTextAsync("Latest restore pointnone"));
+    }
+
+    [Fact]
     public async Task It_shows_the_age_of_the_latest_restore_point()
     {
         var backup = Directory.CreateTempSubdirectory("kv-browser-");

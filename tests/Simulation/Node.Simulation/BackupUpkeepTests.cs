@@ -53,7 +53,7 @@ public sealed class BackupUpkeepTests
         var keeper = KeeperOf(cluster.Uploader);
         cluster.StopWrites();
         cluster.Run(30);
-        Array.ForEach(cluster.NamesIn(BackupNames.Parts), name => cluster.Bucket.Objects.Remove(name));
+        Array.ForEach([.. BackupNames.WithCopy(BackupNames.Parts).SelectMany(cluster.NamesIn)], name => cluster.Bucket.Objects.Remove(name));
 
         cluster.RunUntil(() => keeper.Report.Problem.Contains("is missing or damaged", StringComparison.Ordinal));
 
@@ -142,5 +142,80 @@ public sealed class BackupUpkeepTests
         cluster.Bucket.Keys = [current];
         Restart(member);
         await cluster.AssertCompleteAsync();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task No_object_gets_older_than_the_retention(bool isQuiet)
+    {
+        var cluster = new BackupScenario(1, Seed);
+        if (isQuiet)
+        {
+            cluster.StopWrites();
+        }
+
+        for (var day = 0; day < 70; day += 2)
+        {
+            cluster.Skip(TimeSpan.FromDays(2));
+            Assert.Empty(cluster.Bucket.OlderThan(TimeSpan.FromDays(30)));
+            var (keeper, before) = (KeeperOf(cluster.Members[0]), KeeperOf(cluster.Members[0]).Report.Checked);
+            cluster.RunUntil(() => keeper.Report.Checked > before);
+        }
+
+        Assert.Empty(await BackupVerification.RunAsync(await cluster.OpenAsync(), null, default).ToListAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task New_snapshots_do_not_depend_on_an_unreadable_part(bool canBeReplaced)
+    {
+        var cluster = new BackupScenario(1, Seed);
+        cluster.StopWrites();
+        cluster.Run(30);
+        var newest = await (await cluster.OpenAsync()).NewestAsync(default);
+        cluster.Bucket.Archived.UnionWith(BackupNames.WithCopy(newest!.Manifest!.Rows[0].Part.Path));
+        cluster.Bucket.Refuses = name => !canBeReplaced && cluster.Bucket.Archived.Contains(name);
+
+        cluster.Skip(TimeSpan.FromDays(1));
+        cluster.Run(30);
+
+        var archive = await cluster.OpenAsync();
+        Assert.Equal(newest.Name.Index, (await new BackupRestore(archive, null, Assert.Fail, default).RunAsync(default)).State.AppliedIndex);
+        Assert.Equal(canBeReplaced, (await BackupTimeline.OfAsync(archive, default)).Intact.Contains(newest.Name));
+    }
+
+    [Fact]
+    public async Task An_unreadable_old_manifest_stops_neither_snapshots_nor_restores()
+    {
+        var cluster = new BackupScenario(1, Seed);
+        var (member, before) = (cluster.Uploader, cluster.NamesIn(BackupNames.Snapshots));
+        cluster.Bucket.Archived.UnionWith([.. BackupNames.WithCopy(before[0]), BackupNames.Owner]);
+
+        Restart(member);
+        cluster.Run(50);
+
+        var archive = await cluster.OpenAsync();
+        Assert.True(archive.Snapshots.Count > before.Length);
+        Assert.Equal(("", 1), (KeeperOf(member).Report.Problem, KeeperOf(member).Report.Damaged));
+        Assert.True((await new BackupRestore(archive, null, Assert.Fail, default).RunAsync(default)).State.AppliedIndex >= KeeperOf(member).Report.Index);
+    }
+
+    [Fact]
+    public async Task A_damaged_log_withdraws_the_latest_point_until_the_backup_has_it_again()
+    {
+        var cluster = new BackupScenario(1, Seed);
+        var keeper = KeeperOf(cluster.Uploader);
+        cluster.Bucket.Refuses = name => name.StartsWith(BackupNames.Uploads, StringComparison.Ordinal);
+        cluster.Run(30);
+        cluster.Bucket.Objects[(await cluster.OpenAsync()).Pieces[^3].Path][^1] ^= 1;
+
+        cluster.Skip(TimeSpan.FromDays(1));
+        cluster.RunUntil(() => keeper.Report is { Latest: 0, Damaged: 1 });
+        cluster.Bucket.Refuses = _ => false;
+        cluster.RunUntil(() => keeper.Report.Latest > 0);
+
+        Assert.Null((await new BackupRestore(await cluster.OpenAsync(), null, Assert.Fail, default).RunAsync(new(keeper.Report.Latest / 1_000, null))).Note);
     }
 }

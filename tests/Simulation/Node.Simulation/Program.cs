@@ -13,7 +13,7 @@ internal static class Program
           --lines L       trace lines to show for a failure (default 120)
           --record DIR    record the first seed that fails, or the first seed if none fails, for kvnode replay
           --etcd          simulate clusters whose etcd members are replaced by Kv members
-          --backup        simulate months of a backup with outages, clock jumps, new keys and pruning
+          --backup        simulate months of a backup with outages, clock jumps, new keys and lost objects
           --join          simulate machines that join, lose their disks, and crash at each step of a join
         """;
 

@@ -236,7 +236,7 @@ internal sealed record SwarmOptions
         var chance = new Chance(seed ^ 0x6261636b7570);
         if (seed % 10 != 0)
         {
-            var usual = new BackupOptions { PartBytes = chance.Pick([300, 8_000]), CheckInterval = TimeSpan.FromDays(7) };
+            var usual = new BackupOptions { PartBytes = chance.Pick([300, 8_000]), CheckInterval = TimeSpan.FromHours(chance.Pick([0.5, 24, 168])) };
             return new SwarmOptions
             {
                 Seed = seed,

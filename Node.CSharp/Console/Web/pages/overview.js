@@ -121,7 +121,7 @@ function drawTiles(place, view) {
     ['Revision', count.format(view.revision)],
     ['Size', view.quota > 0 ? `${showBytes(view.bytes)} of ${showBytes(view.quota)}` : showBytes(view.bytes)],
     ['Cluster', view.cluster],
-    ...view.backup ? [['Latest restore point', `${showSeconds(view.backup.age)} ago`]] : [],
+    ...view.backup ? [['Latest restore point', typeof view.backup.age === 'number' ? `${showSeconds(view.backup.age)} ago` : 'none']] : [],
   ];
   if (!place.firstChild) {
     fill(place, tiles.map(([name]) => make('div', { class: 'card' }, make('div', { class: 'muted' }, name, name === 'Cluster' && [' ', copyButton('Copy the cluster ID', () => view.cluster)]), make('div', { class: 'figure' }))));

@@ -8,6 +8,9 @@ namespace Compat.Backups;
 [Trait("Tier", "interop")]
 public sealed class BackupHistoryTests : BackupTestBase
 {
+    /// <summary>The archives get older every day.</summary>
+    private const string KeepAll = "--backup-keep-log=800000h";
+
     private string Backup => Path.Combine(Folder, "backup");
 
     [Fact]
@@ -145,11 +148,17 @@ public sealed class BackupHistoryTests : BackupTestBase
         string[] both = ["--backup-key-file", Path.Combine(Folder, "both.key")], second = ["--backup-key-file", Path.Combine(Folder, "second.key")];
         var time = (await File.ReadAllTextAsync(Path.Combine(Folder, "after-k2"))).Trim();
         Assert.Equal("5", await CountAsync(second));
+
+        // That release reported the time of its last upload as the latest, however old the last write was.
+        var late = await TryKvNodeAsync(["backup", "keys", Backup, .. second, "--at", "2026-12-30T08:21:04.512Z"]);
+        Assert.Contains("\"count\":\"5\"", late.Output, StringComparison.Ordinal);
+        Assert.Contains("warning: this is the last state that Kv 0.2.0 uploaded, of 2026-12-30T08:21:00Z", late.Error, StringComparison.Ordinal);
+        Assert.Contains("to 2026-12-30T08:21:01Z, every second", await KvNodeAsync(["backup", "list", Backup, .. both]), StringComparison.Ordinal);
         Assert.Matches(@"\(number 1 in the key file\): needed.*\n.*\(not in the key file\): needed", await KvNodeAsync(["backup", "list", Backup, .. second]));
         await File.WriteAllTextAsync(Path.Combine(Backup, "cluster.json"), "");
         Assert.Equal("2", await CountAsync([.. both, "--at", time]));
 
-        using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, "--backup-snapshot-interval=1s", .. both]);
+        using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, "--backup-snapshot-interval=1s", KeepAll, .. both]);
         var node = cluster.Nodes[0];
         Directory.Move(Path.Combine(Folder, "data"), node.DataDirectory);
         await node.Start("--initial-cluster-state=existing").WhenReadyAsync();
@@ -160,6 +169,31 @@ public sealed class BackupHistoryTests : BackupTestBase
         Assert.Equal("2", await CountAsync([.. both, "--at", time]));
         Assert.Equal("6", await CountAsync(second));
         Assert.StartsWith("ok: ", await KvNodeAsync(["backup", "verify", Backup, .. both]), StringComparison.Ordinal);
+    }
+
+    /// <summary>Kv 0.3.0 and 0.4.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and k4 without a backup.</summary>
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task A_backup_with_shared_parts_restores_and_continues_with_two_copies(int layout)
+    {
+        await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, $"tests/testdata/backups/layout-{layout}.tar.gz"), "-C", Folder);
+        string[] keys = ["--backup-key-file", Path.Combine(Folder, "both.key")], verify = ["backup", "verify", Backup, .. keys];
+        string[] early = [.. keys, "--at", (await File.ReadAllTextAsync(Path.Combine(Folder, "after-k2"))).Trim()];
+        Assert.Equal(("2", "3"), (await CountAsync(early), await CountAsync(keys)));
+        Assert.Equal(layout == 2, (await TryKvNodeAsync(verify)).Error.Contains("only one copy", StringComparison.Ordinal));
+
+        using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, "--backup-snapshot-interval=1s", KeepAll, .. keys]);
+        var node = cluster.Nodes[0];
+        Directory.Move(Path.Combine(Folder, "data"), node.DataDirectory);
+        await node.Start("--initial-cluster-state=existing").WhenReadyAsync();
+        await node.Process!.WhenLoggedAsync("uploaded to");
+        await Eventually.Holds(async () => await TryKvNodeAsync(verify) is { ExitCode: 0, Error: "" }, "all objects have two copies");
+        node.Kill();
+
+        Directory.Delete(Path.Combine(Backup, "parts"), recursive: true);
+        Directory.Delete(Path.Combine(Backup, "snapshots"), recursive: true);
+        Assert.Equal(("2", "4"), (await CountAsync(early), await CountAsync(keys)));
     }
 
     [Theory]

@@ -50,4 +50,33 @@ public sealed class BackupStoreTests : BackupTestBase
         using var http = new HttpClient();
         Assert.True((await Scrape.OfAsync(http, node.ClientUrl))["kv_backup_checked_timestamp_seconds"] > 0);
     }
+
+    [Fact]
+    public async Task A_backup_recovers_from_an_archive_rule_and_a_restore_from_cut_downloads()
+    {
+        await using var store = new StrictStore();
+        await store.StartAsync();
+        var address = $"s3://bucket/kv?endpoint={store.Url}&region={StrictStore.Region}";
+        string[] launcher = [.. ObjectStore.Isolated(Folder, store.Url), "AWS_ACCESS_KEY_ID=issued", "AWS_SECRET_ACCESS_KEY=s"];
+        using var cluster = TestCluster.Plan(1, "--backup-to", address, "--backup-check-interval=1s", "--backup-snapshot-interval=2s");
+        var node = cluster.Nodes[0];
+        node.Launcher = launcher;
+        await node.Start().WhenReadyAsync();
+        await EtcdCtl.RunAsync(node.ClientUrl, "put", "k", "v");
+        await node.Process!.WhenLoggedAsync("snapshot of revision 2 uploaded");
+        node.Kill();
+
+        store.Names.ToList().ForEach(name => store.Archived[name] = true);
+        Assert.Contains("InvalidObjectState", (await ReadAsync()).Error, StringComparison.Ordinal);
+        await node.Start().WhenLoggedAsync("snapshot of revision 2 uploaded");
+        await node.Process!.WhenReadyAsync();
+        await WhenUploadedAsync(node);
+        Assert.True((int)(await StatusAsync(node))!["damaged"]! > 0);
+        node.Kill();
+        store.Names.ToList().ForEach(name => store.Cut[name] = true);
+
+        Assert.StartsWith("kvnode: read revision 2 of ", (await ReadAsync()).Error, StringComparison.Ordinal);
+
+        Task<CommandResult> ReadAsync() => Command.TryAsync(launcher[0], [.. launcher[1..], Tools.KvNode, "backup", "keys", address]);
+    }
 }

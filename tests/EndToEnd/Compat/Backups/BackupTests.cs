@@ -141,6 +141,11 @@ public sealed class BackupTests : BackupTestBase
         Assert.Contains("revision 2", early, StringComparison.Ordinal);
         var late = await TryKvNodeAsync("snapshot", "restore", "--from", backup, "--to-file", Path.Combine(Folder, "late.db"));
         Assert.Contains("is damaged, so restore an earlier or a later point in time", late.Error, StringComparison.Ordinal);
+        Assert.Contains("add --allow-partial", late.Error, StringComparison.Ordinal);
+        var rest = await TryKvNodeAsync("backup", "keys", backup, "--allow-partial");
+        Assert.Matches("^kvnode: warning: writes from .* are lost.*\nkvnode: read revision 2 of [0-9TZ:-]+, incomplete\n$", rest.Error);
+        using var restored = await RestoreAsync("--from", backup, "--allow-partial");
+        Assert.Equal("k\n1\n", await EtcdCtl.RunAsync(restored.ClientUrl, "get", "k"));
     }
 
     [Fact]

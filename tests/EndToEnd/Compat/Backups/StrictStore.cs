@@ -31,6 +31,12 @@ internal sealed class StrictStore : IAsyncDisposable
 
     public ICollection<string> Names => _objects.Keys;
 
+    /// <summary>The objects that are in an archive class until they are written again.</summary>
+    public ConcurrentDictionary<string, bool> Archived { get; } = [];
+
+    /// <summary>The objects whose next download ends in the middle.</summary>
+    public ConcurrentDictionary<string, bool> Cut { get; } = [];
+
     public Task StartAsync() => _server.StartAsync();
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
@@ -57,10 +63,17 @@ internal sealed class StrictStore : IAsyncDisposable
                 return Error(403, "AccessDenied");
             case "GET" when request.Query.ContainsKey("list-type"):
                 return List(request.Query["prefix"].ToString());
+            case "GET" when Archived.ContainsKey(name):
+                return Error(403, "InvalidObjectState");
+            case "GET" when Cut.TryRemove(name, out _):
+                request.HttpContext.Response.ContentLength = _objects[name].Length;
+                await request.HttpContext.Response.Body.WriteAsync(_objects[name].AsMemory(0, _objects[name].Length / 2));
+                return Results.Empty;
             case "GET" or "HEAD":
                 return _objects.TryGetValue(name, out var content) ? Results.Bytes(content) : Error(404, "NoSuchKey");
             case "PUT" when request.Headers.ContentMD5 == Convert.ToBase64String(MD5.HashData(body.ToArray())):
                 _objects[name] = body.ToArray();
+                Archived.TryRemove(name, out _);
                 return Results.Ok();
             case "DELETE":
                 return _objects.TryRemove(name, out _) ? Results.NoContent() : Error(404, "NoSuchKey");

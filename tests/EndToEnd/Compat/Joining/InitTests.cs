@@ -93,6 +93,7 @@ public sealed class InitTests
         await Eventually.Holds(
             async () => (await Command.TryAsync(Tools.KvNode, "backup", "keys", hosts.PathOf("backup"))).Output.Contains("\"count\":\"1\"", StringComparison.Ordinal),
             "the key in the backup");
+        await original.WhenLoggedAsync("uploaded to");
         original.Kill();
         Directory.Delete(hosts.PathOf("n0"), recursive: true);
 
@@ -102,9 +103,14 @@ public sealed class InitTests
         var missing = await Command.TryAsync(Tools.KvNode, [.. hosts.InitArguments(2), "--snapshot", hosts.PathOf("missing.db")]);
         Assert.Contains("cannot restore the data", missing.Error, StringComparison.Ordinal);
         string[] restore = [.. hosts.InitArguments(2), "--snapshot", hosts.PathOf("kv.db"), "--bump-revision=1000"];
-        await Task.WhenAll(
-            Command.RunAsync(Tools.KvNode, [.. hosts.InitArguments(0, 1), "--from", hosts.PathOf("backup")]), Command.RunAsync(Tools.KvNode, restore));
+        Directory.GetFiles(hosts.PathOf("backup/snapshots")).ToList().ForEach(File.Delete);
+        var reports = await Task.WhenAll(
+            Command.TryAsync(Tools.KvNode, [.. hosts.InitArguments(0, 1), "--from", hosts.PathOf("backup")]), Command.TryAsync(Tools.KvNode, restore));
 
+        Assert.All(reports, report => Assert.True(report.ExitCode == 0, report.Error));
+        Assert.Matches("restored .*backup as of [0-9TZ:-]+: revision 2, 1 keys", reports[0].Output);
+        Assert.Contains("kvnode: warning: restored from other objects", reports[0].Error, StringComparison.Ordinal);
+        Assert.Matches("kv.db: revision 1002, .*; the saved revision was 2\n", reports[1].Output);
         Assert.Equal($"k\n{value}\n", await hosts.AsRootAsync(1, "get", "k"));
         var restored = await hosts.AsRootAsync(2, "get", "k", "-w", "json");
         Assert.Contains("\"revision\":1002", restored, StringComparison.Ordinal);

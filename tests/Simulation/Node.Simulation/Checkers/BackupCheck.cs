@@ -46,21 +46,28 @@ internal static class BackupCheck
 
     /// <summary>Restores a state that has existed. Returns null if the backup names other points instead, as it does if the members that had
     /// some entries or their times were killed or replaced before the upload.</summary>
-    public static RestoredState? Restore(World world, BackupArchive archive, RestorePoint point)
+    /// <param name="isDamaged">Whether damage is a valid reason to warn or to refuse.</param>
+    public static RestoredState? Restore(World world, BackupArchive archive, RestorePoint point, bool isDamaged = false)
     {
         RestoredState restored;
+        var warnings = new List<string>();
         try
         {
-            restored = Wait(new BackupRestore(archive, null, warning => throw new Violation("backup-damage", warning), default).RunAsync(point));
+            restored = Wait(new BackupRestore(archive, null, warnings.Add, default).RunAsync(point));
         }
-        catch (DamagedBackupException gap) when (gap.Message.Contains("the nearest exact point", StringComparison.Ordinal)
-            && !gap.Message.Contains(" is damaged", StringComparison.Ordinal))
+        catch (DamagedBackupException gap) when (isDamaged
+            || (gap.Message.Contains("the nearest exact point", StringComparison.Ordinal) && !gap.Message.Contains(" is damaged", StringComparison.Ordinal)))
         {
             return null;
         }
         catch (IOException damage)
         {
             throw new Violation("backup-damage", $"{point}: {damage.Message}");
+        }
+
+        if (!isDamaged && warnings is [var warning, ..])
+        {
+            throw new Violation("backup-damage", warning);
         }
 
         var expected = world.Observers.Ledger.GetAll(restored.State.Revision);

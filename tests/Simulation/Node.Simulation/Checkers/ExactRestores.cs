@@ -16,7 +16,7 @@ internal sealed class ExactRestores(World world)
     private readonly List<(long From, long To)> _quiet = [];
     private readonly List<long> _reported = [];
 
-    /// <summary>True once a part was damaged, which may have cost some older points.</summary>
+    /// <summary>True once an object was harmed, which may have cost some older points.</summary>
     public bool IsDamaged { get; set; }
 
     private long Now => world.Events.UtcNow.ToUnixTimeSeconds();
@@ -63,13 +63,47 @@ internal sealed class ExactRestores(World world)
         {
             var restored = Check(archive, second);
             Require(IsListed(second) == (restored is not null && (restored.Note is null || restored.Second + 1 == second)), second, "is listed wrongly");
-            Require(restored?.Note is null || IsListed(second) || second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds, second, "has no log");
+            Require(IsDamaged || restored?.Note is null || IsListed(second) || second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds, second, "has no log");
         }
 
         foreach (var (from, to) in _quiet.Where(quiet => !IsDamaged && _wrongClocks.Count == 0 && quiet.To > Now - world.Swarm.Backup.KeepDaily.TotalSeconds))
         {
             var second = _chance.Between(from + 1, to);
             Require(Check(archive, second) is { } restored && IsExact(restored, second), second, "was quiet, but its state is lost");
+        }
+    }
+
+    /// <summary>The cluster has not noticed the harm yet, so the list may promise too much.</summary>
+    /// <param name="isSingle">Whether only one object was harmed.</param>
+    public void AfterHarm(bool isSingle)
+    {
+        _catalog.Keep([]);
+        var latest = Restore(world, Open(), default, isDamaged: true);
+
+        // A backup without its last pieces looks like one that ended earlier.
+        var end = Open().Pieces.Select(piece => piece.Last).DefaultIfEmpty().Max();
+        Require(latest is null || latest.State.AppliedIndex >= end, Now, "is restored without the end of its log");
+        Require(!isSingle || Restore(world, Open(), new(null, Open().Snapshots[^1].Revision), isDamaged: true) is not null, Now, "depends on a single object");
+        foreach (var second in _writes.TakeLast(4).Select(write => write.Sent.ToUnixTimeSeconds() + 1).Append(_chance.Between(_reported[0], Now)))
+        {
+            Check(Open(), second);
+        }
+
+        if (latest is null && Wait(new PartialRestore(Open(), null, null, default).RunAsync()) is not null)
+        {
+            world.Observers.Statistics.Count("restores partial");
+        }
+    }
+
+    /// <summary>The latest state is back, and neither the list nor a status promises what a restore refuses.</summary>
+    public void AfterCheck()
+    {
+        Require(Restore(world, Open(), default)?.State.Revision == world.Observers.Ledger.Last, Now, "is not the latest state");
+        var reports = world.Serving.Select(member => member.Engine!.Backups!.Report).Where(report => report.Latest > 0);
+        var ranges = Wait(BackupTimeline.OfAsync(Open(), default)).Ranges();
+        foreach (var second in ranges.SelectMany(range => new[] { range.From, range.To }).Union(reports.Select(report => report.Latest / 1_000)))
+        {
+            Require(Restore(world, Open(), new(second, null), isDamaged: true) is not null, second, "is promised, but cannot be restored");
         }
     }
 
@@ -80,9 +114,9 @@ internal sealed class ExactRestores(World world)
         Require(latest?.State.Revision == world.Observers.Ledger.Last, Now, "is not the latest state");
         var snapshots = Wait(archive.DescribeAllAsync(default));
         var findings = Wait(BackupVerification.RunAsync(archive, null, default).ToListAsync().AsTask());
-        Require(findings.Count == snapshots.Count(snapshot => IsDamaged && snapshot.Problem is not null), Now, $"fails verification: {string.Join("; ", findings)}");
-        var used = snapshots.SelectMany(snapshot => snapshot.Manifest!.Parts()).SelectMany(part => new[] { part.Name, part.Name + BackupNames.Damaged });
-        Require(!archive.Parts.Except(used).Any(), Now, "has unused parts");
+        Require(findings.Count == 0 || (IsDamaged && world.Serving.Any(member => member.Engine!.Backups!.Report.Damaged > 0)), Now, $"fails verification: {string.Join("; ", findings)}");
+        var used = snapshots.SelectMany(snapshot => snapshot.Manifest?.Parts() ?? []).SelectMany(part => new[] { part.Name, part.Name + BackupNames.Damaged });
+        Require(!archive.Parts.Except(used).Any() || snapshots.Exists(snapshot => snapshot.Manifest is null), Now, "has unused parts");
 
         // Pruning ignores the last skip of two days, and keeps the snapshot with the state at the start of the period.
         var expired = archive.Snapshots.Count(snapshot => snapshot.Second < Now - world.Swarm.Backup.KeepDaily.TotalSeconds - (3 * BackupNames.DaySeconds));
@@ -102,7 +136,7 @@ internal sealed class ExactRestores(World world)
 
     private RestoredState? Check(BackupArchive archive, long second)
     {
-        var restored = Restore(world, archive, new RestorePoint(second, null));
+        var restored = Restore(world, archive, new RestorePoint(second, null), IsDamaged);
         world.Observers.Statistics.Count(restored is null ? "restores refused" : restored.Note is null ? "restores exact" : "restores of an earlier snapshot");
         if (restored is not null)
         {

@@ -8,12 +8,16 @@ namespace Kv.Simulation.Network;
 internal sealed class Bucket(World world, Chance chance)
 {
     private readonly long _downFrom = chance.Between(0, world.Swarm.SafetyTime);
+    private readonly Dictionary<string, DateTimeOffset> _writtenAt = [];
 
     /// <summary>When the outage of this run is over.</summary>
     public long DownUntil => _downFrom + world.Swarm.StoreOutage;
 
     /// <summary>Objects by name.</summary>
     public SortedDictionary<string, byte[]> Objects { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The objects that are listed, but cannot be read until they are written again.</summary>
+    public HashSet<string> Archived { get; } = [];
 
     /// <summary>The members whose share is not mounted. They see <see cref="MountPoint"/> instead of the objects.</summary>
     public HashSet<SimMember> Unmounted { get; } = [];
@@ -42,6 +46,16 @@ internal sealed class Bucket(World world, Chance chance)
 
     /// <summary>Number of members killed during an upload.</summary>
     public int Kills { get; private set; }
+
+    /// <summary>Returns the objects to which a lifecycle rule for this age applies.</summary>
+    public List<string> OlderThan(TimeSpan age) => [.. Objects.Keys.Where(name => world.Events.UtcNow - _writtenAt[name] > age)];
+
+    public byte[] OnWritten(string name, byte[] content)
+    {
+        _writtenAt[name] = world.Events.UtcNow;
+        Archived.Remove(name);
+        return content;
+    }
 
     /// <summary>Runs a request of a process. It may fail, before or after it takes effect, and the process may be killed
     /// before it gets the response.</summary>
@@ -102,7 +116,7 @@ internal sealed class BucketStore(
     public async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         var copy = bucket.Refuses(name) ? throw new BackupStoreException("no space left") : content.ToArray();
-        _ = await requestAsync(true, () => name == BackupNames.Owner || objects().ContainsKey(BackupNames.Owner) ? objects()[name] = copy : null)
+        _ = await requestAsync(true, () => name == BackupNames.Owner || objects().ContainsKey(BackupNames.Owner) ? objects()[name] = bucket.OnWritten(name, copy) : null)
             ?? throw BackupStoreException.Missing(Address);
     }
 
@@ -118,13 +132,15 @@ internal sealed class BucketStore(
     public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         var copy = content.ToArray();
-        return (bool)(await requestAsync(true, () => objects().TryAdd(name, copy)))!;
+        return (bool)(await requestAsync(true, () => !objects().ContainsKey(name) && objects().TryAdd(name, bucket.OnWritten(name, copy))))!;
     }
 
     public async Task<byte[]?> GetAsync(string name, CancellationToken token) =>
-        (byte[]?)await requestAsync(false, () => objects().GetValueOrDefault(bucket.LastRead = name));
+        await requestAsync(false, () => objects().GetValueOrDefault(bucket.LastRead = name)) is not byte[] content ? null
+        : bucket.Archived.Contains(name) ? throw new BackupStoreException($"cannot read {name}: it is archived")
+        : content;
 
-    public async Task<bool> ExistsAsync(string name, CancellationToken token) => await GetAsync(name, token) is not null;
+    public async Task<bool> ExistsAsync(string name, CancellationToken token) => await requestAsync(false, () => objects().ContainsKey(name)) is true;
 
     public async Task<IReadOnlyList<string>> ListAsync(string folder, CancellationToken token) =>
         (IReadOnlyList<string>)(await requestAsync(false, () => objects().Keys

@@ -25,7 +25,7 @@ internal sealed class BackupMonths(World world)
     /// <exception cref="Violation">The backup breaks a promise, or does not recover.</exception>
     public void Run()
     {
-        Action[] episodes = [Write, Restart, Outage, Outage, JumpClocks, StayQuiet, RotateKey, KillUploads, PauseUploader, DamagePart];
+        Action[] episodes = [Write, Restart, Outage, Outage, JumpClocks, StayQuiet, RotateKey, KillUploads, PauseUploader, HarmObjects, HarmObjects];
         Settle();
         for (var i = 0; i < Episodes; i++)
         {
@@ -34,6 +34,9 @@ internal sealed class BackupMonths(World world)
             world.Observers.Statistics.Count($"episodes {episode.Method.Name}");
             episode();
             Settle();
+
+            // The lifecycle rule that docs/backups.md calls safe. It must outlast a skip, during which no member runs.
+            _bucket.OlderThan(TimeSpan.FromDays(60)).ForEach(Lose);
             _check.AtRandomTimes();
             Skip(_chance.Pick([0, 600, 3 * Hour, 20 * Hour, 3 * Day]));
         }
@@ -163,21 +166,41 @@ internal sealed class BackupMonths(World world)
         process.Resume();
     }
 
-    private void DamagePart()
+    /// <summary>Hits one object, several with their copies, or all that an unsafe lifecycle rule selects.</summary>
+    private void HarmObjects()
     {
-        var parts = _bucket.Objects.Keys.Where(name => name.StartsWith(BackupNames.Parts, StringComparison.Ordinal)).ToArray();
-        if (parts.Length > 0)
+        Write();
+        Settle();
+        string[] all = [.. _bucket.Objects.Keys], filled = [.. all.Where(name => _bucket.Objects[name].Length > 0)];
+        List<string> names = _chance.Below(4) switch
         {
-            _bucket.Objects[_chance.Pick(parts)] = [1, 2, 3];
-            _check.IsDamaged = true;
+            0 => [_chance.Pick(_chance.Pick([all, filled]))],
+            1 => _bucket.OlderThan(TimeSpan.FromSeconds(_chance.Pick([20, Hour, 5 * Day]))),
+            _ => [.. Enumerable.Range(0, 4).Select(_ => _chance.Pick(_chance.Pick([all, filled, filled]))).SelectMany(BackupNames.WithCopy).Intersect(all)],
+        };
+        var harm = _chance.Pick<Action<string>>([Lose, Damage, Archive]);
+        world.Log(world.Members[0], $"{harm.Method.Name} {string.Join(' ', names)}");
+        world.Observers.Statistics.Count($"harms {harm.Method.Name}");
+        names.ForEach(harm);
+        _check.IsDamaged = true;
+        _check.AfterHarm(isSingle: names.Count == 1);
 
-            // A check in progress may already have read the part.
-            for (var i = 0; i < 2; i++)
-            {
-                world.Events.Skip(world.Swarm.Backup.CheckInterval.Ticks);
-                var start = Now;
-                Until(() => world.Serving.Any(member => member.Engine!.Backups!.Report.Checked >= start), "the parts are checked");
-            }
+        world.Events.Skip(world.Swarm.Backup.CheckInterval.Ticks);
+        var start = Now;
+        Until(() => world.Serving.All(member => member.Engine!.Backups!.Report.Checked >= start), "the backup is checked");
+        Settle();
+        _check.AfterCheck();
+    }
+
+    private void Lose(string name) => _bucket.Objects.Remove(name);
+
+    private void Archive(string name) => _bucket.Archived.Add(name);
+
+    private void Damage(string name)
+    {
+        if (_bucket.Objects[name] is { Length: > 0 } bytes)
+        {
+            bytes[_chance.Below(bytes.Length)] ^= (byte)(1 << _chance.Below(8));
         }
     }
 

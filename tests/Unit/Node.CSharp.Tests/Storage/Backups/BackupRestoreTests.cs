@@ -140,7 +140,7 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
     public async Task An_older_snapshot_and_the_log_replace_a_damaged_one()
     {
         await _backup.WriteAsync("a");
-        _backup.Objects[_backup.NamesIn(BackupNames.Parts + (await _backup.SnapshotAsync()).PartPrefix)[0]][^1] ^= 1;
+        _backup.Flip(_backup.NamesIn(BackupNames.Parts + (await _backup.SnapshotAsync()).PartPrefix)[0]);
         var warnings = new List<string>();
 
         var restored = await new BackupRestore(await _backup.OpenAsync(), null, warnings.Add, default).RunAsync(default);
@@ -150,6 +150,8 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [InlineData("copies log parts snapshots")]
+    [InlineData("log parts snapshots copies")]
     [InlineData("log parts snapshots")]
     [InlineData("log snapshots parts")]
     [InlineData("parts log snapshots")]
@@ -168,6 +170,6 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
             Array.ForEach(_backup.NamesIn(folder), name => copy.Objects[name] = _backup.Objects[name]);
         }
 
-        Assert.Contains((await copy.RestoreAsync()).State.StateHash(), hashes);
+        Assert.Contains((await new BackupRestore(await copy.OpenAsync(), null, _ => { }, default).RunAsync(default)).State.StateHash(), hashes);
     }
 }

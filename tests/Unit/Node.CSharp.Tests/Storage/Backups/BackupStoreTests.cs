@@ -103,6 +103,17 @@ public sealed class BackupStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task An_upload_gets_the_time_that_it_needs_on_a_slow_link()
+    {
+        var (part, timer) = (new byte[new BackupOptions().PartBytes], new ManualTimer());
+        using var backup = new TestBackup();
+
+        await new WatchedStore(backup, timer).PutVerifiedAsync("part", part, default);
+
+        Assert.InRange(part.Length / timer.Due.TotalSeconds, 10_000, 20_000);
+    }
+
+    [Fact]
     public async Task Pruning_deletes_expired_days_and_snapshots_of_the_first_layout_with_their_parts()
     {
         using var store = BackupStores.Open(_directory, "");
@@ -131,11 +142,13 @@ public sealed class BackupStoreTests : IDisposable
     {
         public Action Fire { get; private set; } = () => { };
 
+        public TimeSpan Due { get; private set; }
+
         public TaskCompletionSource Extended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
-            Fire = () => callback(state);
+            (Fire, Due) = (() => callback(state), dueTime);
             return this;
         }
 

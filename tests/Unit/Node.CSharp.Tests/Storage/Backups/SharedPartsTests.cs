@@ -13,7 +13,7 @@ public sealed class SharedPartsTests(ITestOutputHelper output)
     /// <summary>Each hour overwrites a random 0.1 % of the keys. Unless KV_FULL_SIZE is set, a store of 1 GB and its parts are scaled
     /// down. The number of parts stays the same, and so does the size of the manifests.</summary>
     [Fact]
-    public async Task A_snapshot_costs_what_has_changed_and_a_month_less_than_three_stores()
+    public async Task A_snapshot_costs_what_has_changed_and_a_month_less_than_five_stores()
     {
         const int storeBytes = 1_000_000_000, valueBytes = 10_000, days = 33;
         var scale = Environment.GetEnvironmentVariable("KV_FULL_SIZE") is null ? 50 : 1;
@@ -40,10 +40,10 @@ public sealed class SharedPartsTests(ITestOutputHelper output)
 
         output.WriteLine($"largest upload {(double)uploadMax / storeBytes:P2}, most kept {(double)keptMax / storeBytes:F2} stores");
         Assert.InRange(uploadMax, 1, storeBytes / 50);
-        Assert.InRange(keptMax, storeBytes, 3L * storeBytes);
+        Assert.InRange(keptMax, storeBytes, 5L * storeBytes);
         Assert.Equal(backup.State.StateHash(), (await backup.RestoreAsync()).State.StateHash());
 
-        long Size() => backup.Objects.Sum(found => found.Value.LongLength * (found.Key.StartsWith(BackupNames.Snapshots, StringComparison.Ordinal) ? 1 : scale));
+        long Size() => backup.Objects.Sum(found => found.Value.LongLength * (found.Key.Contains(BackupNames.Snapshots, StringComparison.Ordinal) ? 1 : scale));
 
         async Task WriteAsync(IEnumerable<int> numbers)
         {

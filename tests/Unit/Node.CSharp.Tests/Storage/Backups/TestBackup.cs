@@ -45,8 +45,13 @@ internal sealed class TestBackup : IBackupStore
     /// <summary>Called before each request.</summary>
     public Func<Task> OnRequest { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Called with the name of each object before it is read.</summary>
+    public Action<string> OnRead { get; set; } = _ => { };
+
     /// <summary>Called between storing an object and reading it back.</summary>
     public Func<Task> OnVerify { get; set; } = () => Task.CompletedTask;
+
+    public long? FreeBytes { get; set; }
 
     public string Address => "memory";
 
@@ -97,7 +102,15 @@ internal sealed class TestBackup : IBackupStore
 
     public async Task<List<string>> VerifyAsync() => await BackupVerification.RunAsync(await OpenAsync(), null, default).ToListAsync();
 
+    /// <summary>Flips a bit in all copies of an object. A second call undoes that.</summary>
+    public void Flip(string path) => BackupNames.WithCopy(path).Where(Objects.ContainsKey).ToList().ForEach(copy => Objects[copy][^1] ^= 1);
+
+    public Task CheckAsync(BackupArchive archive, BackupOptions options) =>
+        new BackupChecker(options, ValueReader.Local, Clock, (_, _) => { }).StepAsync(archive, Owner, State, default);
+
     public string[] NamesIn(string folder) => [.. Objects.Keys.Where(name => name.StartsWith(folder, StringComparison.Ordinal))];
+
+    public Task<long?> FreeBytesAsync(CancellationToken token) => Task.FromResult(FreeBytes);
 
     public async Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken token)
     {
@@ -120,6 +133,7 @@ internal sealed class TestBackup : IBackupStore
     public async Task<byte[]?> GetAsync(string name, CancellationToken token)
     {
         await OnRequest();
+        OnRead(name);
         return Objects.GetValueOrDefault(name);
     }
 

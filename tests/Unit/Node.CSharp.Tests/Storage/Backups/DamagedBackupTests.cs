@@ -1,0 +1,206 @@
+using System.Text;
+using Kv.Core.Apply;
+using Kv.Core.Mvcc;
+using Kv.Node.Options;
+using Kv.Node.Storage.Backups;
+using Xunit;
+
+namespace Kv.Node.Tests.Storage.Backups;
+
+/// <summary>The keys a to f are in a snapshot, two in each part. Each of x, y and z is in a piece of the log after it.</summary>
+public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
+{
+    private readonly TestBackup _backup = new();
+    private readonly List<LogPieceName> _pieces = [];
+    private SnapshotManifest _manifest = null!;
+
+    public async Task InitializeAsync()
+    {
+        foreach (var key in "abcdef")
+        {
+            await _backup.WriteAsync($"{key}");
+        }
+
+        var name = await _backup.SnapshotAsync();
+        _manifest = await SnapshotManifest.ReadAsync(await _backup.OpenAsync(), name, default);
+        foreach (var key in "xyz")
+        {
+            await _backup.WriteAsync($"{key}");
+            await _backup.PassAsync(2);
+            _pieces.Add(_backup.Log.End);
+        }
+    }
+
+    public Task DisposeAsync() => Task.CompletedTask;
+
+    public void Dispose() => _backup.Dispose();
+
+    [Fact]
+    public async Task The_only_snapshot_survives_the_loss_of_any_object()
+    {
+        foreach (var (name, content) in _backup.Objects.ToArray())
+        {
+            _backup.Objects.Remove(name);
+            var archive = await BackupArchive.OpenAsync(_backup.Store, default);
+            Assert.Equal("abcdef", KeysOf(await new BackupRestore(archive, null, _ => { }, default).RunAsync(new(null, 7))));
+            _backup.Objects[name] = content;
+        }
+    }
+
+    [Fact]
+    public async Task Verification_reads_each_object_once_and_reports_a_damaged_copy()
+    {
+        await _backup.SnapshotAsync();
+        await _backup.SnapshotAsync();
+        var (copy, reads) = (BackupNames.Copies + _manifest.Rows[0].Part.Path, new List<string>());
+        _backup.Objects[copy][^1] ^= 1;
+        _backup.OnRead = reads.Add;
+
+        Assert.Matches($"^{copy} is damaged.*; the other copy is intact$", Assert.Single(await _backup.VerifyAsync()));
+
+        Assert.Distinct(reads);
+        Assert.Empty(_backup.NamesIn(BackupNames.Copies).Except(reads));
+    }
+
+    [Fact]
+    public async Task A_restore_repeats_cut_downloads()
+    {
+        var reads = new HashSet<string>();
+        _backup.OnRead = name => _ = reads.Add(name) ? throw new BackupStoreException("connection reset") : name;
+
+        Assert.Equal(_backup.State.StateHash(), (await _backup.RestoreAsync()).State.StateHash());
+    }
+
+    [Fact]
+    public async Task An_outage_is_not_taken_for_damage()
+    {
+        var archive = await _backup.OpenAsync();
+        _backup.OnRequest = () => throw new BackupStoreException("connection refused");
+
+        await Assert.ThrowsAsync<BackupStoreException>(() => new PartialRestore(archive, null, null, default).RunAsync());
+    }
+
+    [Fact]
+    public async Task Throttling_is_not_taken_for_damage()
+    {
+        _backup.OnRead = _ => throw new BackupStoreException("slow down") { IsThrottled = true };
+
+        await Assert.ThrowsAsync<BackupStoreException>(() => _backup.RestoreAsync());
+    }
+
+    [Fact]
+    public async Task Second_copies_are_added_only_if_they_leave_space_for_the_log()
+    {
+        var copies = _backup.NamesIn(BackupNames.Copies);
+        await _backup.DeleteAsync(copies, default);
+        _backup.FreeBytes = 1_000;
+        var problem = await Assert.ThrowsAsync<BackupStoreException>(async () => await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions()));
+        Assert.Contains("needs 1 MB of free space", problem.Message, StringComparison.Ordinal);
+        Assert.Empty(_backup.NamesIn(BackupNames.Copies));
+
+        _backup.FreeBytes = 1_000_000;
+        await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions());
+
+        Assert.Equal(copies.Order(), _backup.NamesIn(BackupNames.Copies).Order());
+    }
+
+    [Fact]
+    public async Task An_object_that_failed_its_check_is_not_listed_but_is_used_once_it_is_back()
+    {
+        _backup.Flip(_pieces[1].Path);
+        await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions());
+        Assert.Equal(_pieces[0].To, (await _backup.RangesAsync())[^1].To);
+        Assert.Contains("is damaged or unreadable", await _backup.RefusalAsync(), StringComparison.Ordinal);
+
+        _backup.Flip(_pieces[1].Path);
+
+        Assert.Equal("abcdefxyz", KeysOf(await _backup.RestoreAsync()));
+        await _backup.PassAsync(BackupNames.DaySeconds);
+        await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions());
+        Assert.Equal(_backup.Now, Assert.Single(await _backup.RangesAsync()).To);
+    }
+
+    [Fact]
+    public async Task Expired_objects_that_cannot_be_deleted_are_left_to_a_lifecycle_rule()
+    {
+        var options = new BackupOptions { KeepLog = default, KeepSnapshots = default, KeepDaily = default };
+        var retained = await _backup.SnapshotAsync();
+        await _backup.PassAsync(2 * BackupNames.DaySeconds);
+        var (archive, before) = (await _backup.OpenAsync(), _backup.Objects.ToDictionary());
+        var expired = (await archive.DescribeAllAsync(default))[0].Name;
+        _backup.OnRequest = () => throw new BackupStoreException("access denied");
+        await Assert.ThrowsAsync<BackupStoreException>(() => new BackupPruner(options, 1, _backup.Clock).PruneAsync(archive, default, default));
+        _backup.OnRequest = () => Task.CompletedTask;
+
+        await _backup.CheckAsync(archive, options);
+
+        Assert.NotSame(before[retained.Path], _backup.Objects[retained.Path]);
+        Assert.All([expired.Path, _pieces[0].Path], path => Assert.Same(before[path], _backup.Objects[path]));
+    }
+
+    [Fact]
+    public async Task A_partial_restore_skips_lost_parts_and_pieces_and_names_them()
+    {
+        _backup.Flip(_manifest.Rows[1].Part.Path);
+        _backup.Flip(_pieces[1].Path);
+        Assert.True((await Assert.ThrowsAsync<DamagedBackupException>(() => _backup.RestoreAsync())).HasLosses);
+
+        var restored = await RestorePartlyAsync(_backup);
+
+        Assert.Equal("abefxz", KeysOf(restored));
+        Assert.Collection(
+            restored.Losses,
+            loss => Assert.StartsWith("writes of revisions 4 to 5 are lost", loss, StringComparison.Ordinal),
+            loss => Assert.StartsWith("writes from 2026-12-22T23:59:53Z to 2026-12-22T23:59:55Z are lost", loss, StringComparison.Ordinal),
+            loss => Assert.StartsWith("the requests after revision 7 were replayed", loss, StringComparison.Ordinal));
+        Assert.Equal("abefx", KeysOf(await RestorePartlyAsync(_backup, _pieces[2].From)));
+    }
+
+    [Fact]
+    public async Task A_partial_restore_survives_the_loss_of_any_object_with_any_kind_of_data()
+    {
+        var commands = SampleCommands.OfEveryKind(1).ToArray();
+        for (var count = 0; count <= commands.Length; count += 3)
+        {
+            using var backup = new TestBackup { PartBytes = 16 };
+            foreach (var command in commands[..count])
+            {
+                await backup.ApplyAsync(command);
+            }
+
+            await backup.SnapshotAsync();
+            var before = backup.NamesIn(BackupNames.Log);
+            foreach (var command in commands[count..])
+            {
+                await backup.ApplyAsync(command);
+                await backup.PassAsync(1);
+            }
+
+            foreach (var path in backup.NamesIn(BackupNames.Parts).Concat(backup.NamesIn(BackupNames.Log).Except(before)))
+            {
+                backup.Flip(path);
+                Assert.NotEmpty((await RestorePartlyAsync(backup)).Losses);
+                backup.Flip(path);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_key_whose_lease_has_ended_does_not_return_if_its_deletion_is_lost()
+    {
+        using var backup = new TestBackup { PartBytes = 1 };
+        await backup.WriteAsync("a");
+        await backup.ApplyAsync(Command.NewLeaseGrant(7, 60));
+        await backup.ApplyAsync(Command.NewPut(new PutRequest("b"u8.ToArray(), default, 7)));
+        await backup.ApplyAsync(Command.NewLeaseRevoke(7));
+        backup.Flip($"{BackupNames.Parts}{(await backup.SnapshotAsync()).PartPrefix}3");
+
+        Assert.Equal("a", KeysOf(await RestorePartlyAsync(backup)));
+    }
+
+    private static async Task<RestoredState> RestorePartlyAsync(TestBackup backup, long? before = null) =>
+        Assert.IsType<RestoredState>(await new PartialRestore(await backup.OpenAsync(), null, before, default).RunAsync());
+
+    private static string KeysOf(RestoredState restored) =>
+        string.Concat(restored.State.Range(RangeRequest.OfPrefix(Array.Empty<byte>())).Item2.Rows.Select(row => Encoding.UTF8.GetString(row.Key.Span)));
+}
