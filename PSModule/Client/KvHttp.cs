@@ -52,7 +52,7 @@ internal sealed class KvHttp : IDisposable
     public Task<T> PostAsync<T>(
         KvEndpoint endpoint, string path, byte[] body, TimeSpan? resendAfter, Action<string> note, CancellationToken limit, CancellationToken stop)
         where T : class =>
-        UseAsync(endpoint, login => PostAsync<T>(endpoint, path, body, login, resendAfter, limit), note, limit, stop);
+        UseAsync(endpoint, login => RequestAsync<T>(endpoint, path, body, login, resendAfter, limit), note, limit, stop);
 
     /// <summary>Sends a request with the login, and returns when the headers of a streamed response have arrived. The caller
     /// disposes the response, which ends the stream.</summary>
@@ -64,6 +64,11 @@ internal sealed class KvHttp : IDisposable
             note,
             limit,
             stop);
+
+    /// <summary>Gets the parsed response for a path, with the login.</summary>
+    public Task<T> GetWithLoginAsync<T>(KvEndpoint endpoint, string path, Action<string> note, CancellationToken limit, CancellationToken stop)
+        where T : class =>
+        UseAsync(endpoint, login => RequestAsync<T>(endpoint, path, null, login, null, limit), note, limit, stop);
 
     /// <summary>Gets the response for a path, regardless of the HTTP status.</summary>
     public Task<(int Status, string Text)> GetAsync(
@@ -161,10 +166,10 @@ internal sealed class KvHttp : IDisposable
         }
     }
 
-    /// <summary>Sends a request with this token, or without one.</summary>
+    /// <summary>Sends a request with this token, or without one. It is a GET if there is no body.</summary>
     /// <exception cref="KvException">The server returned an error, or the response is not JSON.</exception>
-    public async Task<T> PostAsync<T>(
-        KvEndpoint endpoint, string path, byte[] body, string? login, TimeSpan? resendAfter, CancellationToken token)
+    public async Task<T> RequestAsync<T>(
+        KvEndpoint endpoint, string path, byte[]? body, string? login, TimeSpan? resendAfter, CancellationToken token)
         where T : class
     {
         using var text = await Connections.UseAsync(async client =>
@@ -213,13 +218,12 @@ internal sealed class KvHttp : IDisposable
         HttpClient client,
         KvEndpoint endpoint,
         string path,
-        byte[] body,
+        byte[]? body,
         string? login,
         CancellationToken token)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(endpoint.Uri, path));
-        request.Content = new ByteArrayContent(body);
-        request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
+        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(endpoint.Uri, path));
+        request.Content = body is null ? null : new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
         if (login is not null)
         {
             // The typed header requires a scheme and a parameter, but etcd's tokens have no scheme.
@@ -384,7 +388,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                     Name = user.UserName,
                     Password = Plain(user.Password),
                 });
-                _token = (await http.PostAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop).ConfigureAwait(false)).Token;
+                _token = (await http.RequestAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop).ConfigureAwait(false)).Token;
             }
 
             return _token;

@@ -47,10 +47,35 @@ internal static class MaintenanceCalls
     public static async Task<BackupStatus> BackupStatusAsync(this KvClient client, KvCall call)
     {
         var (response, errors) = await client.GetFirstAsync("/kv/backup", "it does not support backups (etcd never does)", call).ConfigureAwait(false);
-        return response?.ToObject<BackupStatus>() ?? throw new KvNotFoundException(
+        var status = response?.ToObject<BackupStatus>() ?? throw new KvNotFoundException(
             KvErrorId.BackupNotFound, $"The cluster makes no backups: {errors}.")
         {
             RecommendedAction = "Start all nodes with --backup-to. New-KvCluster has the parameter -BackupTo.",
         };
+        return (status.Destination.Length == 0 ? await BackupDetailsAsync(client, call).ConfigureAwait(false) : null) ?? status;
+    }
+
+    /// <summary>Gets the status as root sees it. Returns null for other users, and if no login is possible, as without a quorum.</summary>
+    private static async Task<BackupStatus?> BackupDetailsAsync(KvClient client, KvCall call)
+    {
+        var (deadline, left) = (new KvDeadline(call.Timeout, call.Stop), client.Endpoints.Count);
+        foreach (var endpoint in client.Endpoints.InOrder())
+        {
+            using var limit = deadline.Slice(left--);
+            try
+            {
+                return await client.Http.GetWithLoginAsync<BackupStatus>(endpoint, "/kv/backup?details", call.Verbose, limit.Token, call.Stop).ConfigureAwait(false);
+            }
+            catch (KvException failure)
+            {
+                call.Verbose(failure.Message);
+                if (failure is KvAuthorizationException)
+                {
+                    break;
+                }
+            }
+        }
+
+        return null;
     }
 }

@@ -128,7 +128,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>Runs a program, shows the elapsed time and the program's warnings, and returns its output.</summary>
     /// <exception cref="KvNodeException">The program failed. The exception has this error id and the program's
     /// message.</exception>
-    private protected string RunProgram(string program, string activity, string errorId, IEnumerable<string> arguments)
+    private protected ToolOutput RunProgram(string program, string activity, string errorId, IEnumerable<string> arguments)
     {
         using var progress = new ProgressBar(this, activity, 0);
         var elapsed = Stopwatch.StartNew();
@@ -140,7 +140,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 
         var output = Wait(running);
         Array.ForEach(output.Warnings, WriteWarning);
-        return output.Text;
+        return output;
     }
 
     /// <summary>Runs an action for one item, and reports a failure as the error of this item.</summary>

@@ -21,5 +21,5 @@ public abstract class NodeProgramCommandBase : KvCommandBase
     /// <exception cref="Errors.KvNodeException">The program failed. The exception has this error id and the program's
     /// message.</exception>
     private protected string RunProgram(string activity, string errorId, IEnumerable<string> arguments) =>
-        RunProgram(Program, activity, errorId, arguments);
+        RunProgram(Program, activity, errorId, arguments).Text;
 }

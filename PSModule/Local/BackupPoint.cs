@@ -9,7 +9,8 @@ namespace Kv.PowerShell.Local;
 /// <param name="time">The time; null for none.</param>
 /// <param name="revision">The revision; 0 for none.</param>
 /// <param name="keyFile">The full path of the file with the keys of an encrypted backup; null for none.</param>
-internal sealed class BackupPoint(DateTime? time, long revision, string? keyFile)
+/// <param name="allowsPartial">Whether to accept what is left of a damaged backup.</param>
+internal sealed class BackupPoint(DateTime? time, long revision, string? keyFile, bool allowsPartial)
 {
     public IEnumerable<string> Flags()
     {
@@ -21,6 +22,11 @@ internal sealed class BackupPoint(DateTime? time, long revision, string? keyFile
         if (revision > 0)
         {
             yield return FormattableString.Invariant($"--revision={revision}");
+        }
+
+        if (allowsPartial)
+        {
+            yield return "--allow-partial";
         }
 
         if (keyFile is not null)

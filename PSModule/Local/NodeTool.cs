@@ -18,6 +18,7 @@ internal static class NodeTool
 {
     private const string Speaker = "kvnode: ";
     private const string WarningStart = Speaker + "warning: ";
+    private const string PointStart = Speaker + "read ";
 
     /// <summary>Runs the program to completion and returns its output.</summary>
     /// <exception cref="KvNodeException">The program could not be started or failed. The exception has this error id and the
@@ -34,9 +35,12 @@ internal static class NodeTool
         stop.ThrowIfCancellationRequested();
         var warnings = lines.ToLookup(static line => line.StartsWith(WarningStart, StringComparison.Ordinal));
         return process.ExitCode == 0
-            ? new ToolOutput(text, [.. warnings[true].Select(static line => line.Substring(WarningStart.Length).Trim())])
+            ? new ToolOutput(text, [.. After(WarningStart)], After(PointStart).FirstOrDefault())
             : throw new KvNodeException(
                 errorId, ErrorCategory.InvalidData, Message(program, string.Join("\n", warnings[false]).Trim(), process.ExitCode));
+
+        IEnumerable<string> After(string start) =>
+            lines.Where(line => line.StartsWith(start, StringComparison.Ordinal)).Select(line => line.Substring(start.Length).Trim());
     }
 
     private static Process Start(string program, IEnumerable<string> arguments)
@@ -79,9 +83,12 @@ internal static class NodeTool
 }
 
 /// <summary>What a program printed.</summary>
-internal sealed class ToolOutput(string text, string[] warnings)
+internal sealed class ToolOutput(string text, string[] warnings, string? point)
 {
     public string Text { get; } = text;
 
     public string[] Warnings { get; } = warnings;
+
+    /// <summary>The revision and time that kvnode backup keys has read; null for other commands and older releases.</summary>
+    public string? Point { get; } = point;
 }

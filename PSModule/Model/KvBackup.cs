@@ -9,7 +9,7 @@ public sealed class KvBackup
     internal KvBackup(BackupStatus status, string uploader)
     {
         LatestRestorePoint = status.Latest?.ToLocalTime();
-        Age = status.Latest is null ? null : TimeSpan.FromSeconds(Math.Ceiling(status.Age));
+        Age = status.Latest is null ? TimeSpan.MaxValue : TimeSpan.FromSeconds(Math.Ceiling(status.Age));
         Destination = status.Destination;
         Uploader = uploader;
         Problem = status.Problem;
@@ -20,10 +20,11 @@ public sealed class KvBackup
     /// <summary>The latest time to which the cluster can be restored; null if there is none yet.</summary>
     public DateTime? LatestRestorePoint { get; }
 
-    /// <summary>The age of the latest restore point, rounded up to seconds; null if there is none yet.</summary>
+    /// <summary>The age of the latest restore point, rounded up to seconds. Without one, it is TimeSpan.MaxValue, which exceeds
+    /// every limit.</summary>
     public TimeSpan? Age { get; }
 
-    /// <summary>The directory or URL of the backup; empty if authentication is enabled.</summary>
+    /// <summary>The directory or URL of the backup; empty for users other than root.</summary>
     public string Destination { get; }
 
     /// <summary>The name or the hexadecimal id of the member that uploads; empty if unknown.</summary>
@@ -32,13 +33,13 @@ public sealed class KvBackup
     /// <summary>The reason why the backup does not progress; empty if it does.</summary>
     public string Problem { get; }
 
-    /// <summary>When the cluster last finished reading the data of all snapshots; null if it has not yet.</summary>
+    /// <summary>When the cluster last finished reading the whole backup; null if it has not yet.</summary>
     public DateTime? LastCheck { get; }
 
-    /// <summary>The number of retained snapshots that are known to be damaged.</summary>
+    /// <summary>The number of retained snapshots that are known to be damaged, or whose log is.</summary>
     public int DamagedSnapshots { get; }
 
     /// <summary>The latest restore point, its age and the problem.</summary>
-    public override string ToString() => (Age is null ? "no restore point yet" : FormattableString.Invariant($"{LatestRestorePoint:s} ({Age})"))
+    public override string ToString() => (LatestRestorePoint is null ? "no restore point yet" : FormattableString.Invariant($"{LatestRestorePoint:s} ({Age})"))
         + (Problem.Length > 0 ? $": {Problem}" : string.Empty);
 }

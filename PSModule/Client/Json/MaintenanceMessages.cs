@@ -111,7 +111,7 @@ internal sealed class SnapshotResponse
 /// <summary>The progress of the cluster's backup.</summary>
 internal sealed class BackupStatus
 {
-    /// <summary>Empty if authentication is enabled.</summary>
+    /// <summary>Empty for users other than root.</summary>
     [JsonProperty("destination")]
     public string Destination { get; set; } = string.Empty;
 

@@ -21,6 +21,9 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     private const string ByTime = "AsOf";
     private const string ByRevision = "Revision";
 
+    /// <summary>The state that was read for the current key; null if the parameters say it all.</summary>
+    private string? _point;
+
     /// <summary>The key, or a folder if it ends in '/'. No wildcards.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
@@ -53,6 +56,10 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string? BackupKeyFile { get; set; }
 
+    /// <summary>If the backup is damaged, uses what is left. No key is removed then, because the backup may have lost it.</summary>
+    [Parameter(ParameterSetName = ByTime)]
+    public SwitchParameter AllowPartial { get; set; }
+
     /// <summary>The kvnode program that reads the backup. By default, it is searched for in the variable KVNODE, the folder next
     /// to the module's, the PATH, and the module's package.</summary>
     [Parameter]
@@ -82,11 +89,16 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
         var differences = RowPairs.Of(Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End }), wanted).Where(IsDifferent).ToList();
         RemoveTemporary(differences);
+        if (_point?.EndsWith("incomplete", StringComparison.Ordinal) is true && differences.RemoveAll(static d => d.After is null) is > 0 and var kept)
+        {
+            WriteWarning(FormattableString.Invariant($"{Target}: keys not removed because the backup may have lost them: {kept}."));
+        }
+
         new KeyReview(
             this,
             request => Send((client, call) => client.TxnAsync(request, call)),
             static (before, after) => new KvDifference(before, after, ValueForm.Text))
-            .Apply(differences, Used.ToString(), Target, wanted.Length, PassThru);
+            .Apply(differences, Used.ToString(), _point is null ? Target : $"{Target} ({_point})", wanted.Length, PassThru);
     });
 
     private static bool IsDifferent((KeyValue? Before, KeyValue? After) pair) =>
@@ -112,6 +124,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
         try
         {
             var revision = ParameterSetName == ByTime ? Send((client, call) => client.RevisionAtAsync(AsOf, call)) : Revision;
+            _point = ParameterSetName == ByTime ? FormattableString.Invariant($"revision {revision}") : null;
             return [.. Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = revision })];
         }
         catch (KvException gone) when (gone.ErrorId is KvErrorId.TimeUnknown or KvErrorId.RevisionCompacted)
@@ -128,7 +141,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
         {
             var address = Send((client, call) => client.BackupStatusAsync(call)).Destination;
             return address.Length > 0 ? address : throw new KvNotFoundException(
-                KvErrorId.BackupNotFound, "The cluster does not reveal where its backup is, because authentication is enabled.")
+                KvErrorId.BackupNotFound, "Only root can see the destination of the backup.")
             {
                 RecommendedAction = "Specify the backup with -From.",
             };
@@ -142,13 +155,14 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     private KeyValue[] ReadBackup(KeyRange range, string address)
     {
         var point = new BackupPoint(
-            ParameterSetName == ByTime ? AsOf : null, Revision, BackupKeyFile is null ? null : FullPath(BackupKeyFile));
-        var text = RunProgram(
+            ParameterSetName == ByTime ? AsOf : null, Revision, BackupKeyFile is null ? null : FullPath(BackupKeyFile), AllowPartial);
+        var output = RunProgram(
             NodeProgram.Find(this, NodePath),
             $"Reading {address}",
             KvErrorId.RestoreFailed,
             ["backup", "keys", address, "--prefix=" + KvText.Decode(range.Start), .. point.Flags()]);
-        var rows = GatewayJson.Read<RangeResponse>(new StringReader(text)).Kvs;
+        _point = output.Point;
+        var rows = GatewayJson.Read<RangeResponse>(new StringReader(output.Text)).Kvs;
         return range.IsSingle ? [.. rows.Where(row => ByteOrder.Compare(row.Key, range.Start) == 0)] : rows;
     }
 }

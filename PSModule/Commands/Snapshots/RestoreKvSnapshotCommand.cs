@@ -63,6 +63,11 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [ValidateNotNullOrEmpty]
     public string? BackupKeyFile { get; set; }
 
+    /// <summary>If the backup is damaged, restores what is left. Warnings say what is missing or may be outdated.</summary>
+    [Parameter(ParameterSetName = BackupByNode)]
+    [Parameter(ParameterSetName = BackupByDirectory)]
+    public SwitchParameter AllowPartial { get; set; }
+
     /// <summary>The new destination for the backups of these nodes. The restored cluster cannot use that of the old one.</summary>
     [Parameter(ParameterSetName = ByNode)]
     [Parameter(ParameterSetName = BackupByNode)]
@@ -236,7 +241,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         var source = From is null ? FullPath(Path) : BackupAddress(From);
         string[] selection = From is null
             ? [source]
-            : ["--from=" + source, .. new BackupPoint(At, Revision, BackupKeyFile is null ? null : FullPath(BackupKeyFile)).Flags()];
+            : ["--from=" + source, .. new BackupPoint(At, Revision, BackupKeyFile is null ? null : FullPath(BackupKeyFile), AllowPartial).Flags()];
         string? aside = null;
         if (Force && HasData(directory))
         {
@@ -252,8 +257,10 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         try
         {
             string[] arguments = ["snapshot", "restore", .. selection, .. identity, .. bump];
-            WriteVerbose(RunProgram($"Restoring {source} to {directory}", KvErrorId.RestoreFailed, arguments).Trim());
+            WriteVerbose(string.Join(" ", arguments));
+            var report = RunProgram($"Restoring {source} to {directory}", KvErrorId.RestoreFailed, arguments).Trim();
             aside = null;
+            WriteInformation(new HostInformationMessage { Message = report }, ["PSHOST"]);
         }
         finally
         {

@@ -30,7 +30,7 @@ Describe 'A continuous backup' {
     }
 
     It 'restores a new cluster to any second' {
-        Invoke-Expression $restore
+        Invoke-Expression $restore 6>&1 | Out-String -Width 999 | Should -Match 'restored .* as of .*Z into .*: revision 1000000002'
         $other = Get-KvNode again* | Connect-KvCluster -NoDefault
         Get-KvKey -Connection $other | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'app/color=blue'
         Disconnect-KvCluster $other
@@ -38,7 +38,30 @@ Describe 'A continuous backup' {
 
     It 'restores a folder whose history is compacted' {
         Compress-KvHistory -Keep 0
-        Invoke-Expression $undo 6>&1 | Should -BeLike '*0 added, 1 changed, 1 removed.'
+        Invoke-Expression $undo 6>&1 | Should -BeLike '*(revision 2 of *Z): 0 added, 1 changed, 1 removed.'
         Get-KvKey | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'app/color=blue'
+    }
+}
+
+Describe 'A backup that has never worked' {
+    AfterAll { Save-NodeLog failing; Remove-KvCluster failing -Force -Confirm:$false -ErrorAction Ignore }
+
+    It 'is late, and tells only root why' {
+        Set-Content "$TestDrive/file" 'not a directory'
+        New-KvCluster failing -Count 1 -BackupTo "$TestDrive/file/backup" | Start-KvNode
+        $anonymous = Get-KvNode failing* | Connect-KvCluster -NoDefault
+        Wait-Spec { (Get-KvBackup -Connection $anonymous).Problem }
+        $root = [pscredential]::new('root', (ConvertTo-SecureString secret -AsPlainText -Force))
+        New-KvUser -Credential $root -Connection $anonymous
+        Grant-KvRole root root -Connection $anonymous
+        Enable-KvAuthentication -Connection $anonymous -Confirm:$false
+        $admin = Get-KvNode failing* | Connect-KvCluster -NoDefault -Credential $root
+
+        $backup = Get-KvBackup -Connection $admin
+        $backup.Age -gt '00:01:00' | Should -BeTrue
+        $backup.Problem | Should -BeLike 'cannot *backup*'
+        $backup | Out-String -Width 200 | Should -Match 'no restore point'
+        (Get-KvBackup -Connection $anonymous).Problem | Should -BeLike '*log in as root*'
+        $anonymous, $admin | Disconnect-KvCluster
     }
 }

@@ -35,11 +35,11 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_without_a_restore_point_has_no_age()
+    public async Task A_backup_without_a_restore_point_exceeds_every_age_limit()
     {
         await using var gateway = Gateway("{\"destination\":\"/mnt/b\",\"uploader\":\"\",\"latest\":null,\"age\":70,\"problem\":\"the disk is full\"}");
         var backup = _shell.Run("$null = Connect-KvCluster $a; Get-KvBackup", gateway.Url).WithoutErrors().Single<KvBackup>();
-        Assert.Null(backup.Age);
+        Assert.Equal(TimeSpan.MaxValue, backup.Age);
         Assert.Equal("no restore point yet: the disk is full", backup.ToString());
     }
 
@@ -104,6 +104,20 @@ public sealed class BackupCommandTests : IDisposable
         var program = FakeProgram.Create($"[ \"$*\" = 'backup keys /mnt/b --prefix=app/ --revision=4' ] && echo '{Rows}'");
         var review = _shell.Run("$null = Connect-KvCluster $a; Restore-KvKey app/ -Revision 4 -NodePath $b -WhatIf", gateway.Url, program).WithoutErrors();
         Assert.Equal("old", review.Single<KvDifference>().After!.Value);
+    }
+
+    [Theory]
+    [Trait("Needs", "linux")]
+    [InlineData("", 2)]
+    [InlineData(", incomplete", 1)]
+    public async Task Keys_are_not_removed_if_the_backup_may_have_lost_them(string suffix, int differences)
+    {
+        await using var gateway = new FakeGateway(static request => request.Path == "/v3/kv/range"
+            ? FakeReply.Json(Rows.Replace("YXBwL2E=", "YXBwL2I=", StringComparison.Ordinal))
+            : FakeGateway.Healthy(request));
+        var program = FakeProgram.Create($"[ $6 = --allow-partial ] && echo 'kvnode: read revision 4 of 2026-12-21T10:00:00Z{suffix}' >&2 && echo '{Rows}'");
+        var review = _shell.Run("$null = Connect-KvCluster $a; Restore-KvKey app/ -AsOf 2026-12-22 -From /b -AllowPartial -NodePath $b -WhatIf", gateway.Url, program);
+        Assert.Equal(differences, review.WithoutErrors().Output.Count);
     }
 
     private static string? BackupOf(KvNode node) => node.Arguments[Array.IndexOf(node.Arguments, "--backup-to") + 1];
