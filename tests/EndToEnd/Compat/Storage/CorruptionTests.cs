@@ -12,7 +12,9 @@ public sealed class CorruptionTests : IDisposable
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
+    /// <summary>The leader waits 20 seconds for the third member. Next to other suites, a start can take longer.</summary>
     [Theory]
+    [Trait("Runs", "alone")]
     [InlineData("--feature-gates=InitialCorruptCheck=false", "--corrupt-check-time=500ms")]
     [InlineData("--feature-gates=InitialCorruptCheck=false", "--compact-hash-check-time=500ms")]
     public async Task Only_the_damaged_member_stops_serving(params string[] flags)
