@@ -103,8 +103,10 @@ public sealed class ConsoleTests(NodeFixture fixture) : IClassFixture<NodeFixtur
     {
         await using var node = await RunningNode.StartAsync(configure: options => options with { MaxTxnOps = 50_000, MaxRequestBytes = 16 << 20 });
         const int Keys = 50_000;
+
+        // Most values are empty. This node has all others on disk, and outside Linux each read waits for another thread.
         var puts = string.Join(',', Enumerable.Range(0, Keys).Select(i =>
-            $$$"""{"request_put":{"key":"{{{JsonClient.Base64($"key/{i}/Name")}}}","value":"{{{JsonClient.Base64($"v{i}v")}}}"}}"""));
+            $$$"""{"request_put":{"key":"{{{JsonClient.Base64($"key/{i}/Name")}}}","value":"{{{JsonClient.Base64(i % 123 == 0 ? $"v{i}v" : "")}}}"}}"""));
         Assert.Equal(200, (await node.PostAsync("v3/kv/txn", $$"""{"success":[{{puts}}]}""")).Status);
 
         Assert.Equal(("key/49999/Name", 2), await SearchAsync(node, "/49999/NAME", inValues: false));
