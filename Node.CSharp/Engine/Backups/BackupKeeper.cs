@@ -268,7 +268,7 @@ internal sealed class BackupKeeper : IDisposable
         {
             Uploader = _node.MemberId.ToString("x"),
             Index = end.Last,
-            Latest = lost is not null ? 0 : hasSecond ? end.To * 1_000 : _report.Latest,
+            Latest = lost is not null ? 0 : hasSecond ? end.To * 1_000 : Report.Latest,
             Problem = lost is null ? "" : $"the latest snapshot cannot be restored: {lost.Message}",
         });
         _uploadedAt = _node.Clock.GetTimestamp();

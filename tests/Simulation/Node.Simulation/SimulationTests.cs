@@ -82,8 +82,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact]
     public void Backups_stay_exact_for_months()
     {
-        // These have found errors after pruning and with wrong clocks.
-        ulong[] known = [5, 31, 409, 433, 825, 72550421651031, 72550421651133, 72550421651308, 72550421651359];
+        // These have found errors after pruning, with wrong clocks and with damaged objects.
+        ulong[] known = [5, 31, 39, 118, 409, 433, 825, 8612310784, 72550421651031, 72550421651133, 72550421651308, 72550421651359];
         var total = MustPass(Enumerable.Range(0, BackupSeeds).Select(i => (10 * (FirstSeed + (ulong)i)) + 1).Concat(known).Select(SwarmOptions.OfBackup));
         Assert.True(TimeSpan.FromTicks(total.Time).TotalDays > 60 * BackupSeeds, total.ToString());
     }
