@@ -211,7 +211,8 @@ internal sealed class BackupKeeper : IDisposable
             return;
         }
 
-        if (_report.Latest > 0 && (position.End is null || _writer.End.Last < position.Unreachable))
+        if (_report.Latest / 1_000 is > 0 and var latest
+            && (position.End is null || _writer.End.Last < position.Unreachable || (position.Gap?.From <= latest && latest <= position.Gap.To)))
         {
             Advance(_report with { Latest = 0, Problem = "the latest state cannot be restored: the destination has lost objects" });
         }

@@ -60,7 +60,10 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
         var previous = archive.Snapshots.LastOrDefault(snapshot => snapshot.Index < newest.Name.Index && snapshot.Index >= archive.LogStart);
         var gap = previous is null ? null : EndAfter(archive, previous);
         var closesGap = gap?.Last < newest.Name.Index && log.Find(gap.Last + 1, state.AppliedIndex, state.AppliedTerm, out _) == LogCoverage.Complete;
-        return new(owner, stored, newest, (closesGap ? Confirm(gap!) : null) ?? confirmed, end.Last < last ? last : 0, archive.Marked);
+        return new(owner, stored, newest, (closesGap ? Confirm(gap!) : null) ?? confirmed, end.Last < last ? last : 0, archive.Marked)
+        {
+            Gap = gap?.Last < newest.Name.Index ? new(gap.To + 1, newest.Name.Second) : null,
+        };
     }
 
     private bool EndsInOwnHistory(BackupArchive archive) =>
@@ -147,4 +150,8 @@ internal sealed class BackupLocator(NodeContext node, ReplicatedStore store, IBa
 /// <param name="Unreachable">The last index of the log, if a gap separates it from the snapshot; otherwise 0.</param>
 /// <param name="Marked">See <see cref="BackupArchive.Marked"/>.</param>
 internal sealed record BackupPosition(
-    BackupOwner Owner, BackupOwner? Stored, ListedSnapshot? Snapshot, LogPieceName? End, ulong Unreachable = 0, IReadOnlySet<string>? Marked = null);
+    BackupOwner Owner, BackupOwner? Stored, ListedSnapshot? Snapshot, LogPieceName? End, ulong Unreachable = 0, IReadOnlySet<string>? Marked = null)
+{
+    /// <summary>The seconds just before the snapshot that the log does not reach; null if it leads to the snapshot.</summary>
+    public RestoreRange? Gap { get; init; }
+}

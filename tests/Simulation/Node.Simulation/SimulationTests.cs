@@ -83,7 +83,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void Backups_stay_exact_for_months()
     {
         // These have found errors after pruning, with wrong clocks and with damaged objects.
-        ulong[] known = [5, 31, 39, 118, 409, 433, 825, 8612310784, 72550421651031, 72550421651133, 72550421651308, 72550421651359];
+        ulong[] known = [5, 31, 39, 118, 409, 433, 825, 8612310784, 8612320489, 72550421651031, 72550421651133, 72550421651308, 72550421651359];
         var total = MustPass(Enumerable.Range(0, BackupSeeds).Select(i => (10 * (FirstSeed + (ulong)i)) + 1).Concat(known).Select(SwarmOptions.OfBackup));
         Assert.True(TimeSpan.FromTicks(total.Time).TotalDays > 60 * BackupSeeds, total.ToString());
     }

@@ -96,10 +96,10 @@ internal sealed class ExactRestores(World world)
     }
 
     /// <summary>The latest state is back, and neither the list nor a status promises what a restore refuses.</summary>
-    public void AfterCheck()
+    public void AfterCheck(IEnumerable<SimMember> members)
     {
         Require(Restore(world, Open(), default)?.State.Revision == world.Observers.Ledger.Last, Now, "is not the latest state");
-        var reports = world.Serving.Select(member => member.Engine!.Backups!.Report).Where(report => report.Latest > 0);
+        var reports = members.Select(member => member.Engine!.Backups!.Report).Where(report => report.Latest > 0);
         var ranges = Wait(BackupTimeline.OfAsync(Open(), default)).Ranges();
         foreach (var second in ranges.SelectMany(range => new[] { range.From, range.To }).Union(reports.Select(report => report.Latest / 1_000)))
         {

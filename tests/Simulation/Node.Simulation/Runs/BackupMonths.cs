@@ -189,7 +189,11 @@ internal sealed class BackupMonths(World world)
         var start = Now;
         Until(() => world.Serving.All(member => member.Engine!.Backups!.Report.Checked >= start), "the backup is checked");
         Settle();
-        _check.AfterCheck();
+        _check.AfterCheck(world.Serving.Where(member => member.Engine!.Backups!.ReportTo(null) is { IsUploading: true }));
+
+        // The others ask for the uploader's status every two or three seconds.
+        Pass(4 * VirtualTime.Second);
+        _check.AfterCheck(world.Serving);
     }
 
     private void Lose(string name) => _bucket.Objects.Remove(name);
