@@ -33,7 +33,7 @@ internal sealed class SnapshotUpload(BackupArchive archive, SnapshotName name, S
         var ticket = $"{BackupNames.Uploads}{name.PartPrefix}{Member:x}";
         await _store.PutAsync(ticket, default, token);
         // Nothing is shared between keys, so that an old one can be retired.
-        var previous = Previous is not null && Previous.Key == name.Key ? (await archive.DescribeAsync(Previous, token)).Manifest : null;
+        var previous = Previous is not null && Previous.Key == name.Key ? await TryReadAsync(Previous) : null;
         await PutRowsAsync([.. previous?.Rows.Where(rows => archive.Has(rows.Part)) ?? []], values);
         await PutRecordsAsync([.. previous?.Records.Where(archive.Has) ?? []]);
         var manifest = new SnapshotManifest(owner, state.HashKv(0).Item2, [.. _rows], [.. _records], _tail.WrittenSpan.ToArray());
@@ -54,6 +54,19 @@ internal sealed class SnapshotUpload(BackupArchive archive, SnapshotName name, S
         }
 
         await _store.DeleteAsync([ticket], token);
+    }
+
+    /// <summary>Bypasses the catalog. If the manifest has become unreadable, the check of another member has skipped its parts.</summary>
+    private async Task<SnapshotManifest?> TryReadAsync(SnapshotName snapshot)
+    {
+        try
+        {
+            return await SnapshotManifest.ReadAsync(archive, snapshot, token);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
     }
 
     private async Task PutRowsAsync(RowsPart[] available, ValueReader values)

@@ -3,6 +3,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Options;
 using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Values;
 using Xunit;
 
 namespace Kv.Node.Tests.Storage.Backups;
@@ -60,6 +61,20 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
 
         Assert.Distinct(reads);
         Assert.Empty(_backup.NamesIn(BackupNames.Copies).Except(reads));
+    }
+
+    [Fact]
+    public async Task A_snapshot_shares_nothing_with_one_whose_manifest_is_only_remembered()
+    {
+        var archive = await _backup.OpenAsync();
+        var previous = (await archive.NewestAsync(default))!.Name;
+        var name = previous with { Index = _backup.State.AppliedIndex, Revision = _backup.State.Revision };
+        _backup.Flip(previous.Path);
+
+        await new SnapshotUpload(archive, name, _backup.State, _backup.PartBytes, default) { Previous = previous }
+            .RunAsync(_manifest.Owner, ValueReader.Local, _ => Task.CompletedTask);
+
+        Assert.Empty((await SnapshotManifest.ReadAsync(archive, name, default)).Parts().Intersect(_manifest.Parts()));
     }
 
     [Fact]
