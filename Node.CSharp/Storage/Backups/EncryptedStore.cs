@@ -91,7 +91,7 @@ internal sealed class EncryptedStore(IBackupStore store, IReadOnlyList<byte[]> k
         await store.GetAsync(name, token) is { } content ? Decrypt(name, content) : null;
 
     public async Task<string> KeyOfAsync(string name, CancellationToken token) =>
-        await store.FetchAsync(name, token) is { } bytes && IsEncrypted(bytes) ? $"{IdIn(bytes):x16}" : BackupNames.NoKey;
+        await store.RequireAsync(name, token) is var bytes && IsEncrypted(bytes) ? $"{IdIn(bytes):x16}" : BackupNames.NoKey;
 
     public Task<bool> ExistsAsync(string name, CancellationToken token) => store.ExistsAsync(name, token);
 

@@ -17,6 +17,7 @@ internal interface IBackupStore : IDisposable
     bool CanRead(string? key) => key is null or BackupNames.NoKey || Keys.Contains(key);
 
     /// <summary>Downloads an object to find the id of its key.</summary>
+    /// <exception cref="InvalidDataException">The object is missing or unreadable.</exception>
     Task<string> KeyOfAsync(string name, CancellationToken token) => Task.FromResult(BackupNames.NoKey);
 
     /// <summary>Returns the free space; null if it is unknown.</summary>

@@ -154,6 +154,18 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task An_object_of_the_first_layout_that_vanishes_during_its_renewal_is_not_written_unencrypted()
+    {
+        var (path, reads) = (_pieces[0].Path, 0);
+        var repair = new BackupRepair(await _backup.OpenAsync(), _backup.State, ValueReader.Local, (_, _) => { }, default);
+        _backup.OnRead = name => _ = ++reads == 2 && _backup.Objects.Remove(name);
+
+        await Assert.ThrowsAsync<InvalidDataException>(() => repair.RunAsync(new(new(path, null, _ => true)), renews: true));
+
+        Assert.DoesNotContain(path, _backup.Objects);
+    }
+
+    [Fact]
     public async Task A_partial_restore_skips_lost_parts_and_pieces_and_names_them()
     {
         _backup.Flip(_manifest.Rows[1].Part.Path);
