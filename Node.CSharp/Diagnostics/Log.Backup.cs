@@ -23,6 +23,6 @@ internal static partial class Log
         "the times of some writes after {Time} are unknown, so they can be restored only by revision or with a later time. If this repeats, check the clocks of the members")]
     public static partial void BackupTimesUnknown(this ILogger logger, string time);
 
-    [LoggerMessage(306, LogLevel.Warning, "an object of the backup was unusable ({Part}): {Outcome}")]
-    public static partial void BackupPartDamaged(this ILogger logger, string part, string outcome);
+    [LoggerMessage(306, LogLevel.Warning, "part {Part} of the backup was missing or damaged: {Outcome} ({Problem})")]
+    public static partial void BackupPartDamaged(this ILogger logger, string part, string outcome, string problem);
 }

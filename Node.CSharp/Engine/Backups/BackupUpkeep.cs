@@ -16,8 +16,8 @@ internal sealed class BackupUpkeep(
 
     private readonly SnapshotCatalog _catalog = new();
     private readonly BackupPruner _pruner = new(node.Options.Backup, node.MemberId, node.Clock);
-    private readonly BackupChecker _checker = new(node.Options.Backup, values, node.Clock, (problem, isRepaired) =>
-        node.Logger.BackupPartDamaged(problem, isRepaired ? "uploaded it again" : "the points in time that need it cannot be restored"));
+    private readonly BackupChecker _checker = new(node.Options.Backup, values, node.Clock, (copy, isRepaired) =>
+        node.Logger.BackupPartDamaged(Path.GetFileName(copy.Path), isRepaired ? "uploaded it again" : "the points that need it cannot be restored", copy.Problem));
 
     private Task _running = Task.CompletedTask;
     private long _endedAt;

@@ -129,7 +129,7 @@ internal sealed class BackupSource
             DiskSync.Name(file.Name);
         }
 
-        System.Console.Out.WriteLine($"wrote {File}: {restored.Point}{(state.Revision == restored.State.Revision ? "" : $", as revision {state.Revision}")}");
+        System.Console.Out.WriteLine($"wrote {File}: {restored.PointAs(state.Revision)}");
     }
 
     /// <summary>Prints the restore points, and the keys that the backup needs.</summary>

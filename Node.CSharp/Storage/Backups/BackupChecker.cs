@@ -8,7 +8,7 @@ namespace Kv.Node.Storage.Backups;
 /// <summary>Decides when the retained objects of a backup are checked and renewed, and does so in steps. To renew an object is to write it
 /// again. Lifecycle rules go by the time of the last write, and data that never changes would otherwise grow old enough for any rule.</summary>
 /// <param name="onDamage">See <see cref="BackupRepair"/>.</param>
-internal sealed class BackupChecker(BackupOptions options, ValueReader values, TimeProvider clock, Action<string, bool> onDamage)
+internal sealed class BackupChecker(BackupOptions options, ValueReader values, TimeProvider clock, Action<ObjectCopy, bool> onDamage)
 {
     private const string Renewed = "renewed-";
 

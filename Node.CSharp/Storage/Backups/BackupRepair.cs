@@ -5,8 +5,8 @@ namespace Kv.Node.Storage.Backups;
 
 /// <summary>Reads objects, and replaces an unusable copy from the other one or from the cluster's rows. If neither works, it marks the
 /// object, so that no listing promises the points that need it and no snapshot shares it.</summary>
-/// <param name="onDamage">Called with the problem of an object, and whether it was repaired.</param>
-internal sealed class BackupRepair(BackupArchive archive, StoreState state, ValueReader values, Action<string, bool> onDamage, CancellationToken token)
+/// <param name="onDamage">Called with an unusable copy, and whether it was repaired.</param>
+internal sealed class BackupRepair(BackupArchive archive, StoreState state, ValueReader values, Action<ObjectCopy, bool> onDamage, CancellationToken token)
 {
     private readonly IBackupStore _store = archive.Store;
 
@@ -78,7 +78,7 @@ internal sealed class BackupRepair(BackupArchive archive, StoreState state, Valu
         var bad = copies.Find(copy => copy.Damage is not null) ?? copies[0];
         if (bad.Content is null && (isUsable ? failure is null : bad.Damage is not null && !archive.Marked.Contains(stored.Path)))
         {
-            onDamage(bad.Problem, isUsable);
+            onDamage(bad, isUsable);
         }
 
         await (isUsable ? IncludeAsync(item) : ExcludeAsync(stored.Path, bad));

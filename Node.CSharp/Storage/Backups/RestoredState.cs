@@ -28,7 +28,11 @@ internal sealed class RestoredState : IDisposable
     public List<string> Losses { get; private init; } = [];
 
     /// <summary>Its revision and time, for messages.</summary>
-    public string Point => $"revision {State.Revision} of {BackupNames.Text(Second)}{(Losses.Count > 0 ? ", incomplete" : "")}";
+    public string Point => PointAs(State.Revision);
+
+    /// <param name="revision">The revision after a bump.</param>
+    public string PointAs(long revision) => $"revision {revision} of {BackupNames.Text(Second)}"
+        + (revision == State.Revision ? "" : $" ({State.Revision} in the backup)") + (Losses.Count > 0 ? ", incomplete" : "");
 
     /// <param name="target">Where the state keeps its large values (<see cref="TemporaryValues"/>); null for in memory.</param>
     /// <param name="isPartial">Whether to skip unusable parts. The first layout cannot.</param>

@@ -139,6 +139,9 @@ public sealed class BackupTests : BackupTestBase
         Assert.Matches("^damaged: the log from [0-9TZ:-]+ to [0-9TZ:-]+ is damaged", damaged.Output);
         var early = await KvNodeAsync("snapshot", "restore", "--from", backup, "--at", Text(times[0]), "--to-file", Path.Combine(Folder, "early.db"));
         Assert.Contains("revision 2", early, StringComparison.Ordinal);
+        var bumped = await KvNodeAsync(
+            "snapshot", "restore", "--from", backup, "--revision", "2", "--bump-revision", "100", "--mark-compacted", "--to-file", Path.Combine(Folder, "bumped.db"));
+        Assert.Matches(@"bumped\.db: revision 102 of \S+ \(2 in the backup\)", bumped);
         var late = await TryKvNodeAsync("snapshot", "restore", "--from", backup, "--to-file", Path.Combine(Folder, "late.db"));
         Assert.Contains("is damaged, so restore an earlier or a later point in time", late.Error, StringComparison.Ordinal);
         Assert.Contains("add --allow-partial", late.Error, StringComparison.Ordinal);
