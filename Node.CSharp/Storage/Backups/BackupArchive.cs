@@ -226,12 +226,15 @@ internal sealed class BackupArchive
     /// <summary>Returns the last index that the log reaches from an index.</summary>
     public ulong EndAfter(ulong index) => Follow(index).LastOrDefault()?.Last ?? index;
 
+    /// <summary>True if the log after a snapshot is retained, but does not reach an index.</summary>
+    public bool HasGap(SnapshotName snapshot, ulong end) => snapshot.Index >= LogStart && EndAfter(snapshot.Index) < end;
+
     /// <summary>Returns the snapshots that are damaged, or whose retained log does not lead to the next one.</summary>
     public async Task<List<ListedSnapshot>> ListDamagedAsync(CancellationToken token)
     {
         ulong[] ends = [.. Snapshots.Skip(1).Select(next => next.Index), Pieces.Select(piece => piece.Last).DefaultIfEmpty().Max()];
         return [.. (await DescribeAllAsync(token)).Where((snapshot, i) => snapshot.Problem is InvalidDataException
-            || (snapshot.Problem is null && snapshot.Name.Index >= LogStart && EndAfter(snapshot.Name.Index) < ends[i]))];
+            || (snapshot.Problem is null && HasGap(snapshot.Name, ends[i])))];
     }
 
     /// <summary>Returns the ids of the encryption keys in use, each with the last second that it has encrypted.</summary>

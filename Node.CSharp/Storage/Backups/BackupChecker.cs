@@ -45,13 +45,8 @@ internal sealed class BackupChecker(BackupOptions options, ValueReader values, T
     public async Task StepAsync(BackupArchive archive, BackupOwner owner, StoreState state, CancellationToken token)
     {
         var (store, started) = (archive.Store, clock.GetTimestamp());
-        var records = await store.ListAsync(BackupNames.Checks, token);
-        var (checkedAt, renewedAt) = (Latest(records, "") ?? 0, Latest(records, Renewed) ?? archive.Snapshots.Select(name => name.Second).Append(Now).Min());
-
-        // Another member may have finished a check since this one began its own.
-        _check = checkedAt == CheckedAt ? _check : null;
-        (CheckedAt, _renewedAt, _isRepairing) = (checkedAt, renewedAt, false);
-        _check ??= IsDue ? new(Now, state.AppliedIndex, HasPassed(_renewalInterval, renewedAt)) : null;
+        var records = await ReadProgressAsync(archive, token);
+        _check ??= IsDue ? new(Now, state.AppliedIndex, HasPassed(_renewalInterval, _renewedAt)) : null;
         var repair = new BackupRepair(archive, state, values, onDamage, token);
         var items = await repair.ListAsync();
         _unwritten.IntersectWith(items.Select(item => item.Stored.Path));
@@ -59,20 +54,14 @@ internal sealed class BackupChecker(BackupOptions options, ValueReader values, T
         // A backup of Kv 0.3.0 lacks all second copies. They must not take the space that the log needs.
         var needed = 2 * items.Where(repair.LacksCopy).Sum(item => item.Rows?.Bytes ?? 0);
         repair.SavesSpace = needed > 0 && await store.FreeBytesAsync(token) < needed;
-        long pauses = 0;
         if (_check is { } check)
         {
-            foreach (var item in items.Where(item => string.CompareOrdinal(item.Stored.Path, check.Position) > 0 && !(item.Piece?.Last > check.Index)))
+            if (!await ContinueAsync(check, repair, items, started, token))
             {
-                await VisitAsync(item, check.Renews && (item.Piece is null || HasPassed(_recentLog, item.Piece.To)));
-                check.Position = item.Stored.Path;
-                if (clock.GetElapsedTime(started) > StepTime)
-                {
-                    return;
-                }
+                return;
             }
 
-            await FinishAsync(store, records, check.Renews ? check.Started : renewedAt, token);
+            await FinishAsync(store, records, check.Renews ? check.Started : _renewedAt, token);
             if (check.Renews && owner.IsSame(await store.ReadOwnerAsync(token)))
             {
                 await store.ClaimAsync(owner, token, replaces: true);
@@ -81,9 +70,48 @@ internal sealed class BackupChecker(BackupOptions options, ValueReader values, T
             items.RemoveAll(item => !_unwritten.Contains(item.Stored.Path));
         }
 
+        if (await ReplaceAsync(repair, items, started, token) && repair.SavesSpace)
+        {
+            throw new BackupStoreException($"some snapshots have only one copy: adding the second one needs {(needed / 1_000_000) + 1} MB of free space in {store.Address}");
+        }
+    }
+
+    /// <returns>The records of earlier checks.</returns>
+    private async Task<IReadOnlyList<string>> ReadProgressAsync(BackupArchive archive, CancellationToken token)
+    {
+        var records = await archive.Store.ListAsync(BackupNames.Checks, token);
+        var checkedAt = Latest(records, "") ?? 0;
+
+        // Another member may have finished a check since this one began its own.
+        _check = checkedAt == CheckedAt ? _check : null;
+        (CheckedAt, _isRepairing) = (checkedAt, false);
+        _renewedAt = Latest(records, Renewed) ?? archive.Snapshots.Select(name => name.Second).Append(Now).Min();
+        return records;
+    }
+
+    /// <returns>False if the time of the step is over.</returns>
+    private async Task<bool> ContinueAsync(Check check, BackupRepair repair, List<RetainedObject> items, long started, CancellationToken token)
+    {
+        foreach (var item in items.Where(item => string.CompareOrdinal(item.Stored.Path, check.Position) > 0 && !(item.Piece?.Last > check.Index)))
+        {
+            await VisitAsync(repair, item, check.Renews && (item.Piece is null || HasPassed(_recentLog, item.Piece.To)), token);
+            check.Position = item.Stored.Path;
+            if (clock.GetElapsedTime(started) > StepTime)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Writes the copies that are missing, or whose last write failed.</summary>
+    /// <returns>False if the time of the step is over.</returns>
+    private async Task<bool> ReplaceAsync(BackupRepair repair, List<RetainedObject> items, long started, CancellationToken token)
+    {
         foreach (var item in items.Where(repair.LacksCopy).Union(items.Where(item => _unwritten.Contains(item.Stored.Path))))
         {
-            if (await VisitAsync(item, renews: false) is { } failure)
+            if (await VisitAsync(repair, item, renews: false, token) is { } failure)
             {
                 throw failure;
             }
@@ -91,27 +119,24 @@ internal sealed class BackupChecker(BackupOptions options, ValueReader values, T
             if (clock.GetElapsedTime(started) > StepTime)
             {
                 _isRepairing = repair.BytesRead > 0;
-                return;
+                return false;
             }
         }
 
-        if (repair.SavesSpace)
+        return true;
+    }
+
+    private async Task<BackupStoreException?> VisitAsync(BackupRepair repair, RetainedObject item, bool renews, CancellationToken token)
+    {
+        var (path, pauses) = (item.Stored.Path, repair.BytesRead / BytesPerPause);
+        var failure = await repair.RunAsync(item, renews || (_unwritten.Contains(path) && !repair.LacksCopy(item)));
+        _ = failure is null ? _unwritten.Remove(path) : _unwritten.Add(path);
+        for (; pauses < repair.BytesRead / BytesPerPause; pauses++)
         {
-            throw new BackupStoreException($"some snapshots have only one copy: adding the second one needs {(needed / 1_000_000) + 1} MB of free space in {store.Address}");
+            await Task.Delay(Pause, clock, token);
         }
 
-        async Task<BackupStoreException?> VisitAsync(RetainedObject item, bool renews)
-        {
-            var path = item.Stored.Path;
-            var failure = await repair.RunAsync(item, renews || (_unwritten.Contains(path) && !repair.LacksCopy(item)));
-            _ = failure is null ? _unwritten.Remove(path) : _unwritten.Add(path);
-            for (; pauses < repair.BytesRead / BytesPerPause; pauses++)
-            {
-                await Task.Delay(Pause, clock, token);
-            }
-
-            return failure;
-        }
+        return failure;
     }
 
     /// <summary>Ignores the records of a clock that was ahead, unless there is no other.</summary>

@@ -69,7 +69,7 @@ internal static class BackupVerification
                 state = loaded;
             }
 
-            bool HasGap(BackupArchive listing) => listing.IsLogLost ? name == archive.Snapshots[^1] : name.Index >= listing.LogStart && listing.EndAfter(name.Index) < next;
+            bool HasGap(BackupArchive listing) => listing.IsLogLost ? name == archive.Snapshots[^1] : listing.HasGap(name, next);
             if (HasGap(archive))
             {
                 yield return new(timeline.ExplainEnd(new(name, null, null)), HasGap);
