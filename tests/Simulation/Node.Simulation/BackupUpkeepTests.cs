@@ -11,6 +11,26 @@ public sealed class BackupUpkeepTests
     private const ulong Seed = 7_100_000;
 
     [Fact]
+    public async Task A_member_withdraws_its_point_if_the_log_before_the_snapshot_of_another_is_lost()
+    {
+        var cluster = new BackupScenario(3, Seed);
+        var (member, count) = (cluster.Uploader, cluster.NamesIn(BackupNames.Snapshots).Length);
+        cluster.RunUntil(() => cluster.NamesIn(BackupNames.Snapshots).Length == count + 1);
+        cluster.Run(7);
+        member.Process!.Pause();
+        var second = KeeperOf(member).Report.Latest / 1_000;
+        cluster.RunUntil(() => cluster.NamesIn(BackupNames.Snapshots).Length == count + 2);
+        cluster.Bucket.Refuses = _ => true;
+        cluster.Bucket.Objects.Remove((await BackupTimeline.OfAsync(await cluster.OpenAsync(), default)).PieceAt(second)!.Path);
+        cluster.Run(10);
+
+        member.Process.Resume();
+        cluster.Run(20);
+
+        Assert.Equal(0, KeeperOf(member).Report.Latest);
+    }
+
+    [Fact]
     public async Task Failing_snapshots_stay_visible_on_all_members_and_leave_no_parts()
     {
         var cluster = new BackupScenario(3, Seed);

@@ -16,8 +16,10 @@ internal sealed class ExactRestores(World world)
     private readonly List<(long From, long To)> _quiet = [];
     private readonly List<long> _reported = [];
 
-    /// <summary>True once an object was harmed, which may have cost some older points.</summary>
-    public bool IsDamaged { get; set; }
+    /// <summary>Harmed objects may have cost points up to this second, but no later ones.</summary>
+    private long _damagedUntil = long.MinValue;
+
+    private bool IsDamaged => _damagedUntil > long.MinValue;
 
     private long Now => world.Events.UtcNow.ToUnixTimeSeconds();
 
@@ -45,7 +47,7 @@ internal sealed class ExactRestores(World world)
         var archive = Open();
         var ranges = Wait(BackupTimeline.OfAsync(archive, default)).Ranges();
         bool IsListed(long second) => ranges.Exists(range => range.From <= second && second <= range.To);
-        var promised = _reported.Where(second => second == _reported[^1] || (!IsDamaged && second > Now - world.Swarm.Backup.KeepLog.TotalSeconds));
+        var promised = _reported.Where(second => second == _reported[^1] || (second > _damagedUntil && second > Now - world.Swarm.Backup.KeepLog.TotalSeconds));
         foreach (var second in promised.Where(second => !OffsetsAt(second).Any()))
         {
             var isSuperseded = second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds && ranges.Exists(range => range.To > second);
@@ -63,10 +65,10 @@ internal sealed class ExactRestores(World world)
         {
             var restored = Check(archive, second);
             Require(IsListed(second) == (restored is not null && (restored.Note is null || restored.Second + 1 == second)), second, "is listed wrongly");
-            Require(IsDamaged || restored?.Note is null || IsListed(second) || second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds, second, "has no log");
+            Require(second <= _damagedUntil || restored?.Note is null || IsListed(second) || second <= Now - world.Swarm.Backup.KeepLog.TotalSeconds, second, "has no log");
         }
 
-        foreach (var (from, to) in _quiet.Where(quiet => !IsDamaged && _wrongClocks.Count == 0 && quiet.To > Now - world.Swarm.Backup.KeepDaily.TotalSeconds))
+        foreach (var (from, to) in _quiet.Where(quiet => quiet.From > _damagedUntil && _wrongClocks.Count == 0 && quiet.To > Now - world.Swarm.Backup.KeepDaily.TotalSeconds))
         {
             var second = _chance.Between(from + 1, to);
             Require(Check(archive, second) is { } restored && IsExact(restored, second), second, "was quiet, but its state is lost");
@@ -77,6 +79,7 @@ internal sealed class ExactRestores(World world)
     /// <param name="isSingle">Whether only one object was harmed.</param>
     public void AfterHarm(bool isSingle)
     {
+        _damagedUntil = Now;
         _catalog.Keep([]);
         var latest = Restore(world, Open(), default, isDamaged: true);
 
@@ -98,6 +101,7 @@ internal sealed class ExactRestores(World world)
     /// <summary>The latest state is back, and neither the list nor a status promises what a restore refuses.</summary>
     public void AfterCheck(IEnumerable<SimMember> members)
     {
+        _damagedUntil = Now;
         Require(Restore(world, Open(), default)?.State.Revision == world.Observers.Ledger.Last, Now, "is not the latest state");
         var reports = members.Select(member => member.Engine!.Backups!.Report).Where(report => report.Latest > 0);
         var ranges = Wait(BackupTimeline.OfAsync(Open(), default)).Ranges();

@@ -25,7 +25,9 @@ internal sealed class BackupMonths(World world)
     /// <exception cref="Violation">The backup breaks a promise, or does not recover.</exception>
     public void Run()
     {
-        Action[] episodes = [Write, Restart, Outage, Outage, JumpClocks, StayQuiet, RotateKey, KillUploads, PauseUploader, HarmObjects, HarmObjects];
+        // Harm excuses warnings and findings, so half of the runs have none.
+        Action[] harm = world.Swarm.Seed / 10 % 2 == 0 ? [HarmObjects, HarmObjects] : [];
+        Action[] episodes = [Write, Restart, Outage, Outage, JumpClocks, StayQuiet, RotateKey, KillUploads, PauseUploader, .. harm];
         Settle();
         for (var i = 0; i < Episodes; i++)
         {
@@ -182,7 +184,6 @@ internal sealed class BackupMonths(World world)
         world.Log(world.Members[0], $"{harm.Method.Name} {string.Join(' ', names)}");
         world.Observers.Statistics.Count($"harms {harm.Method.Name}");
         names.ForEach(harm);
-        _check.IsDamaged = true;
         _check.AfterHarm(isSingle: names.Count == 1);
 
         world.Events.Skip(world.Swarm.Backup.CheckInterval.Ticks);

@@ -170,6 +170,9 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
             Array.ForEach(_backup.NamesIn(folder), name => copy.Objects[name] = _backup.Objects[name]);
         }
 
-        Assert.Contains((await new BackupRestore(await copy.OpenAsync(), null, _ => { }, default).RunAsync(default)).State.StateHash(), hashes);
+        var warnings = new List<string>();
+        Assert.Contains((await new BackupRestore(await copy.OpenAsync(), null, warnings.Add, default).RunAsync(default)).State.StateHash(), hashes);
+        Assert.All(warnings, warning => Assert.Matches("^restored from other objects, because \\S+ is missing$", warning));
+        Assert.True(warnings.Count == 0 || order.EndsWith("copies", StringComparison.Ordinal));
     }
 }
