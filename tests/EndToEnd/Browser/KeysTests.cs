@@ -69,8 +69,7 @@ public sealed class KeysTests(Store store) : IClassFixture<Store>
     public async Task One_goes_back_to_a_moment_and_sees_what_has_changed_since()
     {
         await store.PutAsync("time/kept", "old");
-        await store.PutAsync("time/gone", "gone");
-        var then = (await store.CallAsync("/v3/kv/range", new() { ["key"] = "YQ==" }))["header"]!["revision"]!.ToString();
+        var then = await store.PutWithTimeAsync("time/gone", "gone");
         await store.PutAsync("time/kept", "new");
         await store.CallAsync("/v3/kv/deleterange", new() { ["key"] = JsonClient.Base64("time/gone") });
         await store.PutAsync("time/new", "");
