@@ -102,19 +102,22 @@ public sealed class CorruptionTests : IDisposable
     /// <summary>Restores one member from a different snapshot than the others.</summary>
     private async Task RestoreAsync(TestCluster cluster, int damaged)
     {
-        foreach (var (file, value) in new[] { ("good.db", "v"), ("bad.db", "x") })
+        using (var source = await TestCluster.StartAsync(1))
         {
-            using var source = await TestCluster.StartAsync(1);
-            await EtcdCtl.RunAsync(source.Endpoints, "put", "k", value);
-            await EtcdCtl.RunAsync(source.Endpoints, "snapshot", "save", Path.Combine(_directory, file));
+            await EtcdCtl.RunAsync(source.Endpoints, "put", "k", "v");
+            await EtcdCtl.RunAsync(source.Endpoints, "snapshot", "save", Path.Combine(_directory, "good.db"));
         }
 
+        // Only the value changes. With a lower index, the member would get a sound snapshot from the leader.
+        var bytes = await File.ReadAllBytesAsync(Path.Combine(_directory, "good.db"));
+        bytes[bytes.AsSpan().IndexOf("\u0001*\u0001v"u8) + 3] = (byte)'x';
+        await File.WriteAllBytesAsync(Path.Combine(_directory, "bad.db"), bytes);
         var initial = string.Join(',', cluster.Nodes.Select(node => $"{node.Name}={node.PeerUrl}"));
         for (var i = 0; i < cluster.Nodes.Length; i++)
         {
             var node = cluster.Nodes[i];
             await Command.RunAsync(Tools.KvNode,
-                "snapshot", "restore", Path.Combine(_directory, i == damaged ? "bad.db" : "good.db"), "--name", node.Name,
+                "snapshot", "restore", Path.Combine(_directory, i == damaged ? "bad.db" : "good.db"), "--skip-hash-check", "--name", node.Name,
                 "--data-dir", node.DataDirectory, "--initial-cluster", initial, "--initial-advertise-peer-urls", node.PeerUrl);
         }
     }
