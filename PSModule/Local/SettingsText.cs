@@ -2,6 +2,7 @@
 
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -34,7 +35,12 @@ internal sealed class SettingsText(string text)
 
     public static SettingsText OfCluster(string name) => new(ClusterComment + name + "\n");
 
-    public static SettingsText FromBytes(byte[] bytes) => new(Encoding.UTF8.GetString(bytes).TrimStart('\uFEFF').Replace("\r\n", "\n").TrimEnd('\n') + "\n");
+    /// <summary>Detects the encoding by its byte order mark, because Windows PowerShell writes UTF-16.</summary>
+    public static SettingsText FromBytes(byte[] bytes)
+    {
+        using var reader = new StreamReader(new MemoryStream(bytes));
+        return new(reader.ReadToEnd().Replace("\r\n", "\n").TrimEnd('\n') + "\n");
+    }
 
     /// <summary>Sets a key, or removes it if the value is null.</summary>
     public SettingsText With(string key, string? value) => value is not null && this[key] == value ? this : new(

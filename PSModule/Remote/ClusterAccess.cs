@@ -65,6 +65,9 @@ internal sealed class ClusterAccess : IDisposable
         return status.Leader == status.Header?.MemberId;
     }
 
+    public async Task<ulong> ClusterIdAsync(Machine machine) =>
+        (await _client.StatusAsync(KvEndpoint.Parse(machine.Endpoint), Call()).ConfigureAwait(false)).Header!.ClusterId;
+
     /// <summary>Returns the voters by host, with their client URL if they have published one.</summary>
     public async Task<Dictionary<string, string?>> VotersAsync(Machine machine)
     {

@@ -123,6 +123,13 @@ internal static class MachineChecks
             .Concat(problems.SelectMany(static found => found));
     }
 
+    /// <summary>Asks a machine whether its member is ready, which does not depend on this computer's network or clock.</summary>
+    public static async Task<bool> IsReadyAsync(Machine machine)
+    {
+        var result = await machine.RunAsync("Probe", new() { ["Url"] = machine.Endpoint, ["Milliseconds"] = (int)ConnectTimeout.TotalMilliseconds }).ConfigureAwait(false);
+        return result.Get<string>("Response").StartsWith("HTTP/1.1 200", StringComparison.Ordinal);
+    }
+
     /// <summary>Selects the problems in the output of kvnode check. The node only warns about a misspelled setting.</summary>
     public static IEnumerable<string> Settings(Machine machine, IEnumerable<string> findings, IEnumerable<string> changed) =>
         from line in findings

@@ -175,6 +175,23 @@ function Step-Reach {
     @{ Failures = @($failures) }
 }
 
+# Asks the machine's own member whether it is ready. The request has no secret, so any certificate will do.
+function Step-Probe {
+    $url = [uri] $With.Url
+    $socket = [Net.Sockets.Socket]::new([Net.Sockets.SocketType]::Stream, [Net.Sockets.ProtocolType]::Tcp)
+    try {
+        $socket.ReceiveTimeout = $With.Milliseconds
+        $socket.Connect($url.DnsSafeHost, $url.Port)
+        $stream = [Net.Security.SslStream]::new([Net.Sockets.NetworkStream]::new($socket), $false, { $true })
+        $stream.AuthenticateAsClient($url.DnsSafeHost, $null, [Security.Authentication.SslProtocols]::None, $false)
+        $request = [Text.Encoding]::ASCII.GetBytes("GET /readyz HTTP/1.1`r`nHost: $($url.Authority)`r`n`r`n")
+        $stream.Write($request, 0, $request.Length)
+        @{ Response = [string] [IO.StreamReader]::new($stream).ReadLine() }
+    }
+    catch { @{ Response = $_.Exception.GetBaseException().Message } }
+    finally { $socket.Dispose() }
+}
+
 function Step-StopListening { Stop-Listeners }
 
 function Step-Receive {

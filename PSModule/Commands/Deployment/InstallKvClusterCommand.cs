@@ -57,7 +57,9 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
             .. Await(MachineChecks.ClocksAsync(Machines)),
             .. Await(MachineChecks.NetworkAsync(Machines, Stop)),
         ]);
-        var ready = Ready(Machines.Where(static m => m.HasData)).FirstOrDefault();
+        var serving = Ready(Machines.Where(static m => m.HasData));
+        RequireOneCluster(serving);
+        var ready = serving.FirstOrDefault();
         if (ready is null)
         {
             Refuse(isNew ? SignsOfEarlierCluster() : LostMajority(), KvErrorId.QuorumLost);
@@ -137,7 +139,9 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
             }
             else if (machine.Key?.SequenceEqual(holder!.Key!) == false)
             {
-                yield return $"{machine}: its cluster key differs from that of {holder}. If they belong to the same cluster, copy the current kv.key to both.";
+                yield return machine.Members.Length > 0 && holder!.Members.Length > 0 && !machine.Members.Intersect(holder.Members).Any()
+                    ? $"{machine}: it has a different key and different members than {holder}, so there are two clusters named '{Name}'. {SeparateClusters}"
+                    : $"{machine}: its cluster key differs from that of {holder}. If they belong to the same cluster, copy the current kv.key to both.";
             }
         }
     }

@@ -15,6 +15,9 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Base class of the cmdlets that bring programs and settings to machines, and wait for their members.</summary>
 public abstract class RolloutCommandBase : MachineCommandBase
 {
+    private protected const string SeparateClusters =
+        "Keep one cluster: export what you need from the other, remove it with Uninstall-KvCluster -RemoveData, and run Install-KvCluster for all machines.";
+
     /// <summary>Well below the 10 MB that remoting endpoints accept by default.</summary>
     private const int PartBytes = 2 << 20;
 
@@ -62,11 +65,32 @@ public abstract class RolloutCommandBase : MachineCommandBase
         return _packages.Find(package => package.System is null || package.System == machine.System) ?? _packages[0];
     }
 
+    /// <exception cref="KvNodeException">A member is ready, but this computer cannot use it. It must not count as failed.</exception>
     private protected List<Machine> Ready(IEnumerable<Machine> machines)
     {
         var running = machines.Where(static m => m.IsRunning).ToList();
+        var isReady = OnAll(running, MachineChecks.IsReadyAsync);
         var problems = OnAll(running, machine => Access.ProblemAsync(machine.Endpoint));
+
+        // The second probe rules out a member that has failed in the meantime.
+        Refuse(running.Select((machine, i) => isReady[i] && problems[i] is { } problem && Await(MachineChecks.IsReadyAsync(machine))
+            ? $"{machine}: its member is ready, but this computer cannot use it ({problem}). Check the firewall for port {machine.ClientUrl.Port}, and this computer's clock."
+            : null).OfType<string>());
         return [.. running.Where((_, i) => problems[i] is null)];
+    }
+
+    /// <summary>Machines that were installed separately can have the same name and key, but different data.</summary>
+    private protected void RequireOneCluster(IReadOnlyList<Machine> ready)
+    {
+        var ids = OnAll(ready, machine => Access.ClusterIdAsync(machine));
+        if (ids.Distinct().Count() > 1)
+        {
+            var clusters = ids.Distinct().Select(id => FormattableString.Invariant($"{id:x} on {Names(ready.Where((_, i) => ids[i] == id))}"));
+            throw new KvNodeException(
+                KvErrorId.MachineUnfit,
+                ErrorCategory.InvalidOperation,
+                $"The machines run different clusters named '{Name}': {string.Join("; ", clusters)}. {SeparateClusters}");
+        }
     }
 
     /// <summary>Copies the programs to a temporary folder on the machines, and checks that they run.</summary>
@@ -141,6 +165,8 @@ public abstract class RolloutCommandBase : MachineCommandBase
     /// <summary>Records the members on this computer and the machines, all of which must be ready, and returns the cluster.</summary>
     private protected KvCluster Complete(IEnumerable<Machine> changed)
     {
+        RequireOneCluster(Machines);
+
         // The list of one member may lag behind the promotion of another.
         var voters = Await(Access.VotersAsync(Machines[0]));
         Machines.ToList().ForEach(machine => voters[machine.Host.ToString()] = machine.Endpoint);

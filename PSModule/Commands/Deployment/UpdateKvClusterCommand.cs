@@ -38,6 +38,7 @@ public sealed class UpdateKvClusterCommand : RolloutCommandBase
         Refuse(MachineChecks.UnfinishedRecovery(Machines));
         var ready = Settle(() => Ready(Machines), found => found.Count == Machines.Count(static m => m.IsRunning));
         var failed = Machines.Except(ready).ToList();
+        RequireOneCluster(ready);
         var voters = ready.Count > 0 ? Await(Access.VotersAsync(ready[0])) : null;
         var settings = Machines.ToDictionary(static m => m, machine =>
             (voters is null ? machine.Settings! : machine.Settings!.With("join", JoinHost.List(voters.Keys))).With(Changes));

@@ -116,6 +116,15 @@ Describe 'A cluster' {
         Get-Start a b c | Should -Be $starts
     }
 
+    It 'is not restarted if only this computer cannot reach it' {
+        $starts = Get-Start a b c
+        'table ip wall { chain out { type filter hook output priority 0; tcp dport 2379 reject with tcp reset; }; }' | nft -f -
+        try { $message = Get-Failure KvMachineUnfit { Update-KvCluster prod (Get-Machine a b c) -Setting @{ 'max-txn-ops' = 200 } -NoSnapshot } }
+        finally { nft delete table ip wall }
+        $message | Should -BeLike 'a: its member is ready, but this computer*b: *c: *Nothing was changed.'
+        Get-Start a b c | Should -Be $starts
+    }
+
     It 'stops an update at the first member that does not recover' {
         $machines = Get-Machine a b c
         # The check runs as root, but the service cannot write there.
@@ -137,6 +146,7 @@ Describe 'A cluster' {
         cp -r "$repository/artifacts/kvnode" "$TestDrive/next"
         Add-Content "$TestDrive/next/kvnode", "$TestDrive/next/private.key" 'next release'
         Add-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" 'max-txn-ops: 300 # by hand'
+        (Get-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml") | Set-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" -Encoding unicode
         Move-KvLeader a
         $cluster = Update-KvCluster prod (Get-Machine a b c) -NodePath "$TestDrive/next/kvnode"
         $cluster.Changed | Should -Be b, c, a
@@ -211,6 +221,18 @@ Describe 'A cluster' {
         $null = Install-KvCluster prod $machines -Credential $root -Verbose -Debug | Connect-KvCluster
         Set-KvKey greeting hello -IfAbsent
         Assert-Cluster a b
+    }
+
+    It 'is not mixed up with another cluster of the same name and key' {
+        Copy-Program d
+        # A colleague's computer has no record of the first cluster.
+        Remove-Item "$env:KV_CLUSTER_HOME/_installed/prod/members"
+        $null = Install-KvCluster prod (Get-Machine d) -Credential $root
+        Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a b d) -Credential $root } | Should -BeLike 'd: *two clusters*'
+        cp "$env:MACHINES/a/etc/kvnode/kv.key" "$env:MACHINES/d/etc/kvnode/kv.key"
+        ssh d systemctl restart kvnode
+        Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a b d) -Credential $root } | Should -BeLike '*different clusters* on a, b; * on d.*'
+        Get-Failure KvMachineUnfit { Update-KvCluster prod (Get-Machine a b d) } | Should -BeLike '*different clusters*'
     }
 
     It 'has left no secret in arguments, variables, logs, transcripts or temporary files' {
