@@ -6,6 +6,7 @@ using System.Management.Automation;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
@@ -40,6 +41,9 @@ internal sealed class KvClientOptions
     /// <summary>The only trusted certificate authorities; if empty, the system's.</summary>
     public X509Certificate2Collection Authorities { get; init; } = [];
 
+    /// <summary>The file from which the authorities were read, or null.</summary>
+    public string? AuthorityFile { get; init; }
+
     public bool SkipCertificateCheck { get; init; }
 
     /// <summary>An existing token to authenticate with, or null.</summary>
@@ -50,4 +54,17 @@ internal sealed class KvClientOptions
 
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     public bool AllowsUnencryptedLogin { get; init; }
+
+    /// <summary>Reads the authorities again, because a key rotation changes their file. The file need not outlive the connection.</summary>
+    public X509Certificate2Collection CurrentAuthorities()
+    {
+        try
+        {
+            return AuthorityFile is null ? Authorities : new(CertificateFiles.Authorities(AuthorityFile));
+        }
+        catch (KvException)
+        {
+            return Authorities;
+        }
+    }
 }

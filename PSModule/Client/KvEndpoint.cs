@@ -35,14 +35,17 @@ internal sealed class KvEndpoint(Uri uri)
 
     /// <summary>Parses "host", "host:port" or an http(s) URL. The default port is etcd's, 2379.</summary>
     /// <exception cref="KvConnectionException">The text has none of these forms.</exception>
-    public static KvEndpoint Parse(string text)
+    public static KvEndpoint Parse(string text) => Parse(text, "http");
+
+    /// <summary>Uses this scheme if the text has none.</summary>
+    public static KvEndpoint Parse(string text, string scheme)
     {
         var full = text;
         if (text.IndexOf("://", StringComparison.Ordinal) < 0)
         {
             var host = IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetworkV6 && text[0] != '['
                 ? $"[{text}]" : text.TrimEnd('/');
-            full = "http://" + host + (HasPort.IsMatch(host) ? string.Empty : ":2379");
+            full = scheme + "://" + host + (HasPort.IsMatch(host) ? string.Empty : ":2379");
         }
 
         return Uri.TryCreate(full, UriKind.Absolute, out var uri)

@@ -20,7 +20,8 @@ internal static class ServerTrust
     public static Func<string, X509Certificate2?, X509Chain?, SslPolicyErrors, bool> For(KvClientOptions options) =>
         options.SkipCertificateCheck
             ? static (_, _, _, _) => true
-            : (host, certificate, chain, errors) => Refusal(host, certificate, chain, errors, options.Authorities) is { } refusal
+            : (host, certificate, chain, errors) => Refusal(host, certificate, chain, errors, options.Authorities) is not null
+                && Refusal(host, certificate, chain, errors, options.CurrentAuthorities()) is { } refusal
                 ? throw refusal
                 : true;
 

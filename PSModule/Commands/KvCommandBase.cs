@@ -30,6 +30,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private protected static KvSession Session => KvSession.Current
         ?? throw new InvalidOperationException("The cmdlet is not running in a runspace.");
 
+    /// <summary>The current pipeline item. PowerShell has no public way to distinguish that from one of its properties.</summary>
+    private protected object? PipedItem =>
+        (typeof(Cmdlet).GetProperty("CurrentPipelineObject", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(this) as PSObject)?.BaseObject;
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -219,11 +223,17 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 
     private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
 
+    /// <summary>True if a connection may still arrive from the pipeline.</summary>
+    private protected virtual bool AwaitsConnection => false;
+
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
         _typed = [.. MyInvocation.BoundParameters.Keys];
-        Use();
+        if (!AwaitsConnection)
+        {
+            Use();
+        }
     }
 
     /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may contain any character, so
@@ -231,9 +241,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected bool IsPiped(string parameter) =>
         !_typed.Contains(parameter) && MyInvocation.BoundParameters.TryGetValue(parameter, out var value) && value is not null;
 
-    /// <summary>The current pipeline item if it is a string. PowerShell has no public way to distinguish that from a property.</summary>
-    private protected string? PipedText =>
-        (typeof(Cmdlet).GetProperty("CurrentPipelineObject", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(this) as PSObject)?.BaseObject as string;
+    /// <summary>The current pipeline item if it is a string.</summary>
+    private protected string? PipedText => PipedItem as string;
 
     /// <summary>For cmdlets that only read: true if the name is a piped string with *, and nothing has exactly this name.</summary>
     private protected bool IsPipedPattern(string name, Func<bool> exists) => name.Contains("*") && PipedText == name && !exists();
@@ -246,9 +255,9 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             : range;
 
     /// <summary>Selects the specified or the default connection for all requests.</summary>
-    private protected void Use()
+    private protected void Use(KvConnection? piped = null)
     {
-        var connection = Connection ?? Session.Default;
+        var connection = piped ?? Connection ?? Session.Default;
         if (connection is not { IsOpen: true })
         {
             End(NotConnected(connection), connection);

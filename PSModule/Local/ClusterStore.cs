@@ -6,6 +6,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
+using Kv.Node.Options;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -13,31 +14,16 @@ namespace Kv.PowerShell.Local;
 
 internal static class ClusterStore
 {
-    private const string HomeVariable = "KV_CLUSTER_HOME";
-
     /// <summary>Returns KV_CLUSTER_HOME, or a folder in the user's local application data.</summary>
     /// <exception cref="KvNodeException">Neither is available.</exception>
-    public static string Home()
+    public static string Home() => ClusterProfile.Home ?? throw new KvNodeException(
+        KvErrorId.ClusterFileFailed,
+        ErrorCategory.ObjectNotFound,
+        "Local clusters have no default folder because this user has no home directory.")
     {
-        var home = Environment.GetEnvironmentVariable(HomeVariable);
-        if (!string.IsNullOrEmpty(home))
-        {
-            return Path.GetFullPath(home);
-        }
-
-        var data = Environment.GetFolderPath(
-            Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.DoNotVerify);
-        return data.Length > 0
-            ? Path.Combine(data, "Kv", "Clusters")
-            : throw new KvNodeException(
-                KvErrorId.ClusterFileFailed,
-                ErrorCategory.ObjectNotFound,
-                "Local clusters have no default folder because this user has no home directory.")
-            {
-                EndsCommand = true,
-                RecommendedAction = $"Specify -Path, or set {HomeVariable}.",
-            };
-    }
+        EndsCommand = true,
+        RecommendedAction = $"Specify -Path, or set {ClusterProfile.HomeVariable}.",
+    };
 
     /// <summary>Returns the first unused name: local, local2, local3...</summary>
     public static string NewName()

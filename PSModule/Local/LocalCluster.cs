@@ -195,6 +195,7 @@ internal sealed class LocalAccess(IReadOnlyList<string> clientUrls, string? auth
     public KvClientOptions ClientOptions() => new()
     {
         Endpoints = [.. ClientUrls.Select(KvEndpoint.Parse)],
+        AuthorityFile = AuthorityFile,
         Authorities = AuthorityFile is null ? [] : new X509Certificate2Collection(CertificateFiles.Authorities(AuthorityFile)),
     };
 }

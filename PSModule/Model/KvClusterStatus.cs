@@ -8,6 +8,7 @@ public sealed class KvClusterStatus
     internal KvClusterStatus(KvConnection connection, KvMember[] members, KvAlarm[] alarms)
     {
         HexClusterId = connection.HexClusterId;
+        (Endpoint, CACertificateFile) = (connection.Endpoint, connection.CACertificateFile);
         Member = members;
         Alarm = alarms;
         var voters = members.Where(static m => !m.IsLearner).ToArray();
@@ -22,6 +23,12 @@ public sealed class KvClusterStatus
 
     /// <summary>The id of the cluster in hexadecimal.</summary>
     public string HexClusterId { get; }
+
+    /// <summary>The endpoints through which the status was read.</summary>
+    public string[] Endpoint { get; }
+
+    /// <summary>The file with their certificate authorities, or null.</summary>
+    public string? CACertificateFile { get; }
 
     /// <summary>Healthy, Degraded or Unhealthy.</summary>
     public KvHealth Health { get; }

@@ -28,6 +28,9 @@ public sealed class KvConnection : IDisposable
     /// <summary>The endpoints in their original order.</summary>
     public string[] Endpoint { get; }
 
+    /// <summary>The file with the certificate authorities that the connection trusts, or null.</summary>
+    public string? CACertificateFile => _client.Options.AuthorityFile;
+
     /// <summary>The preferred endpoint: the last one that worked.</summary>
     public string CurrentEndpoint => _client.Endpoints.Preferred.Text;
 

@@ -4,25 +4,35 @@
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Kv.Node.Options;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;
 
 internal sealed class ClusterRecord(string name)
 {
-    /// <summary>The name of a local cluster cannot start with an underscore.</summary>
-    public string Folder { get; } = Path.Combine(ClusterStore.Home(), "_installed", name.ToLowerInvariant());
+    public string Folder { get; } = Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName, name.ToLowerInvariant());
 
-    public string AuthorityFile => Path.Combine(Folder, "ca.crt");
+    public string AuthorityFile => Path.Combine(Folder, ClusterProfile.AuthorityName);
 
-    public string MembersFile => Path.Combine(Folder, "members");
+    public string MembersFile => Path.Combine(Folder, ClusterProfile.MembersName);
+
+    public string ProfileFile => Path.Combine(Folder, ClusterProfile.FileName);
 
     public string[] Members => File.Exists(MembersFile) ? File.ReadAllLines(MembersFile) : [];
 
-    public void Save(IEnumerable<string> members, byte[] authorities)
+    public void Save(ClusterProfile profile, X509Certificate2[] authorities)
     {
         Directory.CreateDirectory(Folder);
+        AtomicFile.Write(ProfileFile, profile.Format([.. authorities.Select(static authority => authority.RawData)]));
+    }
+
+    public void Save(ClusterProfile profile, IEnumerable<string> members, byte[] authorities)
+    {
+        Save(profile, CertificateFiles.Authorities(authorities));
         SaveMembers(members);
         AtomicFile.Write(AuthorityFile, Encoding.ASCII.GetString(authorities));
     }
@@ -33,6 +43,10 @@ internal sealed class ClusterRecord(string name)
         if (Members.Contains(member))
         {
             SaveMembers(Members.Except([member]));
+            if (Members.Length == 0)
+            {
+                File.Delete(ProfileFile);
+            }
         }
     }
 

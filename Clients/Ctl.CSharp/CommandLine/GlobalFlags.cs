@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
+using Kv.Node.Options;
 using Kv.Node.Platform;
 
 namespace Kv.Ctl.CommandLine;
@@ -12,6 +13,7 @@ internal sealed class GlobalFlags
     private const string EndpointsName = "endpoints";
 
     private readonly Flag<string> _endpoints = Flag.Text(EndpointsName, "Members to connect to: comma-separated host:port pairs or URLs.", "127.0.0.1:2379");
+    private readonly Flag<string> _profile = Flag.Text("profile", "Name or .kvprofile file of a cluster, instead of --endpoints and --cacert.");
     private readonly Flag<string> _cacert = Flag.Text("cacert", "CA certificates to verify servers with, in PEM.");
     private readonly Flag<string> _cert = Flag.Text("cert", "Client certificate, in PEM.");
     private readonly Flag<string> _key = Flag.Text("key", "Private key of the client certificate, in PEM.");
@@ -39,7 +41,7 @@ internal sealed class GlobalFlags
 
     public IEnumerable<Flag> All =>
     [
-        _endpoints, _cacert, _cert, _key, _insecure, _unchecked, _user, _password, _token, _dialTimeout, _commandTimeout,
+        _endpoints, _profile, _cacert, _cert, _key, _insecure, _unchecked, _user, _password, _token, _dialTimeout, _commandTimeout,
         _keepAliveTime, _keepAliveTimeout, _requestMax, _responseMax, _domain, _domainService, _insecureDiscovery, _format, _hex, _color, _compatibility, _debug, Help,
     ];
 
@@ -70,7 +72,7 @@ internal sealed class GlobalFlags
     /// <exception cref="CtlException">A setting is invalid.</exception>
     public async Task<ClientSettings> ReadAsync(ParseResult parsed)
     {
-        foreach (var file in new[] { _cert, _key, _cacert })
+        foreach (var file in new[] { _cert, _key, _cacert, _profile })
         {
             Invocation.Require(
                 !file.IsGiven(parsed) || Value(parsed, file).Length > 0, $"empty string is passed to {file.Name} option");
@@ -89,11 +91,12 @@ internal sealed class GlobalFlags
         var isInsecureDiscovery = Value(parsed, _insecureDiscovery);
         var found = domain.Length == 0
             ? [] : await SrvDiscovery.FindAsync(domain, Value(parsed, _domainService), isInsecureDiscovery);
+        var profile = Value(parsed, _profile) is { Length: > 0 } name ? ReadProfile(name) : null;
         var (user, password) = Login(Value(parsed, _user), Value(parsed, _password), "Password: ");
         return new ClientSettings
         {
-            Endpoints = found.Count > 0 ? found : Endpoints(parsed),
-            AuthorityFile = Value(parsed, _cacert),
+            Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],
+            AuthorityFile = profile is null || _cacert.IsGiven(parsed) ? Value(parsed, _cacert) : profile.AuthorityFile ?? "",
             CertificateFile = Value(parsed, _cert),
             KeyFile = Value(parsed, _key),
             IsInsecure = Value(parsed, _insecure),
@@ -121,6 +124,19 @@ internal sealed class GlobalFlags
         }
 
         return user.Split(':', 2) is [var name, var given] ? (name, given) : (user, Secret.Read(prompt));
+    }
+
+    private static ClusterProfile ReadProfile(string name)
+    {
+        try
+        {
+            return ClusterProfile.IsPath(name) ? ClusterProfile.Read(name) : ClusterProfile.Find(name) ?? throw new CtlException(
+                ExitCode.BadArguments, $"there is no profile \"{name}\": add it with Import-KvProfile, or specify a {ClusterProfile.Extension} file");
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new CtlException(ExitCode.BadArguments, problem.Message);
+        }
     }
 
     private bool Is36(ParseResult parsed) => Value(parsed, _compatibility) switch

@@ -7,19 +7,19 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Gets roles.</summary>
-[Cmdlet(VerbsCommon.Get, "KvRole")]
+[Cmdlet(VerbsCommon.Get, "KvRole", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvRole))]
-public sealed class GetKvRoleCommand : KvConnectedCommandBase
+public sealed class GetKvRoleCommand : KvListCommandBase
 {
     /// <summary>The names of the roles, with wildcards unless they come from piped objects. By default, all roles.</summary>
-    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = ByConnection, Position = 0)]
+    [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
     public string[] Name { get; set; } = ["*"];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() =>
+    private protected override void List() =>
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>

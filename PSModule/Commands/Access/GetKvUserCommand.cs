@@ -7,19 +7,19 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Gets users.</summary>
-[Cmdlet(VerbsCommon.Get, "KvUser")]
+[Cmdlet(VerbsCommon.Get, "KvUser", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvUser))]
-public sealed class GetKvUserCommand : KvConnectedCommandBase
+public sealed class GetKvUserCommand : KvListCommandBase
 {
     /// <summary>The names of the users, with wildcards unless they come from piped objects. By default, all users.</summary>
-    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = ByConnection, Position = 0)]
+    [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
     public string[] Name { get; set; } = ["*"];
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord() =>
+    private protected override void List() =>
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>

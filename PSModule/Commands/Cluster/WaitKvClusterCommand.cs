@@ -11,7 +11,7 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Waits until a cluster is healthy.</summary>
-[Cmdlet(VerbsLifecycle.Wait, "KvCluster")]
+[Cmdlet(VerbsLifecycle.Wait, "KvCluster", DefaultParameterSetName = nameof(InputObject))]
 [OutputType(typeof(KvClusterStatus))]
 public sealed class WaitKvClusterCommand : KvCommandBase
 {
@@ -23,12 +23,13 @@ public sealed class WaitKvClusterCommand : KvCommandBase
 
     /// <summary>Nodes of the cluster. Without nodes and -Connection, the cmdlet uses the local cluster most recently started in
     /// this session if it is in a pipeline, otherwise the default connection.</summary>
-    [Parameter(ValueFromPipeline = true)]
+    [Parameter(ParameterSetName = nameof(InputObject), ValueFromPipeline = true)]
     [ValidateNotNull]
     public KvNode[] InputObject { get; set; } = [];
 
     /// <summary>A connection to the cluster.</summary>
-    [Parameter]
+    [Parameter(ParameterSetName = nameof(InputObject))]
+    [Parameter(ParameterSetName = nameof(Connection), Mandatory = true, ValueFromPipeline = true)]
     [ValidateNotNull]
     public KvConnection? Connection { get; set; }
 

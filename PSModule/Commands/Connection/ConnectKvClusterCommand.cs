@@ -10,6 +10,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
+using Kv.Node.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -31,16 +32,26 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private static readonly Regex UserInfo = new("(?<=//)[^/]*@", RegexOptions.CultureInvariant);
 
     private readonly List<string> _given = [];
-    private LocalAccess? _local;
+    private ClusterProfile? _known;
 
-    /// <summary>Hosts, host:port pairs or URLs. By default, the local cluster most recently started in this session, otherwise
+    /// <summary>The scheme of endpoints that have none.</summary>
+    private string _scheme = "http";
+
+    /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
     /// ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local cluster most recently started in another
     /// session.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Endpoints", "ClientUrl")]
     [ValidateNotNull]
     [AllowEmptyString]
+    [ArgumentCompleter(typeof(KvClusterCompleter))]
     public string[]? Endpoint { get; set; }
+
+    /// <summary>The name of an installed, imported or local cluster, or a file from Export-KvProfile. It is never taken for a host.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvClusterCompleter))]
+    public string? Name { get; set; }
 
     /// <summary>Adds the client URLs of all members to the endpoints.</summary>
     [Parameter]
@@ -102,17 +113,17 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     public X509Certificate2? Certificate { get; set; }
 
     /// <summary>The file of the client certificate, PEM or PFX. Replaces -Certificate. By default, ETCDCTL_CERT.</summary>
-    [Parameter]
+    [Parameter(ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     public string? CertificateFile { get; set; }
 
     /// <summary>The private key file of -CertificateFile, if the key is not in the same file. By default, ETCDCTL_KEY.</summary>
-    [Parameter]
+    [Parameter(ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     public string? KeyFile { get; set; }
 
     /// <summary>The file with the certificate authorities to trust, PEM or DER. Replaces -CACertificate. By default, that of the
-    /// local cluster when connecting to it, otherwise ETCDCTL_CACERT. An empty value means none; piped nodes without TLS have
+    /// profile or local cluster, otherwise ETCDCTL_CACERT. An empty value means none; piped nodes without TLS have
     /// this value.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
@@ -161,7 +172,16 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     public string? Prefix { get; set; }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => _given.AddRange(Endpoint ?? []);
+    protected override void ProcessRecord()
+    {
+        // The description of an object is not a host. The text of a key or a leader may be one.
+        if (PipedItem is { } item and not (KvRow or KvLeader) && item.GetType().Namespace == typeof(KvNode).Namespace && Endpoint?.FirstOrDefault() == item.ToString())
+        {
+            End(new KvConnectionException(KvErrorId.EndpointInvalid, ErrorCategory.InvalidArgument, $"A {item.GetType().Name} has no endpoint. Specify the name or the URLs of the cluster."), item);
+        }
+
+        _given.AddRange(Endpoint ?? []);
+    }
 
     /// <inheritdoc/>
     protected override void EndProcessing()
@@ -170,10 +190,18 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         try
         {
             CheckParameters();
-            _local = _given.Count == 0 ? FindLocal() : null;
-            client = new KvClient(Options(Wanted().DefaultIfEmpty(string.Empty).Select(KvEndpoint.Parse)));
-            client.Options.Endpoints.ToList().ForEach(client.Http.Login.Check);
-            var answers = Probe(client);
+            _known = FindKnown();
+            _scheme = CACertificate is null && AuthorityFile() is null ? "http" : "https";
+            List<StatusResponse>? answers;
+            do
+            {
+                client?.Dispose();
+                client = new KvClient(Options(Wanted().DefaultIfEmpty(string.Empty).Select(text => KvEndpoint.Parse(text, _scheme))));
+                client.Options.Endpoints.ToList().ForEach(client.Http.Login.Check);
+                answers = Probe(client);
+            }
+            while (answers is null);
+
             if (DiscoverMember)
             {
                 client = Discover(client);
@@ -198,6 +226,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private void CheckParameters()
     {
         var conflict = Credential is not null && Token is not null ? "-Credential and -Token cannot be used together."
+            : Name is not null && _given.Count > 0 ? "-Name and -Endpoint cannot be used together."
             : Prefix is not null && Drive is null ? "-Prefix needs -Drive."
             : Proxy is { IsAbsoluteUri: false } ? "-Proxy needs a URL such as http://proxy.example:3128."
             : null;
@@ -250,6 +279,43 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
     }
 
+    /// <summary>Returns null if the endpoints are hosts or URLs.</summary>
+    private ClusterProfile? FindKnown()
+    {
+        if ((Name ?? (_given.Count == 1 ? _given[0] : null)) is not { } name)
+        {
+            return _given.Count == 0 && FindLocal() is { } local ? new([.. local.ClientUrls], null, local.AuthorityFile) : null;
+        }
+
+        if (ClusterProfile.IsPath(name))
+        {
+            return KnownClusters.Read(FullPath(name));
+        }
+
+        var known = ClusterProfile.IsName(name) ? KnownClusters.Find(Session, name) : null;
+        if (Name is not null)
+        {
+            return known ?? throw new KvConnectionException(
+                KvErrorId.EndpointInvalid, ErrorCategory.ObjectNotFound, $"Cluster '{name}' was not found on this computer. Add its profile with Import-KvProfile.");
+        }
+
+        if (known is not null && ServesPlainHttp([name]))
+        {
+            WriteWarning($"Connecting to the host '{name}'. For the cluster of that name, use -Name.");
+            return null;
+        }
+
+        return known;
+    }
+
+    /// <summary>Scripts for earlier releases rely on a bare host meaning http, whatever profiles and authorities exist. The request has no secret.</summary>
+    private bool ServesPlainHttp(string[] hosts)
+    {
+        using var client = new KvClient(new KvClientOptions { Proxy = Proxy, ConnectTimeout = TimeSpan.FromSeconds(ConnectionTimeoutSeconds) });
+        var call = new KvCall(TimeSpan.FromSeconds(OperationTimeoutSeconds), Stop);
+        return Wait(Task.WhenAll(hosts.Select(host => AskAsync(client, KvEndpoint.Parse(host), call)))).Any(static r => r.Failure is null or KvAuthorizationException);
+    }
+
     /// <summary>Finds the local cluster to connect to if no endpoint is specified. A cluster started by another session is used
     /// only if nothing listens at the default endpoint.</summary>
     private LocalAccess? FindLocal()
@@ -278,12 +344,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     private IEnumerable<string> Wanted()
     {
-        IEnumerable<string> texts = _given;
-        if (_given.Count == 0)
-        {
-            texts = _local?.ClientUrls ?? [Variable("ETCDCTL_ENDPOINTS") ?? EndpointDefault];
-        }
-
+        var texts = _known?.Endpoints ?? (_given.Count > 0 ? [.. _given] : [Name ?? Variable("ETCDCTL_ENDPOINTS") ?? EndpointDefault]);
         return texts.SelectMany(static t => t.Split(',')).Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
             .Where(static t => t.Length > 0).Distinct(StringComparer.OrdinalIgnoreCase);
     }
@@ -299,7 +360,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         SslProtocols = SslProtocol,
         ClientCertificate = ClientCertificate(out var issuers),
         ClientIssuers = issuers,
-        Authorities = new X509Certificate2Collection(Authorities()),
+        AuthorityFile = AuthorityFile(),
+        Authorities = new X509Certificate2Collection(AuthorityFile() is { } file ? CertificateFiles.Authorities(file) : CACertificate ?? []),
         SkipCertificateCheck = SkipCertificateCheck
             || string.Equals(Environment.GetEnvironmentVariable("ETCDCTL_INSECURE_SKIP_TLS_VERIFY"), "true", StringComparison.OrdinalIgnoreCase),
         Token = Token,
@@ -336,13 +398,13 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         return own;
     }
 
-    private X509Certificate2[] Authorities()
+    private string? AuthorityFile()
     {
         var file = CACertificateFile is { Length: > 0 } given ? given
             : CACertificate is not null ? null
-            : _local is { } local ? local.AuthorityFile
+            : _known is { } known ? known.AuthorityFile
             : Variable("ETCDCTL_CACERT");
-        return file is null ? CACertificate ?? [] : CertificateFiles.Authorities(FullPath(file));
+        return file is null ? null : FullPath(file);
     }
 
     /// <summary>Reads the user from ETCDCTL_USER (name:password, or a name with ETCDCTL_PASSWORD); null if it is unset.</summary>
@@ -364,11 +426,15 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
 
     /// <summary>Gets the status of all endpoints in parallel. Returns the responses, with that of the preferred endpoint
-    /// first.</summary>
-    private List<StatusResponse> Probe(KvClient client)
+    /// first, or null if the scheme has changed to http.</summary>
+    private List<StatusResponse>? Probe(KvClient client)
     {
         var order = client.Endpoints.InOrder();
-        var results = AskUntilOneResponds(client, order);
+        if (AskUntilOneResponds(client, order) is not { } results)
+        {
+            return null;
+        }
+
         var answers = new List<StatusResponse>();
         for (var i = 0; i < order.Length; i++)
         {
@@ -387,7 +453,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         return answers;
     }
 
-    private (StatusResponse? Answer, KvException? Failure)[] AskUntilOneResponds(KvClient client, KvEndpoint[] order)
+    private (StatusResponse? Answer, KvException? Failure)[]? AskUntilOneResponds(KvClient client, KvEndpoint[] order)
     {
         using var progress = new ProgressBar(this, "Waiting for the cluster", 0);
         var elapsed = Stopwatch.StartNew();
@@ -398,6 +464,14 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             while (call.TryTakeNote(out var note))
             {
                 WriteVerbose(note.Text);
+            }
+
+            var bare = Wanted().Where(static text => !text.Contains("://")).ToArray();
+            if (_scheme == "https" && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length && ServesPlainHttp(bare))
+            {
+                WriteWarning($"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority has no effect. Add https:// to require TLS, or http:// to accept this.");
+                _scheme = "http";
+                return null;
             }
 
             // Waiting cannot fix a wrong password, scheme or certificate. Only those errors of an endpoint recommend an action.
@@ -444,6 +518,12 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
                 EndsCommand = true,
                 RecommendedAction = "Connect to each cluster separately, with -NoDefault and -Connection.",
             };
+        }
+
+        if (_known?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
+        {
+            throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, FormattableString.Invariant(
+                $"The profile is for cluster {id:x}, but its endpoints belong to {answers[0].Header?.ClusterId:x}. If the cluster was restored, import a new profile."));
         }
 
         foreach (var failure in failures)

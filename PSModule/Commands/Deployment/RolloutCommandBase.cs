@@ -171,7 +171,7 @@ public abstract class RolloutCommandBase : MachineCommandBase
         var voters = Await(Access.VotersAsync(Machines[0]));
         Machines.ToList().ForEach(machine => voters[machine.Host.ToString()] = machine.Endpoint);
         var members = voters.Keys.OrderBy(static host => host, StringComparer.Ordinal).ToArray();
-        Record.Save(members, Access.Authorities);
+        Record.Save(new([.. members.Select(host => voters[host]).OfType<string>()], Await(Access.ClusterIdAsync(Machines[0])), null), members, Access.Authorities);
         OnAll(Machines.Where(m => !m.Members.SequenceEqual(members)), machine => machine.RunAsync("Record", new() { ["Members"] = members }));
         foreach (var member in members.Except(Machines.Select(static m => m.Host.ToString())))
         {

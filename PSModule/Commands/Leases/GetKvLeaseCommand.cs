@@ -7,12 +7,13 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Gets leases.</summary>
-[Cmdlet(VerbsCommon.Get, "KvLease")]
+[Cmdlet(VerbsCommon.Get, "KvLease", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvLease))]
-public sealed class GetKvLeaseCommand : KvConnectedCommandBase
+public sealed class GetKvLeaseCommand : KvListCommandBase
 {
     /// <summary>The ids of the leases. By default, all leases.</summary>
-    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = ByConnection, Position = 0)]
+    [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfLease)]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long[]? LeaseId { get; set; }
@@ -21,8 +22,7 @@ public sealed class GetKvLeaseCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter IncludeKey { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void List()
     {
         foreach (var id in LeaseId ?? All())
         {

@@ -8,14 +8,15 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Gets the metrics of nodes from /metrics.</summary>
-[Cmdlet(VerbsCommon.Get, "KvMetric")]
+[Cmdlet(VerbsCommon.Get, "KvMetric", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvMetric))]
-public sealed class GetKvMetricCommand : KvConnectedCommandBase
+public sealed class GetKvMetricCommand : KvListCommandBase
 {
     private const int Ok = 200;
 
     /// <summary>The names of the metrics, with wildcards. By default, all metrics.</summary>
-    [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = ByConnection, Position = 0)]
+    [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     public string[] Name { get; set; } = ["*"];
@@ -25,8 +26,7 @@ public sealed class GetKvMetricCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string[]? Endpoint { get; set; }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void List()
     {
         var patterns = Name.Select(static n => new WildcardPattern(n, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant)).ToList();
         ForEach(Endpoint ?? Used.Endpoint, text =>

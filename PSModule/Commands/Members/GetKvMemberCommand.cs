@@ -8,11 +8,13 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Lists the members of the cluster with their status.</summary>
 [Cmdlet(VerbsCommon.Get, "KvMember", DefaultParameterSetName = "Name")]
 [OutputType(typeof(KvMember))]
-public sealed class GetKvMemberCommand : KvConnectedCommandBase
+public sealed class GetKvMemberCommand : KvListCommandBase
 {
     private KvMember[] _known = [];
+    private KvConnection? _surveyed;
 
     /// <summary>The names of the members, with wildcards unless they come from piped objects.</summary>
+    [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = "Name", Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
@@ -28,10 +30,9 @@ public sealed class GetKvMemberCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter NoStatus { get; set; }
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
+    private void Survey()
     {
-        base.BeginProcessing();
+        _surveyed = Used;
         try
         {
             _known = NoStatus
@@ -44,9 +45,13 @@ public sealed class GetKvMemberCommand : KvConnectedCommandBase
         }
     }
 
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void List()
     {
+        if (_surveyed != Used)
+        {
+            Survey();
+        }
+
         var isExact = IsPiped(nameof(Name)) && !IsPipedPattern(Name![0], () => _known.Any(member => member.Name == Name[0]));
         foreach (var member in MemberMatches.Find(_known, Id, Name ?? ["*"], isExact, Report))
         {

@@ -50,7 +50,7 @@ public sealed class ViewTests
         });
         using var shell = new Shell();
         shell.Run("$null = Connect-KvCluster $a; Get-KvMember | Out-Default", gateway.Url).WithoutErrors();
-        Assert.EndsWith($"Learner {status}\n", Rendered(shell));
+        Assert.Matches($"Learner +{status}\n$", Rendered(shell));
     }
 
     [Fact]

@@ -1,0 +1,27 @@
+using System.Management.Automation;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Base class of the cmdlets that list a cluster's members, users and so on. They accept names or connections from the pipeline.</summary>
+public abstract class KvListCommandBase : KvConnectedCommandBase
+{
+    private protected const string ByName = "Name";
+    private protected const string ByConnection = "PipedConnection";
+
+    /// <summary>A connection from the pipeline.</summary>
+    [Parameter(ParameterSetName = ByConnection, Mandatory = true, ValueFromPipeline = true)]
+    [ValidateNotNull]
+    public KvConnection? PipedConnection { get; set; }
+
+    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord()
+    {
+        Use(PipedConnection);
+        List();
+    }
+
+    private protected abstract void List();
+}

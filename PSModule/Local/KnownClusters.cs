@@ -1,0 +1,51 @@
+// Finds clusters by name: the profiles on this computer, and local clusters.
+
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Management.Automation;
+using Kv.Node.Options;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Local;
+
+internal static class KnownClusters
+{
+    public static string[] Names(KvSession session) => Guard(() =>
+    {
+        var folder = Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName);
+        var stored = (Directory.Exists(folder) ? Directory.GetDirectories(folder) : []).Select(Path.GetFileName).Where(static name => ClusterProfile.Find(name) is not null);
+        return stored.Union(Local(session).Select(static cluster => cluster.Name)).OrderBy(static name => name, StringComparer.OrdinalIgnoreCase).ToArray();
+    });
+
+    /// <exception cref="KvException">Several clusters have this name, or the profile is unreadable.</exception>
+    public static ClusterProfile? Find(KvSession session, string name) => Guard(() =>
+    {
+        var found = Local(session).Where(cluster => cluster.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            .Select(static cluster => new ClusterProfile([.. cluster.Access.ClientUrls], null, cluster.Access.AuthorityFile))
+            .Append(ClusterProfile.Find(name)).OfType<ClusterProfile>().ToList();
+        return found.Count < 2 ? found.FirstOrDefault() : throw new KvConnectionException(
+            KvErrorId.ClusterMismatch,
+            ErrorCategory.InvalidArgument,
+            $"Several clusters are named '{name}', at {string.Join(" and ", found.Select(static one => one.Endpoints.FirstOrDefault()))}. "
+            + "Remove a local one with Remove-KvCluster, or pipe its nodes from Get-KvNode.");
+    });
+
+    /// <exception cref="KvException">The file is unreadable or invalid.</exception>
+    public static ClusterProfile Read(string path) => Guard(() => ClusterProfile.Read(path));
+
+    private static IEnumerable<LocalCluster> Local(KvSession session) => ClusterProfile.Home is null ? [] : ClusterStore.Clusters(session, null);
+
+    private static T Guard<T>(Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            throw new KvNodeException(KvErrorId.FileFailed, ErrorCategory.ReadError, exception.Message, exception);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+# Connects by name, by profile, and from the output of other cmdlets.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $plain = Connect-SpecCluster
+    $named = New-KvCluster named -Count 1 -Tls:(-not $IsWindows) | Start-KvNode | Wait-KvCluster | Connect-KvCluster -NoDefault
+    Set-KvKey where named -Connection $named
+    $file = $named | Export-KvProfile "$TestDrive/shared"
+}
+
+AfterAll {
+    Remove-KvCluster named -Force -Confirm:$false
+    Remove-Item "$env:KV_CLUSTER_HOME/_installed" -Recurse
+}
+
+Describe 'A cluster' {
+    It 'is connected by the name of a local cluster or a profile, also in a new shell' {
+        ($file | Import-KvProfile | Connect-KvCluster).ClusterId | Should -Be $named.ClusterId
+        Invoke-Shell "Import-Module '$((Get-Module Kv).Path)'; 'named', 'Shared' | ForEach-Object { (Connect-KvCluster `$_ -WaitSec 120).HexClusterId }" |
+            Should -Be $named.HexClusterId, $named.HexClusterId
+        (TabExpansion2 'Connect-KvCluster sha').CompletionMatches.CompletionText | Should -Be shared
+        { $file | Import-KvProfile } | Should -Throw -ErrorId 'KvClusterExists,*'
+        { Connect-KvCluster -Name unknown } | Should -Throw '*Import-KvProfile*'
+    }
+
+    It 'is connected by a profile in <_>, also by kvctl' -ForEach utf8NoBOM, utf8BOM, unicode {
+        (Get-Content $file) -join "`r`n" | Set-Content "$TestDrive/saved.kvprofile" -Encoding $_
+        (Connect-KvCluster "$TestDrive/saved.kvprofile").ClusterId | Should -Be $named.ClusterId
+        'shared', "$TestDrive/saved.kvprofile" | ForEach-Object { kvctl --profile $_ --dial-timeout 1m --command-timeout 1m get where --print-value-only } | Should -Be named, named
+    }
+
+    It 'is refused if it has another id than its profile' {
+        (Get-Content $file) -replace $named.HexClusterId, 'abc' | Set-Content "$TestDrive/other.kvprofile"
+        { Connect-KvCluster "$TestDrive/other.kvprofile" } | Should -Throw -ErrorId 'KvClusterMismatch,*'
+    }
+
+    It 'is refused if its name is ambiguous' {
+        $null = Import-KvProfile $file spec
+        { Connect-KvCluster spec } | Should -Throw '*Several clusters*'
+    }
+
+    It 'uses https with an authority, unless it serves plain HTTP' -Tag Unix {
+        foreach ($url in $named.Endpoint[0], $plain.Endpoint[0]) {
+            (Connect-KvCluster ([uri] $url).Authority -CACertificateFile $file -WarningVariable warned -WarningAction SilentlyContinue).Endpoint | Should -Be $url
+            $warned | Should -HaveCount ($url -like 'https*' ? 0 : 1)
+        }
+    }
+}
+
+Describe 'The output of a cmdlet' {
+    BeforeAll { $null = $plain | Connect-KvCluster }
+
+    It 'leads to its cluster: <_>' -ForEach { $named }, { $named | Get-KvClusterStatus }, { $named | Wait-KvCluster }, { Get-KvNode named-* } {
+        (& $_ | Connect-KvCluster -NoDefault | Get-KvMember).Name | Should -Be named-n1
+    }
+
+    It 'is not taken for a host: <_>' -ForEach { Get-KvHash }, { Get-KvAuthentication }, { New-KvLease 60 } {
+        $item = @(& $_)[0]
+        { $item | Connect-KvCluster } | Should -Throw '*has no endpoint*'
+    }
+
+    It 'selects the cluster for a list, if it is a connection' {
+        New-KvRole only -Connection $named
+        New-KvUser only -NoPassword -Connection $named
+        $lease = New-KvLease 600 -Connection $named
+        ($named | Get-KvRole).Name, ($named | Get-KvUser on*).Name, ($named | Get-KvLease).LeaseId | Should -Be only, only, $lease.LeaseId
+        $named | Get-KvMetric etcd_server_has_leader | Should -HaveCount 1
+        $named, $plain | Get-KvMember | Should -HaveCount 4
+    }
+
+    It 'fits 80 columns for members' {
+        $named | Get-KvMember | Out-String -Width 80 | Should -BeLike "*$($named.Endpoint)*Online*"
+    }
+}
