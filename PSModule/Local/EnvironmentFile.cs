@@ -12,7 +12,7 @@ namespace Kv.PowerShell.Local;
 internal static class EnvironmentFile
 {
     private static readonly Regex Variable = new(
-        """^\s*(export\s+)?(ETCD|KV)_(?<name>[A-Z0-9_]+)=("(?<value>[^"]*)"|'(?<value>[^']*)'|(?<value>(?!["']).*?))\s*$""", RegexOptions.CultureInvariant);
+        """^\s*(export\s+)?(ETCD|KV)_(?<name>[A-Z0-9_]+)=("(?<value>[^"]*)"|'(?<value>[^']*)'|(?<value>(?!["']).*?))(\s+#.*)?\s*$""", RegexOptions.CultureInvariant);
 
     public static bool Is(string path) => File.Exists(path) && File.ReadLines(path).FirstOrDefault(HasContent) is { } line && Regex.IsMatch(line, @"^\s*(export\s+)?\w+=");
 

@@ -1,6 +1,7 @@
 // Tests the files of the service under a root folder, and the errors of the installation script.
 
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using PSModule.Tests.Hosting;
 
@@ -45,6 +46,16 @@ public sealed class ServiceCommandTests : IDisposable
             _root, link).WithoutErrors().Single<KvService>();
         Assert.Contains("host: \"a\"\njoin: \"a,b\"\ncluster-key-file: ", File.ReadAllText(service.ConfigurationPath));
         Assert.Equal(File.ReadAllText($"{_root}/plan/a/kv.key"), File.ReadAllText($"{_root}/etc/kvnode/kv.key"));
+    }
+
+    [Theory]
+    [InlineData("a#1 # the name", "a#1")]
+    [InlineData("'a # b'\t# the name", "a # b")]
+    [InlineData(" # none", null)]
+    public void A_comment_is_not_a_part_of_a_variable(string text, string? value)
+    {
+        File.WriteAllText($"{_root}/a.env", $"ETCD_NAME={text}\r\n");
+        Assert.Equal(value, EnvironmentFile.Read($"{_root}/a.env")["name"]);
     }
 
     [Fact]
