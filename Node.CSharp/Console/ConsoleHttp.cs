@@ -107,7 +107,8 @@ internal sealed class ConsoleHttp(
         Color: options.ConsoleColor,
         Version: ProductVersion.Product,
         MaxTxnOps: options.MaxTxnOps,
-        Outage: cluster.FindOutage());
+        Outage: cluster.FindOutage(),
+        HasAuthority: options.ClientTls.ClusterKeyFile.Length > 0 || options.ClientTls.TrustedCaFile.Length > 0);
 
     /// <summary>Serves GET api/cluster?since=SECOND to callers who may request a member's status.</summary>
     private Task ServeClusterAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, () =>

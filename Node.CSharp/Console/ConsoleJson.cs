@@ -10,7 +10,8 @@ namespace Kv.Node.Console;
 /// <param name="Color">The cluster's color in the console; may be empty.</param>
 /// <param name="MaxTxnOps">Maximum number of operations per transaction.</param>
 /// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
-internal sealed record ConsoleSettings(bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps, string? Outage);
+/// <param name="HasAuthority">Whether the cluster has its own certificate authority, which clients must be given.</param>
+internal sealed record ConsoleSettings(bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps, string? Outage, bool HasAuthority);
 
 /// <summary>Requests the first error in a YAML text.</summary>
 internal sealed record YamlQuestion(string Text);

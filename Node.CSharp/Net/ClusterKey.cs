@@ -15,7 +15,8 @@ internal sealed partial class ClusterKey(IReadOnlyList<AuthorityPair> pairs)
 
     public IReadOnlyList<AuthorityPair> Pairs => pairs;
 
-    public X509Certificate2Collection ClientAuthorities => [.. pairs.Select(pair => pair.Client.Certificate)];
+    /// <summary>The newest comes first, because Java's keytool imports only the first certificate of a file.</summary>
+    public X509Certificate2Collection ClientAuthorities => [.. pairs.OrderByDescending(pair => pair.Generation).Select(pair => pair.Client.Certificate)];
 
     private bool IsSwapped => pairs is [var first, var second] && first.Generation > second.Generation;
 

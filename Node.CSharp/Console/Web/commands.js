@@ -1,7 +1,7 @@
 // Creates commands for kvctl in a Unix shell and for PowerShell with the module Kv. Quoting preserves all bytes of
 // keys and values.
 
-import { user } from './api.js';
+import { settings, user } from './api.js';
 import { characters, fromText, isOdd, utf8 } from './bytes.js';
 
 /** Larger values are read from a file. */
@@ -9,12 +9,16 @@ const lineBytesMax = 4_000;
 
 /** Starts a kvctl command for this node and the signed-in user, whose password kvctl asks for. */
 export function kvctl(command, endpoint = location.origin) {
-  return `kvctl --endpoints=${shellWord(fromText(endpoint))}${user() === null ? '' : ` --user=${shellWord(fromText(user()))}`} ${command}`;
+  return `kvctl --endpoints=${shellWord(fromText(endpoint))}${authority(endpoint, ' --cacert=')}${user() === null ? '' : ` --user=${shellWord(fromText(user()))}`} ${command}`;
 }
 
 /** Connects to this node in PowerShell before a command. */
 export function connected(command) {
-  return `Connect-KvCluster ${powershellText(fromText(location.origin))}${user() === null ? '' : ` -Credential ${powershellText(fromText(user()))}`}; ${command}`;
+  return `Connect-KvCluster ${powershellText(fromText(location.origin))}${authority(location.origin, ' -CACertificateFile ')}${user() === null ? '' : ` -Credential ${powershellText(fromText(user()))}`}; ${command}`;
+}
+
+function authority(endpoint, flag) {
+  return settings.hasAuthority && endpoint.startsWith('https:') ? `${flag}ca.crt` : '';
 }
 
 /** Lease IDs in hexadecimal, as in kvctl. */

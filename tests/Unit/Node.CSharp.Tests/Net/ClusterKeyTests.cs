@@ -50,6 +50,7 @@ public sealed class ClusterKeyTests : IDisposable
             var key = ClusterKey.Read(KeyFile);
             Assert.Equal(generations, string.Join(' ', key.Pairs.Select(pair => pair.Generation)));
             Assert.Equal(key.ClientAuthorities.ExportCertificatePems() + "\n", File.ReadAllText(In("ca.crt")));
+            Assert.Equal(key.Pairs.MaxBy(pair => pair.Generation)!.Client.Certificate, key.ClientAuthorities[0]);
             ClusterKeyCommand.Run([step, KeyFile]);
             Assert.Equal(key.ExportPem(), File.ReadAllText(KeyFile));
         }
