@@ -135,6 +135,11 @@ function Set-Setting([string] $Key, [string] $Value) {
     [System.IO.File]::WriteAllText($settings, "$rest${Key}: `"$Value`"`n")
 }
 
+# Returns the program in a folder that starts the node. A platform-independent one needs dotnet, which the folder may include.
+function Get-Launcher([string] $Folder) {
+    @(@('kvnode.exe', 'dotnet/dotnet.exe' | ForEach-Object { Join-Path $Folder $_ } | Where-Object { Test-Path -LiteralPath $_ }) + 'dotnet')[0]
+}
+
 function Get-DataDirectory {
     if ([System.IO.File]::ReadAllText($settings) -match '(?m)^data-dir: *["'']?(.*?)["'']?( +#.*)?\s*$') { $Matches[1] }
 }
@@ -178,19 +183,36 @@ if ($ClusterKeyFile) {
     $temporary = [System.IO.Path]::GetTempFileName()
     try {
         $line = 'cluster-key ca "{0}" --ca-file "{1}"' -f (Convert-Path -LiteralPath $ClusterKeyFile), $temporary
-        $node = Join-Path (Convert-Path -LiteralPath $From) 'kvnode'
-        if (Test-Path -LiteralPath "$node.exe") { Invoke-Tool "$node.exe" $line } else { Invoke-Tool dotnet "`"$node.dll`" $line" }
+        $folder = Convert-Path -LiteralPath $From
+        $launcher = Get-Launcher $folder
+        Invoke-Tool $launcher $(if ($launcher -like '*kvnode.exe') { $line } else { "`"$(Join-Path $folder 'kvnode.dll')`" $line" })
         $keyFiles = @{ 'kv.key' = [System.IO.File]::ReadAllBytes((Convert-Path -LiteralPath $ClusterKeyFile)); 'ca.crt' = [System.IO.File]::ReadAllBytes($temporary) }
     }
     finally { Remove-Item -LiteralPath $temporary }
 }
-if ($service) { Stop-Service -Name $Name -Force }
 New-Item -ItemType Directory -Force -Path $program, $data | Out-Null
 if (-not $service) { $data, $settings, "$data/kv.key" | Where-Object { Test-Path -LiteralPath $_ } | ForEach-Object { Assert-Owner $_ } }
 # All users can read ProgramData by default; restrict this directory to the system and administrators.
 Invoke-Tool icacls.exe "`"$data`" /inheritance:r /grant:r *S-1-5-18:(OI)(CI)F *S-1-5-32-544:(OI)(CI)F"
 [System.IO.File]::WriteAllText("$data/service-name", $Name)
-Invoke-WithRetry { Get-ChildItem -LiteralPath $From | Copy-Item -Destination $program -Recurse -Force }
+# The whole folder is replaced, so no old file stays, and a restart that Windows has queued after a failure finds no mix of releases.
+$previous = Get-Launcher $program
+"$program.new", "$program.old" | Where-Object { Test-Path -LiteralPath $_ } | ForEach-Object { Remove-Item -LiteralPath $_ -Recurse -Force }
+$null = [System.IO.Directory]::CreateDirectory("$program.new")
+Get-ChildItem -LiteralPath $From | Copy-Item -Destination "$program.new" -Recurse -Force
+try {
+    Invoke-WithRetry {
+        if ($service) { Stop-Service -Name $Name -Force }
+        [System.IO.Directory]::Move($program, "$program.old")
+    }
+    Invoke-WithRetry { [System.IO.Directory]::Move("$program.new", $program) }
+}
+catch {
+    if (-not (Test-Path -LiteralPath $program)) { [System.IO.Directory]::Move("$program.old", $program) }
+    if ($service -and -not $NoStart) { Start-Service -Name $Name }
+    throw "$program cannot be replaced. Close the programs and shells that use this folder, and run the command again. $_"
+}
+Remove-Item -LiteralPath "$program.old" -Recurse -Force -ErrorAction SilentlyContinue
 # Runbooks for etcd work unchanged. If its own client is installed, that comes first in the Path.
 if (Test-Path -LiteralPath "$program/kvctl.exe") { Copy-Item -LiteralPath "$program/kvctl.exe" -Destination "$program/etcdctl.exe" -Force }
 Update-Path
@@ -225,12 +247,15 @@ if ($ClusterKeyFile) {
     # An existing member may have its data in the default folder, which earlier releases put in System32.
     if (-not (Get-DataDirectory) -and -not (Test-Path "$data/*.kv", "$env:SystemRoot/System32/*.kv" | Where-Object { $_ })) { Set-Setting data-dir data }
 }
-if (-not $service) {
-    $binary = '"{0}" --config-file "{1}"' -f (Join-Path $program 'kvnode.exe'), $settings
-    if (-not (Test-Path -LiteralPath (Join-Path $program 'kvnode.exe'))) {
-        # The program in the module's package is platform-independent and runs with dotnet.
-        $binary = '"{0}" "{1}" --config-file "{2}"' -f (Get-Command dotnet).Source, (Join-Path $program 'kvnode.dll'), $settings
-    }
+$launcher = Get-Launcher $program
+$binary = if ($launcher -like '*kvnode.exe') { '"{0}" --config-file "{1}"' -f $launcher, $settings }
+else { '"{0}" "{1}" --config-file "{2}"' -f (Get-Command $launcher).Source, (Join-Path $program 'kvnode.dll'), $settings }
+if ($service) {
+    # A queued restart may have read the old settings.
+    Stop-Service -Name $Name -Force
+    if ($launcher -ne $previous) { Invoke-Tool sc.exe ('config "{0}" binPath= "{1}"' -f $Name, $binary.Replace('"', '\"')) }
+}
+else {
     $title = if ($Name -eq 'kvnode' -and $folderName -eq 'kvnode') { 'Kv node' } else { "Kv node ($Name)" }
     # New-Service cannot select an account that has no password.
     Invoke-Tool sc.exe ('create "{0}" binPath= "{1}" DisplayName= "{2}" start= auto obj= "NT SERVICE\{0}"' -f $Name, $binary.Replace('"', '\"'), $title)

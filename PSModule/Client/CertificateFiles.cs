@@ -38,7 +38,7 @@ internal static class CertificateFiles
     {
         if (keyPath is null && !Block.IsMatch(File.ReadAllText(path)))
         {
-            var pfx = new X509Certificate2(path);
+            var pfx = FromPfx(File.ReadAllBytes(path));
             return pfx.HasPrivateKey ? pfx : throw Invalid(path, "it has no private key; also specify the key file", null);
         }
 
@@ -55,7 +55,7 @@ internal static class CertificateFiles
             // TLS on Windows requires a persisted key.
             using (pem)
             {
-                return new X509Certificate2(pem.Export(X509ContentType.Pfx));
+                return FromPfx(pem.Export(X509ContentType.Pfx));
             }
         }
         catch (TargetInvocationException exception) when (exception.InnerException is { } inner)
@@ -63,6 +63,19 @@ internal static class CertificateFiles
             throw Invalid(path, keyPath is null ? inner.Message : $"with the key '{keyPath}': {inner.Message}", inner);
         }
     });
+
+    /// <summary>In a session of WinRM, or of SSH with a key, Windows can store a key only for the machine.</summary>
+    public static X509Certificate2 FromPfx(byte[] bytes)
+    {
+        try
+        {
+            return new X509Certificate2(bytes);
+        }
+        catch (CryptographicException) when (RuntimeInformation.IsOSPlatform(OSPlatform.Windows))
+        {
+            return new X509Certificate2(bytes, (string?)null, X509KeyStorageFlags.MachineKeySet);
+        }
+    }
 
     /// <summary>Reads the other certificates in the PEM or PFX file of a certificate.</summary>
     public static X509Certificate2Collection Issuers(string path, X509Certificate2 own) => Read(path, () =>

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Kv.Node.Net;
@@ -18,12 +19,25 @@ internal static class TlsIdentity
         {
             if (!Stored.TryGetValue(certificate.Thumbprint, out var stored))
             {
-                Stored[certificate.Thumbprint] = stored = X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pfx), null);
+                Stored[certificate.Thumbprint] = stored = Import(certificate.Export(X509ContentType.Pfx));
                 // Finalizers do not run at exit, so the key's file would stay in the user's profile.
                 AppDomain.CurrentDomain.ProcessExit += (_, _) => stored.Dispose();
             }
 
             return stored;
+        }
+    }
+
+    private static X509Certificate2 Import(byte[] pfx)
+    {
+        try
+        {
+            return X509CertificateLoader.LoadPkcs12(pfx, null);
+        }
+        catch (CryptographicException)
+        {
+            // A session of WinRM, or of SSH with a key, lacks the password that protects the user's storage.
+            return X509CertificateLoader.LoadPkcs12(pfx, null, X509KeyStorageFlags.MachineKeySet);
         }
     }
 }

@@ -42,6 +42,17 @@ Describe 'The installer on Windows' -Tag Unix {
         Remove-Item "$env:ProgramData/kvnode" -Recurse
     }
 
+    It 'replaces all files at once, while the service is stopped' {
+        & $install -From "$TestDrive/built" -NoStart
+        Set-Content "$env:ProgramFiles/kvnode/old.dll" old
+        $seen = [Collections.Generic.List[bool]]::new()
+        function Get-Service { 'kvnode' }
+        function Stop-Service { $seen.Add((Test-Path "$env:ProgramFiles/kvnode/old.dll")) }
+        & $install -From "$TestDrive/built" -NoStart
+        $seen | Should -Be $true, $false
+        Get-ChildItem $env:ProgramFiles -Name | Should -Be kvnode
+    }
+
     It 'adds kvctl, also as etcdctl, to the Path, and removes both' {
         1..2 | ForEach-Object { & $install -From "$TestDrive/built" -NoStart -Confirm:$false }
         $program = "$env:ProgramFiles/kvnode"
