@@ -54,9 +54,9 @@ if [ -z "$from" ]; then
 fi
 dotnet=''
 if [ ! -x "$from/kvnode" ]; then
-  # The program in the module's package is platform-independent and runs with dotnet.
+  # The program in the module's package is platform-independent and runs with dotnet, which the folder may include.
   [ -r "$from/kvnode.dll" ] || fail "there is no kvnode in $from: build it with scripts/build.sh, or specify --from"
-  dotnet=$(command -v dotnet) || fail "$from/kvnode.dll needs .NET, and dotnet is not in the PATH"
+  dotnet=$(command -v "$from/dotnet/dotnet" || command -v dotnet) || fail "$from/kvnode.dll needs .NET, and dotnet is not in the PATH"
 fi
 if [ -d "$config" ]; then
   key=${key:-$config/kv.key}
@@ -87,13 +87,16 @@ template=$here/kvnode.service
 [ -r "$template" ] || fail "cannot read $template"
 
 if live && ! getent passwd kvnode >/dev/null; then
-  useradd --system --home-dir "$state" --no-create-home --shell /usr/sbin/nologin kvnode
+  # sudo may keep the PATH of an ordinary user.
+  PATH=$PATH:/usr/sbin:/sbin useradd --system --home-dir "$state" --no-create-home --shell /usr/sbin/nologin kvnode
 fi
 
 install -d "$root$library.new" "$root${program%/*}" "$root${unit%/*}" "$root${settings%/*}"
 cp -R "$from/." "$root$library.new/"
 if [ -n "$dotnet" ]; then
+  [ ! -x "$from/dotnet/dotnet" ] || dotnet=$library/dotnet/dotnet
   for name in kvnode kvctl; do
+    [ -e "$from/$name.dll" ] || continue
     printf '#!/bin/sh\nexec "%s" "%s/%s.dll" "$@"\n' "$dotnet" "$library" $name >"$root$library.new/$name"
     chmod 0755 "$root$library.new/$name"
   done

@@ -35,6 +35,9 @@ jobs:
           - { name: oldest-sdk, run: STRICT_BUILD=0 scripts/test.sh, sdk: 10.0.100 }
     steps:
       - uses: actions/checkout@v5
+        with:
+          # That tier builds an earlier release.
+          fetch-depth: ${{ matrix.name == 'remoting' && '0' || '1' }}
       - if: matrix.sdk
         name: Hide the runner's newer SDKs
         run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"

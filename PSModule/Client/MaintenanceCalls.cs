@@ -50,7 +50,7 @@ internal static class MaintenanceCalls
         var status = response?.ToObject<BackupStatus>() ?? throw new KvNotFoundException(
             KvErrorId.BackupNotFound, $"The cluster makes no backups: {errors}.")
         {
-            RecommendedAction = "Start all nodes with --backup-to. New-KvCluster has the parameter -BackupTo.",
+            RecommendedAction = "Run Enable-KvBackup, or start all nodes with --backup-to. New-KvCluster has the parameter -BackupTo.",
         };
         return (status.Destination.Length == 0 ? await BackupDetailsAsync(client, call).ConfigureAwait(false) : null) ?? status;
     }

@@ -16,7 +16,7 @@ internal sealed class SettingsText(string text)
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
 
     /// <summary>A key with its value, including indented lines and list items.</summary>
-    private static readonly Regex Entry = new(@"^(?<key>\w[\w-]*) *:(?<value>.*)\n((#.*\n|\n)*([ \t]+[^\s#]|- ).*\n)*", Options);
+    private static readonly Regex Entry = new(@"^(?<key>\w[\w-]*) *:(?<value>.*)\n(([ \t]*(#.*)?\n)*([ \t]+[^\s#]|- ).*\n)*", Options);
 
     private static readonly Regex Scalar = new("""^("(?<double>(\\["\\/bfnrt]|\\u[0-9a-fA-F]{4}|[^"\\])*)"|'(?<single>(''|[^'])*)'|(?<plain>.*?))((^|\s+)#.*)?$""", Options);
 
@@ -26,6 +26,16 @@ internal sealed class SettingsText(string text)
     public string? Cluster => Regex.Match(text, $@"^{ClusterComment}(\S+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
     public IEnumerable<string> Keys => Entry.Matches(text).Cast<Match>().Select(static entry => entry.Groups["key"].Value);
+
+    /// <summary>The files among the outputs of the log.</summary>
+    public IEnumerable<string> LogFiles =>
+        from entry in Entry.Matches(text).Cast<Match>()
+        where Is(entry, "log-outputs")
+        from line in entry.Value.Substring(entry.Value.IndexOf(':') + 1).Split('\n')
+        from item in Unquote(line.TrimStart(' ', '-')).Trim('[', ']').Split(',')
+        let output = Unquote(item)
+        where output is not ("" or "default" or "stderr" or "stdout" or "systemd/journal") && !output.StartsWith("/dev/", StringComparison.Ordinal)
+        select output;
 
     /// <summary>The value on the line of a key, or null.</summary>
     public string? this[string key] =>
@@ -41,6 +51,9 @@ internal sealed class SettingsText(string text)
         using var reader = new StreamReader(new MemoryStream(bytes));
         return new(reader.ReadToEnd().Replace("\r\n", "\n").TrimEnd('\n') + "\n");
     }
+
+    /// <summary>Adds the comment with the cluster's name if it was deleted.</summary>
+    public SettingsText Named(string cluster) => Cluster is null ? new(ClusterComment + cluster + "\n" + text) : this;
 
     /// <summary>Sets a key, or removes it if the value is null.</summary>
     public SettingsText With(string key, string? value) => value is not null && this[key] == value ? this : new(

@@ -1,9 +1,7 @@
 // Calls an installed cluster as root, with a certificate for one day that a machine issues from its cluster key.
 
 using System;
-using System.Collections.Generic;
 using System.IO;
-using System.Linq;
 using System.Management.Automation;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
@@ -25,18 +23,20 @@ internal sealed class ClusterAccess : IDisposable
     private readonly KvClient _client;
     private readonly CancellationToken _stop;
 
-    /// <param name="login">The result of the step Login.</param>
+    /// <param name="login">The result of the step Issue.</param>
     /// <param name="stop">Cancels all requests.</param>
     public ClusterAccess(StepResult login, CancellationToken stop)
     {
         _stop = stop;
-        Authorities = login.Get<byte[]>("Authorities");
-        _certificate = new X509Certificate2(login.Get<byte[]>("Certificate"), string.Empty);
+        Authorities = login.Get<byte[]>("ca.crt");
+        _certificate = CertificateFiles.FromPfx(login.Get<byte[]>("user.pfx"));
         _client = Connect(null);
     }
 
     /// <summary>The content of ca.crt.</summary>
     public byte[] Authorities { get; }
+
+    public static JoinHost HostOf(Member member) => new(new Uri(member.PeerUrls![0]));
 
     public void Dispose()
     {
@@ -59,22 +59,34 @@ internal sealed class ClusterAccess : IDisposable
         }
     }
 
-    public async Task<bool> IsLeaderAsync(Machine machine)
+    public async Task<string> MetricsAsync(Machine machine)
     {
-        var status = await _client.StatusAsync(KvEndpoint.Parse(machine.Endpoint), Call()).ConfigureAwait(false);
-        return status.Leader == status.Header?.MemberId;
+        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
+        return (await _client.Http.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/metrics", limit.Token, _stop).ConfigureAwait(false)).Text;
     }
 
-    public async Task<ulong> ClusterIdAsync(Machine machine) =>
-        (await _client.StatusAsync(KvEndpoint.Parse(machine.Endpoint), Call()).ConfigureAwait(false)).Header!.ClusterId;
+    public async Task<bool> IsLeaderAsync(Machine machine) => (await MetricsAsync(machine).ConfigureAwait(false)).Contains("\netcd_server_is_leader 1");
 
-    /// <summary>Returns the voters by host, with their client URL if they have published one.</summary>
-    public async Task<Dictionary<string, string?>> VotersAsync(Machine machine)
+    /// <summary>Returns null if the member has enable-grpc-gateway turned off.</summary>
+    public async Task<MemberListResponse?> MembersAsync(Machine machine)
     {
-        var list = await _client.SendToAsync<MemberListResponse>(
-            KvEndpoint.Parse(machine.Endpoint), "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
-        return list.Members.Where(static m => !m.IsLearner)
-            .ToDictionary(static m => new JoinHost(new Uri(m.PeerUrls![0])).ToString(), static m => m.ClientUrls?.FirstOrDefault());
+        try
+        {
+            return await _client.SendToAsync<MemberListResponse>(KvEndpoint.Parse(machine.Endpoint), "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
+        }
+        catch (KvProtocolException failure) when (failure.Code == KvStatusCode.Unimplemented)
+        {
+            return null;
+        }
+    }
+
+    public Task<MemberListResponse> RemoveAsync(Machine machine, Member member) =>
+        _client.SendToAsync<MemberListResponse>(KvEndpoint.Parse(machine.Endpoint), "/v3/cluster/member/remove", new MemberChangeRequest { Id = member.Id }, Call());
+
+    public async Task<BackupStatus> BackupAsync(Machine machine)
+    {
+        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
+        return await _client.Http.GetWithLoginAsync<BackupStatus>(KvEndpoint.Parse(machine.Endpoint), "/kv/backup", static _ => { }, limit.Token, _stop).ConfigureAwait(false);
     }
 
     /// <exception cref="KvAuthorizationException">The password is wrong.</exception>

@@ -20,6 +20,8 @@ internal sealed class ClusterRecord(string name)
 
     public string MembersFile => Path.Combine(Folder, ClusterProfile.MembersName);
 
+    public string BackupKeyFile => Path.Combine(Folder, "backup.key");
+
     public string ProfileFile => Path.Combine(Folder, ClusterProfile.FileName);
 
     public string[] Members => File.Exists(MembersFile) ? File.ReadAllLines(MembersFile) : [];

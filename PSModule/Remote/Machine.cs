@@ -10,16 +10,15 @@ namespace Kv.PowerShell.Remote;
 internal sealed class Machine
 {
     private readonly MachineSession _session;
-    private readonly StepResult _found;
+    private StepResult _found = new([]);
     private string _service;
 
-    private Machine(MachineSession session, string host, StepResult opened, SettingsText? settings, StepResult found)
+    private Machine(MachineSession session, string host, StepResult opened)
     {
         _session = session;
-        _found = found;
         _service = opened.Get<string>("Service");
         SettingsFolder = opened.Get<string>("Folder");
-        Settings = settings;
+        var settings = Settings = opened.Find<byte[]>("Settings") is { } bytes ? SettingsText.FromBytes(bytes) : null;
         Host = JoinHost.Parse(settings?["host"] ?? host);
         ClientUrl = Uri.TryCreate(settings?["advertise-client-urls"]?.Split(',')[0], UriKind.Absolute, out var url) ? url : Host.ClientUrl;
     }
@@ -46,6 +45,18 @@ internal sealed class Machine
 
     public byte[]? Key => _found.Find<byte[]>("Key");
 
+    /// <summary>True from the first step of a key rotation until all machines have completed it.</summary>
+    public bool IsRotating => _found.Get<bool>("IsRotating");
+
+    /// <summary>Null unless the settings name a key for the backup.</summary>
+    public byte[]? BackupKey => _found.Find<byte[]>("BackupKey");
+
+    /// <summary>Where that key is, or belongs.</summary>
+    public string BackupKeyFile => Settings?["backup-key-file"] ?? SettingsFolder.Replace('\\', '/') + "/backup.key";
+
+    /// <summary>Null if there are no programs, or they do not run.</summary>
+    public Version? Version => ProgramPackage.VersionIn(_found.Find<string>("Version"));
+
     /// <summary>The voters after the last successful command; empty if the machine has never been in a complete cluster.</summary>
     public string[] Members => _found.Get<string[]>("Members");
 
@@ -64,13 +75,28 @@ internal sealed class Machine
     public long ProgramSpace => _found.Get<long>("ProgramSpace");
 
     /// <summary>Locks and inspects the machine. A host in its settings takes precedence over the given one.</summary>
-    public static async Task<Machine> OpenAsync(MachineSession session, string host)
+    /// <param name="session">The session.</param>
+    /// <param name="host">The host for a new member.</param>
+    /// <param name="sudoLine">The password for sudo with a line break, or null.</param>
+    /// <param name="isReadOnly">Whether to read only the settings, without the lock.</param>
+    public static async Task<Machine> OpenAsync(MachineSession session, string host, byte[]? sudoLine, bool isReadOnly)
     {
-        var opened = await session.RunAsync("Open").ConfigureAwait(false);
-        var settings = opened.Find<byte[]>("Settings") is { } bytes ? SettingsText.FromBytes(bytes) : null;
-        var folders = new Hashtable { ["DataDirectory"] = settings?["data-dir"] ?? "data", ["LogDirectory"] = settings?["wal-dir"] ?? "member/wal" };
-        return new Machine(session, host, opened, settings, await session.RunAsync("Inspect", folders).ConfigureAwait(false));
+        var machine = new Machine(session, host, await session.RunAsync("Open", new() { ["SudoLine"] = sudoLine, ["IsReadOnly"] = isReadOnly }).ConfigureAwait(false));
+        return isReadOnly ? machine : await machine.InspectAsync(machine.Settings?["data-dir"] ?? "data").ConfigureAwait(false);
     }
+
+    public async Task<Machine> InspectAsync(string dataDirectory)
+    {
+        _found = await RunAsync("Inspect", new()
+        {
+            ["DataDirectory"] = dataDirectory,
+            ["LogDirectory"] = Settings?["wal-dir"] ?? "member/wal",
+            ["BackupKeyFile"] = Settings?["backup-key-file"],
+        }).ConfigureAwait(false);
+        return this;
+    }
+
+    public bool HasRuntime(string major) => Array.Exists(Runtimes, line => line.StartsWith($"Microsoft.AspNetCore.App {major}.", StringComparison.Ordinal));
 
     public bool HasFile(string name, string hash) => _found.Get<Hashtable>("Files")[name]?.ToString() == hash;
 
@@ -82,6 +108,29 @@ internal sealed class Machine
         _service = (await RunAsync("Status").ConfigureAwait(false)).Get<string>("Service");
         return IsRunning;
     }
+
+    /// <summary>Changes the current settings without a restart.</summary>
+    public async Task<bool> EditAsync(Func<SettingsText, SettingsText> change)
+    {
+        var current = SettingsText.FromBytes((await RunAsync("ReadSettings").ConfigureAwait(false)).Get<byte[]>("Settings"));
+        var wanted = change(current);
+        if (wanted.ToString() == current.ToString())
+        {
+            return false;
+        }
+
+        await RunAsync("WriteSettings", new() { ["Settings"] = wanted.ToBytes() }).ConfigureAwait(false);
+        return true;
+    }
+
+    /// <summary>Moves or copies the data of the stopped member. Returns the new folder, or null if there was no data.</summary>
+    public async Task<string?> SetAsideAsync(string name, bool copies) => (await RunAsync("SetAside", new()
+    {
+        ["DataDirectory"] = DataDirectory,
+        ["LogDirectory"] = Settings?["wal-dir"] is null ? null : _found.Get<string>("LogDirectory"),
+        ["Name"] = name,
+        ["Copies"] = copies,
+    }).ConfigureAwait(false)).Find<string>("Folder");
 
     public override string ToString() => _session.Name;
 }

@@ -1,12 +1,15 @@
 // Finds the problems that would make an installation fail. Each message names the machine and the remedy.
 
 using System;
+using System.Collections;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Local;
 using static System.FormattableString;
 
 namespace Kv.PowerShell.Remote;
@@ -18,19 +21,27 @@ internal static class MachineChecks
     /// <summary>Enough for the first log segments, snapshots and the node's reserve.</summary>
     private const long DataSpaceMin = 1024 * Mebibyte;
 
-    /// <summary>The archive, its content, and the installed copy.</summary>
-    private const int ProgramCopies = 3;
+    /// <summary>The archive, its content, the installed copy, and the previous programs.</summary>
+    private const int ProgramCopies = 4;
 
     private static readonly TimeSpan ClockDifferenceMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
-    public static IEnumerable<string> Ownership(Machine machine, string cluster)
+    /// <summary>A machine belongs to the cluster that its settings name in a comment. Without it, it must be one of the known members.</summary>
+    public static IEnumerable<string> Ownership(Machine machine, string cluster, IEnumerable<string> members)
     {
         if (machine.Settings?.Cluster is { } other)
         {
             if (!other.Equals(cluster, StringComparison.OrdinalIgnoreCase))
             {
                 yield return $"{machine}: it belongs to the cluster '{other}', not '{cluster}'. Correct the name, or remove that cluster with Uninstall-KvCluster -RemoveData.";
+            }
+        }
+        else if (machine.Settings is not null && (machine.Package is not null || machine.Members.Length > 0))
+        {
+            if (!members.Contains(machine.Host.ToString()))
+            {
+                yield return $"{machine}: its settings do not name their cluster. If it is '{cluster}', add the line '# Cluster: {cluster}' to kvnode.yaml in {machine.SettingsFolder}.";
             }
         }
         else if (machine.Settings is not null || machine.HasService)
@@ -46,7 +57,7 @@ internal static class MachineChecks
     public static IEnumerable<string> UnfinishedRecovery(IEnumerable<Machine> machines) =>
         from machine in machines
         where machine.Settings?["force-new-cluster"] is not (null or "false")
-        select $"{machine}: its next start would drop all other members. Delete force-new-cluster from kvnode.yaml in {machine.SettingsFolder}.";
+        select $"{machine}: its next start would drop all other members. Delete force-new-cluster from kvnode.yaml in {machine.SettingsFolder}, or run Repair-KvCluster.";
 
     public static IEnumerable<string> Resources(Machine machine, ProgramPackage package)
     {
@@ -54,9 +65,9 @@ internal static class MachineChecks
         {
             yield return $"{machine}: the programs in {package.Folder} are for {system}. Add programs for {machine.System} to -NodePath.";
         }
-        else if (package.Runtime is { } major && !machine.Runtimes.Any(line => line.StartsWith($"Microsoft.AspNetCore.App {major}.", StringComparison.Ordinal)))
+        else if (package.Runtime is { } major && !machine.HasRuntime(major))
         {
-            yield return $"{machine}: the ASP.NET Core Runtime {major} is missing. Install it for all users with dotnet in the PATH, or select self-contained programs with -NodePath.";
+            yield return $"{machine}: the ASP.NET Core Runtime {major} is missing, and this computer has none for {machine.System}. Install it for all users with dotnet in the PATH, or select self-contained programs with -NodePath.";
         }
 
         if (machine.ProgramSpace < ProgramCopies * package.Size)
@@ -126,8 +137,40 @@ internal static class MachineChecks
     /// <summary>Asks a machine whether its member is ready, which does not depend on this computer's network or clock.</summary>
     public static async Task<bool> IsReadyAsync(Machine machine)
     {
-        var result = await machine.RunAsync("Probe", new() { ["Url"] = machine.Endpoint, ["Milliseconds"] = (int)ConnectTimeout.TotalMilliseconds }).ConfigureAwait(false);
+        var result = await machine.RunAsync("Probe", ProbeOf(machine)).ConfigureAwait(false);
         return result.Get<string>("Response").StartsWith("HTTP/1.1 200", StringComparison.Ordinal);
+    }
+
+    public static Hashtable ProbeOf(Machine machine) => new() { ["Url"] = machine.Endpoint, ["Milliseconds"] = (int)ConnectTimeout.TotalMilliseconds };
+
+    /// <summary>Returns the hosts whose peer port a machine reaches.</summary>
+    public static async Task<string[]> ReachedAsync(Machine machine, string[] hosts)
+    {
+        var urls = Array.ConvertAll(hosts, static host => JoinHost.Parse(host).PeerUrl);
+        var result = await machine.RunAsync("Reach", new() { ["Urls"] = urls, ["Milliseconds"] = (int)ConnectTimeout.TotalMilliseconds }).ConfigureAwait(false);
+        return [.. hosts.Where((_, i) => !result.Get<string[]>("Failures").Any(failure => failure.StartsWith(urls[i].Authority + " ", StringComparison.Ordinal)))];
+    }
+
+    /// <summary>Returns the paths that the service cannot read (r:PATH) or write (w:PATH).</summary>
+    public static async Task<string[]> DeniedAsync(Machine machine, params string[] paths) => paths.Length == 0 ? []
+        : (await machine.RunAsync("Access", new() { ["Paths"] = paths, ["Unit"] = File.ReadAllText(ServiceFiles.PathOf(ServiceFiles.Unit)) }).ConfigureAwait(false))
+            .Get<string[]>("Denied");
+
+    /// <summary>Checks the files in the settings with the rights of the service. An unchanged backup may be failing, which must not block an update.</summary>
+    public static async Task<IEnumerable<string>> PathsAsync(Machine machine, SettingsText settings, IEnumerable<string> changed)
+    {
+        var backup = changed.Contains("backup-to") ? BackupTarget.FolderOf(settings["backup-to"]) : null;
+        var written = settings.LogFiles.Append(settings["audit-log"]).Append(backup).OfType<string>()
+            .Where(path => !path.StartsWith("/dev/", StringComparison.Ordinal) && (machine.HasService || !IsCreated(path)));
+        var read = settings.Keys.Where(static key => key.EndsWith("-file", StringComparison.Ordinal) && key != "cluster-key-file").Select(key => settings[key])
+            .Where(static path => path?[0] == '/');
+        return from denied in await DeniedAsync(machine, [.. written.Select(static path => "w:" + path), .. read.Select(static path => "r:" + path)]).ConfigureAwait(false)
+               let path = denied.Substring(2)
+               select denied[0] == 'r' ? $"{machine}: the service cannot read {path}. Let the user kvnode read it, outside of /home and /root."
+                   : path == backup ? $"{machine}: the service cannot write to {path}. Enable-KvBackup prepares the folder."
+                   : $"{machine}: the service cannot write {path}. Choose a path below /var/lib/kvnode, or give the folder to the user kvnode and add it to ReadWritePaths with 'systemctl edit kvnode'.";
+
+        bool IsCreated(string path) => path.StartsWith("/var/lib/kvnode/", StringComparison.Ordinal) || path.StartsWith(machine.DataDirectory + "/", StringComparison.Ordinal);
     }
 
     /// <summary>Selects the problems in the output of kvnode check. The node only warns about a misspelled setting.</summary>

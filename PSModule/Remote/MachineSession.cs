@@ -1,4 +1,4 @@
-// Runs the steps of machine.ps1 in a session. They bypass the caller's pipeline, so its transcript does not see them.
+// Runs the scripts in Steps in a session. They bypass the caller's pipeline, so its transcript does not see them.
 
 using System;
 using System.Collections;
@@ -17,7 +17,9 @@ namespace Kv.PowerShell.Remote;
 
 internal sealed class MachineSession(PSSession session, TimeSpan timeout, CancellationToken stop)
 {
-    private readonly string _script = File.ReadAllText(ServiceFiles.PathOf("machine.ps1"));
+    private readonly string _script = string.Concat(
+        Directory.GetFiles(ServiceFiles.PathOf(string.Empty), "steps-*.ps1").Prepend(ServiceFiles.PathOf("machine.ps1")).Select(File.ReadAllText)) + "Invoke-Step";
+
     private Task? _running;
 
     public string Name => session.ComputerName;

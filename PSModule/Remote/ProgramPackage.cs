@@ -22,10 +22,14 @@ internal sealed class ProgramPackage
         @"\.(dll|so)$|^(kvnode|kvctl|createdump)(\.exe|\.deps\.json|\.runtimeconfig\.json)?$|^THIRD-PARTY-NOTICES\.txt$", RegexOptions.CultureInvariant);
 
     private readonly SortedDictionary<string, string> _hashes = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _paths = [];
     private readonly ConcurrentDictionary<string, Lazy<byte[]>> _archives = new();
 
-    public ProgramPackage(string program)
+    /// <param name="program">The path of kvnode.</param>
+    /// <param name="dotnet">The files of a runtime to include, by their names in the package; or null.</param>
+    public ProgramPackage(string program, Dictionary<string, string>? dotnet = null)
     {
+        Program = program;
         Folder = NodeProgram.FolderOf(program);
         System = SystemOf(Path.Combine(Folder, "kvnode.exe")) ?? SystemOf(Path.Combine(Folder, "kvnode"));
         var runtimes = Path.Combine(Folder, "runtimes");
@@ -33,19 +37,27 @@ internal sealed class ProgramPackage
         {
             var name = path.Substring(Folder.Length).Replace('\\', '/').TrimStart('/');
 
-            // The installer writes its own start scripts for platform-independent programs.
-            if (ProgramFile.IsMatch(name) && (System is not null || Path.HasExtension(name)))
+            // The installer writes its own start scripts for platform-independent programs, and for those with a runtime.
+            if (ProgramFile.IsMatch(name) && (System is not null || Path.HasExtension(name)) && (dotnet is null || name is not ("kvnode" or "kvnode.exe")))
             {
-                var bytes = File.ReadAllBytes(path);
-                _hashes[name] = Hash(bytes);
-                Size += bytes.Length;
+                _paths[name] = path;
             }
+        }
+
+        dotnet?.ToList().ForEach(file => _paths[file.Key] = file.Value);
+        foreach (var file in _paths)
+        {
+            var bytes = File.ReadAllBytes(file.Value);
+            _hashes[file.Key] = Hash(bytes);
+            Size += bytes.Length;
         }
 
         Id = Hash(Encoding.ASCII.GetBytes(string.Concat(_hashes.Values) + File.ReadAllText(ServiceFiles.PathOf(ServiceFiles.Unit))));
         var config = Path.Combine(Folder, "kvnode.runtimeconfig.json");
-        Runtime = File.Exists(config) ? ((string?)JObject.Parse(File.ReadAllText(config)).SelectToken("runtimeOptions.frameworks[0].version"))?.Split('.')[0] : null;
+        Runtime = dotnet is null && File.Exists(config) ? ((string?)JObject.Parse(File.ReadAllText(config)).SelectToken("runtimeOptions.frameworks[0].version"))?.Split('.')[0] : null;
     }
+
+    public string Program { get; }
 
     public string Folder { get; }
 
@@ -62,6 +74,26 @@ internal sealed class ProgramPackage
 
     public Hashtable Hashes => new(_hashes);
 
+    /// <summary>Finds the version in the output of kvnode --version.</summary>
+    public static Version? VersionIn(string? text) => Version.TryParse(Regex.Match(text ?? string.Empty, @"\d+\.\d+\.\d+").Value, out var version) ? version : null;
+
+    /// <summary>Returns these programs with this computer's .NET runtime; null if it has none for that system.</summary>
+    public ProgramPackage? WithRuntime(string system)
+    {
+        if (ProgramPath.Find("dotnet") is not { } link || AtomicFile.Follow(link) is var dotnet && SystemOf(dotnet) != system)
+        {
+            return null;
+        }
+
+        var root = Path.GetDirectoryName(dotnet);
+        string?[] folders = [Newest("host/fxr", "*"), Newest("shared/Microsoft.NETCore.App", Runtime + ".*"), Newest("shared/Microsoft.AspNetCore.App", Runtime + ".*")];
+        return folders.Contains(null) ? null
+            : new(Program, folders.SelectMany(static folder => Directory.GetFiles(folder)).Append(dotnet).ToDictionary(path => "dotnet" + path.Substring(root.Length).Replace('\\', '/')));
+
+        string? Newest(string folder, string pattern) => !Directory.Exists(Path.Combine(root, folder)) ? null
+            : Directory.GetDirectories(Path.Combine(root, folder), pattern).OrderBy(static path => VersionIn(Path.GetFileName(path))).LastOrDefault();
+    }
+
     public bool IsOn(Machine machine) => !MissingOn(machine).Any();
 
     /// <summary>Returns a ZIP archive with only the files that the machine lacks, because remoting is slow.</summary>
@@ -77,7 +109,7 @@ internal sealed class ProgramPackage
         {
             foreach (var name in names)
             {
-                using var file = File.OpenRead(Path.Combine(Folder, name));
+                using var file = File.OpenRead(_paths[name]);
                 using var entry = archive.CreateEntry(name).Open();
                 file.CopyTo(entry);
             }

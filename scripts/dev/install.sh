@@ -5,7 +5,7 @@
 #   conda       SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
 #   clients     etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
 #   system      tools for networks and file systems; as root or with sudo
-#   machines    systemd, ssh, and an SSH server in artifacts/sshd; as root or with sudo
+#   machines    systemd, ssh, sudo, an SSH server in artifacts/sshd, and Kv 0.3.0 in artifacts/previous; as root or with sudo
 #   compiler    a C compiler; as root or with sudo
 #   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
 #   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
@@ -135,8 +135,17 @@ install_system() {
 
 # Installing the server's package would start it on this machine.
 install_machines() {
-  packages debian-archive-keyring iproute2 mount nftables openssh-client systemd util-linux
+  packages debian-archive-keyring iproute2 mount nftables openssh-client openssl sudo systemd util-linux
   [ -x artifacts/sshd/usr/sbin/sshd ] || unpack artifacts/sshd bookworm openssh-server libwrap0 libnsl2
+  [ ! -e artifacts/previous/Kv/Kv.psd1 ] || return 0
+  echo "building Kv 0.3.0, from which the machines are upgraded"
+  local sources part
+  sources=$(mktemp -d)
+  git archive ef593c1f | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
+  for part in Node.CSharp:kvnode PSModule:Kv; do
+    dotnet publish "$sources/${part%:*}" -c Release -o "artifacts/previous/${part#*:}" -v quiet --nologo -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
+  done
+  rm -rf "$sources"
 }
 
 install_compiler() {

@@ -219,7 +219,7 @@ internal static class NodeChecks
             var loaded = snapshots.LoadNewest(log);
             NodeStorage.RefuseOtherCluster(options, log, loaded.State);
             var text = $"member {PeerHeaders.Hex(log.Identity.MemberId)} of cluster {PeerHeaders.Hex(log.Identity.ClusterId)}, "
-                + $"log up to index {log.LastIndex}";
+                + $"log up to index {log.LastIndex} of term {log.LastTerm}";
             return Array.Find(values.Kept, file => file.NeedsRepair) is { } lost ? new(CheckGrade.Warning, what,
                     $"{text}; {lost.Path} is {(lost.IsIncomplete ? "missing or too short" : "damaged")}, so some values are lost here")
                 : QuotaCheck.FindShortage(options, loaded.State, snapshots.FileBytes) is { } shortage ? new(CheckGrade.Warning, what, $"{text}; {shortage}")

@@ -41,6 +41,8 @@ internal sealed class RecoveredLog
     /// <summary>Index of the last entry; <c>FirstIndex - 1</c> if there is none.</summary>
     public ulong LastIndex => _replay.LastIndex;
 
+    public ulong LastTerm => LastIndex > _replay.Base ? _replay.Entries[^1].Term : Marks.Where(mark => mark.Index == LastIndex).Select(mark => mark.Term).LastOrDefault();
+
     /// <summary>The torn tail that was removed, or null. The caller logs it as a warning.</summary>
     public TornTail? Repair { get; }
 

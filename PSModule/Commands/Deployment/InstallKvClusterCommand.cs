@@ -1,11 +1,10 @@
 using System;
-using System.Collections;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using System.Text;
+using Kv.Node.Options;
 using Kv.PowerShell.Errors;
-using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Remote;
 
@@ -14,21 +13,13 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Installs a cluster with TLS and authentication on other machines, or completes it. Never restarts a running member.</summary>
 [Cmdlet(VerbsLifecycle.Install, "KvCluster", SupportsShouldProcess = true)]
 [OutputType(typeof(KvCluster))]
-public sealed class InstallKvClusterCommand : RolloutCommandBase
+public sealed class InstallKvClusterCommand : SetupCommandBase
 {
     /// <summary>The cluster's user root with its password. This is not an account of the machines.</summary>
     [Parameter(Mandatory = true)]
     [CredentialTransformation]
     [ValidateNotNull]
     public PSCredential Credential { get; set; } = PSCredential.Empty;
-
-    /// <summary>The names or addresses at which members and clients reach new machines, if they differ from the computer names of
-    /// the sessions: @{ a = '10.0.0.1' }. With host:port, the port is for peers, and the one below it for clients.</summary>
-    [Parameter]
-    [ValidateNotNull]
-    public IDictionary? HostName { get; set; }
-
-    private IEnumerable<string> OwnHosts => Machines.Select(static m => m.Host.ToString());
 
     /// <inheritdoc/>
     protected override void BeginProcessing()
@@ -40,23 +31,11 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
         }
     }
 
-    private protected override string[] Hosts(string[] computerNames) =>
-        HostName?.Keys.Cast<object>().Select(static key => key.ToString()).Except(computerNames, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } unknown
-            ? throw Invalid($"-HostName has an entry for '{unknown}', but the sessions are {Names(computerNames)}.")
-            : Array.ConvertAll(computerNames, name => HostName?[name]?.ToString() ?? name);
-
     private protected override object? Run()
     {
-        var missing = Machines.Where(static m => !m.HasService || (!m.IsRunning && (m.Package is null || m.Key is null))).ToList();
+        Refuse([.. Survey(), .. MachineChecks.UnfinishedRecovery(Machines)]);
         var changed = Machines.Where(static m => !m.IsRunning).ToList();
         var isNew = !Machines.Any(static m => m.HasData);
-        Refuse([
-            .. Conflicts(),
-            .. MachineChecks.UnfinishedRecovery(Machines),
-            .. missing.SelectMany(machine => MachineChecks.Resources(machine, PackageFor(machine))),
-            .. Await(MachineChecks.ClocksAsync(Machines)),
-            .. Await(MachineChecks.NetworkAsync(Machines, Stop)),
-        ]);
         var serving = Ready(Machines.Where(static m => m.HasData));
         RequireOneCluster(serving);
         var ready = serving.FirstOrDefault();
@@ -69,24 +48,18 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
             CheckPassword(ready);
         }
 
-        Warn(missing);
+        Warn(isNew);
         var action = isNew ? $"Create cluster '{Name}'" : changed.Count > 0 ? $"Install or start members of cluster '{Name}'" : $"Wait for cluster '{Name}'";
-        if (!ShouldProcess(Names(isNew || changed.Count == 0 ? Machines : changed), action))
+        if (!InstallMissing(Names(isNew || changed.Count == 0 ? Machines : changed), action))
         {
             return null;
         }
 
-        Install(missing);
-        OnAll(changed.Except(missing), static machine => machine.RunAsync("Start"));
+        OnAll(changed, static machine => machine.RunAsync("Start"));
         if (isNew)
         {
             Begin("Creating the cluster");
-            Await(Machines[0].RunAsync("Init", new()
-            {
-                ["Hosts"] = JoinHost.List(OwnHosts),
-                ["Timeout"] = FormattableString.Invariant($"{2L * TimeoutSec}s"),
-                ["Line"] = Encoding.UTF8.GetBytes(Credential.GetNetworkCredential().Password + "\n"),
-            }));
+            Init(Machines[0], Credential.GetNetworkCredential().Password + "\n");
         }
 
         WaitUntilReady(Machines);
@@ -96,54 +69,13 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
             CheckPassword(Machines[0]);
         }
 
+        if (Missing.Count == Machines.Count)
+        {
+            ConfirmNewBackup(cluster);
+        }
+
         cluster.RootCredential = Credential;
         return cluster;
-    }
-
-    private void Install(List<Machine> machines)
-    {
-        if (machines.Count == 0)
-        {
-            return;
-        }
-
-        CopyPrograms(machines);
-        var key = Machines.Select(static m => m.Key).OfType<byte[]>().FirstOrDefault() ?? Await(machines[0].RunAsync("NewKey")).Get<byte[]>("Key");
-        CopySettings(machines, machine => (machine.Settings ?? NewSettings(machine)).With(Changes), _ => key);
-        Begin($"Installing the service on {Names(machines)}");
-        OnAll(machines, InstallAsync);
-    }
-
-    /// <summary>A new machine gets the settings of a member, preferably of one with the same kind of paths.</summary>
-    private SettingsText NewSettings(Machine machine)
-    {
-        var model = Machines.Where(static m => m.Settings is not null).OrderBy(m => m.System != machine.System).FirstOrDefault();
-        var settings = model?.Settings ?? SettingsText.OfCluster(Name);
-        return settings.Keys.Where(SettingChanges.IsManaged).Aggregate(settings, static (rest, key) => rest.With(key, null))
-            .Joining(machine.Host, OwnHosts.Concat(model?.Members ?? []));
-    }
-
-    private IEnumerable<string> Conflicts()
-    {
-        foreach (var same in Machines.GroupBy(static m => m.Host.ToString()).Where(static group => group.Count() > 1))
-        {
-            yield return $"{Names(same)}: they have the same host, {same.Key}. Specify different ones with -HostName, or remove a copy with Uninstall-KvCluster -RemoveData.";
-        }
-
-        var holder = Machines.FirstOrDefault(static m => m.Key is not null);
-        foreach (var machine in Machines)
-        {
-            if (machine.Key is null && (machine.IsRunning || (holder is null && machine.HasData)))
-            {
-                yield return $"{machine}: the cluster key is missing. Copy kv.key from another member to {machine.SettingsFolder}.";
-            }
-            else if (machine.Key?.SequenceEqual(holder!.Key!) == false)
-            {
-                yield return machine.Members.Length > 0 && holder!.Members.Length > 0 && !machine.Members.Intersect(holder.Members).Any()
-                    ? $"{machine}: it has a different key and different members than {holder}, so there are two clusters named '{Name}'. {SeparateClusters}"
-                    : $"{machine}: its cluster key differs from that of {holder}. If they belong to the same cluster, copy the current kv.key to both.";
-            }
-        }
     }
 
     /// <summary>No machine has data. A new cluster would hide a loss, or compete with members that have no session.</summary>
@@ -154,7 +86,12 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
         if (members.Count > 0)
         {
             yield return $"{Names(Machines)}: no data was found, but cluster '{Name}' has run on {Names(members)}. Add a session to a member that has its data, "
-                + $"or restore a backup (docs/joining.md). To start again without data, run Uninstall-KvCluster -RemoveData and delete {Record.MembersFile}.";
+                + $"or run Restore-KvCluster. To start again without data, run Uninstall-KvCluster -RemoveData and delete {Record.MembersFile}.";
+        }
+        else if (!File.Exists(Record.AuthorityFile) && ClusterProfile.Find(Name) is { } imported)
+        {
+            yield return $"{Names(Machines)}: no data was found, but the profile '{Name}' has {Names(imported.Endpoints)}. Add a session to one of these members, "
+                + $"choose another name, or delete {Record.ProfileFile}.";
         }
         else if (listed.Count > 0)
         {
@@ -170,8 +107,7 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
         var wiped = Machines.Where(m => !m.HasData && members.Contains(m.Host.ToString())).ToList();
         if (wiped.Count > 0 && 2 * wiped.Count >= members.Count)
         {
-            yield return $"{Names(wiped)}: the data is lost, so cluster '{Name}' has no quorum. Recover it from {Names(survivors)} with force-new-cluster "
-                + "(\"Lost majority\" in docs/joining.md), and run the command again.";
+            yield return $"{Names(wiped)}: the data is lost, so cluster '{Name}' has no quorum. Recover it from {Names(survivors)} with Repair-KvCluster, or run Restore-KvCluster.";
         }
     }
 
@@ -187,20 +123,23 @@ public sealed class InstallKvClusterCommand : RolloutCommandBase
         }
     }
 
-    private void Warn(List<Machine> missing)
+    private void Warn(bool isNew)
     {
-        var different = Machines.Except(missing).Where(m => Changes.Any(change => m.Settings![change.Key] != change.Value) || !PackageFor(m).IsOn(m)).ToList();
+        if (isNew && Missing.Count > 0 && Machines.Count < 3)
+        {
+            WriteWarning($"This creates a new, empty cluster '{Name}' on {Names(Machines)}. To add machines to an existing one, also pass a session to one of its members.");
+        }
+
+        var different = Machines.Except(Missing).Where(m => Changes.Any(change => m.Settings![change.Key] != change.Value) || !Programs.For(m).IsOn(m)).ToList();
         if (different.Count > 0)
         {
             WriteWarning($"{Names(different)}: other programs or settings are installed. Update-KvCluster replaces them.");
         }
 
         var count = Machines.SelectMany(static m => m.Members).Union(OwnHosts).Count();
-        if (missing.Count > 0 && count % 2 == 0)
+        if (Missing.Count > 0 && count % 2 == 0)
         {
             WriteWarning(FormattableString.Invariant($"A cluster of {count} tolerates no more failures than one of {count - 1}; use an odd number."));
         }
     }
-
-    private static KvNodeException Invalid(string message) => new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
 }

@@ -4,6 +4,9 @@ using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Runspaces;
+using System.Net;
+using System.Security;
+using System.Text;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Remote;
@@ -24,9 +27,10 @@ public abstract class MachineCommandBase : KvCommandBase
     /// <summary>The name of the cluster. The command refuses machines of other clusters.</summary>
     [Parameter(Mandatory = true, Position = 0)]
     [ValidatePattern(@"^[A-Za-z0-9][A-Za-z0-9._-]*\z")]
+    [ArgumentCompleter(typeof(KvClusterCompleter))]
     public string Name { get; set; } = string.Empty;
 
-    /// <summary>One session for each machine, from New-PSSession, as root or an administrator.</summary>
+    /// <summary>One session for each machine, from New-PSSession, as root, a user with sudo, or an administrator.</summary>
     [Parameter(Mandatory = true, Position = 1, ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
     public new PSSession[] Session { get; set; } = [];
@@ -37,7 +41,21 @@ public abstract class MachineCommandBase : KvCommandBase
     [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; } = 300;
 
-    private protected IReadOnlyList<Machine> Machines { get; private set; } = [];
+    /// <summary>The password of the sessions' user, if sudo asks for one.</summary>
+    [Parameter]
+    [SecretTransformation]
+    [ValidateNotNull]
+    public SecureString? SudoPassword { get; set; }
+
+    private protected IReadOnlyList<Machine> Machines { get; set; } = [];
+
+    private protected IEnumerable<string> OwnHosts => Machines.Select(static m => m.Host.ToString());
+
+    /// <summary>The start of the command, for the names of folders.</summary>
+    private protected string Stamp { get; } = FormattableString.Invariant($"{DateTime.UtcNow:yyyyMMdd-HHmmss}");
+
+    /// <summary>True for a command that neither locks nor inspects machines, and goes on without those that fail.</summary>
+    private protected virtual bool IsReadOnly => false;
 
     private protected ClusterRecord Record => new(Name);
 
@@ -53,7 +71,7 @@ public abstract class MachineCommandBase : KvCommandBase
         {
             if (_sessions.Count > 0 && RunOnMachines() is { } result)
             {
-                WriteObject(result);
+                WriteObject(result, true);
             }
         }
         catch (KvException failure)
@@ -71,6 +89,11 @@ public abstract class MachineCommandBase : KvCommandBase
 
     /// <summary>Returns the hosts for machines that have no settings yet.</summary>
     private protected virtual string[] Hosts(string[] computerNames) => computerNames;
+
+    private protected virtual bool Needs(PSSession session) => true;
+
+    /// <summary>Shows a line without adding it to the output.</summary>
+    private protected void Tell(string text) => WriteInformation(new HostInformationMessage { Message = Printable.Text(text) }, ["PSHOST"]);
 
     private protected void Begin(string status)
     {
@@ -114,20 +137,60 @@ public abstract class MachineCommandBase : KvCommandBase
         }
     }
 
+    private protected void RequireOwnership()
+    {
+        var members = Machines.Where(m => Name.Equals(m.Settings?.Cluster, StringComparison.OrdinalIgnoreCase)).SelectMany(static m => m.Members).Concat(Record.Members).ToList();
+        Refuse(Machines.SelectMany(machine => MachineChecks.Ownership(machine, Name, members)));
+    }
+
+    private protected void RequireInstalled() => Refuse(Machines.Where(static m => !m.HasService || m.Key is null).Select(machine =>
+        $"{machine}: cluster '{Name}' is not installed there. Run Install-KvCluster first."));
+
+    /// <summary>Moves or copies the data of stopped members to a subfolder, and says where it is.</summary>
+    private protected void SetAside(IReadOnlyList<Machine> machines, bool copies = false)
+    {
+        foreach (var (machine, folder) in OnAll(machines, async machine => (machine, await machine.SetAsideAsync("old-" + Stamp, copies).ConfigureAwait(false))))
+        {
+            if (folder is not null)
+            {
+                Tell($"{machine}: the old data is in {folder}.");
+            }
+        }
+    }
+
+    /// <summary>Writes a file that only the user can read.</summary>
+    private protected void WriteBytes(string path, bool mayReplace, byte[] bytes) => WriteFile(path, mayReplace, part =>
+    {
+        File.WriteAllBytes(part, bytes);
+        return part;
+    });
+
+    private protected static KvNodeException Invalid(string message) => new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
+
     private protected static string Names<T>(IEnumerable<T> items) => string.Join(", ", items);
 
     private object? RunOnMachines()
     {
         // New-PSSession returns sessions in the order in which they connect.
-        var sessions = _sessions.Distinct().OrderBy(static session => session.ComputerName, StringComparer.OrdinalIgnoreCase)
+        var sessions = _sessions.Distinct().Where(Needs).OrderBy(static session => session.ComputerName, StringComparer.OrdinalIgnoreCase)
             .Select(session => new MachineSession(session, Timeout, Stop)).ToList();
         var hosts = Hosts([.. sessions.Select(static session => session.Name)]);
         using var progress = _progress = new ProgressBar(this, $"{MyInvocation.MyCommand.Name} {Name}", 0);
         try
         {
             Begin("Checking the machines");
-            Machines = OnAll(Enumerable.Range(0, sessions.Count), i => Machine.OpenAsync(sessions[i], hosts[i]), KvErrorId.MachineUnfit);
-            Refuse(Machines.SelectMany(machine => MachineChecks.Ownership(machine, Name)));
+            var sudoLine = SudoPassword is null ? null : Encoding.UTF8.GetBytes(new NetworkCredential(null, SudoPassword).Password + "\n");
+            var opening = sessions.Select((session, i) => Machine.OpenAsync(session, hosts[i], sudoLine, IsReadOnly)).ToList();
+            if (IsReadOnly)
+            {
+                opening.ForEach(task => Try(Name, () => Machines = [.. Machines, Await(task)]));
+            }
+            else
+            {
+                Machines = OnAll(opening, static task => task, KvErrorId.MachineUnfit);
+                RequireOwnership();
+            }
+
             return Run();
         }
         finally

@@ -15,10 +15,10 @@ public sealed class UninstallKvClusterCommand : MachineCommandBase
 
     private protected override object? Run()
     {
-        var others = Machines.SelectMany(static m => m.Members).Except(Machines.Select(static m => m.Host.ToString())).ToList();
+        var others = Machines.SelectMany(static m => m.Members).Except(OwnHosts).ToList();
         if (others.Count > 0)
         {
-            WriteWarning($"The cluster stays installed on {Names(others)}. Uninstalled members count toward its quorum until Remove-KvMember removes them.");
+            WriteWarning($"The cluster stays installed on {Names(others)}. Uninstalled members count toward its quorum until Remove-KvMachine removes them.");
         }
 
         if (ShouldProcess(Names(Machines), RemoveData ? $"Uninstall cluster '{Name}' and permanently delete its data" : $"Uninstall cluster '{Name}', but keep its data"))

@@ -23,7 +23,10 @@ Describe 'Shell scripts for macOS' {
 }
 
 Describe 'For Windows PowerShell 5.1' {
-    It '<_>.ps1 is ASCII, and has no newer operators or variables' -ForEach 'build', 'install-service', 'run-cluster', 'run-node', 'test', '../PSModule/Remote/machine' {
+    It '<_>.ps1 is ASCII, and has no newer operators or variables' -ForEach @(
+        'build', 'install-service', 'run-cluster', 'run-node', 'test'
+        (Get-ChildItem "$PSScriptRoot/../../../PSModule/Remote/Steps").BaseName -replace '^', '../PSModule/Remote/Steps/'
+    ) {
         $text = Get-Content "$scripts/$_.ps1" -Raw
         $text | Should -Not -Match '[^\x00-\x7f]|\$Is(Windows|Linux|MacOS)\b'
         $tokens = $null

@@ -1,38 +1,7 @@
 # Follows a cluster through its life on the machines of run.sh. Each spec continues where the previous one ended.
 
 BeforeAll {
-    . "$PSScriptRoot/../Pester/common.ps1"
-    $repository = Convert-Path "$PSScriptRoot/../../.."
-    $PSNativeCommandUseErrorActionPreference = $true
-    $secret = "$(New-Guid)"
-    $root = [pscredential]::new('root', (ConvertTo-SecureString " `"ä' $secret " -AsPlainText))
-
-    function Save-Journal {
-        $args | Where-Object { $env:TEST_NODE_LOGS -and (Test-Path "$env:MACHINES/$_") } | ForEach-Object { ssh $_ journalctl >> "$env:TEST_NODE_LOGS/$_.log" }
-    }
-
-    function New-Machine {
-        Save-Journal @args
-        $args | ForEach-Object { & "$PSScriptRoot/machine.sh" $_ }
-    }
-
-    function Get-Machine { $args | ForEach-Object { Get-PSSession | Where-Object ComputerName -EQ $_ } }
-
-    # Changes with every start of the service.
-    function Get-Start { $args | ForEach-Object { ssh $_ systemctl show kvnode --value -p ExecMainStartTimestampMonotonic } }
-
-    function Get-Failure([string] $Id, [scriptblock] $Command) { ($Command | Should -Throw -ErrorId "$Id,*" -PassThru).Exception.Message }
-
-    # Saves the time for the transfer, which leaves out installed files.
-    function Copy-Program { $args | ForEach-Object { cp -r "$repository/artifacts/kvnode" "$env:MACHINES/$_/local/lib" } }
-
-    function Assert-Empty { Get-ChildItem "$env:MACHINES/[abc]/local/lib/*", "$env:MACHINES/[abc]/etc/kvnode/*" | Should -BeNullOrEmpty }
-
-    function Assert-Cluster {
-        (Get-KvMember | Where-Object Status -EQ Online | Where-Object -Not IsLearner).Name | Sort-Object | Should -Be $args
-        (Get-KvKey greeting).Value | Should -Be hello
-    }
-
+    . "$PSScriptRoot/common.ps1"
     New-Machine a b c d
 }
 
@@ -60,17 +29,26 @@ Describe 'Before it changes anything, Install-KvCluster' {
         Invoke-Command (Get-Machine b) { function Get-Date { [datetime]::Now.AddHours(1) } }
         'table ip wall { chain in { type filter hook input priority 0; iif eth0 tcp dport 2379-2380 reject with tcp reset; }; }' | ssh b nft -f -
         ssh c "mount -t tmpfs none $runtime && mount -t tmpfs -o size=10m none /var/lib"
-        $message = Get-Failure KvMachineUnfit { Install-KvCluster prod $machines -Credential $root }
+        # Otherwise this computer would send its own runtime.
+        $path, $env:PATH = $env:PATH, $TestDrive
+        try { $message = Get-Failure KvMachineUnfit { Install-KvCluster prod $machines -Credential $root } } finally { $env:PATH = $path }
         Invoke-Command (Get-Machine a) { $listener.Stop() }
         Invoke-Command (Get-Machine b) { Remove-Item function:Get-Date; nft delete table ip wall }
         ssh c umount $runtime /var/lib
-        'c: the ASP.NET Core Runtime 10 is missing. Install', 'c: the disk .* 10 MiB free', 'b: its clock .* NTP', 'a: port 2379 is in use. Stop',
+        'c: the ASP.NET Core Runtime 10 is missing.* Install', 'c: the disk .* 10 MiB free', 'b: its clock .* NTP', 'a: port 2379 is in use. Stop',
         'a: it cannot reach b:2380 .* firewall', 'b: this computer cannot reach b:2379' | ForEach-Object { $message | Should -Match $_ }
         Assert-Empty
     }
 
     It 'stops with -WhatIf' {
         $machines | Install-KvCluster prod -Credential $root -WhatIf | Should -BeNullOrEmpty
+        Assert-Empty
+    }
+
+    It 'checks the setting <Key>, also with -WhatIf' -ForEach @{ Key = 'backup-too'; Problem = 'unrecognized' }, @{ Key = 'backup-to'; Problem = 'cannot write' } {
+        Copy-Program a
+        Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a) -Credential $root -Setting @{ $Key = '/mnt/backup/kv' } -WhatIf } | Should -BeLike "a: *$Problem*"
+        ssh a rm -r /usr/local/lib/kvnode
         Assert-Empty
     }
 }
@@ -108,11 +86,16 @@ Describe 'A cluster' {
         Get-Start a b c | Should -Be $starts
     }
 
-    It 'is not changed by -WhatIf or a misspelled setting' {
+    It 'is not changed by -WhatIf or a bad setting' {
         $machines, $starts = (Get-Machine a b c), (Get-Start a b c)
         Update-KvCluster prod $machines -Setting @{ 'max-txn-ops' = 200 } -WhatIf | Should -BeNullOrEmpty
         Uninstall-KvCluster prod $machines -RemoveData -WhatIf
-        Get-Failure KvMachineUnfit { Update-KvCluster prod $machines[1] -Setting @{ 'max-txn-opps' = 200 } } | Should -BeLike 'b: *max-txn-opps*'
+        Get-Failure KvMachineUnfit { Update-KvCluster prod $machines[1] -Setting @{ 'max-txn-opps' = 200 } -WhatIf } | Should -BeLike 'b: *max-txn-opps*'
+        # Root can write there, but the service cannot.
+        ssh b chmod 777 /var/log
+        foreach ($key in 'log-outputs', 'backup-to') {
+            Get-Failure KvMachineUnfit { Update-KvCluster prod $machines[1] -Setting @{ $key = '/var/log/kv' } } | Should -BeLike 'b: the service cannot write */var/log/kv.*'
+        }
         Get-Start a b c | Should -Be $starts
     }
 
@@ -125,20 +108,23 @@ Describe 'A cluster' {
         Get-Start a b c | Should -Be $starts
     }
 
-    It 'stops an update at the first member that does not recover' {
-        $machines = Get-Machine a b c
-        # The check runs as root, but the service cannot write there.
-        $message = Get-Failure KvNodeExited { Update-KvCluster prod $machines -Setting @{ 'log-outputs' = '/var/log/kv.log' } }
-        $failed = $message.Substring(0, 1)
-        $message | Should -BeLike "${failed}: the node has exited*/var/log/kv.log*Updated: none. Unchanged: ?, ?. Snapshot: *.db"
-        Select-String log-outputs "$env:MACHINES/[abc]/etc/kvnode/kvnode.yaml" | Should -HaveCount 1
+    It 'is not restarted while a member without a session is down' {
+        $machines, $failed = (Get-Machine a b c), 'c'
+        ssh $failed systemctl stop kvnode
         (Get-KvMember $failed).Status | Should -Be Unreachable
         Get-Failure KvNodeNotReady {
             $machines | Where-Object ComputerName -NE $failed | Update-KvCluster prod -Setting @{ 'max-txn-ops' = 200 } -NoSnapshot
         } | Should -BeLike "${failed}: *would risk the quorum*Updated: none*"
 
         # From here on, a busy machine causes no election.
-        (Update-KvCluster prod $machines -Setting @{ 'log-outputs' = $null; 'election-timeout' = 10000 }).Changed[0] | Should -Be $failed
+        (Update-KvCluster prod $machines -Setting @{ 'election-timeout' = 10000; 'join-settle-time' = '1s' }).Changed[0] | Should -Be $failed
+        Assert-Cluster a b c
+    }
+
+    It 'can have its JSON API turned off and on again' {
+        (Update-KvCluster prod (Get-Machine b) -Setting @{ 'enable-grpc-gateway' = $false } -NoSnapshot).Endpoint | Should -HaveCount 3
+        Get-Failure KvMachineUnfit { Update-KvCluster prod (Get-Machine b) -Setting @{ 'enable-grpc-gateway' = $null } } | Should -BeLike 'b: *-NoSnapshot*'
+        $null = Update-KvCluster prod (Get-Machine b) -Setting @{ 'enable-grpc-gateway' = $null } -NoSnapshot
         Assert-Cluster a b c
     }
 
@@ -146,7 +132,7 @@ Describe 'A cluster' {
         cp -r "$repository/artifacts/kvnode" "$TestDrive/next"
         Add-Content "$TestDrive/next/kvnode", "$TestDrive/next/private.key" 'next release'
         Add-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" 'max-txn-ops: 300 # by hand'
-        (Get-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml") | Set-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" -Encoding unicode
+        (Get-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml") -notlike '# Cluster*' | Set-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" -Encoding unicode
         Move-KvLeader a
         $cluster = Update-KvCluster prod (Get-Machine a b c) -NodePath "$TestDrive/next/kvnode"
         $cluster.Changed | Should -Be b, c, a
@@ -185,7 +171,7 @@ Describe 'A cluster' {
 
     It 'is not created again over a wiped majority' {
         'a', 'b' | ForEach-Object { ssh $_ 'systemctl stop kvnode && rm -r /var/lib/kvnode/data' }
-        Get-Failure KvQuorumLost { Install-KvCluster prod (Get-Machine a b c) -Credential $root } | Should -BeLike 'a, b: *from c with force-new-cluster*'
+        Get-Failure KvQuorumLost { Install-KvCluster prod (Get-Machine a b c) -Credential $root } | Should -BeLike 'a, b: *from c with Repair-KvCluster*'
         # Either this computer or a machine may be the only one that remembers the cluster.
         foreach ($files in "$env:KV_CLUSTER_HOME/_installed/prod/members", "$env:MACHINES/[ab]/etc/kvnode/members") {
             $hidden = Get-Item $files | Rename-Item -NewName hidden -PassThru
@@ -195,7 +181,7 @@ Describe 'A cluster' {
         "$env:MACHINES/a/var/lib/kvnode/data" | Should -Not -Exist
     }
 
-    It 'recovers as that error says' {
+    It 'can be recovered by hand' {
         ssh c 'echo force-new-cluster: true >>/etc/kvnode/kvnode.yaml && systemctl restart kvnode'
         Get-Failure KvMachineUnfit { Update-KvCluster prod (Get-Machine c) } | Should -BeLike 'c: *Delete force-new-cluster*'
         ssh c sed -i /^force-new-cluster/d /etc/kvnode/kvnode.yaml
@@ -225,9 +211,14 @@ Describe 'A cluster' {
 
     It 'is not mixed up with another cluster of the same name and key' {
         Copy-Program d
-        # A colleague's computer has no record of the first cluster.
-        Remove-Item "$env:KV_CLUSTER_HOME/_installed/prod/members"
-        $null = Install-KvCluster prod (Get-Machine d) -Credential $root
+        # A colleague's computer has at most a profile of the first cluster.
+        $file = Export-KvProfile "$TestDrive/prod"
+        Remove-Item "$env:KV_CLUSTER_HOME/_installed/prod" -Recurse
+        $null = Import-KvProfile $file
+        Get-Failure KvQuorumLost { Install-KvCluster prod (Get-Machine d) -Credential $root } | Should -BeLike 'd: *the profile*https://a:2379*'
+        Remove-Item "$env:KV_CLUSTER_HOME/_installed/prod" -Recurse
+        $null = Install-KvCluster prod (Get-Machine d) -Credential $root -WarningVariable warned
+        "$warned" | Should -BeLike '*new, empty cluster*'
         Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a b d) -Credential $root } | Should -BeLike 'd: *two clusters*'
         cp "$env:MACHINES/a/etc/kvnode/kv.key" "$env:MACHINES/d/etc/kvnode/kv.key"
         ssh d systemctl restart kvnode
@@ -246,7 +237,7 @@ Describe 'A cluster' {
         $keys | Should -HaveCount 8
         Get-Item $TestDrive/processes, $TestDrive/transcript, $TestDrive/journal, "$env:MACHINES/[ab]/root/transcript", "$env:KV_CLUSTER_HOME/*/prod/*" |
             Select-String ($keys + $secret) -SimpleMatch | Should -BeNullOrEmpty
-        Get-Item "$env:MACHINES/[a-d]/local/lib/*.stage" | Should -BeNullOrEmpty
+        Get-Item "$env:MACHINES/[a-d]/local/lib/kvnode.*" | Should -BeNullOrEmpty
         ssh a stat -c %U:%a /etc/kvnode/kv.key | Should -Be kvnode:600
     }
 }

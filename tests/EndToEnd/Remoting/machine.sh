@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Starts a newly installed machine on the network of run.sh, and replaces an earlier one of the same name. It has its own root
-# directory, processes, network and cgroup, and shares only /usr and .NET, read-only. Its systemd has no units but sshd and journald.
+# directory, processes, network and cgroup, and shares /mnt/share and, read-only, /usr and .NET.
+# Its systemd has no units but sshd and journald. The user admin may use sudo, with the password "secret".
 # usage: machine.sh NAME
 set -euo pipefail
 name=$1 root=${MACHINES:?start this script through run.sh}/$1 cgroup=$MACHINES_CGROUP/$1
@@ -15,7 +16,7 @@ unit() { # name, lines...
 }
 
 install_system() {
-  mkdir -p "$root"/{dev,proc,sys,run,root,tmp,usr,old,local/{bin,lib},opt/{dotnet,pwsh,sshd},var/{lib,log,tmp},etc/{dotnet,ssh,systemd/system}}
+  mkdir -p "$MACHINES/share" "$root"/{mnt/share,dev,proc,sys,run,root,tmp,usr,old,local/{bin,lib},opt/{dotnet,pwsh,sshd},var/{lib,log,tmp},etc/{dotnet,pam.d,ssh,systemd/system}}
   cd "$root"
   chmod 1777 tmp var/tmp
   ln -s usr/{bin,sbin,lib,lib64} .
@@ -26,7 +27,10 @@ install_system() {
   sed "s/.* $name\$/127.0.1.1 $name/" /etc/hosts >etc/hosts
   tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
   write etc/nsswitch.conf 'passwd: files' 'group: files' 'hosts: files'
-  write etc/passwd 'root:*:0:0::/root:/bin/sh' 'sshd:*:100:100::/run/sshd:/bin/false' 'guest:*:1000:100::/tmp:/bin/sh'
+  write etc/passwd 'root:*:0:0::/root:/bin/sh' 'sshd:*:100:100::/run/sshd:/bin/false' 'guest:*:1000:100::/tmp:/bin/sh' \
+    "admin:$(openssl passwd -6 secret):1001:100::/var/tmp:/bin/sh"
+  write etc/sudoers 'Defaults env_keep+="DOTNET_* POWERSHELL_*"' 'admin ALL=(ALL) ALL'
+  write etc/pam.d/sudo 'auth required pam_unix.so' {account,session}' required pam_permit.so'
   write etc/group root:x:0: users:x:100:
   write etc/dotnet/install_location /opt/dotnet
   tuning=$(env | sed -nE '/^(DOTNET_(TC_|Tiered|EnableWrite|ThreadPool)|KVNODE_WARM_UP)/p' | xargs)
@@ -49,6 +53,7 @@ boot() {
   cd "$root"
   mount --bind -o ro /usr usr
   mount --bind local usr/local
+  mount --bind "$MACHINES/share" mnt/share
   mount --bind -o ro "$(dirname "$(readlink -f "$(command -v dotnet)")")" opt/dotnet
   mount --bind -o ro "$MACHINES/pwsh" opt/pwsh
   mount --bind -o ro "$repository/artifacts/sshd" opt/sshd
@@ -70,7 +75,7 @@ boot() {
   umount --lazy /old
   mount --make-rshared /
   exec setpriv --bounding-set -sys_time,-sys_module,-sys_boot,-sys_rawio,-syslog,-audit_control,-audit_read \
-    env -i container=kv SYSTEMD_UNIT_PATH=/etc/systemd/system SYSTEMD_{,ENVIRONMENT_}GENERATOR_PATH=/none \
+    env -i container=kv SYSTEMD_UNIT_PATH=/etc/systemd/system:/run/systemd/system SYSTEMD_{,ENVIRONMENT_}GENERATOR_PATH=/none \
     /lib/systemd/systemd --unit=multi-user.target
 }
 

@@ -5,7 +5,7 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
     BeforeAll {
         . "$PSScriptRoot/../Pester/common.ps1"
         $artifacts = Convert-Path "$PSScriptRoot/../../../artifacts"
-        $step = "$artifacts/Kv/service/machine.ps1"
+        $step = [scriptblock]::Create(((Get-Content "$artifacts/Kv/service/machine.ps1", "$artifacts/Kv/service/steps-*.ps1") + 'Invoke-Step') -join "`n")
         $folders = @{ DataDirectory = 'data'; LogDirectory = 'member/wal' }
         $installer = @{
             'service/install-service.ps1' = [Text.Encoding]::UTF8.GetBytes(
@@ -31,15 +31,16 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
 
     It 'install and start the service' {
         [IO.Compression.ZipFile]::CreateFromDirectory("$artifacts/kvnode", "$TestDrive/programs.zip", 'NoCompression', $false)
-        & $step Receive @{ Part = [IO.File]::ReadAllBytes("$TestDrive/programs.zip") }
+        & $step Receive @{ Name = 'programs.zip'; Part = [IO.File]::ReadAllBytes("$TestDrive/programs.zip") }
         $hash = (Get-FileHash "$artifacts/kvnode/kvnode.exe").Hash
         & $step Unpack @{ Files = @{ 'kvnode.exe' = $hash } }
         $settings = [Text.Encoding]::UTF8.GetBytes(
             "data-dir: data`nlisten-client-urls: $($urls.ClientUrl)`nadvertise-client-urls: $($urls.ClientUrl)`nlisten-peer-urls: $($urls.PeerUrl)`n")
         (& $step Configure @{ Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Findings -match '^ok +data in' | Should -HaveCount 1
         & $step Install @{ Installer = $installer; Package = 'first' }
+        & $step Start
         Wait-Spec { Test-Port ([uri] $urls.ClientUrl).Port }
-        Wait-Spec { (& $step Log).Text }
+        Wait-Spec { (& $step LogTail).Text }
         $found = & $step Inspect $folders
         (& $step Status).Service, $found.HasData, $found.Package, $found.IsEdited, $found.Files['kvnode.exe'] | Should -Be Running, $true, first, $false, $hash
     }

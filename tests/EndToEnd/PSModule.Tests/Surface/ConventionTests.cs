@@ -13,7 +13,7 @@ public sealed class ConventionTests
     [
         "Add", "New", "Set", "Remove", "Start", "Stop", "Disconnect", "Update", "Enable", "Disable", "Grant", "Revoke",
         "Move", "Clear", "Optimize", "Compress", "Copy", "Rename", "Invoke", "Lock", "Unlock", "Enter", "Exit",
-        "Export", "Import", "Save", "Restore", "Restart", "Install", "Uninstall", "Measure", "Sync",
+        "Export", "Import", "Save", "Restore", "Restart", "Install", "Uninstall", "Measure", "Sync", "Repair",
     ];
 
     /// <summary>Their results exist only in the shell, so they need no -WhatIf.</summary>
@@ -53,7 +53,7 @@ public sealed class ConventionTests
     [Theory]
     [InlineData(ConfirmImpact.High, "Remove-KvUser", "Remove-KvRole", "Remove-KvMember", "Remove-KvCluster", "Restore-KvKey", "Restore-KvSnapshot",
         "Enable-KvAuthentication", "Disable-KvAuthentication", "Compress-KvHistory", "Optimize-KvStorage", "Uninstall-KvService", "Remove-KvNode",
-        "Uninstall-KvCluster")]
+        "Uninstall-KvCluster", "Restore-KvCluster", "Repair-KvCluster", "Remove-KvMachine", "Update-KvClusterKey")]
     [InlineData(ConfirmImpact.Low, "Set-KvKey", "Copy-KvKey", "Measure-KvPerformance")]
     public void What_destroys_asks_first_and_what_is_daily_work_does_not(ConfirmImpact impact, params string[] names) =>
         Assert.All(names, name => Assert.Equal(impact, Commands.Attribute(Commands.Types[name]).ConfirmImpact));

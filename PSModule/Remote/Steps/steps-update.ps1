@@ -1,0 +1,83 @@
+# Updates the member in a process that outlives the session, so that no interruption leaves it stopped.
+
+function Test-Update {
+    if (-not [IO.Directory]::Exists($job)) { return $false }
+    if (-not [IO.File]::Exists("$job/started")) { return [Math]::Abs(([datetime]::UtcNow - [IO.File]::GetLastWriteTimeUtc("$job/with.xml")).TotalSeconds) -lt 60 }
+    try { [IO.File]::Open("$job/lock", 'Open', 'Write', 'None').Dispose(); $false } catch [IO.IOException] { $true }
+}
+
+function Test-Ready { (Step-Probe).Response -like 'HTTP/1.1 200*' }
+
+# Returns Ready, Exited or NotReady.
+function Wait-Ready {
+    for ($clock = [Diagnostics.Stopwatch]::StartNew(); $clock.Elapsed.TotalSeconds -lt $With.Seconds; Start-Sleep -Milliseconds 300) {
+        if ((Get-ServiceState) -ne 'Running') { return 'Exited' }
+        if (Test-Ready) { return 'Ready' }
+    }
+    'NotReady'
+}
+
+# Returns to the previous settings, and to the previous programs if they can still read the data.
+function Undo-Update([hashtable] $Result) {
+    Step-Stop
+    if ($With.Package -ne $With.PreviousPackage) {
+        $check = Start-Program (@(Get-NodeCommand "$job/previous/programs") + 'check', '--config', "$job/previous/kvnode.yaml")
+        $Result.Obstacle = "$(@(Receive-Program $check -Success 0, 1) -match '^failed +data in' -replace '^failed +')"
+    }
+    if ($Result.Obstacle) { Install-Service "$job/programs" "$job/previous" $With.Package }
+    else { Install-Service "$job/previous/programs" "$job/previous" $With.PreviousPackage }
+    Step-Start
+    $Result.Rollback = Wait-Ready
+}
+
+function Step-Update {
+    $stage, $result = $job, @{}
+    $lock = [IO.File]::Open("$job/lock", 'Create', 'Write', 'None')
+    try {
+        [IO.File]::WriteAllText("$job/started", '')
+        # A member that was not ready has no state worth returning to.
+        $wasReady = Test-Ready
+        if ($wasReady) { Copy-Item -LiteralPath $programs -Destination "$job/previous/programs" -Recurse }
+        try {
+            Install-Service "$job/programs" "$job/settings" $With.Package
+            Step-Start
+            $result.Outcome = if ($wasReady) { Wait-Ready } else { 'Ready' }
+        }
+        catch { $result.Outcome = "$_" }
+        if ($result.Outcome -ne 'Ready') {
+            $result.Log = (Step-LogTail).Text
+            if ($wasReady) { Undo-Update $result }
+        }
+    }
+    catch { if ($result.Outcome) { $result.Rollback = "$_" } else { $result.Outcome = "$_" } }
+    finally {
+        try { if ((Get-ServiceState) -ne 'Running') { Step-Start } }
+        finally {
+            Get-ChildItem -LiteralPath $job | Where-Object Name -NotIn lock, started | Remove-Item -Recurse -Force
+            $result | Export-Clixml -LiteralPath "$job/result.xml"
+            $lock.Dispose()
+        }
+    }
+}
+
+function Step-BeginUpdate {
+    Write-Stage ($With.Installer + $With.Previous + @{ 'machine.ps1' = [Text.Encoding]::UTF8.GetBytes($source) })
+    $With.Update | Export-Clixml -LiteralPath "$stage/with.xml"
+    $command = @(Get-ShellCommand) + '-NoProfile', '-NonInteractive', '-Command',
+        "& ([scriptblock]::Create([IO.File]::ReadAllText('$job/machine.ps1'))) Update (Import-Clixml -LiteralPath '$job/with.xml')"
+    [IO.Directory]::Move($stage, $job)
+    $KvSetup.HasStage = $false
+    if (-not $onWindows) { return Invoke-Program setsid --fork sh -c 'exec "$@" </dev/null >/dev/null 2>&1' sh @command }
+    # Windows ends the children of a session together with it.
+    $started = Invoke-CimMethod -ClassName Win32_Process -MethodName Create -Arguments @{ CommandLine = $command -replace '.* .*', '"$0"' -join ' ' }
+    if ($started.ReturnValue) { throw "WMI cannot start PowerShell (error $($started.ReturnValue)). Allow that, and run the command again" }
+}
+
+# Returns nothing while the update runs.
+function Step-EndUpdate {
+    if (Test-Update) { return }
+    $result = if ([IO.File]::Exists("$job/result.xml")) { Import-Clixml -LiteralPath "$job/result.xml" } else { @{ Outcome = 'the process of the update was killed, or did not start' } }
+    Remove-Path $job
+    if (-not $result.Log -and (Get-ServiceState) -ne 'Running') { Step-Start }
+    $result
+}
