@@ -13,7 +13,11 @@ init: false
 # Raising it adds members. Before you lower it, remove the members with the highest numbers.
 replicas: 3
 
-# These cannot change after the installation.
+# After the loss of a majority: the pod of the survivor, which then runs alone. Clear it afterwards.
+recoverFrom: ""
+
+# These cannot change after the installation. The first replaces the release name in the names of all objects.
+fullnameOverride: ""
 clusterDomain: cluster.local
 storage:
   size: 10Gi

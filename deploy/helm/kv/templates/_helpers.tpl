@@ -1,6 +1,16 @@
+{{- define "kv.name" -}}
+{{ .Values.fullnameOverride | default .Release.Name }}
+{{- end }}
+
+{{/* A parent chart often names its own service and disruption budget after the release. An installed service keeps its name. */}}
+{{- define "kv.service" -}}
+{{- $isInstalled := eq "kv" (lookup "v1" "Service" .Release.Namespace .Release.Name | dig "metadata" "labels" "app.kubernetes.io/name" "") }}
+{{- include "kv.name" . }}{{ if not (or .Chart.IsRoot .Values.fullnameOverride $isInstalled) }}-kv{{ end }}
+{{- end }}
+
 {{- define "kv.labels" -}}
 app.kubernetes.io/name: kv
-app.kubernetes.io/instance: {{ .Release.Name | quote }}
+app.kubernetes.io/instance: {{ include "kv.name" . | quote }}
 {{- end }}
 
 {{/* Services and the disruption budget must not select the pods of jobs. */}}
@@ -10,16 +20,16 @@ app.kubernetes.io/component: member
 {{- end }}
 
 {{- define "kv.domain" -}}
-{{ .Release.Name }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "kv.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
 {{- define "kv.hosts" -}}
-{{- range $i := until (int .Values.replicas) }}{{ if $i }},{{ end }}{{ $.Release.Name }}-{{ $i }}.{{ include "kv.domain" $ }}{{ end }}
+{{- range $i := until (int .Values.replicas) }}{{ if $i }},{{ end }}{{ include "kv.name" $ }}-{{ $i }}.{{ include "kv.domain" $ }}{{ end }}
 {{- end }}
 
 {{- define "kv.serviceHosts" -}}
-{{- $name := printf "%s.%s" .Release.Name .Release.Namespace }}
-{{- concat (list .Release.Name $name (print $name ".svc") (print $name ".svc." .Values.clusterDomain)) .Values.service.hosts | join "," }}
+{{- $name := printf "%s.%s" (include "kv.service" .) .Release.Namespace }}
+{{- concat (list (include "kv.service" .) $name (print $name ".svc") (print $name ".svc." .Values.clusterDomain)) .Values.service.hosts | join "," }}
 {{- end }}
 
 {{- define "kv.pod" -}}

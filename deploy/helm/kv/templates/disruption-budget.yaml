@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "kv.service" . | quote }}
   labels: {{- include "kv.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1

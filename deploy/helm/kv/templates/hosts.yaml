@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ .Release.Name }}-members
+  name: {{ include "kv.name" . }}-members
   labels: {{- include "kv.labels" . | nindent 4 }}
 data:
   hosts: {{ include "kv.hosts" . | quote }}

@@ -4,7 +4,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # A job cannot be changed, so other values need another name.
-  name: {{ .Release.Name }}-init-{{ list .Chart.Version .Values | toJson | sha256sum | trunc 6 }}
+  name: {{ include "kv.name" . }}-init-{{ list .Chart.Version .Values | toJson | sha256sum | trunc 6 }}
   labels: {{- include "kv.labels" . | nindent 4 }}
 spec:
   template:

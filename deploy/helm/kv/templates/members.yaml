@@ -1,11 +1,17 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "kv.name" . | quote }}
   labels: {{- include "kv.labels" . | nindent 4 }}
 spec:
-  serviceName: {{ .Release.Name }}-members
+  serviceName: {{ include "kv.name" . }}-members
+  {{- with .Values.recoverFrom }}
+  # Only the survivor may run with --force-new-cluster.
+  replicas: 1
+  ordinals: {start: {{ splitList "-" . | last }}}
+  {{- else }}
   replicas: {{ .Values.replicas }}
+  {{- end }}
   # A member is ready only when a majority runs.
   podManagementPolicy: Parallel
   selector:
@@ -38,7 +44,7 @@ spec:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: HOSTS
-              valueFrom: {configMapKeyRef: {name: {{ .Release.Name }}-members, key: hosts}}
+              valueFrom: {configMapKeyRef: {name: {{ include "kv.name" . }}-members, key: hosts}}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}
@@ -53,6 +59,9 @@ spec:
             - {{ print "--cluster-key-hosts=" (include "kv.serviceHosts" .) | quote }}
             - --data-dir=/data/kv
             - --listen-metrics-urls=http://0.0.0.0:2381
+            {{- if .Values.recoverFrom }}
+            - --force-new-cluster
+            {{- end }}
             {{- with .Values.backup.to }}
             - {{ print "--backup-to=" . | quote }}
             {{- if $.Values.backup.keySecret }}

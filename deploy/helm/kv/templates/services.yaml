@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name | quote }}
+  name: {{ include "kv.service" . | quote }}
   labels: {{- include "kv.labels" . | nindent 4 }}
   annotations: {{ toJson .Values.service.annotations }}
 spec:
@@ -13,7 +13,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-members
+  name: {{ include "kv.name" . }}-members
   labels: {{- include "kv.labels" . | nindent 4 }}
 spec:
   clusterIP: None

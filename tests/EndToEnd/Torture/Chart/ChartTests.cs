@@ -52,6 +52,7 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
     [InlineData("kv", "backup.to=/backup/kv", "requires backup.claim")]
     [InlineData("kv", "init=true,restore.from=s3://b/kv", "cannot be used together")]
     [InlineData("kv", "backup.to=s3://b/kv,restore.from=s3://b/kv", "needs its own backup")]
+    [InlineData("kv", "recoverFrom=kv-3", "the pod of a member")]
     [InlineData("kv.prod", "init=true", "part of host names")]
     public async Task Wrong_values_are_rejected(string release, string values, string error)
     {
@@ -60,6 +61,20 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(error, result.Error, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_subchart_leaves_the_release_name_to_its_parent_unless_it_already_has_it() => Assert.Equal(
+        "shop-kv shop-members\nstore store-members\nshop shop-members\n",
+        await kubernetes.RunAsync("""
+            mkdir -p shop/charts && cp -rL deploy/helm/kv shop/charts
+            printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml
+            services() { helm template shop ./shop --dry-run=server --take-ownership --set kv.image=kvnode,kv.secret=kv "$@" | kubectl create --dry-run=client -o name -f - | sed -n 's|^service/||p' | sort | xargs; }
+            services
+            services --set kv.fullnameOverride=store
+            { kubectl create service clusterip shop --tcp=2379 && kubectl label service/shop app.kubernetes.io/name=kv; } >&2
+            services
+            kubectl delete service/shop >&2
+            """));
 
     [Fact]
     public async Task The_chart_has_the_version_of_the_programs() => Assert.Contains(

@@ -49,6 +49,7 @@ internal sealed class Scenario : IDisposable
         var last = await CheckedLoad.ReadAllAsync(_endpoints[0].Client);
         await StepAsync("wait for the backup", WaitForBackupAsync);
         await StepAsync("wipe a majority", WipeMajorityAsync);
+        await StepAsync("recover from a survivor", () => RecoverAsync(last));
         await StepAsync("restore", RestoreAsync);
         await AssertRestoredAsync(last);
         await StepAsync("start a year later", SkipYearAsync);
@@ -65,7 +66,12 @@ internal sealed class Scenario : IDisposable
 
     private async Task InstallAsync()
     {
-        await _kubernetes.RunAsync($"{Documented("Install")}kvnode cluster-key client kv.key --user root");
+        // With a wrong list of hosts, no member becomes ready.
+        var commands = Documented("Install").Split("init=true");
+        await _kubernetes.RunAsync($"{commands[0]}init=true --set extraArgs={{--join=127.0.0.1:9}}");
+        await AssertWaitingAsync(await Task.WhenAll(Names[..3].Select(name => StartedAsync(pod => pod.Name == name))));
+        await _kubernetes.RunAsync(Regex.Replace(Documented("Correct a failed installation"), "--set image=.*", "--set-json extraArgs=[]"));
+        await _kubernetes.RunAsync($"{commands[1]}kvnode cluster-key client kv.key --user root");
         await VotersAsync(3);
         using var anonymous = _clients.To("kv-0", user: null);
         await AssertRefusedAsync("user name is empty", () => anonymous.Kv.RangeAsync(MessageMapping.Of(new ReadRange(KeyRange.All))));
@@ -173,9 +179,17 @@ internal sealed class Scenario : IDisposable
         await _kubernetes.RunAsync("helm upgrade kv ./deploy/helm/kv --reuse-values --set init=true");
         await (await StartedAsync(pod => pod.IsJob)).Process.WhenLoggedAsync("without a leader");
         await AssertWaitingAsync(Pods(5));
+        await _kubernetes.RunAsync("helm upgrade kv ./deploy/helm/kv --reuse-values --set init=false");
+    }
+
+    private async Task RecoverAsync(ReadReply expected)
+    {
+        await _kubernetes.RunAsync(Documented("Recover from a lost majority").Replace("kv-2", "kv-3", StringComparison.Ordinal));
+        await VotersAsync(5);
+        Assert.Equal(expected.Rows.Where(row => row.Lease == 0), (await CheckedLoad.ReadAllAsync(_endpoints[0].Client)).Rows.Where(row => row.Lease == 0));
 
         // Three members are enough for the remaining steps.
-        await _kubernetes.RunAsync("helm upgrade kv ./deploy/helm/kv --reuse-values --set init=false,replicas=3");
+        await _kubernetes.RunAsync("helm upgrade kv ./deploy/helm/kv --reuse-values --set replicas=3");
     }
 
     private async Task RestoreAsync()
