@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Harness;
 using Microsoft.Playwright;
 using Xunit;
@@ -27,6 +28,22 @@ public sealed class SignInTests : IAsyncLifetime
         _cluster.Dispose();
         _directory.Delete(recursive: true);
         return Task.CompletedTask;
+    }
+
+    [Fact]
+    public async Task Commands_name_the_authority_of_a_cluster_key()
+    {
+        var key = Path.Combine(_directory.CreateSubdirectory("key").FullName, "kv.key");
+        using var creation = Process.Start(Tools.KvNode, ["cluster-key", key]);
+        await creation.WaitForExitAsync();
+        using var cluster = TestCluster.PlanSecure(1, "--cluster-key-file", key, "--console=write");
+        await cluster.StartAllAsync();
+        await Chromium.VisitAsync($"{cluster.Nodes[0].ClientUrl}/console/#/leases", async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Grant a lease" }).ClickAsync();
+            await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync(" -CACertificateFile ca.crt; New-KvLease");
+            await Assertions.Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync(" --cacert=ca.crt lease grant");
+        });
     }
 
     [Fact]
