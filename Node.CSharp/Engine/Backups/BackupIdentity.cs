@@ -17,7 +17,7 @@ internal sealed class BackupIdentity
     private const int BytesMax = 128;
 
     /// <summary>Number of recent entries among which one with content is chosen.</summary>
-    private static readonly ulong[] Searched = [1_000, 100, 10, 1];
+    private const ulong Searched = 1_000;
 
     private readonly IDisk _disk;
     private readonly string _path;
@@ -64,11 +64,11 @@ internal sealed class BackupIdentity
             return known with { Joined = joined };
         }
 
-        foreach (var count in Searched)
+        // One entry at a time, because the log of a restored cluster may have only a few.
+        for (ulong back = 0; back < Math.Min(Searched, state.AppliedIndex)
+            && _log.Find(state.AppliedIndex - back, state.AppliedIndex, state.AppliedTerm, out var entries) == LogCoverage.Complete; back++)
         {
-            var first = state.AppliedIndex > count ? state.AppliedIndex - count + 1 : 1;
-            if (_log.Find(first, state.AppliedIndex, state.AppliedTerm, out var entries) == LogCoverage.Complete
-                && entries.Select(entry => entry.Copy()).LastOrDefault(entry => HistoryHash.IsUnique(entry.Kind, entry.Data.Span)) is { } chosen)
+            if (entries.Select(entry => entry.Copy()).LastOrDefault(entry => HistoryHash.IsUnique(entry.Kind, entry.Data.Span)) is { } chosen)
             {
                 return new BackupOwner(_cluster, NameOf(chosen), joined);
             }
@@ -95,7 +95,7 @@ internal sealed class BackupIdentity
     public HistoryHash? HistoryAt(ulong index, ulong term)
     {
         HistoryHash hash = default;
-        for (ulong count = 1; !hash.IsKnown && count <= Searched[0] && count < 2 * index; count *= 2)
+        for (ulong count = 1; !hash.IsKnown && count <= Searched && count < 2 * index; count *= 2)
         {
             var coverage = _log.Find(index - Math.Min(count, index) + 1, index, term, out var entries);
             if (coverage != LogCoverage.Complete)
