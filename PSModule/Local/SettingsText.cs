@@ -13,6 +13,7 @@ namespace Kv.PowerShell.Local;
 internal sealed class SettingsText(string text)
 {
     private const string ClusterComment = "# Cluster: ";
+    private const string BackupComment = "# Backup before the last restore: ";
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
 
     /// <summary>A key with its value, including indented lines and list items.</summary>
@@ -24,6 +25,8 @@ internal sealed class SettingsText(string text)
 
     /// <summary>The name in the comment that marks the machine as a part of a cluster, or null.</summary>
     public string? Cluster => Regex.Match(text, $@"^{ClusterComment}(\S+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
+
+    public string? PreviousBackup => Regex.Match(text, $"^{BackupComment}(.+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
     public IEnumerable<string> Keys => Entry.Matches(text).Cast<Match>().Select(static entry => entry.Groups["key"].Value);
 
@@ -54,6 +57,9 @@ internal sealed class SettingsText(string text)
 
     /// <summary>Adds the comment with the cluster's name if it was deleted.</summary>
     public SettingsText Named(string cluster) => Cluster is null ? new(ClusterComment + cluster + "\n" + text) : this;
+
+    public SettingsText WithPreviousBackup(string? address) =>
+        address is null ? this : new(Regex.Replace(text, $"^{BackupComment}.*\n", string.Empty, Options) + BackupComment + address + "\n");
 
     /// <summary>Sets a key, or removes it if the value is null.</summary>
     public SettingsText With(string key, string? value) => value is not null && this[key] == value ? this : new(

@@ -66,6 +66,9 @@ internal sealed class Machine
     /// <summary>Whether the settings have changed since that installation.</summary>
     public bool IsEdited => _found.Get<bool>("IsEdited");
 
+    /// <summary>The settings of that installation; null if Kv 0.3.0 did it.</summary>
+    public SettingsText? Applied => _found.Find<byte[]>("Applied") is { } bytes ? SettingsText.FromBytes(bytes) : null;
+
     public string DataDirectory => _found.Get<string>("DataDirectory");
 
     public bool HasData => _found.Get<bool>("HasData");

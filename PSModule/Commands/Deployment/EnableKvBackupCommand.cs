@@ -69,7 +69,7 @@ public sealed class EnableKvBackupCommand : RestartCommandBase
         if (all.Count > 0)
         {
             Begin("Preparing the destination");
-            Await(_target.PrepareAsync(Machines, mayExist: current.Count > 0));
+            Await(_target.PrepareAsync(Machines, mayExist: current.Count > 0 || Machines.All(static m => m.Settings!["backup-to"] is null)));
             Stage(all);
         }
 

@@ -46,6 +46,9 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
         else
         {
             CheckPassword(ready);
+            var members = Members(ready).Select(static m => ClusterAccess.HostOf(m).ToString()).ToList();
+            Refuse(changed.Where(m => m.HasData && !members.Contains(m.Host.ToString())).Select(static machine =>
+                $"{machine}: it has data, but is not a member. Set that data aside with Remove-KvMachine, and run the command again."));
         }
 
         Warn(isNew);

@@ -37,6 +37,10 @@ public sealed class RemoveKvMachineCommand : RunningClusterCommandBase
         {
             RequireQuorumWithout(member);
         }
+        else if (leaving is { IsRunning: true } && Await(MachineChecks.IsReadyAsync(leaving)))
+        {
+            Refuse([$"{leaving}: it is a working member of another cluster than {Names(ready)}. To remove that cluster, run Uninstall-KvCluster."]);
+        }
         else if (leaving is null && !ready.SelectMany(static m => m.Members).Any(host => IsMeant(JoinHost.Parse(host))))
         {
             Refuse([$"{ComputerName}: cluster '{Name}' has no such member, only {Names(members.Select(HostOf))}."], KvErrorId.MemberNotFound);

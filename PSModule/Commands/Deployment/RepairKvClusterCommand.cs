@@ -27,6 +27,7 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
     private protected override object? Run()
     {
         Refuse(Survey());
+        WarnOfUnusedSettings();
         var survivors = Machines.Where(static m => m.HasData).ToList();
         Refuse(survivors.Count == 0 ? [$"{Names(Machines)}: no data was found. Add a session to a member that has its data, or run Restore-KvCluster."] : [], KvErrorId.QuorumLost);
         var ready = SettledReady();

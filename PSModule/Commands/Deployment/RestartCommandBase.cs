@@ -126,10 +126,16 @@ public abstract class RestartCommandBase : RolloutCommandBase
         return [.. machines.OrderBy(machine => leads[machines.IndexOf(machine)])];
     }
 
+    /// <summary>A rollback also undoes the operator's edits, unless they have moved the member or its data.</summary>
+    private static SettingsText PreviousSettings(Machine machine) => machine is { IsEdited: true, Applied: { } applied, Settings: { } edited }
+        && applied.Keys.Union(edited.Keys).All(key => key == "join" || !SettingChanges.IsManaged(key) || applied[key] == edited[key])
+            ? applied
+            : machine.Settings!;
+
     private Task<StepResult> BeginUpdateAsync(Machine machine) => machine.RunAsync("BeginUpdate", new()
     {
         ["Installer"] = ServiceFiles.Installer(),
-        ["Previous"] = new Hashtable { ["previous/kvnode.yaml"] = machine.Settings!.ToBytes(), ["previous/kv.key"] = machine.Key },
+        ["Previous"] = new Hashtable { ["previous/kvnode.yaml"] = PreviousSettings(machine).ToBytes(), ["previous/kv.key"] = machine.Key },
         ["Update"] = new Hashtable(MachineChecks.ProbeOf(machine))
         {
             ["Package"] = PackageOf(machine),
@@ -160,7 +166,7 @@ public abstract class RestartCommandBase : RolloutCommandBase
         var rollback = result.Find<string>("Rollback") switch
         {
             null => string.Empty,
-            "Ready" => $" {restored}, and it is ready again.",
+            "Ready" => $" {restored}, and it is ready again." + (machine.IsEdited ? $" Your edits are in rejected.yaml in {machine.SettingsFolder}." : null),
             var problem => $" {restored}, without success: {Describe(problem)}.",
         };
         var log = result.Find<string>("Log");

@@ -73,6 +73,12 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
         var next = new BackupTarget(BackupTo ?? ((current ?? From) is { } old ? BackupTarget.After(old, Stamp) : null), FindKey());
         string[] point = [.. new BackupPoint(At, Revision, next.Key is null ? null : Founder.BackupKeyFile, AllowPartial).Flags()];
         Refuse(Survey());
+        if (BackupTo is null && BackupTarget.FolderOf(current ?? From) is { } folder && Await(Founder.RunAsync("Mount", new() { ["Path"] = folder })).Get<bool>("IsRoot"))
+        {
+            Refuse([$"{Founder}: the restored cluster needs its own backup, and a folder next to {folder} would be on another disk. Specify one with -BackupTo."]);
+        }
+
+        WarnOfUnusedSettings();
         RequireOthersDown();
 
         // Check before the confirmation if that needs no change to the machine.
@@ -80,6 +86,11 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
         if (checksFirst)
         {
             Check(snapshot, source, point);
+        }
+
+        if (next.Destination is { } destination)
+        {
+            Tell($"The restored cluster will back up to {BackupTarget.Shown(destination)}. -BackupTo selects another destination.");
         }
 
         if (!InstallMissing(Names(Machines), $"Stop cluster '{Name}', set its data aside, and restore {BackupTarget.Shown(source)}"))
@@ -93,15 +104,13 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
             Check(snapshot, source, point);
         }
 
-        if (next.Destination is { } destination)
+        if (next.Destination is not null)
         {
             Begin("Preparing the new backup");
             Await(next.PrepareAsync(Machines, mayExist: false));
-            Tell($"The restored cluster backs up to {BackupTarget.Shown(destination)}."
-                + ((From ?? current) is { } previous ? $" To restore from the old backup later, use -From '{BackupTarget.Shown(previous)}'." : null));
         }
 
-        Replace(next, snapshot is null ? ["--from=" + source, .. point] : []);
+        Replace(next, From ?? current, snapshot is null ? ["--from=" + source, .. point] : []);
         var cluster = Complete(Machines);
         if (next.Destination is not null)
         {
@@ -140,16 +149,20 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
         }
         catch (KvNodeException failure)
         {
-            throw new KvNodeException(KvErrorId.RestoreFailed, ErrorCategory.InvalidData, $"{failure.Message}\nNo member was stopped.", failure);
+            var advice = snapshot is null && From is null && Founder.Settings?.PreviousBackup is { } previous
+                ? $" This backup began with the last restore. To repeat that restore, or to go back further, add -From '{BackupTarget.Shown(previous)}'."
+                : null;
+            throw new KvNodeException(KvErrorId.RestoreFailed, ErrorCategory.InvalidData, $"{failure.Message}{advice}\nThis run has stopped no member.", failure);
         }
     }
 
-    private void Replace(BackupTarget next, string[] flags)
+    private void Replace(BackupTarget next, string? previous, string[] flags)
     {
         Begin("Stopping the members");
         OnAll(Machines, static machine => machine.RunAsync("Stop"));
         SetAside(Machines);
-        OnAll(Machines, machine => machine.EditAsync(settings => next.In(settings, machine).With("join", JoinHost.List(OwnHosts)).With("force-new-cluster", null)));
+        OnAll(Machines, machine => machine.EditAsync(settings =>
+            next.In(settings.WithPreviousBackup(previous), machine).With("join", JoinHost.List(OwnHosts)).With("force-new-cluster", null)));
         OnAll(Machines, static machine => machine.RunAsync("Start"));
         Begin($"Restoring on {Founder}");
         Init(Founder, string.Empty, [.. flags, FormattableString.Invariant($"--bump-revision={BumpRevision}")]);
@@ -164,11 +177,11 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
         {
             if (line.StartsWith(WarningStart, StringComparison.Ordinal))
             {
-                WriteWarning($"{Founder}: {line.Substring(WarningStart.Length)}");
+                WriteWarning($"{Founder}: {line.Substring(WarningStart.Length).Replace("\"kvctl auth enable\"", "Enable-KvAuthentication")}");
             }
             else if (line.StartsWith(start, StringComparison.Ordinal))
             {
-                Tell($"{Founder}: {label}{line.Substring(start.Length)}.");
+                Tell($"{Founder}: {label}{line.Substring(start.Length).Replace(Founder.DataDirectory + "/restore.db", SnapshotPath)}.");
             }
         }
     }

@@ -162,7 +162,7 @@ public abstract class RunningClusterCommandBase : MachineCommandBase
         OnAll(Machines, machine => machine.EditAsync(settings => settings.Named(Name).With("join", JoinHost.List(members))));
         foreach (var member in members.Except(OwnHosts))
         {
-            WriteWarning($"{member} is also a member, but was left out. If it is gone for good, remove it with Remove-KvMachine.");
+            WriteWarning($"{member} is also a member, but was left out. If it is permanently lost, remove it with Remove-KvMachine.");
         }
 
         return new KvCluster(Name, profile.Endpoints, Record.AuthorityFile) { Changed = [.. changed.Select(static m => m.ToString())] };

@@ -94,6 +94,14 @@ public abstract class SetupCommandBase : RolloutCommandBase
         return true;
     }
 
+    private protected void WarnOfUnusedSettings()
+    {
+        if (Machines.Except(Missing).Where(m => Changes.Any(change => m.Settings![change.Key] != change.Value)).ToList() is { Count: > 0 } installed)
+        {
+            WriteWarning($"{Names(installed)}: -Setting applies only to new machines. Use Update-KvCluster for these.");
+        }
+    }
+
     /// <summary>Starts kvnode init. <see cref="RunningClusterCommandBase.WaitUntilReady"/> reports its failure.</summary>
     private protected void Init(Machine machine, string input, params string[] flags) => Await(machine.RunAsync("Init", new()
     {

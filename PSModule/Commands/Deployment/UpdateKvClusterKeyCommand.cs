@@ -33,7 +33,7 @@ public sealed class UpdateKvClusterKeyCommand : RunningClusterCommandBase
         var stages = Machines.ToDictionary(static m => m, static m => new KeyStage(m.Key!));
         var ahead = Machines.OrderByDescending(m => stages[m].Rank).First();
         var stage = stages[ahead];
-        Refuse(Machines.Where(m => !stage.Follows(stages[m])).Select(machine => $"{machine}: its cluster key does not lead to that of {ahead}. Copy the current kv.key to it."));
+        Refuse(Machines.Where(m => !stage.Follows(stages[m])).Select(machine => $"{machine}: its cluster key is not from the same rotation as that of {ahead}. Copy the current kv.key to it."));
 
         var done = stage.Step == KeyStage.Complete && Machines.Any(m => m.IsRotating || stages[m].Rank != stage.Rank) ? KeyStage.Count : stage.Step;
         var last = Array.IndexOf(Commands, Until.ToLowerInvariant()) is > 0 and var step ? step : KeyStage.Count;

@@ -32,6 +32,7 @@ function Step-Inspect {
         Members = @(Read-Lines "$settings/members")
         Package = $package
         IsEdited = $package -and [IO.File]::Exists("$settings/kvnode.yaml") -and $settingsHash -ne (Get-Hash "$settings/kvnode.yaml")
+        Applied = Read-Bytes "$settings/installed.yaml"
         Files = $files
         DataDirectory = $data
         LogDirectory = $log
@@ -39,6 +40,13 @@ function Step-Inspect {
         DataSpace = Get-FreeSpace $data
         ProgramSpace = Get-FreeSpace $programs
     }
+}
+
+# Returns whether a folder is the root of a disk or share.
+function Step-Mount {
+    $path = $With.Path.TrimEnd('/', '\')
+    if ($onWindows) { return @{ IsRoot = -not [IO.Path]::GetDirectoryName($path) } }
+    @{ IsRoot = [bool] (Receive-Program (Start-Program ((Find-Program findmnt), '--mountpoint', $path)) -Success 0, 1) }
 }
 
 function Step-Clock { @{ Ticks = (Get-Date).ToUniversalTime().Ticks } }

@@ -16,7 +16,11 @@ function Get-ServiceState {
 # An execution policy may block script files.
 function Get-Installer { [scriptblock]::Create([IO.File]::ReadAllText("$stage/service/install-service.ps1")) }
 
-function Write-Installed([string] $Package) { [IO.File]::WriteAllLines("$settings/installed", [string[]] ($Package, (Get-Hash "$settings/kvnode.yaml"))) }
+# The copy of the settings is for the rollback of an edit.
+function Write-Installed([string] $Package) {
+    Write-File "$settings/installed.yaml" (Read-Bytes "$settings/kvnode.yaml") root 600
+    [IO.File]::WriteAllLines("$settings/installed", [string[]] ($Package, (Get-Hash "$settings/kvnode.yaml")))
+}
 
 function Install-Service([string] $From, [string] $Config, [string] $Package) {
     Remove-Path "$settings/installed"

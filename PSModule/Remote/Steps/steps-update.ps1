@@ -20,6 +20,7 @@ function Wait-Ready {
 # Returns to the previous settings, and to the previous programs if they can still read the data.
 function Undo-Update([hashtable] $Result) {
     Step-Stop
+    Write-File "$settings/rejected.yaml" (Read-Bytes "$job/settings/kvnode.yaml") root 600
     if ($With.Package -ne $With.PreviousPackage) {
         $check = Start-Program (@(Get-NodeCommand "$job/previous/programs") + 'check', '--config', "$job/previous/kvnode.yaml")
         $Result.Obstacle = "$(@(Receive-Program $check -Success 0, 1) -match '^failed +data in' -replace '^failed +')"

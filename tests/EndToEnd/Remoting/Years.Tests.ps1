@@ -97,6 +97,12 @@ Describe 'A cluster that runs for years' {
         Select-String metrics "$env:MACHINES/[abc]/etc/kvnode/kvnode.yaml" | Should -BeNullOrEmpty
     }
 
+    It 'rolls a bad edit back' {
+        Add-Content "$env:MACHINES/b/etc/kvnode/kvnode.yaml" 'listen-metrics-urls: http://0.0.0.0:22'
+        Get-Failure KvNodeExited { Update-KvCluster years (Get-Machine b) -NoSnapshot } | Should -BeLike 'b: *ready again*rejected.yaml*'
+        (Select-String metrics "$env:MACHINES/b/etc/kvnode/*.yaml").Filename | Should -Be rejected.yaml
+    }
+
     It 'keeps its release if this computer has an older one, and restarts without a change' {
         $env:KVNODE = "$previous/kvnode/kvnode"
         try { (Update-KvCluster years (Get-Machine b) -Setting @{ 'log-format' = 'json' } -NoSnapshot).Changed | Should -Be b } finally { $env:KVNODE = $null }
@@ -212,7 +218,16 @@ Describe 'A cluster that runs for years' {
     It 'is restored to a new machine after the loss of all' {
         ssh d systemctl stop kvnode
         Copy-Program c
-        $null = New-PSSession -HostName c | Restore-KvCluster years -From '/mnt/share/my kv' -At $load.Time | Connect-KvCluster -Credential $root
+        $machine = New-PSSession -HostName c
+        Get-Failure KvMachineUnfit { Restore-KvCluster years $machine -From /mnt/share } | Should -BeLike 'c: *another disk*-BackupTo*'
+        $null = Restore-KvCluster years $machine -From '/mnt/share/my kv' -At $load.Time | Connect-KvCluster -Credential $root
         Assert-Cluster c
+        Get-Failure KvRestoreFailed { Restore-KvCluster years $machine -At $load.Time } | Should -BeLike "*add -From '/mnt/share/my kv'*"
+    }
+
+    It 'continues a backup that was turned off' {
+        $destination = (Get-KvBackup).Destination
+        $null = Update-KvCluster years (Get-Machine c) -Setting @{ 'backup-to' = $null; 'backup-key-file' = $null } -NoSnapshot
+        (Enable-KvBackup years (Get-Machine c) $destination).LatestRestorePoint | Should -Not -BeNullOrEmpty
     }
 }
