@@ -98,6 +98,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Live("standard faults", "Compat"),
         ("windows", Clusters, UnderWine("EndToEnd/Pester")),
         ("windows", Clusters, UnderWine("EndToEnd/Windows")),
+        ("windows", Clusters, UnderWine("Unit/Node.CSharp.Tests")),
         ("windows", Clusters, UnderWine("Simulation/Node.Simulation", "-method", "*.A_seed_is_*", "-method", "*.Seeds_that_once_failed_pass")),
         ("native", Clusters, Xunit("tests/EndToEnd/Compat", "-native", NativeTests) with
         {
@@ -113,7 +114,6 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         // These mostly wait for leases, so several classes run side by side.
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
-        ("windows", Alone, UnderWine("Unit/Node.CSharp.Tests")),
         ("chart", Alone, Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")) with { IsRoot = true }),
         ("remoting", Alone, new("Remoting", ["tests/EndToEnd/Remoting/run.sh", .. Pester, "-NoCluster", "tests/EndToEnd/Remoting"]) { IsRoot = true }),
     ];
