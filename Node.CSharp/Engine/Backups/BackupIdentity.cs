@@ -64,9 +64,10 @@ internal sealed class BackupIdentity
             return known with { Joined = joined };
         }
 
-        // One entry at a time, because the log of a restored cluster may have only a few.
-        for (ulong back = 0; back < Math.Min(Searched, state.AppliedIndex)
-            && _log.Find(state.AppliedIndex - back, state.AppliedIndex, state.AppliedTerm, out var entries) == LogCoverage.Complete; back++)
+        // Each search may scan a segment, so one must usually do. Only a shorter log, as after a restore, is searched entry by entry.
+        var (last, most) = (state.AppliedIndex, Math.Min(Searched, state.AppliedIndex));
+        var count = _log.Find(last - most + 1, last, state.AppliedTerm, out _) == LogCoverage.Complete ? most : 1;
+        for (; count <= most && _log.Find(last - count + 1, last, state.AppliedTerm, out var entries) == LogCoverage.Complete; count++)
         {
             if (entries.Select(entry => entry.Copy()).LastOrDefault(entry => HistoryHash.IsUnique(entry.Kind, entry.Data.Span)) is { } chosen)
             {
