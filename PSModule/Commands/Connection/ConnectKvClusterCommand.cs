@@ -467,7 +467,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             }
 
             var bare = Wanted().Where(static text => !text.Contains("://")).ToArray();
-            if (_scheme == "https" && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length && ServesPlainHttp(bare))
+            if (_scheme == "https" && bare.Length > 0 && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length && ServesPlainHttp(bare))
             {
                 WriteWarning($"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority has no effect. Add https:// to require TLS, or http:// to accept this.");
                 _scheme = "http";

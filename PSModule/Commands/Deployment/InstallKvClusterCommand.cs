@@ -46,7 +46,7 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
         else
         {
             CheckPassword(ready);
-            var members = Members(ready).Select(static m => ClusterAccess.HostOf(m).ToString()).ToList();
+            var members = Members(ready).Select(HostOf).ToList();
             Refuse(changed.Where(m => m.HasData && !members.Contains(m.Host.ToString())).Select(static machine =>
                 $"{machine}: it has data, but is not a member. Set that data aside with Remove-KvMachine, and run the command again."));
         }
@@ -133,7 +133,7 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
             WriteWarning($"This creates a new, empty cluster '{Name}' on {Names(Machines)}. To add machines to an existing one, also pass a session to one of its members.");
         }
 
-        var different = Machines.Except(Missing).Where(m => Changes.Any(change => m.Settings![change.Key] != change.Value) || !Programs.For(m).IsOn(m)).ToList();
+        var different = Machines.Except(Missing).Where(m => LacksChanges(m) || !Programs.For(m).IsOn(m)).ToList();
         if (different.Count > 0)
         {
             WriteWarning($"{Names(different)}: other programs or settings are installed. Update-KvCluster replaces them.");

@@ -54,7 +54,7 @@ public abstract class MachineCommandBase : KvCommandBase
     /// <summary>The start of the command, for the names of folders.</summary>
     private protected string Stamp { get; } = FormattableString.Invariant($"{DateTime.UtcNow:yyyyMMdd-HHmmss}");
 
-    /// <summary>True for a command that neither locks nor inspects machines, and goes on without those that fail.</summary>
+    /// <summary>True for a command that neither locks nor inspects machines, and continues without those that fail.</summary>
     private protected virtual bool IsReadOnly => false;
 
     private protected ClusterRecord Record => new(Name);

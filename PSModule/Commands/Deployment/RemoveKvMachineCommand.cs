@@ -39,7 +39,7 @@ public sealed class RemoveKvMachineCommand : RunningClusterCommandBase
         }
         else if (leaving is { IsRunning: true } && Await(MachineChecks.IsReadyAsync(leaving)))
         {
-            Refuse([$"{leaving}: it is a working member of another cluster than {Names(ready)}. To remove that cluster, run Uninstall-KvCluster."]);
+            Refuse([$"{leaving}: it is a working member of a different cluster than {Names(ready)}. To remove that cluster, run Uninstall-KvCluster."]);
         }
         else if (leaving is null && !ready.SelectMany(static m => m.Members).Any(host => IsMeant(JoinHost.Parse(host))))
         {
@@ -71,8 +71,6 @@ public sealed class RemoveKvMachineCommand : RunningClusterCommandBase
         WaitUntilReady(Machines);
         return Complete([ComputerName]);
     }
-
-    private static string HostOf(Member member) => ClusterAccess.HostOf(member).ToString();
 
     private bool IsMeant(string? name) => ComputerName.Equals(name, StringComparison.OrdinalIgnoreCase);
 

@@ -90,8 +90,9 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
             {
                 logs.Add((machine, end["cluster"].Value, Number(end["term"]), Number(end["index"])));
             }
-            else if ($"{machine}: its data cannot be checked ({Array.Find(lines, static line => line.StartsWith("failed", StringComparison.Ordinal))})." is var problem)
+            else
             {
+                var problem = $"{machine}: its data cannot be checked ({Array.Find(lines, static line => line.StartsWith("failed", StringComparison.Ordinal))}).";
                 WriteWarning(Force ? problem : throw Stopped(problem + " Repair that, or use -Force to leave it out."));
             }
         }

@@ -161,7 +161,7 @@ public abstract class RestartCommandBase : RolloutCommandBase
         }
 
         var restored = result.Find<string>("Obstacle") is { Length: > 0 } obstacle
-            ? $"Only its settings were rolled back, because Kv {machine.Version} cannot read the data any more ({obstacle})"
+            ? $"Only its settings were rolled back, because Kv {machine.Version} can no longer read the data ({obstacle})"
             : "It was rolled back";
         var rollback = result.Find<string>("Rollback") switch
         {

@@ -76,6 +76,8 @@ public abstract class RunningClusterCommandBase : MachineCommandBase
             $"The machines run different clusters named '{Name}': {string.Join("; ", clusters.Select(static same => FormattableString.Invariant($"{same.Key:x} on {Names(same)}")))}. {SeparateClusters}");
     }
 
+    private protected static string HostOf(Member member) => ClusterAccess.HostOf(member).ToString();
+
     private protected Member[] Members(Machine machine) => Await(Access.MembersAsync(machine))?.Members ?? throw new KvNodeException(
         KvErrorId.MachineUnfit,
         ErrorCategory.InvalidOperation,
@@ -84,7 +86,7 @@ public abstract class RunningClusterCommandBase : MachineCommandBase
     /// <summary>Returns the voters by host, with their client URL if they have published one. Without the JSON API, they are those
     /// after the last command, so that an update can turn it on again.</summary>
     private protected Dictionary<string, string?> Voters(Machine machine) => Await(Access.MembersAsync(machine)) is { } list
-        ? list.Members.Where(static m => !m.IsLearner).ToDictionary(static m => ClusterAccess.HostOf(m).ToString(), static m => m.ClientUrls?.FirstOrDefault())
+        ? list.Members.Where(static m => !m.IsLearner).ToDictionary(HostOf, static m => m.ClientUrls?.FirstOrDefault())
         : machine.Members.Union(OwnHosts).ToDictionary(
             static host => host, string? (host) => Machines.FirstOrDefault(m => m.Host.ToString() == host)?.Endpoint ?? JoinHost.Parse(host).ClientUrl.ToString());
 

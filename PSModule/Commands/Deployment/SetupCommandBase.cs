@@ -94,9 +94,11 @@ public abstract class SetupCommandBase : RolloutCommandBase
         return true;
     }
 
+    private protected bool LacksChanges(Machine machine) => Changes.Any(change => machine.Settings![change.Key] != change.Value);
+
     private protected void WarnOfUnusedSettings()
     {
-        if (Machines.Except(Missing).Where(m => Changes.Any(change => m.Settings![change.Key] != change.Value)).ToList() is { Count: > 0 } installed)
+        if (Machines.Except(Missing).Where(LacksChanges).ToList() is { Count: > 0 } installed)
         {
             WriteWarning($"{Names(installed)}: -Setting applies only to new machines. Use Update-KvCluster for these.");
         }
@@ -112,7 +114,7 @@ public abstract class SetupCommandBase : RolloutCommandBase
         ["DataDirectory"] = machine.DataDirectory,
     }));
 
-    /// <summary>Members without a session would go on with the old data.</summary>
+    /// <summary>Members without a session would continue with the old data.</summary>
     private protected void RequireOthersDown()
     {
         var recorded = Machines.SelectMany(static m => m.Members).ToList();

@@ -28,7 +28,7 @@ public sealed class UpdateKvClusterKeyCommand : RunningClusterCommandBase
             Machines.Except(SettledReady()).Select(static machine => $"{machine}: its member is not ready. Start it with Update-KvCluster, or remove it with Remove-KvMachine."),
             KvErrorId.NodeNotReady);
         RequireOneCluster(Machines);
-        Refuse(Members(Machines[0]).Select(static m => ClusterAccess.HostOf(m).ToString()).Except(OwnHosts).Select(static host =>
+        Refuse(Members(Machines[0]).Select(HostOf).Except(OwnHosts).Select(static host =>
             $"{host}: without the new key, this member would be locked out. Add its session, or remove it with Remove-KvMachine."));
         var stages = Machines.ToDictionary(static m => m, static m => new KeyStage(m.Key!));
         var ahead = Machines.OrderByDescending(m => stages[m].Rank).First();
