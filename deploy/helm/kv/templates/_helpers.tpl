@@ -2,10 +2,15 @@
 {{ .Values.fullnameOverride | default .Release.Name }}
 {{- end }}
 
-{{/* A parent chart often names its own service and disruption budget after the release. An installed service keeps its name. */}}
+{{/*
+A parent chart often names its own service and disruption budget after the release. An installed service must keep its name,
+so the suffix needs proof that there is none. Without access to the cluster, lookup returns nothing, not even an empty list.
+*/}}
 {{- define "kv.service" -}}
-{{- $isInstalled := eq "kv" (lookup "v1" "Service" .Release.Namespace .Release.Name | dig "metadata" "labels" "app.kubernetes.io/name" "") }}
-{{- include "kv.name" . }}{{ if not (or .Chart.IsRoot .Values.fullnameOverride $isInstalled) }}-kv{{ end }}
+{{- include "kv.name" . }}
+{{- if and (not .Chart.IsRoot) (not .Values.fullnameOverride) (lookup "v1" "Service" .Release.Namespace "") }}
+{{- if ne "kv" (lookup "v1" "Service" .Release.Namespace .Release.Name | dig "metadata" "labels" "app.kubernetes.io/name" "") }}-kv{{ end }}
+{{- end }}
 {{- end }}
 
 {{- define "kv.labels" -}}

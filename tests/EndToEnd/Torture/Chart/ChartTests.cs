@@ -63,14 +63,15 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
     }
 
     [Fact]
-    public async Task A_subchart_leaves_the_release_name_to_its_parent_unless_it_already_has_it() => Assert.Equal(
-        "shop-kv shop-members\nstore store-members\nshop shop-members\n",
+    public async Task A_subchart_leaves_the_release_name_to_its_parent_unless_it_may_already_have_it() => Assert.Equal(
+        "shop-kv shop-members\nstore store-members\nshop shop-members\nshop shop-members\n",
         await kubernetes.RunAsync("""
             mkdir -p shop/charts && cp -rL deploy/helm/kv shop/charts
             printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml
             services() { helm template shop ./shop --dry-run=server --take-ownership --set kv.image=kvnode,kv.secret=kv "$@" | kubectl create --dry-run=client -o name -f - | sed -n 's|^service/||p' | sort | xargs; }
             services
             services --set kv.fullnameOverride=store
+            services --dry-run=client
             { kubectl create service clusterip shop --tcp=2379 && kubectl label service/shop app.kubernetes.io/name=kv; } >&2
             services
             kubectl delete service/shop >&2
