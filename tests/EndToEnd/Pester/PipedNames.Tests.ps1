@@ -26,7 +26,8 @@ Describe 'A piped key' {
         ('app/*' | Get-KvKey).Key | Should -Be app/a
         'app/*', 'none/*' | Test-KvKey | Should -Be $true, $false
         ('app/*' | Watch-KvKey @watch).Key | Should -Be app/a
-        ('app/*' | Watch-KvKey @watch -AsJob | Receive-Job -Wait -AutoRemoveJob).Key | Should -Be app/a
+        # Receive-Job can remove a job twice if it ends just as the wait begins.
+        ('app/*' | Watch-KvKey @watch -AsJob | Wait-Job | Receive-Job -Wait -AutoRemoveJob).Key | Should -Be app/a
         { 'app/*' | Remove-KvKey -Force } | Should -Throw '*pass it as an argument*'
     }
 
