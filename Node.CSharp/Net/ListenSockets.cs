@@ -31,7 +31,14 @@ internal static class ListenSockets
             .Configure<SocketTransportOptions>(transport => transport.CreateBoundListenSocket = address =>
             {
                 SocketFile.RemoveStale(address);
-                return Bind(address, options);
+                try
+                {
+                    return Bind(address, options);
+                }
+                catch (SocketException e) when (e.SocketErrorCode != SocketError.AddressAlreadyInUse)
+                {
+                    throw new SocketException((int)e.SocketErrorCode, $"cannot listen on {address}: {e.Message}");
+                }
             });
     }
 
