@@ -17,8 +17,8 @@ namespace Kv.PowerShell.Local;
 internal static class NodeTool
 {
     private const string Speaker = "kvnode: ";
-    private const string WarningStart = Speaker + "warning: ";
-    private const string PointStart = Speaker + "read ";
+    public const string WarningStart = Speaker + "warning: ";
+    public const string PointStart = Speaker + "read ";
 
     /// <summary>Runs the program to completion and returns its output.</summary>
     /// <exception cref="KvNodeException">The program could not be started or failed. The exception has this error id and the

@@ -68,10 +68,10 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
         OnAll(Machines, static machine => machine.RunAsync("Stop"));
         var survivor = MostRecent(survivors);
 
-        // The others go first, so that a repeated run selects the same survivor.
+        // All data is set aside before the survivor starts, so that a repeated run selects the same one.
         Begin("Setting the data aside");
-        SetAside([.. Machines.Where(m => m != survivor)]);
         SetAside([survivor], copies: true);
+        SetAside([.. Machines.Where(m => m != survivor)]);
         Await(survivor.RunAsync("AllowForce", new() { ["DataDirectory"] = survivor.DataDirectory }));
         OnAll(Machines, machine => machine.EditAsync(settings => settings.With("join", JoinHost.List(OwnHosts)).With(ForceFlag, machine == survivor ? "true" : null)));
         Await(survivor.RunAsync("Start"));

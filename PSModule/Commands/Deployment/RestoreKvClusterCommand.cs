@@ -17,7 +17,6 @@ namespace Kv.PowerShell.Commands;
 public sealed class RestoreKvClusterCommand : SetupCommandBase
 {
     private const string ByTime = "Time";
-    private const string WarningStart = "kvnode: warning: ";
 
     /// <summary>A snapshot on this computer.</summary>
     [Parameter(ParameterSetName = "Snapshot", Mandatory = true)]
@@ -145,7 +144,7 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
             }
 
             Begin("Reading the backup");
-            Relay(Await(BackupTarget.RunAsync(Founder, ["keys", source, $"--prefix={Guid.NewGuid()}", .. point])), "kvnode: read ", "the backup has ");
+            Relay(Await(BackupTarget.RunAsync(Founder, ["keys", source, $"--prefix={Guid.NewGuid()}", .. point])), NodeTool.PointStart, "the backup has ");
         }
         catch (KvNodeException failure)
         {
@@ -175,9 +174,9 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
     {
         foreach (var line in lines)
         {
-            if (line.StartsWith(WarningStart, StringComparison.Ordinal))
+            if (line.StartsWith(NodeTool.WarningStart, StringComparison.Ordinal))
             {
-                WriteWarning($"{Founder}: {line.Substring(WarningStart.Length).Replace("\"kvctl auth enable\"", "Enable-KvAuthentication")}");
+                WriteWarning($"{Founder}: {line.Substring(NodeTool.WarningStart.Length).Replace("\"kvctl auth enable\"", "Enable-KvAuthentication")}");
             }
             else if (line.StartsWith(start, StringComparison.Ordinal))
             {

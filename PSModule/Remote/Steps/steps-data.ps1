@@ -54,11 +54,21 @@ function Step-Backup {
     @{ Lines = @(Invoke-AsService (@($variables; Get-NodeCommand $programs; 'backup') + $With.Arguments)) }
 }
 
+function Assert-SpaceForCopy($Files) {
+    foreach ($group in $Files | Group-Object { [IO.Path]::GetDirectoryName($_.FullName) }) {
+        $size = ($group.Group | ForEach-Object { if ($_.PSIsContainer) { $_.GetFiles('*', 'AllDirectories') } else { $_ } } | Measure-Object Length -Sum).Sum
+        # The node must still be able to start a log segment and write a snapshot.
+        $missing = [Math]::Ceiling(($size + 256MB - (Get-FreeSpace $group.Name)) / 1MB)
+        if ($missing -gt 0) { throw "a copy of the old data does not fit in $($group.Name). Free $missing MiB more, and run the command again" }
+    }
+}
+
 # Moves or copies the member's files to a subfolder, because their folder may be a mount point.
 function Step-SetAside {
     $files = @(
         if ($With.LogDirectory) { Get-ChildItem -LiteralPath $With.LogDirectory -File -ErrorAction Ignore }
         Get-ChildItem -LiteralPath $With.DataDirectory -Force -ErrorAction Ignore | Where-Object Name -Match '^member$|\.unfinished$')
+    if ($With.Copies) { Assert-SpaceForCopy $files }
     foreach ($file in $files) {
         $folder = [IO.Directory]::CreateDirectory("$([IO.Path]::GetDirectoryName($file.FullName))/$($With.Name)").FullName
         if (-not $With.Copies) { Move-Item -LiteralPath $file.FullName -Destination $folder }

@@ -79,7 +79,7 @@ Describe 'A cluster that runs for years' {
         # Only a start shows that the service may not use this port.
         $lines = [Collections.Generic.List[string]]::new()
         Get-Failure KvNodeExited { Update-KvCluster years (Get-Machine b) -Setting @{ 'listen-metrics-urls' = 'http://0.0.0.0:22' } 6>&1 | ForEach-Object { $lines.Add($_) } } |
-            Should -BeLike 'b: the node has exited. It was rolled back, and it is ready again.*Permission denied*Updated: none*'
+            Should -BeLike 'b: the node has exited. It was rolled back, and it is ready again.*cannot listen on *: Permission denied*Updated: none*'
         $lines | Should -Be "b: Kv 0.3.0 -> $version; listen-metrics-urls (default) -> http://0.0.0.0:22"
         (Get-KvMember b).KvVersion | Should -Be 0.3.0
     }
@@ -178,6 +178,9 @@ Describe 'A cluster that runs for years' {
         Copy-Program b
         $null = New-PSSession -HostName b
         Get-Failure KvMachineUnfit { Repair-KvCluster years (Get-Machine a b) } | Should -BeLike 'd: *still running*'
+        ssh d 'fallocate -l $(($(df --output=avail -m /data | tail -1) - 200))M /data/filler'
+        { Repair-KvCluster years (Get-Machine a b d) @sudo } | Should -Throw 'd: *does not fit in /data*'
+        ssh d rm /data/filler
         $null = Repair-KvCluster years (Get-Machine a b d) @sudo | Connect-KvCluster -Credential $root
         Assert-Cluster a b d
         Assert-Written
