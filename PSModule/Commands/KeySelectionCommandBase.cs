@@ -22,7 +22,8 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     [AllowEmptyString]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
-    public string[]? Key { get; set; }
+    [NameTransformation]
+    public virtual string[]? Key { get; set; }
 
     /// <summary>The exact names of the keys, without wildcards.</summary>
     [Parameter(ParameterSetName = ByLiteral, Mandatory = true, ValueFromPipelineByPropertyName = true)]

@@ -343,6 +343,7 @@ public abstract class KvClusterCommandBase : KvConnectedCommandBase
     /// <summary>The connection to use. By default, that of the runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNull]
+    [ConnectionTransformation]
     public override KvConnection? Connection { get; set; }
 
     /// <summary>Does nothing, since a piped connection is not bound yet.</summary>

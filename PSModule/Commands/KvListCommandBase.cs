@@ -12,6 +12,7 @@ public abstract class KvListCommandBase : KvConnectedCommandBase
     /// <summary>A connection from the pipeline.</summary>
     [Parameter(ParameterSetName = ByConnection, Mandatory = true, ValueFromPipeline = true)]
     [ValidateNotNull]
+    [ConnectionTransformation]
     public KvConnection? PipedConnection { get; set; }
 
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;

@@ -23,6 +23,7 @@ public abstract class LocalClusterCommandBase : KvCommandBase
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByName, ValueFromPipeline = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <summary>The folders of the clusters.</summary>

@@ -9,6 +9,7 @@ public sealed class KvClusterStatus
     {
         HexClusterId = connection.HexClusterId;
         (Endpoint, CACertificateFile) = (connection.Endpoint, connection.CACertificateFile);
+        Source = connection;
         Member = members;
         Alarm = alarms;
         var voters = members.Where(static m => !m.IsLearner).ToArray();
@@ -50,6 +51,8 @@ public sealed class KvClusterStatus
 
     /// <summary>The active alarms.</summary>
     public KvAlarm[] Alarm { get; }
+
+    internal KvConnection Source { get; }
 
     /// <summary>The health.</summary>
     public override string ToString() => Health.ToString();

@@ -35,7 +35,7 @@ public sealed class KvConnection : IDisposable
     public string CurrentEndpoint => _client.Endpoints.Preferred.Text;
 
     /// <summary>The id of the cluster.</summary>
-    public ulong ClusterId { get; }
+    public ulong ClusterId { get; internal set; }
 
     /// <summary>The id of the cluster in hexadecimal, as etcdctl shows it.</summary>
     public string HexClusterId => ClusterId.ToString("x", CultureInfo.InvariantCulture);

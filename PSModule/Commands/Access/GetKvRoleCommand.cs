@@ -17,6 +17,7 @@ public sealed class GetKvRoleCommand : KvListCommandBase
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
+    [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
     private protected override void List() =>

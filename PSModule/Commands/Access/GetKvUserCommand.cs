@@ -17,6 +17,7 @@ public sealed class GetKvUserCommand : KvListCommandBase
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
+    [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
     private protected override void List() =>

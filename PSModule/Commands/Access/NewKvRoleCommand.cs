@@ -13,6 +13,7 @@ public sealed class NewKvRoleCommand : KvConnectedCommandBase
     /// <summary>The names of the roles.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <inheritdoc/>

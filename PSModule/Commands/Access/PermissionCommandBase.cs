@@ -11,6 +11,7 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     [Alias("Name")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
+    [NameTransformation]
     public string[] Role { get; set; } = [];
 
     /// <summary>The key, or with -Prefix the prefix of the keys. No wildcards.</summary>

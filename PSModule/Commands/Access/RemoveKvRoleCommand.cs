@@ -13,6 +13,7 @@ public sealed class RemoveKvRoleCommand : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvRoleCompleter))]
+    [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <inheritdoc/>

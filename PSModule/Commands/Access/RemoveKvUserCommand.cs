@@ -13,6 +13,7 @@ public sealed class RemoveKvUserCommand : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
+    [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <inheritdoc/>

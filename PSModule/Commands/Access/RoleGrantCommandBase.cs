@@ -16,6 +16,7 @@ public abstract class RoleGrantCommandBase : KvConnectedCommandBase
     [Alias("Name")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvUserCompleter))]
+    [NameTransformation]
     public string[] UserName { get; set; } = [];
 
     /// <inheritdoc/>

@@ -19,6 +19,7 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
     /// <summary>The certificate file. The private key is written to a file next to it that ends in .key.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>Creates a certificate authority, which can sign other certificates.</summary>

@@ -14,6 +14,7 @@ public sealed class GetKvNodeCommand : KvCommandBase
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvNodeCompleter))]
+    [NameTransformation]
     public string[]? Name { get; set; }
 
     /// <summary>The cluster folders to search, instead of all known ones.</summary>

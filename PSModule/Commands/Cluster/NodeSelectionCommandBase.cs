@@ -21,6 +21,7 @@ public abstract class NodeSelectionCommandBase : KvCommandBase
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvNodeCompleter))]
+    [NameTransformation]
     public string[]? Name { get; set; }
 
     /// <summary>The cluster folders to search, instead of all known ones.</summary>

@@ -20,6 +20,7 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     private static readonly TimeSpan AskLimit = TimeSpan.FromSeconds(5);
 
     private readonly List<KvNode> _nodes = [];
+    private bool _hasWaited;
 
     /// <summary>Nodes of the cluster. Without nodes and -Connection, the cmdlet uses the local cluster most recently started in
     /// this session if it is in a pipeline, otherwise the default connection.</summary>
@@ -31,6 +32,7 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     [Parameter(ParameterSetName = nameof(InputObject))]
     [Parameter(ParameterSetName = nameof(Connection), Mandatory = true, ValueFromPipeline = true)]
     [ValidateNotNull]
+    [ConnectionTransformation]
     public KvConnection? Connection { get; set; }
 
     /// <summary>The seconds to wait.</summary>
@@ -40,11 +42,24 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     public int TimeoutSec { get; set; } = TimeoutDefault;
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => _nodes.AddRange(InputObject);
+    protected override void ProcessRecord()
+    {
+        _nodes.AddRange(InputObject);
+        if (Connection is not null && _nodes.Count == 0)
+        {
+            _hasWaited = true;
+            Await(Connection);
+        }
+    }
 
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
+        if (_hasWaited && _nodes.Count == 0)
+        {
+            return;
+        }
+
         var connection = Connection ?? (_nodes.Count > 0 || MyInvocation.ExpectingInput ? null : Session.Default);
         var local = _nodes.Count > 0
             ? new LocalAccess([.. _nodes.Select(static n => n.ClientUrl)], _nodes[0].CACertificateFile)
@@ -77,6 +92,11 @@ public sealed class WaitKvClusterCommand : KvCommandBase
             try
             {
                 var call = new KvCall(AskLimit, Stop);
+                if (connection.ClusterId == 0)
+                {
+                    connection.ClusterId = Wait(connection.Client.MemberListAsync(call)).Header?.ClusterId ?? 0;
+                }
+
                 var status = Wait(GetKvClusterStatusCommand.ReadAsync(connection, connection.Client, call));
                 if (status.Health == KvHealth.Healthy)
                 {

@@ -180,6 +180,11 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             End(new KvConnectionException(KvErrorId.EndpointInvalid, ErrorCategory.InvalidArgument, $"A {item.GetType().Name} has no endpoint. Specify the name or the URLs of the cluster."), item);
         }
 
+        if (PipedItem is KvClusterStatus status && Endpoint?.SequenceEqual(status.Endpoint) == true)
+        {
+            RootCredential ??= status.Source.Client.Options.Credential;
+        }
+
         _given.AddRange(Endpoint ?? []);
     }
 

@@ -17,6 +17,7 @@ public sealed class ImportKvProfileCommand : KvCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FullName")]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>The name of the cluster. By default, that of the file.</summary>

@@ -14,6 +14,7 @@ public sealed class GetKvDiscoveryCommand : RegistryCommandBase
     [Parameter(Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Discovery")]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string[]? Url { get; set; }
 
     /// <summary>The names of the expected members; the output lists those that have not registered.</summary>

@@ -24,6 +24,7 @@ public sealed class NewKvClusterConfigCommand : RegistryCommandBase
     [Parameter(Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("HostName")]
     [ValidatePattern("^[A-Za-z0-9._-]+$")]
+    [NameTransformation]
     public string[]? Name { get; set; }
 
     /// <summary>The URL of the discovery token.</summary>

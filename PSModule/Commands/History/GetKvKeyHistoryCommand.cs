@@ -15,6 +15,7 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
     [Alias("LiteralKey")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
     public string[] Key { get; set; } = [];
 
     /// <summary>Returns values as byte arrays.</summary>

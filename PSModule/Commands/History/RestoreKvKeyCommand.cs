@@ -28,6 +28,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>Selects all keys that begin with -Key.</summary>

@@ -14,6 +14,19 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvKey), typeof(long))]
 public sealed class GetKvKeyCommand : KeySelectionCommandBase
 {
+    private long _revision;
+    private KvConnection? _resolvedFor;
+
+    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
+    [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = nameof(PipedConnection), Position = 0)]
+    [AllowEmptyString]
+    [SupportsWildcards]
+    [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
+    public override string[]? Key { get; set; }
+
     /// <summary>Reads the keys at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
@@ -60,39 +73,28 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     [Parameter]
     public SwitchParameter AsJson { get; set; }
 
-    /// <inheritdoc/>
-    protected override void BeginProcessing()
-    {
-        base.BeginProcessing();
-        if (!MyInvocation.BoundParameters.ContainsKey(nameof(AsOf)))
-        {
-            return;
-        }
+    /// <summary>A connection from the pipeline.</summary>
+    [Parameter(ParameterSetName = nameof(PipedConnection), Mandatory = true, ValueFromPipeline = true)]
+    [ValidateNotNull]
+    [ConnectionTransformation]
+    public KvConnection? PipedConnection { get; set; }
 
-        try
-        {
-            Revision = Revision == 0
-                ? Send((client, call) => client.RevisionAtAsync(AsOf, call))
-                : throw new KvValueException(
-                    KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, "-AsOf and -Revision cannot be used together.")
-                {
-                    EndsCommand = true,
-                };
-        }
-        catch (KvException failure)
-        {
-            End(failure, AsOf);
-        }
-    }
+    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        Use(PipedConnection);
+        if (_resolvedFor != Used)
+        {
+            (_revision, _resolvedFor) = (ResolveRevision(), Used);
+        }
+
         foreach (var range in Ranges())
         {
             try
             {
-                var selection = ExpandPiped(range, Revision, Serializable);
+                var selection = ExpandPiped(range, _revision, Serializable);
                 if (CountOnly)
                 {
                     WriteObject(Count(selection));
@@ -106,6 +108,21 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
             {
                 Report(failure, range.IsSingle ? KvText.Decode(range.Start) : range.Description);
             }
+        }
+    }
+
+    private long ResolveRevision()
+    {
+        try
+        {
+            return !MyInvocation.BoundParameters.ContainsKey(nameof(AsOf)) ? Revision
+                : Revision == 0 ? Send((client, call) => client.RevisionAtAsync(AsOf, call))
+                : throw new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, "-AsOf and -Revision cannot be used together.");
+        }
+        catch (KvException failure)
+        {
+            End(failure, AsOf);
+            throw;
         }
     }
 
@@ -179,7 +196,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         {
             Key = range.Start,
             RangeEnd = range.End,
-            Revision = Revision,
+            Revision = _revision,
             Serializable = Serializable,
             KeysOnly = KeysOnly,
             SortOrder = !isSorted ? null : Descending ? "DESCEND" : "ASCEND",

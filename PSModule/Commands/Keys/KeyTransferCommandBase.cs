@@ -25,6 +25,7 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>The new key, or with -Prefix the new prefix.</summary>

@@ -23,6 +23,7 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>Waits until the key has this value.</summary>

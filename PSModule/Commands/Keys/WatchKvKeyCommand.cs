@@ -31,6 +31,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     [AllowEmptyString]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [NameTransformation]
     public string[]? Key { get; set; }
 
     /// <summary>The exact names of the keys, without wildcards.</summary>

@@ -19,6 +19,7 @@ public sealed class GetKvMetricCommand : KvListCommandBase
     [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
     /// <summary>The nodes to read from. By default, all endpoints of the connection.</summary>

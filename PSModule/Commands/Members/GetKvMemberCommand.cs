@@ -19,6 +19,7 @@ public sealed class GetKvMemberCommand : KvListCommandBase
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvMemberCompleter))]
+    [NameTransformation]
     public string[]? Name { get; set; }
 
     /// <summary>The ids of the members, as numbers or in hexadecimal.</summary>

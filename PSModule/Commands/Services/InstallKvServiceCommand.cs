@@ -18,6 +18,7 @@ public sealed class InstallKvServiceCommand : ServiceCommandBase
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FullName", "PSPath")]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string? ConfigurationPath { get; set; }
 
     /// <summary>The hosts of the cluster that the node joins, as for kvnode's --join.</summary>

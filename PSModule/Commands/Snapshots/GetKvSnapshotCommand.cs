@@ -15,6 +15,7 @@ public sealed class GetKvSnapshotCommand : NodeProgramCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "FullName", "PSPath")]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string[] Path { get; set; } = [];
 
     /// <inheritdoc/>

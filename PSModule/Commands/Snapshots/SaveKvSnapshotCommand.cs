@@ -3,27 +3,39 @@ using System.IO;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Saves the data of one member to a file in etcd's format.</summary>
-[Cmdlet(VerbsData.Save, "KvSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
+[Cmdlet(VerbsData.Save, "KvSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = nameof(Path))]
 [OutputType(typeof(FileInfo))]
 public sealed class SaveKvSnapshotCommand : KvConnectedCommandBase
 {
     /// <summary>The file to write.</summary>
-    [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [Parameter(ParameterSetName = nameof(PipedConnection), Mandatory = true, Position = 0)]
+    [Parameter(ParameterSetName = nameof(Path), Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string Path { get; set; } = string.Empty;
 
     /// <summary>Overwrites an existing file.</summary>
     [Parameter]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>A connection from the pipeline.</summary>
+    [Parameter(ParameterSetName = nameof(PipedConnection), Mandatory = true, ValueFromPipeline = true)]
+    [ValidateNotNull]
+    [ConnectionTransformation]
+    public KvConnection? PipedConnection { get; set; }
+
+    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        Use(PipedConnection);
         var path = FullPath(Path);
         if (!ShouldProcess(path, $"Save a snapshot of {Used}"))
         {

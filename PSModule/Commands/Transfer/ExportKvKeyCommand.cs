@@ -63,9 +63,18 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter Force { get; set; }
 
+    /// <summary>The connection to use. By default, that of the runspace.</summary>
+    [Parameter(ValueFromPipeline = true)]
+    [ValidateNotNull]
+    [ConnectionTransformation]
+    public override KvConnection? Connection { get; set; }
+
+    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        Use();
         var path = FullPath(Path);
         var range = ParameterSetName == "Prefix" ? KeyRange.Prefix(Prefix) : KeyRange.Pattern(Key);
         if (!ShouldProcess(path, $"Export {range.Description}"))

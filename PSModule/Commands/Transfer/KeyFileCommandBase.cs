@@ -19,6 +19,7 @@ public abstract class KeyFileCommandBase : KvConnectedCommandBase
     [Alias("FilePath")]
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
+    [NameTransformation]
     public string[] Path { get; set; } = [];
 
     /// <summary>The exact paths of the files, in which *, ? and [ are not wildcards.</summary>

@@ -68,6 +68,22 @@ Describe 'The output of a cmdlet' {
         $named, $plain | Get-KvMember | Should -HaveCount 4
     }
 
+    It 'stands for a connection: <_>' -ForEach { $named }, { $named | Wait-KvCluster }, { Get-KvNode named-* | Wait-KvCluster }, { Import-KvProfile $file -Force } {
+        $item = & $_
+        ($item | Get-KvMember).Name, ($item | Get-KvKey).Value, ($item | Get-KvKey where).Value | Should -Be named-n1, named, named
+        ($item, $plain | Wait-KvCluster).MemberCount | Should -Be 1, 3
+        (& $_ | Get-KvClusterStatus).HexClusterId | Should -Be $named.HexClusterId
+        ($item | Export-KvKey "$TestDrive/keys.json" -Force).Count | Should -Be 1
+        ($item | Save-KvSnapshot "$TestDrive/named.db" -Force | Get-KvSnapshot).Revision | Should -Be 2
+    }
+
+    It 'is not taken for a name by <_>' -ForEach Remove-KvKey, New-KvRole, Remove-KvCluster, Stop-KvNode, Import-KvKey {
+        $command = $_
+        foreach ($item in $plain, (Get-KvClusterStatus), (Get-KvAuthentication)) {
+            { $item | & $command -ErrorAction Stop } | Should -Throw -ErrorId 'InputObjectNotBound,*'
+        }
+    }
+
     It 'fits 80 columns for members' {
         $named | Get-KvMember | Out-String -Width 80 | Should -BeLike "*$($named.Endpoint)*Online*"
     }

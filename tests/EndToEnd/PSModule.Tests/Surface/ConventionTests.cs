@@ -49,6 +49,16 @@ public sealed class ConventionTests
         Assert.Equal(Mutators.Contains(attribute.VerbName) && !Makers.Contains(name), attribute.SupportsShouldProcess);
     }
 
+    /// <summary>Connect-KvCluster has its own error, because it would use the default endpoint without input.</summary>
+    [Fact]
+    public void Text_from_the_pipeline_needs_NameTransformation() => Assert.Equal(
+        ["Connect-KvCluster -Endpoint"],
+        from command in Commands.Types
+        from property in command.Value.GetProperties()
+        where (property.PropertyType.GetElementType() ?? property.PropertyType) == typeof(string)
+        where property.GetCustomAttributes<ParameterAttribute>().Any(static p => p.ValueFromPipeline) && !property.IsDefined(typeof(ArgumentTransformationAttribute))
+        select $"{command.Key} -{property.Name}");
+
     /// <summary>Remove-KvKey itself asks for confirmation before it removes several keys.</summary>
     [Theory]
     [InlineData(ConfirmImpact.High, "Remove-KvUser", "Remove-KvRole", "Remove-KvMember", "Remove-KvCluster", "Restore-KvKey", "Restore-KvSnapshot",
