@@ -224,7 +224,7 @@ Describe 'A cluster' {
         ssh d systemctl restart kvnode
         Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a b d) -Credential $root } | Should -BeLike '*different clusters* on a, b; * on d.*'
         Get-Failure KvMachineUnfit { Update-KvCluster prod (Get-Machine a b d) } | Should -BeLike '*different clusters*'
-        Get-Failure KvMachineUnfit { Remove-KvMachine prod (Get-Machine a b d) d -Confirm:$false } | Should -BeLike 'd: *another cluster*'
+        Get-Failure KvMachineUnfit { Remove-KvMachine prod (Get-Machine a b d) d -Confirm:$false } | Should -BeLike 'd: *working member of a different cluster than a, b.*'
         ssh d systemctl stop kvnode
         Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a b d) -Credential $root } | Should -BeLike 'd: *not a member*Remove-KvMachine*'
     }
