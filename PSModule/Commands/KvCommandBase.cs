@@ -206,6 +206,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
 public abstract class KvConnectedCommandBase : KvCommandBase
 {
     private KvConnection? _used;
+    private KvConnection? _default;
     private HashSet<string> _typed = [];
 
     /// <summary>The connection to use. By default, that of the runspace.</summary>
@@ -230,6 +231,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     protected override void BeginProcessing()
     {
         _typed = [.. MyInvocation.BoundParameters.Keys];
+        _default = Session.Default;
         if (!AwaitsConnection)
         {
             Use();
@@ -254,10 +256,10 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             ? KeyRange.Pattern(name)
             : range;
 
-    /// <summary>Selects the specified or the default connection for all requests.</summary>
+    /// <summary>Selects the connection for the next requests. A command keeps its default, even if the pipeline connects elsewhere.</summary>
     private protected void Use(KvConnection? piped = null)
     {
-        var connection = piped ?? Connection ?? Session.Default;
+        var connection = piped ?? Connection ?? (_default ??= Session.Default);
         if (connection is not { IsOpen: true })
         {
             End(NotConnected(connection), connection);

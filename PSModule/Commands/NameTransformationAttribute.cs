@@ -16,9 +16,9 @@ public sealed class NameTransformationAttribute : ArgumentTransformationAttribut
             ? throw new ArgumentTransformationMetadataException($"Expected text, not a {item.GetType().Name}.", new PSInvalidCastException())
             : inputData;
 
-    /// <summary>True for output of this module whose text is no name, id, path or URL. A cluster stands for its connection.</summary>
+    /// <summary>True for output of this module whose text is no name, id, path or URL.</summary>
     private static bool IsDescribed(object item) =>
         item is not (string or Array or Enum or KvRow or KvFolder or KvLeader or KvLease or KvUser or KvRole or KvMember or KvNode or KvService or KvCertificate
-            or KvDiscoveryMember or KvDiscoveryToken)
+            or KvCluster or KvDiscoveryMember or KvDiscoveryToken)
         && item.GetType().Assembly == typeof(KvRow).Assembly;
 }

@@ -9,7 +9,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Gets roles.</summary>
 [Cmdlet(VerbsCommon.Get, "KvRole", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvRole))]
-public sealed class GetKvRoleCommand : KvListCommandBase
+public sealed class GetKvRoleCommand : KvReadCommandBase
 {
     /// <summary>The names of the roles, with wildcards unless they come from piped objects. By default, all roles.</summary>
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
@@ -20,7 +20,7 @@ public sealed class GetKvRoleCommand : KvListCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
-    private protected override void List() =>
+    private protected override void Read() =>
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>

@@ -9,7 +9,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Gets users.</summary>
 [Cmdlet(VerbsCommon.Get, "KvUser", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvUser))]
-public sealed class GetKvUserCommand : KvListCommandBase
+public sealed class GetKvUserCommand : KvReadCommandBase
 {
     /// <summary>The names of the users, with wildcards unless they come from piped objects. By default, all users.</summary>
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
@@ -20,7 +20,7 @@ public sealed class GetKvUserCommand : KvListCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
-    private protected override void List() =>
+    private protected override void Read() =>
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 
     private string[] All() =>

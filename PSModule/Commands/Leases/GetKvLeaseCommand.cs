@@ -9,7 +9,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Gets leases.</summary>
 [Cmdlet(VerbsCommon.Get, "KvLease", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvLease))]
-public sealed class GetKvLeaseCommand : KvListCommandBase
+public sealed class GetKvLeaseCommand : KvReadCommandBase
 {
     /// <summary>The ids of the leases. By default, all leases.</summary>
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
@@ -22,7 +22,7 @@ public sealed class GetKvLeaseCommand : KvListCommandBase
     [Parameter]
     public SwitchParameter IncludeKey { get; set; }
 
-    private protected override void List()
+    private protected override void Read()
     {
         foreach (var id in LeaseId ?? All())
         {

@@ -10,7 +10,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Gets the metrics of nodes from /metrics.</summary>
 [Cmdlet(VerbsCommon.Get, "KvMetric", DefaultParameterSetName = ByName)]
 [OutputType(typeof(KvMetric))]
-public sealed class GetKvMetricCommand : KvListCommandBase
+public sealed class GetKvMetricCommand : KvReadCommandBase
 {
     private const int Ok = 200;
 
@@ -27,7 +27,7 @@ public sealed class GetKvMetricCommand : KvListCommandBase
     [ValidateNotNullOrEmpty]
     public string[]? Endpoint { get; set; }
 
-    private protected override void List()
+    private protected override void Read()
     {
         var patterns = Name.Select(static n => new WildcardPattern(n, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant)).ToList();
         ForEach(Endpoint ?? Used.Endpoint, text =>

@@ -8,7 +8,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Lists the members of the cluster with their status.</summary>
 [Cmdlet(VerbsCommon.Get, "KvMember", DefaultParameterSetName = "Name")]
 [OutputType(typeof(KvMember))]
-public sealed class GetKvMemberCommand : KvListCommandBase
+public sealed class GetKvMemberCommand : KvReadCommandBase
 {
     private KvMember[] _known = [];
     private KvConnection? _surveyed;
@@ -46,7 +46,7 @@ public sealed class GetKvMemberCommand : KvListCommandBase
         }
     }
 
-    private protected override void List()
+    private protected override void Read()
     {
         if (_surveyed != Used)
         {

@@ -10,10 +10,10 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Saves the data of one member to a file in etcd's format.</summary>
 [Cmdlet(VerbsData.Save, "KvSnapshot", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low, DefaultParameterSetName = nameof(Path))]
 [OutputType(typeof(FileInfo))]
-public sealed class SaveKvSnapshotCommand : KvConnectedCommandBase
+public sealed class SaveKvSnapshotCommand : KvReadCommandBase
 {
     /// <summary>The file to write.</summary>
-    [Parameter(ParameterSetName = nameof(PipedConnection), Mandatory = true, Position = 0)]
+    [Parameter(ParameterSetName = ByConnection, Mandatory = true, Position = 0)]
     [Parameter(ParameterSetName = nameof(Path), Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
     [ValidateNotNullOrEmpty]
@@ -24,18 +24,8 @@ public sealed class SaveKvSnapshotCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>A connection from the pipeline.</summary>
-    [Parameter(ParameterSetName = nameof(PipedConnection), Mandatory = true, ValueFromPipeline = true)]
-    [ValidateNotNull]
-    [ConnectionTransformation]
-    public KvConnection? PipedConnection { get; set; }
-
-    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;
-
-    /// <inheritdoc/>
-    protected override void ProcessRecord()
+    private protected override void Read()
     {
-        Use(PipedConnection);
         var path = FullPath(Path);
         if (!ShouldProcess(path, $"Save a snapshot of {Used}"))
         {

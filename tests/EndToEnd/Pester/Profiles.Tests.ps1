@@ -84,6 +84,17 @@ Describe 'The output of a cmdlet' {
         }
     }
 
+    It 'is a name as an argument, if it is a cluster' {
+        Set-KvKey shared plain
+        (Get-KvKey (Import-KvProfile $file -Force)).Value | Should -Be plain
+    }
+
+    It 'does not change the default connection of a running command' {
+        Set-KvKey where plain
+        try { (1, 2 | ForEach-Object { 'where'; $null = $named | Connect-KvCluster } | Get-KvKey).Value | Should -Be plain, plain }
+        finally { $null = $plain | Connect-KvCluster }
+    }
+
     It 'fits 80 columns for members' {
         $named | Get-KvMember | Out-String -Width 80 | Should -BeLike "*$($named.Endpoint)*Online*"
     }

@@ -3,8 +3,8 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Base class of the cmdlets that list a cluster's members, users and so on. They accept names or connections from the pipeline.</summary>
-public abstract class KvListCommandBase : KvConnectedCommandBase
+/// <summary>Base class of the cmdlets that read a cluster's members, users, snapshot and so on. They accept names or connections from the pipeline.</summary>
+public abstract class KvReadCommandBase : KvConnectedCommandBase
 {
     private protected const string ByName = "Name";
     private protected const string ByConnection = "PipedConnection";
@@ -21,8 +21,8 @@ public abstract class KvListCommandBase : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         Use(PipedConnection);
-        List();
+        Read();
     }
 
-    private protected abstract void List();
+    private protected abstract void Read();
 }
