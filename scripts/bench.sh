@@ -39,6 +39,7 @@ case "${1:-}" in
   *)
     [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2
     "$root/scripts/dev/install.sh" etcd
+    (cd "$root" && dotnet tool restore >/dev/null)
     build Bench
     exec dotnet "$program" "$root" "$@"
     ;;

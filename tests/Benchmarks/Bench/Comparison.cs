@@ -12,7 +12,7 @@ internal sealed class Comparison(Contender kvnode, Contender etcd, int runs, Tim
 {
     private const double OthersShareMax = 0.1;
 
-    private int _members;
+    private (int Members, Login Login) _shared;
 
     /// <summary>Measures a row and prints it.</summary>
     public void Measure(Row row)
@@ -91,8 +91,8 @@ internal sealed class Comparison(Contender kvnode, Contender etcd, int runs, Tim
     /// none.</summary>
     private int WarmUps(Row row)
     {
-        var isNew = row.Members != _members;
-        _members = row.Members;
+        var isNew = (row.Members, row.Login) != _shared;
+        _shared = (row.Members, row.Login);
         return row.Members == 0 ? 0 : isNew ? 4 : 1;
     }
 

@@ -11,7 +11,7 @@ internal sealed class Options
           --quick       run only the main rows with short runs, in a few minutes
           --all         also run the rows that take many minutes or need root
           --runs N      runs on each system, of which the median is shown (default: 5; with --quick 3)
-          --etcd PATH   use this etcd instead of Debian 13's
+          --etcd PATH   use this etcd, or another kvnode, instead of Debian 13's etcd
           --consoles N  measure kvnode with N open web consoles
           --backup      compare kvnode with and without --backup-to instead of with etcd
           --list        list the rows

@@ -29,6 +29,11 @@ try
         return 0;
     }
 
+    if (rows.Exists(row => row.Name is "tls-h2load" or "tls-json") && !File.Exists("/usr/bin/h2load"))
+    {
+        throw new ArgumentException("h2load is missing: apt-get install nghttp2-client, or select other rows with --quick or --only");
+    }
+
     var folder = Directory.CreateDirectory(Path.Combine(root, "artifacts/bench"));
     const string Data = "data-";
     foreach (var left in folder.GetDirectories(Data + "*").Where(left => !Directory.Exists("/proc/" + left.Name[Data.Length..])))
@@ -38,11 +43,11 @@ try
     }
 
     var data = Path.Combine(folder.FullName, Data + Environment.ProcessId);
-    var program = Harness.Tools.KvNode;
+    var program = Path.GetFullPath(Harness.Tools.KvNode);
     var kvnode = new Contender(options.IsBackup ? "backup" : "kvnode", program, data, options.Consoles, options.IsBackup);
     var etcd = options.IsBackup
         ? new Contender("no backup", program, data, options.Consoles)
-        : new Contender("etcd", options.Etcd ?? Path.Combine(root, "artifacts/etcd/etcd"), data);
+        : new Contender(Path.GetFileName(options.Etcd) == "kvnode" ? "other" : "etcd", Path.GetFullPath(options.Etcd ?? Path.Combine(root, "artifacts/etcd/etcd")), data);
     AppDomain.CurrentDomain.ProcessExit += (_, _) =>
     {
         Array.ForEach([kvnode, etcd], contender => contender.Dispose());
@@ -56,7 +61,7 @@ try
     try
     {
         // Run rows with the same cluster consecutively, so that it is started only once.
-        foreach (var row in rows.OrderBy(row => row.Members == 0).ThenBy(row => row.Members))
+        foreach (var row in rows.OrderBy(row => row.Members == 0).ThenBy(row => (row.Login == Login.None, row.Login, row.Members)))
         {
             comparison.Measure(options.IsBackup ? row.ForBackup() : row);
         }

@@ -31,6 +31,7 @@ internal sealed class Connection : IDisposable
     private const byte EndHeaders = 4;
 
     private readonly Socket _socket;
+    private readonly TlsSocket? _tls;
     private readonly Action<Connection> _onUnsent;
     private readonly RequestHeaders _requests;
     private readonly ResponseHeaders _answers = new();
@@ -47,9 +48,10 @@ internal sealed class Connection : IDisposable
     public Connection(IPEndPoint server, Action<Connection> onUnsent)
     {
         _onUnsent = onUnsent;
-        _requests = new RequestHeaders(server.ToString());
+        _requests = new RequestHeaders(server.ToString(), server as SecureEndPoint);
         _socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         _socket.Connect(server);
+        _tls = server is SecureEndPoint secure ? new TlsSocket(_socket, secure) : null;
         _socket.Blocking = false;
 
         "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.CopyTo(Reserve(24));
@@ -114,6 +116,13 @@ internal sealed class Connection : IDisposable
     /// <returns>False if the socket did not accept all of it.</returns>
     public bool Flush()
     {
+        if (_tls is not null)
+        {
+            _tls.Send(_out.AsSpan(0, _outBytes));
+            _outBytes = 0;
+            return true;
+        }
+
         var sent = _socket.Send(_out.AsSpan(0, _outBytes), SocketFlags.None, out var error);
         if (error is not (SocketError.Success or SocketError.WouldBlock))
         {
@@ -132,8 +141,8 @@ internal sealed class Connection : IDisposable
     {
         while (true)
         {
-            var room = _in.AsSpan(_inBytes);
-            var received = _socket.Receive(room, SocketFlags.None, out var error);
+            var room = _in.AsMemory(_inBytes);
+            var received = _tls is null ? _socket.Receive(room.Span, SocketFlags.None, out var error) : _tls.Receive(room, out error);
             if (received == 0 && error != SocketError.WouldBlock)
             {
                 Closed ??= error.ToString();
@@ -142,14 +151,18 @@ internal sealed class Connection : IDisposable
 
             _inBytes += received;
             ReadFrames();
-            if (received < room.Length)
+            if (_tls is null ? received < room.Length : received == 0)
             {
                 return;
             }
         }
     }
 
-    public void Dispose() => _socket.Dispose();
+    public void Dispose()
+    {
+        _tls?.Dispose();
+        _socket.Dispose();
+    }
 
     private void ReadFrames()
     {

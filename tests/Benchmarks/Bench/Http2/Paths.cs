@@ -11,6 +11,7 @@ internal static class Paths
     public const string LeaseGrant = "/etcdserverpb.Lease/LeaseGrant";
     public const string LeaseRevoke = "/etcdserverpb.Lease/LeaseRevoke";
     public const string LeaseKeepAlive = "/etcdserverpb.Lease/LeaseKeepAlive";
+    public const string Authenticate = "/etcdserverpb.Auth/Authenticate";
     public const string Status = "/etcdserverpb.Maintenance/Status";
     public const string Snapshot = "/etcdserverpb.Maintenance/Snapshot";
     public const string Defragment = "/etcdserverpb.Maintenance/Defragment";

@@ -4,7 +4,7 @@ namespace Bench.Http2;
 
 /// <summary>Writes the header blocks of requests as compactly as real clients do: repeated fields are indexes into the server's
 /// dynamic table (RFC 7541).</summary>
-internal sealed class RequestHeaders(string authority)
+internal sealed class RequestHeaders(string authority, SecureEndPoint? secure)
 {
     private const int StaticEntries = 61;
     private const int PathName = 4;
@@ -17,13 +17,13 @@ internal sealed class RequestHeaders(string authority)
     public int Write(string path, Span<byte> into)
     {
         into[0] = 0x83; // :method POST
-        into[1] = 0x86; // :scheme http
+        into[1] = secure is null ? (byte)0x86 : (byte)0x87; // :scheme
         var length = 2;
         length += WriteField(PathName, null, path, into[length..]);
         length += WriteField(AuthorityName, null, authority, into[length..]);
         length += WriteField(ContentTypeName, null, "application/grpc", into[length..]);
         length += WriteField(0, "te", "trailers", into[length..]);
-        return length;
+        return secure?.Token is { } token ? length + WriteField(0, "token", token, into[length..]) : length;
     }
 
     private int WriteField(int nameIndex, string? name, string value, Span<byte> into)

@@ -6,7 +6,7 @@ namespace Bench.Loads;
 
 /// <summary>Writes the keys 0 to COUNT of a family before a measurement, once or several times, with their numbers as values. It
 /// uses large transactions, since only the result matters.</summary>
-internal sealed class KeyFiller(char family, int count, int valueBytes) : Requests(Paths.Txn)
+internal sealed class KeyFiller(char family, int count, int valueBytes, long lease) : Requests(Paths.Txn)
 {
     // Fits in one frame and in the server's initial window.
     private const int RequestBytes = 12_000;
@@ -14,9 +14,9 @@ internal sealed class KeyFiller(char family, int count, int valueBytes) : Reques
     private readonly int _batch = Math.Min(100, RequestBytes / (valueBytes + 40));
     private long _next;
 
-    public static void Fill(Poller poller, Connection[] connections, char family, int count, int valueBytes = Text.ValueBytes, int times = 1)
+    public static void Fill(Poller poller, Connection[] connections, char family, int count, int valueBytes = Text.ValueBytes, int times = 1, long lease = 0)
     {
-        var filling = new KeyFiller(family, count, valueBytes);
+        var filling = new KeyFiller(family, count, valueBytes, lease);
         var requests = (count + filling._batch - 1) / filling._batch * (long)times;
         new ClosedLoop(poller, connections, 2, filling).Run(new Samples(), TimeSpan.FromMinutes(5), requests);
     }
@@ -30,7 +30,7 @@ internal sealed class KeyFiller(char family, int count, int valueBytes) : Reques
         {
             txn.Success.Add(new RequestOp
             {
-                RequestPut = new PutRequest { Key = Text.Key(family, number), Value = Text.Value(number, valueBytes) },
+                RequestPut = new PutRequest { Key = Text.Key(family, number), Value = Text.Value(number, valueBytes), Lease = lease },
             });
         }
 

@@ -11,6 +11,7 @@ internal sealed class Run
 
     private Run(Samples samples, long from, double seconds, TimeSpan servers, TimeSpan own, double othersShare)
     {
+        (Seconds, CpuTime) = (seconds, servers);
         Latencies = samples.Sorted();
         Rates = samples.Rates(from, seconds, Slices);
         PerSecond = samples.Count / seconds;
@@ -18,6 +19,11 @@ internal sealed class Run
         LoadShare = own / (own + servers);
         OthersShare = othersShare;
     }
+
+    public double Seconds { get; }
+
+    /// <summary>The CPU time of all servers.</summary>
+    public TimeSpan CpuTime { get; }
 
     /// <summary>The sorted latencies in milliseconds.</summary>
     public double[] Latencies { get; }

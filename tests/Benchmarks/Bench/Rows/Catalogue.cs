@@ -14,6 +14,16 @@ internal static class Catalogue
 
     public static IReadOnlyList<Row> Rows { get; } =
     [
+        Secure("tls-put", "put, 300 clients", [.. Calls("puts/s", null), Cpu("each", 0.33)], cluster => PutBy(cluster, 30, ClientsEach)) with { Pace = Pace.Quick },
+        Secure("tls-get", "get, 300 clients", [.. Calls("gets/s", null), Cpu("each", 0.25)], cluster => Get(cluster, isSerializable: false, 30)) with { Pace = Pace.Quick },
+        Secure("tls-h2load", "one key by h2load, 300 clients", [new("puts/s", "N0"), Cpu("put"), new("gets/s", "N0"), Cpu("get")], cluster => new Repeated(_ => OtherClients.Grpc(cluster))),
+        Secure("tls-json", "put as JSON by h2load, 60 clients", [new("puts/s", "N0"), Cpu("each", 0.4)], cluster => new Repeated(_ => OtherClients.Json(cluster))),
+        Secure("tls-powershell", "a step in a new PowerShell", OfShell, cluster => new Repeated(_ => OtherClients.PowerShell(cluster))),
+        Secure("tls-connect", "new connection with a certificate", [Cpu("each", 1.2)], cluster => new Repeated(_ => LightLoads.Connections(cluster)), Login.Certificate),
+        Secure("tls-command", "put by kvctl or etcdctl", [new("CPU ms of the command", "F1", Target.RatioAtMost(1.2))], cluster => new Repeated(_ => OtherClients.Ctl(cluster)), Login.Certificate),
+        new("tls-steady", "TLS: 200 puts/s from the start, then none", 0, WhileSteady, contender => new Repeated(_ => LightLoads.Steady(contender))) { Pace = Pace.Slow, RunsMax = 1 },
+        new("tls-kubernetes", "TLS: Kubernetes' mix, 100 clients", 0, OfSecureMix, SecureMix) { Pace = Pace.Slow },
+        new("tls-growth", "TLS: ten times the keys, one node", 0, WithMoreKeys, contender => new Repeated(_ => LightLoads.Growth(contender))) { Pace = Pace.Slow, RunsMax = 1 },
         new("put", "put, 1,000 clients", 1, Calls("puts/s", 5, Target.RatioAtMost(0.5)), PutOnOne),
         new("put-one", "put, one client", 1, DiskBoundPut, PutAlone),
         new("put-three", "put, 1,000 clients, three nodes", 3, Calls("puts/s", 4, p999: Target.RatioAtMost(0.5)), PutOnThree),
@@ -36,6 +46,40 @@ internal static class Catalogue
         new("hung-disk", "disk of the leader of three hangs", 0, Gaps, contender => new HungDisk(contender)) { Pace = Pace.Endless },
         new("first-calls", "first calls of a new node ÷ later ones", 0, OfEachKind, contender => new FirstCalls(contender)),
         new("idle", "a new node without clients", 0, IdleServer, contender => new Idle(contender)) { Pace = Pace.Slow, RunsMax = 2 },
+    ];
+
+    private static Measure[] OfShell =>
+    [
+        new("CPU ms, shell's start", "N0"),
+        new("CPU ms, Import-Module", "N0"),
+        new("CPU ms, Connect-KvCluster", "N0"),
+        new("CPU ms, Set-KvKey", "F2"),
+    ];
+
+    private static Measure[] WhileSteady =>
+    [
+        Cpu("put in first 10 s", 1),
+        Cpu("put after 30 s", 0.6),
+        new("p50, ms", "F2"),
+        new("KB written each", "F1"),
+        Cpu("idle second", 0.5),
+        new("MB memory of a member", "N0", Target.RatioAtMost(2)),
+    ];
+
+    private static Measure[] OfSecureMix =>
+    [
+        .. Calls("updates/s", null),
+        Cpu("each", 0.5),
+        new("KB written each", "F1", Target.RatioAtMost(1)),
+        new("MB memory of a member", "N0"),
+    ];
+
+    private static Measure[] WithMoreKeys =>
+    [
+        Cpu("page of 20,000 keys"),
+        new("× with 200,000", "F2", Target.AtMost(2)),
+        Cpu("lease of 2,000 keys"),
+        new("× with 20,000", "F2", Target.AtMost(2)),
     ];
 
     private static Measure[] DiskBoundPut =>
@@ -106,13 +150,27 @@ internal static class Catalogue
         new("renewal p99, ms", "F2"),
     ];
 
-    private static Measure[] Calls(string rate, double atLeast, Target? p99 = null, Target? p999 = null) =>
+    private static Measure[] Calls(string rate, double? atLeast, Target? p99 = null, Target? p999 = null) =>
     [
-        new(rate, "N0", Target.RatioAtLeast(atLeast)),
+        new(rate, "N0", atLeast is { } bound ? Target.RatioAtLeast(bound) : null),
         new("p50, ms", "F2"),
         new("p99, ms", "F2", p99),
         new("p99.9, ms", "F2", p999),
     ];
+
+    private static Measure Cpu(string of, double? share = null) => new($"CPU µs, {of}", "N0", share is { } bound ? Target.RatioAtMost(bound) : null);
+
+    /// <summary>A row for the recommended setup: three members with TLS and a login.</summary>
+    private static Row Secure(string name, string work, Measure[] measures, Func<Cluster, Experiment> begin, Login login = Login.Password) =>
+        new(name, "TLS: " + work, 3, measures, contender => begin(contender.Shared(3, login))) { Login = login, Pace = Pace.Slow };
+
+    private static KubernetesMix SecureMix(Contender contender)
+    {
+        var cluster = contender.Fresh(3, Login.Password);
+        // Only root may compact.
+        cluster.Security!.LogIn(cluster.Members, "root");
+        return new KubernetesMix(cluster);
+    }
 
     private static UnaryCalls PutOnOne(Contender contender) => PutBy(contender.Shared(1), Connections, ClientsEach);
 
@@ -130,8 +188,8 @@ internal static class Catalogue
         };
     }
 
-    private static UnaryCalls Get(Cluster cluster, bool isSerializable) => Filled(
-        new UnaryCalls(cluster, Connections, ClientsEach) { Requests = new Gets('g', Keys, isSerializable, Clients) },
+    private static UnaryCalls Get(Cluster cluster, bool isSerializable, int connections = Connections) => Filled(
+        new UnaryCalls(cluster, connections, ClientsEach) { Requests = new Gets('g', Keys, isSerializable, Clients) },
         'g', Keys, Text.ValueBytes);
 
     private static UnaryCalls GetLarge(Cluster cluster) => Filled(

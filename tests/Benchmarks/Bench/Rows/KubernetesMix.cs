@@ -9,7 +9,7 @@ namespace Bench.Rows;
 
 /// <summary>The requests of Kubernetes' API servers: guarded updates of 2 to 20 KB, a watch with previous values on each member,
 /// paged lists, and compactions. Their proportions are fixed, and an update ends when all watchers have it. The results are the
-/// updates per second, and their p50, p99 and p99.9.</summary>
+/// updates per second, their p50, p99 and p99.9, the CPU time and kilobytes written for each, and the memory of a member.</summary>
 internal sealed class KubernetesMix : Experiment
 {
     private const char Family = 'k';
@@ -26,7 +26,7 @@ internal sealed class KubernetesMix : Experiment
     private readonly Poller _poller = new();
     private readonly Client[] _clients;
     private readonly long[] _revisions = new long[Objects];
-    private readonly byte[] _content = new byte[20_000];
+    private readonly (long Bytes, long Updates) _whenWarm;
     private Samples _samples = new();
     private long _end;
     private long _updates;
@@ -37,7 +37,6 @@ internal sealed class KubernetesMix : Experiment
     public KubernetesMix(Cluster cluster)
     {
         _cluster = cluster;
-        new Random(1).NextBytes(_content);
         foreach (var member in cluster.Members)
         {
             var (connection, watcher) = (_poller.Connect(member.Client), new Watcher(this));
@@ -53,6 +52,8 @@ internal sealed class KubernetesMix : Experiment
         {
             Run(TimeSpan.FromSeconds(3));
         }
+
+        _whenWarm = (cluster.WrittenBytes, _updates);
     }
 
     public override Outcome Run(TimeSpan time)
@@ -64,7 +65,9 @@ internal sealed class KubernetesMix : Experiment
             Array.ForEach(_clients, client => client.Update());
             _poller.RunUntil(() => _active == 0, time + Patience);
         });
-        return new Outcome([run.PerSecond, run.P50, run.P99, run.P999], run);
+        // Snapshots are rare, so count the bytes of all runs so far.
+        var written = (_cluster.WrittenBytes - _whenWarm.Bytes) / 1e3 / (_updates - _whenWarm.Updates);
+        return new Outcome([run.PerSecond, run.P50, run.P99, run.P999, run.CpuMicroseconds, written, _cluster.MegabytesEach], run);
     }
 
     public override void Dispose()
@@ -118,7 +121,7 @@ internal sealed class KubernetesMix : Experiment
             }
 
             (_object, _awaited) = ((_object + Clients) % Objects, mix._watching + 1);
-            var (key, value) = (Text.Key(Family, _object), UnsafeByteOperations.UnsafeWrap(mix._content.AsMemory(0, SizeOf(_object))));
+            var (key, value) = (Text.Key(Family, _object), UnsafeByteOperations.UnsafeWrap(Text.NoiseOf(_begun, SizeOf(_object))));
             Send(Paths.Txn, new TxnRequest
             {
                 Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, ModRevision = mix._revisions[_object] } },

@@ -11,6 +11,9 @@ namespace Bench.Rows;
 /// <param name="Begin">Prepares the work on one of the systems.</param>
 internal sealed record Row(string Name, string Work, int Members, Measure[] Measures, Func<Contender, Experiment> Begin)
 {
+    /// <summary>That of the shared cluster.</summary>
+    public Login Login { get; init; }
+
     /// <summary>Determines when the row runs without --only.</summary>
     public Pace Pace { get; init; }
 
@@ -71,6 +74,16 @@ internal abstract class Experiment : IDisposable
     public abstract Outcome Run(TimeSpan time);
 
     public abstract void Dispose();
+}
+
+/// <summary>Work that keeps nothing between its runs.</summary>
+internal sealed class Repeated(Func<TimeSpan, double[]> run) : Experiment
+{
+    public override Outcome Run(TimeSpan time) => new(run(time));
+
+    public override void Dispose()
+    {
+    }
 }
 
 /// <summary>The results of one run, and the run itself if it consisted of many calls.</summary>

@@ -4,8 +4,8 @@ using Bench.Servers;
 
 namespace Bench.Rows;
 
-/// <summary>Many clients that continuously make one kind of call. The results are the calls per second, and the p50, p99 and
-/// p99.9.</summary>
+/// <summary>Many clients that continuously make one kind of call. The results are the calls per second, the p50, p99 and
+/// p99.9, and the CPU time of each.</summary>
 internal sealed class UnaryCalls(Cluster cluster, int connections, int clientsEach) : Experiment
 {
     private readonly Poller _poller = new();
@@ -30,7 +30,7 @@ internal sealed class UnaryCalls(Cluster cluster, int connections, int clientsEa
         _loop ??= new ClosedLoop(_poller, Connections, clientsEach, Requests);
         var run = Loads.Run.Of(cluster, samples => _loop.Run(samples, time));
         Verify?.Invoke(this);
-        return new Outcome([run.PerSecond, run.P50, run.P99, run.P999], run);
+        return new Outcome([run.PerSecond, run.P50, run.P99, run.P999, run.CpuMicroseconds], run);
     }
 
     public override void Dispose() => _poller.Dispose();

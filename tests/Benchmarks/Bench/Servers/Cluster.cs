@@ -9,30 +9,38 @@ internal sealed class Cluster : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
 
-    public Cluster(string program, string folder, int count, params string[] more)
+    public Cluster(string program, string folder, int count, Login login, params string[] more)
     {
-        Folder = folder;
+        (Program, Folder, Login) = (program, folder, login);
         Directory.CreateDirectory(folder);
+        Security = login == Login.None ? null : new Security(program, folder, login);
+        var scheme = Security is null ? "http" : "https";
         var ports = Ports.Free(2 * count);
-        var peers = string.Join(',', Enumerable.Range(0, count).Select(i => $"m{i}=http://127.0.0.1:{ports[2 * i + 1]}"));
+        var peers = string.Join(',', Enumerable.Range(0, count).Select(i => $"m{i}={scheme}://127.0.0.1:{ports[2 * i + 1]}"));
         Members =
         [
             .. Enumerable.Range(0, count).Select(i =>
             {
-                var (client, peer) = ($"http://127.0.0.1:{ports[2 * i]}", $"http://127.0.0.1:{ports[2 * i + 1]}");
+                var (client, peer) = ($"{scheme}://127.0.0.1:{ports[2 * i]}", $"{scheme}://127.0.0.1:{ports[2 * i + 1]}");
                 var data = Path.Combine(folder, $"m{i}");
-                return new Server(program, data, new IPEndPoint(IPAddress.Loopback, ports[2 * i]),
+                return new Server(program, data, Security?.AddressOf(ports[2 * i]) ?? new IPEndPoint(IPAddress.Loopback, ports[2 * i]),
                 [
                     "--name", $"m{i}", "--data-dir", data, "--log-level", "warn",
                     "--listen-client-urls", client, "--advertise-client-urls", client,
                     "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-                    "--initial-cluster", peers, .. more,
+                    "--initial-cluster", peers, .. Security?.ServerFlags ?? [], .. more,
                 ]);
             }),
         ];
     }
 
+    public string Program { get; }
+
     public string Folder { get; }
+
+    public Login Login { get; }
+
+    public Security? Security { get; }
 
     /// <summary>Fires when the cluster is stopped for good.</summary>
     public CancellationToken Ended => _end.Token;
@@ -41,6 +49,11 @@ internal sealed class Cluster : IDisposable
 
     /// <summary>The CPU time of all members so far.</summary>
     public TimeSpan CpuTime => Members.Aggregate(TimeSpan.Zero, (sum, member) => sum + member.CpuTime);
+
+    public long WrittenBytes => Members.Sum(member => member.WrittenBytes);
+
+    /// <summary>The mean resident memory of the members.</summary>
+    public double MegabytesEach => Members.Average(member => member.ResidentBytes) / 1e6;
 
     /// <summary>Starts all members and waits until they are ready.</summary>
     public void Start()
@@ -51,6 +64,7 @@ internal sealed class Cluster : IDisposable
         }
 
         WaitUntilReady();
+        Security?.EnableLogins(Members);
     }
 
     public void WaitUntilReady()

@@ -12,26 +12,28 @@ internal sealed class Contender(string name, string program, string folder, int 
 
     public string Name => name;
 
-    /// <summary>Returns the running shared cluster of this size, and stops one of another size.</summary>
-    public Cluster Shared(int members)
+    /// <summary>Returns the running shared cluster of this kind, and stops one of another kind.</summary>
+    public Cluster Shared(int members, Login login = Login.None)
     {
-        if (_shared?.Members.Count != members)
+        if (_shared?.Members.Count != members || _shared.Login != login)
         {
             StopShared();
-            _shared = Fresh(members, "--quota-backend-bytes", SharedQuota);
+            _shared = Fresh(members, login, "--quota-backend-bytes", SharedQuota);
         }
 
         return _shared!;
     }
 
     /// <summary>Creates a new cluster. The caller disposes it; otherwise it ends with this object.</summary>
-    public Cluster Fresh(int members, params string[] arguments)
+    public Cluster Fresh(int members, params string[] arguments) => Fresh(members, Login.None, arguments);
+
+    public Cluster Fresh(int members, Login login, params string[] arguments)
     {
         var data = Path.Combine(folder, $"{name}-{_started.Count}");
-        var cluster = new Cluster(program, data, members, hasBackup ? [.. arguments, "--backup-to", data + "-copy"] : arguments);
+        var cluster = new Cluster(program, data, members, login, hasBackup ? [.. arguments, "--backup-to", data + "-copy"] : arguments);
         _started.Add(cluster);
         cluster.Start();
-        OpenConsoles.Start(cluster, consoles);
+        OpenConsoles.Start(cluster, login == Login.None ? consoles : 0);
         return cluster;
     }
 

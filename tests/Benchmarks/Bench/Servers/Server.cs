@@ -36,10 +36,13 @@ internal sealed partial class Server(string program, string folder, IPEndPoint c
     public string? LogOfEnded => _process?.HasExited == true ? _process.Log : null;
 
     /// <summary>The current resident memory.</summary>
-    public long ResidentBytes => StatusOf("VmRSS:");
+    public long ResidentBytes => 1024 * FigureOf("status", "VmRSS:");
 
     /// <summary>The largest resident memory since the start.</summary>
-    public long PeakBytes => StatusOf("VmHWM:");
+    public long PeakBytes => 1024 * FigureOf("status", "VmHWM:");
+
+    /// <summary>The bytes that it has sent to the disk.</summary>
+    public long WrittenBytes => FigureOf("io", "write_bytes:");
 
     /// <summary>The disk usage of its files.</summary>
     public long DiskBytes
@@ -115,7 +118,7 @@ internal sealed partial class Server(string program, string folder, IPEndPoint c
     [LibraryImport("libc")]
     private static partial int clock_gettime(int clock, ref long time);
 
-    private long StatusOf(string name) => long.Parse(
-        File.ReadLines($"/proc/{_process!.Pid}/status").First(line => line.StartsWith(name, StringComparison.Ordinal))
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture) * 1024;
+    private long FigureOf(string file, string name) => long.Parse(
+        File.ReadLines($"/proc/{_process!.Pid}/{file}").First(line => line.StartsWith(name, StringComparison.Ordinal))
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
 }
