@@ -25,7 +25,28 @@ module internal Access =
     let inline andThen ([<InlineIfLambda>] next: unit -> StoreError) (error: StoreError) =
         if error = StoreError.None then next () else error
 
-    /// Checks the keys of a lease one by one, but skips this for root: a lease can have very many keys.
+    /// Checks the keys at these positions. A lease can have very many keys, but few permissions usually cover
+    /// them. So this checks the interval that contains them all, and its halves only if that fails.
+    let rec private keysAt (keys: LeaseKeyTree) (first: int) (last: int) check : StoreError =
+        let keyAt (position: int) : byte[] =
+            let mutable key = Unchecked.defaultof<KeyBytes>
+            keys.TryAt(position, &key) |> ignore
+            key.Array
+
+        let lowest = ReadOnlyMemory(keyAt first)
+
+        if first = last then
+            check lowest nothing
+        elif
+            check lowest (ReadOnlyMemory(Array.append (keyAt last) [| 0uy |])) = StoreError.None
+        then
+            StoreError.None
+        else
+            let middle = (first + last) / 2
+
+            keysAt keys first middle check
+            |> andThen (fun () -> keysAt keys (middle + 1) last check)
+
     let private leaseKeys
         (auth: AuthState)
         (leases: LeaseTree)
@@ -33,11 +54,18 @@ module internal Access =
         (id: LeaseId)
         check
         =
-        if id = 0L || auth.CheckRoot caller = StoreError.None then
+        let mutable entry = Unchecked.defaultof<LeaseEntry>
+
+        if
+            id = 0L
+            || auth.CheckRoot caller = StoreError.None
+            || not (leases.TryFind(id, &entry))
+            || entry.Keys.Weight = 0
+        then
             StoreError.None
         else
-            firstOf (Leases.keys leases id) (fun key ->
-                check (caller, ReadOnlyMemory<byte> key.Array, nothing))
+            keysAt entry.Keys 0 (entry.Keys.Weight - 1) (fun key rangeEnd ->
+                check (caller, key, rangeEnd))
 
     /// Attaching a key to a lease, renewing the lease or revoking it decides when its keys are deleted, so
     /// the caller needs write permission for those keys.

@@ -81,16 +81,18 @@ type internal Keyspace = {
     /// True if all unreachable rows have been removed.
     member this.IsSwept = this.SweepFrom.Main > this.CompactRevision
 
-/// The data that a read needs: the keys, the newest visible revision and the oldest readable one.
+/// The data that a read needs: the keys, their changes, the newest visible revision and the oldest readable one.
 [<Struct; NoEquality; NoComparison>]
 type internal KeyspaceView =
     val Keys: KeyTree
+    val History: HistoryTree
     val Revision: Revision
     val CompactRevision: Revision
 
-    new(keys, revision, compactRevision) =
+    new(keys, history, revision, compactRevision) =
         {
             Keys = keys
+            History = history
             Revision = revision
             CompactRevision = compactRevision
         }
@@ -98,6 +100,7 @@ type internal KeyspaceView =
     new(keyspace: Keyspace) =
         {
             Keys = keyspace.Keys
+            History = keyspace.History
             Revision = keyspace.Revision
             CompactRevision = keyspace.CompactRevision
         }

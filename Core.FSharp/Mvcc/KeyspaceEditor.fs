@@ -109,7 +109,7 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     /// The revision that operations see and report: the committed one, plus one after a change.
     member _.VisibleRevision = if changes > 0L then revision + 1L else revision
 
-    member this.View = KeyspaceView(keys, this.VisibleRevision, compactRevision)
+    member this.View = KeyspaceView(keys, history, this.VisibleRevision, compactRevision)
 
     /// Reads a checked interval, which later writes do not affect.
     member this.Range(request: RangeRequest) : RangeReply =

@@ -123,8 +123,42 @@ type private CostVisitor =
 
             this.Length < this.RowsMax
 
+/// Visits the changes after a revision, and counts how many more keys an interval had then.
+[<Struct; NoEquality; NoComparison>]
+type private UndoVisitor =
+    val Keys: KeyTree
+    val Range: KeyRange
+    val At: Revision
+    val mutable Surplus: int
+
+    new(keys, range, at) =
+        {
+            Keys = keys
+            Range = range
+            At = at
+            Surplus = 0
+        }
+
+    interface ITreeVisitor<RowRef> with
+        member this.Visit row =
+            if
+                KeyOrder.compareSlices row.Key this.Range.Lower >= 0
+                && (not this.Range.IsBounded || KeyOrder.compareSlices row.Key this.Range.Upper < 0)
+            then
+                let entry = KeyEntries.ofChange this.Keys row
+                let isLast = (RevisionKey row).CompareTo(RevisionKey(Versions.newest entry)) = 0
+
+                if isLast && row.IsLive <> (Versions.at entry this.At).IsLive then
+                    this.Surplus <- this.Surplus + (if row.IsLive then -1 else 1)
+
+            true
+
 [<RequireQualifiedAccess>]
 module internal RangeRead =
+    /// Undoing a change costs about as much as visiting this many keys.
+    [<Literal>]
+    let private KeysPerChange = 4
+
     /// A read of up to this many rows is not worth measuring first.
     [<Literal>]
     let private ImmediateRowsMax = 16_384
@@ -148,6 +182,21 @@ module internal RangeRead =
             view.Keys.ScanBackFrom(range.Lower, isNewest, &visitor) |> ignore
         else
             view.Keys.ScanFrom(range.Lower, isNewest, &visitor) |> ignore
+
+    /// Counts the keys at a revision from the present number and the changes since, so that each page of a list
+    /// need not visit all remaining keys. Returns nothing if that visit is cheaper.
+    let private tryCount (view: KeyspaceView) (range: KeyRange) (at: Revision) : int voption =
+        let present = view.Count range
+        let since = RevisionKey.EndOf at
+
+        if at = view.Revision then
+            ValueSome present
+        elif view.History.Weight - view.History.WeightBelow since > present / KeysPerChange then
+            ValueNone
+        else
+            let mutable visitor = UndoVisitor(view.Keys, range, at)
+            view.History.ScanFrom(since, false, &visitor) |> ignore
+            ValueSome(present + visitor.Surplus)
 
     /// Sorts rows that are in key order. Those with equal sort values stay so, which makes the result the same
     /// on all members.
@@ -211,16 +260,23 @@ module internal RangeRead =
         let filter = RevisionFilter request
         let isNewest = at = view.Revision
         let rowsMax = rowsMaxOf request
-        let known = if isNewest then view.Count range else 0
+
+        let counted =
+            if isNewest || rowsMax < Int32.MaxValue then
+                tryCount view range at
+            else
+                ValueNone
+
+        let known = defaultValueArg counted 0
         let capacity = if filter.IsSet then 0 else min known rowsMax
         let revision = if isNewest then Int64.MaxValue else at
 
         let mutable visitor =
-            RangeVisitor(filter, revision, rowsMax, not isNewest, capacity)
+            RangeVisitor(filter, revision, rowsMax, counted.IsNone, capacity)
 
         scan view range (isBackward request) isNewest &visitor
 
-        let count = if isNewest then int64 known else visitor.Count
+        let count = if counted.IsSome then int64 known else visitor.Count
         let found = trimmed visitor
         let more = request.Limit > 0L && found.LongLength > request.Limit
         let length = if more then int request.Limit else found.Length
@@ -279,9 +335,9 @@ module internal RangeRead =
         (range: KeyRange)
         (at: Revision)
         =
-        if at = view.Revision then
-            RangeReply(view.Revision, Array.Empty<Row>(), int64 (view.Count range), false)
-        else
+        match tryCount view range at with
+        | ValueSome count -> RangeReply(view.Revision, Array.Empty<Row>(), int64 count, false)
+        | ValueNone ->
             let mutable visitor = RangeVisitor(RevisionFilter request, at, 0, true, 0)
             scan view range false false &visitor
             RangeReply(view.Revision, Array.Empty<Row>(), visitor.Count, false)

@@ -312,3 +312,35 @@ let ``users and roles come back from a snapshot and count in the hash`` () =
 
     for missing in 1 .. blocks.Length - 1 do
         Assert.Null(Snapshot.read (Array.removeAt missing blocks))
+
+[<Fact>]
+let ``every key of a lease needs a permission, but the gaps between them do not`` () =
+    let store = secured ()
+
+    for permission in [ permit PermissionKind.Write "e" ""; permit PermissionKind.Write "g" "i" ] do
+        Assert.Equal(
+            ok,
+            askAs store (root store) (Command.Auth(AuthChange.RoleGrant("w", permission)))
+        )
+
+    let allowed = [ "a"; "b"; "e"; "g"; "h" ]
+    let keys = allowed @ [ "0"; "c"; "e\000"; "i" ]
+
+    for lease in 1L .. (1L <<< keys.Length) do
+        let attached = [
+            for i, key in List.indexed keys do
+                if lease &&& (1L <<< i) <> 0L then
+                    key
+        ]
+
+        Assert.Equal(ok, askAs store (root store) (Command.LeaseGrant(lease, 60L)))
+
+        for key in attached do
+            Assert.Equal(ok, askAs store (root store) (Command.Put(Ask.leased key "" lease)))
+
+        let expected = if List.except allowed attached = [] then ok else denied
+
+        Assert.Equal(
+            expected,
+            askAs store (user store "writer") (Command.Put(Ask.leased "aa" "" lease))
+        )

@@ -251,3 +251,36 @@ let ``the row before a change is the one at the revision before it`` () =
     store.Delete("b", "") |> ignore
     Assert.Null(store.State.Get(Text.bytes "b", 0L))
     Assert.Equal("22", Text.ofBytes (store.State.Get(Text.bytes "b", 6L).Value))
+
+[<Fact>]
+let ``a page at an earlier revision counts the keys of that revision`` () =
+    let random = Random 1
+    let store = TestStore()
+    let anyKey () = $"{100 + 20 * random.Next 30}"
+
+    for i in 100..699 do
+        store.Put($"{i}", "") |> ignore
+
+    for _ in 1..300 do
+        match random.Next 3 with
+        | 0 -> store.Put(anyKey (), "") |> ignore
+        | 1 -> store.Delete(anyKey (), "") |> ignore
+        | _ -> store.Put(anyKey () + "new", "") |> ignore
+
+        let at = store.State.Revision - int64 (random.Next 60)
+
+        let first, stop =
+            Text.bytes (anyKey ()), Text.bytes (if random.Next 2 = 0 then "\000" else anyKey ())
+
+        let expected = store.Range(RangeRequest(first, stop, Revision = at)).Rows.LongLength
+        let page = store.Range(RangeRequest(first, stop, Revision = at, Limit = 5L))
+
+        Assert.Equal(
+            (expected, min expected 5L, expected > 5L),
+            (page.Count, page.Rows.LongLength, page.More)
+        )
+
+        Assert.Equal(
+            expected,
+            store.Range(RangeRequest(first, stop, Revision = at, CountOnly = true)).Count
+        )
