@@ -22,6 +22,12 @@ internal static class CertificateValidator
     public static string? FindProblem(
         X509Certificate2 certificate, X509Certificate2Collection shown, Oid usage, TlsMaterial material, TlsOptions options)
     {
+        var key = AcceptedChains.KeyOf(certificate, shown, usage);
+        if (material.Accepted.Contains(key))
+        {
+            return null;
+        }
+
         using var chain = new X509Chain();
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
@@ -36,7 +42,7 @@ internal static class CertificateValidator
         var isTrusted = chain.Build(certificate) || chain.LeadsTo(material.Authorities ?? []);
         try
         {
-            return !isTrusted ? string.Join("; ", chain.ChainStatus.Select(Describe))
+            var problem = !isTrusted ? string.Join("; ", chain.ChainStatus.Select(Describe))
                 : chain.ChainElements.Any(element => material.Revoked?.Has(element.Certificate) == true)
                     ? $"certificate serial {certificate.SerialNumber} is revoked, or its issuer is"
                 : options.AllowedCommonNames.Count > 0 && !options.AllowedCommonNames.Contains(CommonName(certificate))
@@ -45,6 +51,13 @@ internal static class CertificateValidator
                     && !options.AllowedHostNames.Any(host => certificate.MatchesHostname(host, allowCommonName: false))
                     ? "it is not valid for any of the allowed host names"
                 : null;
+            // The system's authorities can change unnoticed.
+            if (problem is null && material.Authorities is not null)
+            {
+                material.Accepted.Add(key, chain);
+            }
+
+            return problem;
         }
         finally
         {

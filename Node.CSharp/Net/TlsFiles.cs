@@ -204,4 +204,6 @@ internal sealed record TlsMaterial(
     public ClusterKey? Key { get; init; }
 
     public DateTimeOffset SignedAt { get; init; }
+
+    public AcceptedChains Accepted { get; } = new();
 }

@@ -74,8 +74,9 @@ internal sealed class TlsSource
                 RevocationMode = X509RevocationMode.NoCheck,
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
             },
-            // A resumed session would not check the certificate again, which may have been revoked.
-            AllowTlsResume = !_options.RequestsCertificate,
+            // Without resumption, .NET also sets up OpenSSL again for each handshake. On Linux, a session ends with the material, and
+            // Accept checks its certificate again. It lacks intermediate authorities then, which a cluster key never has.
+            AllowTlsResume = !_options.RequestsCertificate || (_options.UsesClusterKey && Name != PeerPort && OperatingSystem.IsLinux()),
             EnabledSslProtocols = TlsVersions.Allowed(_node),
             CipherSuitesPolicy = CipherSuites.PolicyOf(_node.CipherSuites),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accept(

@@ -38,6 +38,9 @@ internal abstract class CtlCommand(string name, string help, string usage = "") 
     /// <summary>The formats that the command does not have. <see cref="Invocation.ConnectAsync"/> refuses them.</summary>
     public virtual IReadOnlyList<OutputFormat> Missing => [OutputFormat.Table];
 
+    /// <summary>True if --cacert does not apply to all of its connections.</summary>
+    public virtual bool UsesSecondCluster => false;
+
     /// <exception cref="CtlException">The command failed.</exception>
     public abstract Task RunAsync(Invocation run);
 }

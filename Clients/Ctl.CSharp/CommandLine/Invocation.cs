@@ -21,10 +21,19 @@ internal sealed record Invocation(
     /// <summary>Reads the settings for connections. Refuses an output format that the command does not have, before it changes
     /// anything.</summary>
     /// <exception cref="CtlException">A setting is invalid.</exception>
-    public async Task<ClientSettings> SettingsAsync() =>
-        ((CtlCommand)Parsed.CommandResult.Command).Missing.Contains(Format)
+    public async Task<ClientSettings> SettingsAsync()
+    {
+        var command = (CtlCommand)Parsed.CommandResult.Command;
+        var settings = command.Missing.Contains(Format)
             ? throw new CtlException(ExitCode.BadFeature, $"{Format.ToString().ToLowerInvariant()} not supported as output format")
             : await Global.ReadAsync(Parsed);
+        if (settings.AuthorityFile.Length > 0 && !command.UsesSecondCluster)
+        {
+            SystemRoots.Hide();
+        }
+
+        return settings;
+    }
 
     /// <summary>Writes a response in the chosen format.</summary>
     public void Print(Reply reply)

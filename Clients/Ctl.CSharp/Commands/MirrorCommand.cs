@@ -30,6 +30,8 @@ internal sealed class MirrorCommand : CtlCommand
 
     public override IReadOnlyList<OutputFormat> Missing => [];
 
+    public override bool UsesSecondCluster => true;
+
     public override string Details => "Every 30 seconds, the number of copied changes is printed. Leases are not copied.";
 
     public override async Task RunAsync(Invocation run)

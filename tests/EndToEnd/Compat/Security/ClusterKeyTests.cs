@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Harness;
 using Xunit;
@@ -138,6 +139,69 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key --auto-tls --trusted-ca-file @own-ca.crt"));
         await cluster.StartAllAsync();
         Assert.True(await OpensAsync(cluster.Endpoints, $"--insecure {await SignThroughIntermediateAsync("own-ca.crt", "own-ca.key")}"));
+    }
+
+    [Theory]
+    [InlineData("-tls1_2")]
+    [InlineData("-tls1_3")]
+    public async Task A_resumed_session_ends_when_its_certificate_expires_or_is_revoked(string version)
+    {
+        using var authority = X509Certificate2.CreateFromPemFile(In("kv.key"));
+        using var signer = authority.GetECDsaPrivateKey()!;
+        Revoke(serial: 99);
+        using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key --client-crl-file @revoked.crl"));
+        await cluster.StartAllAsync();
+
+        Assert.True(await ResumesAsync(serial: 1, DateTimeOffset.UtcNow.AddDays(1)));
+        Revoke(serial: 1);
+        Assert.DoesNotContain("200 OK", await GetAsync("-sess_in"), StringComparison.Ordinal);
+
+        // On a busy machine, the certificate may expire too early.
+        var (seconds, end) = (1, DateTimeOffset.UtcNow);
+        await Eventually.Holds(() => ResumesAsync(serial: 2, end = DateTimeOffset.UtcNow.AddSeconds(seconds *= 2)), "a session is resumed");
+        await Eventually.Holds(() => DateTimeOffset.UtcNow > end.AddSeconds(1), "the certificate expires");
+        Assert.DoesNotContain("200 OK", await GetAsync("-sess_in"), StringComparison.Ordinal);
+        Assert.DoesNotContain("200 OK", await GetAsync("-sess_out"), StringComparison.Ordinal);
+
+        async Task<bool> ResumesAsync(byte serial, DateTimeOffset until)
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            using var user = new CertificateRequest("CN=anna", key, HashAlgorithmName.SHA256).Create(authority, authority.NotBefore, until, [serial]);
+            await File.WriteAllTextAsync(In("anna.pem"), $"{user.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+            await GetAsync("-sess_out");
+            var output = await GetAsync("-sess_in");
+            return output.Contains("Reused,", StringComparison.Ordinal) && output.Contains("200 OK", StringComparison.Ordinal);
+        }
+
+        async Task<string> GetAsync(string session) => (await Command.TryAsync(
+            "sh",
+            ["-c", @"printf 'GET /version HTTP/1.0\r\n\r\n' | openssl ""$@"" ", "sh",
+                .. Words($"s_client -connect {new Uri(cluster.Endpoints).Authority} {version} -ign_eof -cert @anna.pem {session} @session")])).Output;
+
+        void Revoke(byte serial)
+        {
+            var list = new CertificateRevocationListBuilder();
+            list.AddEntry([serial]);
+            File.WriteAllText(In("next.crl"), PemEncoding.WriteString("X509 CRL", list.Build(
+                authority.SubjectName, X509SignatureGenerator.CreateForECDsa(signer), 1, DateTimeOffset.UtcNow.AddDays(1), HashAlgorithmName.SHA256,
+                X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false))));
+            File.Move(In("next.crl"), In("revoked.crl"), overwrite: true);
+        }
+    }
+
+    [Fact]
+    public async Task Kvctl_with_an_authority_leaves_the_systems_roots_to_child_commands_and_mirrors()
+    {
+        using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key"));
+        await cluster.StartAllAsync();
+        var kvctl = $"-u SSL_CERT_DIR SSL_CERT_FILE={In("ca.crt")} {Tools.KvCtl} --endpoints {cluster.Endpoints} --dial-timeout 2m --command-timeout 2m --cacert @ca.crt";
+
+        var variables = (await RunAsync("env", $"{kvctl} lock job env")).Split('\n');
+        Assert.Equal([$"SSL_CERT_FILE={In("ca.crt")}"], variables.Where(line => line.StartsWith("SSL_CERT_", StringComparison.Ordinal)));
+
+        await CtlAsync(cluster.Nodes[0], "put a v");
+        using var mirror = ServerProcess.Start("env", Words($"{kvctl} make-mirror --prefix a --dest-prefix b {cluster.Endpoints}"));
+        await Eventually.Holds(async () => await CtlAsync(cluster.Nodes[0], "get b") == "b\nv\n", "the key is mirrored");
     }
 
     /// <summary>Returns curl's flags for the certificate.</summary>
