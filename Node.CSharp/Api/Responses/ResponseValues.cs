@@ -23,7 +23,7 @@ internal sealed class ResponseValues(long bytes, bool isPooled) : IDisposable
     /// <summary>Returns the row's value, or the memory that <see cref="LoadAsync"/> fills with it.</summary>
     public ReadOnlyMemory<byte> Of(Row row)
     {
-        if (row.TryGetValue(out var value))
+        if (ValueCache.TryGet(row, out var value))
         {
             return value;
         }

@@ -35,19 +35,19 @@ internal sealed class ValueCopies(NodeContext node)
 
     /// <summary>Copies the values that are in memory or intact on this disk.</summary>
     /// <returns>False if the disk is full or the node is stopping.</returns>
-    public bool TryCopy(IEnumerable<Row> rows, ValueWriter writer) =>
-        TryCopy(rows, row => row.TryGetValue(out var value) ? value : writer.Directory.TryLoad(row), writer);
+    public bool TryCopy(IEnumerable<Row> rows, ValueWriter writer, ValueCache? cache = null) =>
+        TryCopy(rows, row => row.TryGetValue(out var value) ? value : writer.Directory.TryLoad(row), writer, cache);
 
     /// <param name="valueOf">Returns nothing for a lost value. Its row stays in the damaged file, so that readers get an error.</param>
     /// <returns>False if the disk is full or the node is stopping.</returns>
-    public bool TryCopy(IEnumerable<Row> rows, Func<Row, ReadOnlyMemory<byte>> valueOf, ValueWriter writer)
+    public bool TryCopy(IEnumerable<Row> rows, Func<Row, ReadOnlyMemory<byte>> valueOf, ValueWriter writer, ValueCache? cache = null)
     {
         try
         {
             foreach (var slice in rows.Chunk(SliceRows).TakeWhile(_ => !node.Stopping.IsCancellationRequested))
             {
                 ValueReader.Prefetch(slice);
-                Row[] moved = [.. slice.Select(row => writer.TryAdd(valueOf(row).Span) is { } place ? row.MovedTo(place) : null).OfType<Row>()];
+                Row[] moved = [.. slice.Select(Copy).OfType<Row>()];
                 writer.Flush();
                 Enqueue(moved);
             }
@@ -61,6 +61,18 @@ internal sealed class ValueCopies(NodeContext node)
             Volatile.Write(ref _failedAt, node.Clock.GetTimestamp());
             Finish(writer);
             return false;
+        }
+
+        Row? Copy(Row row)
+        {
+            var value = valueOf(row);
+            if (writer.TryAdd(value.Span) is not { } place)
+            {
+                return null;
+            }
+
+            cache?.Add(place, value);
+            return row.MovedTo(place);
         }
     }
 

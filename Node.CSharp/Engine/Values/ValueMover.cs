@@ -5,26 +5,19 @@ using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Values;
 
-/// <summary>Moves large values from memory to files in the background.</summary>
+/// <summary>Moves large values from memory to files in the background. Snapshots contain only those that have not moved yet.</summary>
 /// <param name="movedUpTo">Rows up to this revision are not searched, which would take seconds in a large store.</param>
 internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueCopies copies, long movedUpTo)
 {
-    /// <summary>Each snapshot contains the fresh values, so they are limited to this fraction of the disk.</summary>
-    private const int FreshDiskFraction = 128;
-
     private readonly ValueOptions _options = values.Options;
-    private readonly long _freshBytesMax = values.Space.Limit(values.Options.FreshBytes, FreshDiskFraction);
+    private readonly ValueCache _cache = new(values.Options.FreshBytes);
     private readonly Lock _lock = new();
-
-    /// <summary>The newest large values, which are still in memory.</summary>
-    private readonly Queue<Row> _fresh = new();
     private readonly ValueWriter _writer = values.NewWriter();
     private Task _running = Task.CompletedTask;
     private bool _isReplaced;
 
     /// <summary>Total size of the large entries that have not been processed.</summary>
     private long _newBytes;
-    private long _freshBytes;
 
     /// <summary>Rows up to this one have been processed; null for none.</summary>
     private Row? _last = StateRows.EndOf(movedUpTo);
@@ -33,7 +26,7 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
     public bool IsBehind => Volatile.Read(ref _newBytes) > _options.BacklogBytes;
 
     /// <summary>Total size of the values that have moved to files.</summary>
-    public long MovedBytes { get; private set; }
+    public long MovedBytes => _writer.ValueBytes;
 
     /// <summary>The file that receives the next values; null before the first one.</summary>
     public ValueFile? OpenFile => _writer.File;
@@ -93,52 +86,11 @@ internal sealed class ValueMover(NodeContext node, ValueDirectory values, ValueC
 
     private void Run(StoreState state, bool isReplaced, long bytes)
     {
-        if (isReplaced)
+        _last = isReplaced ? null : _last;
+        if (copies.TryCopy(state.RowsAfter(_last).Where(row => row.ValueLength >= _options.LargeBytes && row.Place is null), _writer, _cache))
         {
-            (_last, _freshBytes) = (null, 0);
-            _fresh.Clear();
-        }
-
-        if (TryMove(state))
-        {
+            _last = StateRows.EndOf(state.Revision);
             Interlocked.Add(ref _newBytes, -bytes);
         }
-    }
-
-    private bool TryMove(StoreState state)
-    {
-        foreach (var row in state.RowsAfter(_last))
-        {
-            _last = row;
-            if (row.ValueLength >= _options.LargeBytes && row.Place is null)
-            {
-                _fresh.Enqueue(row);
-                _freshBytes += row.ValueLength;
-            }
-        }
-
-        _last = _last is null ? null : StateRows.PositionOf(_last);
-        var (count, left) = (0, _freshBytes);
-        foreach (var row in _fresh.TakeWhile(_ => left > _freshBytesMax))
-        {
-            left -= row.ValueLength;
-            count++;
-        }
-
-        // After a full disk, many of the waiting values may have been deleted or copied.
-        var waiting = _fresh.Take(count).Where(row => state.FindRow(row.ModRevision, row.SubRevision) is { Place: null });
-        if (!copies.TryCopy(waiting, _writer))
-        {
-            return false;
-        }
-
-        MovedBytes += _freshBytes - left;
-        _freshBytes = left;
-        for (; count > 0; count--)
-        {
-            _fresh.Dequeue();
-        }
-
-        return true;
     }
 }

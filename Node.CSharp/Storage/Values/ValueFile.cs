@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Kv.Core;
 using Kv.Node.Platform;
 
@@ -41,6 +42,9 @@ internal sealed class ValueFile(long number, string path) : IReadableFile
     public long? RetiredAt { get; set; }
 
     public bool IsDeleted { get => _isDeleted; set => _isDeleted = value; }
+
+    /// <summary>Its values in the <see cref="ValueCache"/>, by offset.</summary>
+    public ConcurrentDictionary<long, ReadOnlyMemory<byte>> Cached { get; } = new();
 
     public void Create(IDisk disk) => _appender = new FileAppender(_content = disk.Create(path));
 

@@ -10,7 +10,7 @@ internal sealed record ValueOptions
     /// <summary>Smaller values stay in memory.</summary>
     public int LargeBytes { get; init; } = DiskValue.LargeBytes;
 
-    /// <summary>The newest values of this total size stay in memory. The end of the log contains the same
+    /// <summary>The newest values of this total size also stay in memory. The end of the log contains the same
     /// arrays, so this costs nothing.</summary>
     public long FreshBytes { get; init; } = StorageTuning.Default.ValueMemoryBytes;
 

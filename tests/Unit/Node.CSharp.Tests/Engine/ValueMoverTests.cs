@@ -38,14 +38,17 @@ public sealed class ValueMoverTests
     }
 
     [Fact]
-    public async Task All_large_values_move_except_the_newest()
+    public async Task All_large_values_move_and_the_newest_are_cached()
     {
         var state = State(Puts, ValueBytes);
         var hash = ValueReader.Hash(state);
 
         state = await ConsiderAsync(state, 2_000);
 
-        Assert.Equal(Enumerable.Range(0, Puts).Select(i => i < 15), Rows(state).Select(row => row.Place is not null));
+        Assert.All(Rows(state), row => Assert.NotNull(row.Place));
+        Assert.Equal(
+            Rows(State(Puts, ValueBytes)).Select((row, i) => i >= 15 && row.TryGetValue(out var value) ? value.ToArray() : null),
+            Rows(state).Select(row => ValueCache.TryGet(row, out var value) ? value.ToArray() : null));
         Assert.Equal(2, _disk.List(Directory).Count);
         Assert.Equal(hash, ValueReader.Hash(state));
     }
@@ -58,7 +61,7 @@ public sealed class ValueMoverTests
 
         state = await ConsiderAsync(state, 2_000);
 
-        Assert.Equal(Enumerable.Range(0, Puts).Select(i => i is >= 10 and < 15), Rows(state).Select(row => row.Place is not null));
+        Assert.Equal(Enumerable.Range(0, Puts).Select(i => i >= 10), Rows(state).Select(row => row.Place is not null));
     }
 
     [Theory]
@@ -93,7 +96,7 @@ public sealed class ValueMoverTests
         state = await ApplyAsync(state);
 
         Assert.False(_mover.IsBehind);
-        Assert.Equal(15, Rows(state).Count(row => row.Place is not null));
+        Assert.Equal(Puts, Rows(state).Count(row => row.Place is not null));
     }
 
     [Theory]
@@ -101,6 +104,7 @@ public sealed class ValueMoverTests
     [InlineData(FullFor.Write)]
     public async Task A_snapshot_with_values_in_files_and_in_itself_loads_on_a_full_disk(FullFor what)
     {
+        _mover = _newMover(Rows(State(Puts, ValueBytes)).ElementAt(4).ModRevision);
         var state = await ConsiderAsync(State(Puts, ValueBytes), 2_000);
         var values = new ValueDirectory(_disk, Directory, new ValueOptions { LargeBytes = ValueBytes });
         var saved = new SnapshotStore(_disk, SnapDirectory, ClusterId, values).Save(state);
@@ -154,7 +158,7 @@ public sealed class ValueMoverTests
         _mover.OnApplied(new AppliedBatch(received, received, [], []));
         received = await ApplyAsync(received);
 
-        Assert.Equal(15, Rows(received).Count(row => row.Place is not null));
+        Assert.Equal(Puts, Rows(received).Count(row => row.Place is not null));
     }
 
     [Fact]
