@@ -208,6 +208,16 @@ internal abstract class GrpcCall(int id, GrpcHeaders headers, StreamTable stream
             }
 
             SendStart();
+            if (_compressed.IsEmpty && Writer.HasRoomFor(this, length))
+            {
+                var frames = new DataFrames(Writer, this, length);
+                GrpcMessage.WritePrefix(frames.GetSpan(), length);
+                frames.Advance(GrpcMessage.PrefixBytes);
+                _message.WriteTo(frames);
+                OnSent();
+                return false;
+            }
+
             _pieces = _compressed.IsEmpty ? new LargeMessage(_message, length) : new LargeMessage(_compressed.Span);
         }
 

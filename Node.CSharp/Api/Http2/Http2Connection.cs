@@ -18,6 +18,9 @@ internal sealed class Http2Connection
     /// with unread bytes resets the connection, and the client would lose the reason.</summary>
     private const int FarewellBytesMax = 1 << 20;
 
+    /// <summary>Each segment becomes at least one TLS record.</summary>
+    private const int PlainSegmentBytes = 32 << 10;
+
     private static readonly TimeSpan FarewellTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ConnectionContext _connection;
@@ -36,7 +39,7 @@ internal sealed class Http2Connection
         (_connection, _settings) = (connection, settings);
         _plain = connection.Features.Get<ITlsHandshakeFeature>() is null
             ? null
-            : new Pipe(new PipeOptions(readerScheduler: SendingScheduler.Instance, useSynchronizationContext: false));
+            : new Pipe(new PipeOptions(readerScheduler: SendingScheduler.Instance, minimumSegmentSize: PlainSegmentBytes, useSynchronizationContext: false));
         connection.Features.Get<ReceivingScheduler>()?.GoDirect();
         var guard = new FloodGuard(settings.PingMinTime, settings.Clock);
         _writer = new FrameWriter(_plain?.Writer ?? connection.Transport.Output, guard, settings.CountSent);

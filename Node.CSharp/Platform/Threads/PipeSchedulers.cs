@@ -28,5 +28,16 @@ internal sealed class SendingScheduler : PipeScheduler
 {
     public static SendingScheduler Instance { get; } = new();
 
-    public override void Schedule(Action<object?> action, object? state) => DeferredWork.Run(action, state);
+    public override void Schedule(Action<object?> action, object? state)
+    {
+        if (DeferredWork.IsOpen)
+        {
+            DeferredWork.Run(action, state);
+        }
+        else
+        {
+            // With TLS, the thread that encrypts the output then also sends it.
+            DeferredWork.Run(work => DeferredWork.Within(action, work), state);
+        }
+    }
 }
