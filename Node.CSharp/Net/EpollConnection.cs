@@ -124,6 +124,12 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
             {
                 return false;
             }
+
+            if (count == room.Length)
+            {
+                // The log must not wait for a sender that never pauses.
+                DeferredWork.HandOverLast();
+            }
         }
         while (count == room.Length || _events.MustReadOn);
         return true;

@@ -33,6 +33,9 @@ internal static class PeerHeaders
     /// <summary>The sender's monotonic clock in milliseconds.</summary>
     public const string Clock = "X-Clock";
 
+    /// <summary>The value of the header Upgrade for a message stream without HTTP.</summary>
+    public const string Frames = "kv-frames";
+
     /// <summary>Maximum number of URLs accepted from a sender.</summary>
     private const int PeerUrlsMax = 8;
 

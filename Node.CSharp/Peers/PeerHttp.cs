@@ -54,7 +54,7 @@ internal static class PeerHttp
 
     /// <summary>Creates a request that sends messages, and indicates whether the peer is known as started.</summary>
     public static HttpRequestMessage CreateUpload(
-        Uri url, string path, PeerOptions options, PeerAddress peer, HttpContent content)
+        Uri url, string path, PeerOptions options, PeerAddress peer, HttpContent? content)
     {
         var request = CreateRequest(HttpMethod.Post, url, path, options, peer.Id);
         if (peer.IsStarted)
@@ -63,7 +63,7 @@ internal static class PeerHttp
         }
 
         request.Content = content;
-        request.Headers.ExpectContinue = true;
+        request.Headers.ExpectContinue = content is not null;
         return request;
     }
 

@@ -95,7 +95,10 @@ internal sealed class PeerLink : IPeerLink
         if (!_accepts || !sender.Queue.TryAdd(message))
         {
             _reports.Dropped();
+            return;
         }
+
+        sender.Wake(isSmall: sender == _urgent);
     }
 
     public void KeepAlive()
@@ -104,6 +107,8 @@ internal sealed class PeerLink : IPeerLink
         {
             _main.Queue.AddKeepAlive();
             _urgent.Queue.AddKeepAlive();
+            _main.Wake(isSmall: false);
+            _urgent.Wake(isSmall: true);
         }
     }
 
@@ -153,11 +158,10 @@ internal sealed class PeerLink : IPeerLink
         var (address, url) = (Address, Url);
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
         attempt.CancelAfter(_options.WriteTimeout);
-        using var content = new UploadContent(stream => DrainAsync(stream, url, attempt));
-        using var request = PeerHttp.CreateUpload(url, PeerPaths.Stream, _options, address, content);
+        using var outgoing = new OutgoingStream(_client, _options, stream => DrainAsync(stream, url, attempt));
         try
         {
-            using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, attempt.Token);
+            using var response = await outgoing.RunAsync(url, PeerPaths.Stream, address, attempt.Token);
             if (response.Headers.Location?.OriginalString == EtcdStreams)
             {
                 _onEtcd();
@@ -172,12 +176,12 @@ internal sealed class PeerLink : IPeerLink
         }
 
         await attempt.CancelAsync();
-        await content.Finished;
+        await outgoing.FinishAsync();
         await _readingClock;
         await _sendingUrgent;
         Volatile.Write(ref _connectedAt, 0);
         _clock = null;
-        if (!content.WasAccepted)
+        if (!outgoing.WasAccepted)
         {
             _urlIndex++;
             return false;
@@ -205,16 +209,15 @@ internal sealed class PeerLink : IPeerLink
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(main.Token);
         attempt.CancelAfter(_options.WriteTimeout);
-        using var content = new UploadContent(stream =>
+        using var outgoing = new OutgoingStream(_client, _options, stream =>
         {
             _isUrgentOpen = true;
             return _urgent.RunAsync(stream, attempt);
         });
-        using var request = PeerHttp.CreateUpload(url, PeerPaths.UrgentStream, _options, Address, content);
         var isUnsupported = false;
         try
         {
-            using var response = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, attempt.Token);
+            using var response = await outgoing.RunAsync(url, PeerPaths.UrgentStream, Address, attempt.Token);
             isUnsupported = response.StatusCode == HttpStatusCode.NotFound;
             if (isUnsupported)
             {
@@ -235,7 +238,7 @@ internal sealed class PeerLink : IPeerLink
         }
 
         await (isUnsupported ? attempt : main).CancelAsync();
-        await content.Finished;
+        await outgoing.FinishAsync();
         _isUrgentOpen = false;
     }
 

@@ -2,6 +2,9 @@ using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
+using Kv.Node.Platform.Threads;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace Kv.Node.Peers;
 
@@ -36,7 +39,9 @@ internal sealed class StreamReceiver(PeerServerContext context, bool isMain, ILo
         string reason;
         try
         {
-            reason = await ReceiveAsync(http.Request.BodyReader, sender, ending);
+            reason = await ReceiveAsync(await OpenAsync(http), sender, ending);
+            // Leave the socket's thread.
+            await Task.Yield();
         }
         finally
         {
@@ -60,7 +65,24 @@ internal sealed class StreamReceiver(PeerServerContext context, bool isMain, ILo
             return;
         }
 
-        http.Response.StatusCode = StatusCodes.Status204NoContent;
+        if (!http.Response.HasStarted)
+        {
+            http.Response.StatusCode = StatusCodes.Status204NoContent;
+        }
+    }
+
+    /// <summary>Switches to plain frames if the sender asks for that. The thread that reads the socket then also handles them.</summary>
+    private static async Task<PipeReader> OpenAsync(HttpContext http)
+    {
+        if (http.Request.Headers.Upgrade != PeerHeaders.Frames || http.Features.Get<IHttpUpgradeFeature>() is not { IsUpgradableRequest: true } upgrade)
+        {
+            return http.Request.BodyReader;
+        }
+
+        http.Response.Headers.Upgrade = PeerHeaders.Frames;
+        await upgrade.UpgradeAsync();
+        http.Features.Get<ReceivingScheduler>()?.GoDirect();
+        return http.Features.GetRequiredFeature<IConnectionTransportFeature>().Transport.Input;
     }
 
     private async Task ReplaceAsync(ulong sender, CancellationTokenSource ending)

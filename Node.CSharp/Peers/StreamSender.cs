@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using Kv.Node.Diagnostics;
+using Kv.Node.Platform.Threads;
 
 namespace Kv.Node.Peers;
 
-/// <summary>Writes queued messages to a message stream, in batches. Other threads may only add to the queue.</summary>
+/// <summary>Writes queued messages to a message stream, in batches. Other threads may only add messages.</summary>
 internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetrics metrics, ILogger logger)
 {
     private readonly FrameBuffer _frames = new();
@@ -12,23 +13,39 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
     // Sizes of the append messages in the current batch. Used only for statistics.
     private readonly List<int> _appends = [];
 
+    private readonly AsyncSignal _queued = new(resumesInline: true);
     private volatile bool _isWriting;
 
     public PeerQueue Queue { get; } = new(options.QueueCountMax, options.QueueBytesMax);
 
     public bool IsWriting => _isWriting;
 
+    /// <summary>Writes the queue, unless a write is in progress. A socket thread does that itself, after its current work. No thread has
+    /// reserved the stream until then, so a busy one cannot delay the messages of others.</summary>
+    /// <param name="isSmall">True to let any thread write, because the queue never has large messages. Writes do not block.</param>
+    public void Wake(bool isSmall)
+    {
+        if (isSmall && !DeferredWork.IsOpen)
+        {
+            _queued.Set();
+        }
+        else
+        {
+            DeferredWork.Run(static queued => ((AsyncSignal)queued!).Set(), _queued);
+        }
+    }
+
     /// <summary>Writes until the stream fails.</summary>
     /// <param name="attempt">Cancelled if a write makes no progress.</param>
     public async Task RunAsync(Stream body, CancellationTokenSource attempt)
     {
         var stream = new DeadlineStream(body, attempt, options.WriteTimeout);
+        using var ending = attempt.Token.Register(_queued.Set);
         try
         {
             while (true)
             {
-                attempt.CancelAfter(Timeout.InfiniteTimeSpan);
-                await Queue.WaitAsync(attempt.Token);
+                attempt.Token.ThrowIfCancellationRequested();
                 _isWriting = true;
                 while (FillFrames())
                 {
@@ -40,6 +57,8 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
 
                 await body.FlushAsync(attempt.Token);
                 _isWriting = false;
+                attempt.CancelAfter(Timeout.InfiniteTimeSpan);
+                await _queued.WaitAsync();
             }
         }
         finally
@@ -47,6 +66,8 @@ internal sealed class StreamSender(ulong peerId, PeerOptions options, PeerMetric
             _isWriting = false;
             _traffic?.Fail(_appends.Count);
             _appends.Clear();
+            // This may be the thread of the Raft loop.
+            await Task.Yield();
         }
     }
 

@@ -158,11 +158,10 @@ internal sealed class LogWriter : IWork
         {
             entries += batch.Entries.Length;
             Written.Add(batch.Entries);
-            foreach (var message in batch.Messages)
-            {
-                _send(message);
-            }
         }
+
+        // The messages to one member leave in one write.
+        DeferredWork.Within(static log => ((LogWriter)log!).SendMessages(), this);
 
         var persisted = Input.NewPersisted(_batches[^1].Sequence);
         _batches.Clear();
@@ -170,12 +169,21 @@ internal sealed class LogWriter : IWork
         {
             // There is nothing to write while the Raft loop runs on this thread.
             _mailbox.PostAndRun(persisted);
-            // Complete waiting callers before writing more.
-            DeferredWork.CatchUp();
         }
         else
         {
             _mailbox.Post(persisted);
+        }
+
+        // Send the messages and complete waiting callers before writing more.
+        DeferredWork.CatchUp();
+    }
+
+    private void SendMessages()
+    {
+        foreach (var batch in _batches)
+        {
+            Array.ForEach(batch.Messages, _send);
         }
     }
 

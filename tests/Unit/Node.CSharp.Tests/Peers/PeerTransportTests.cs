@@ -9,6 +9,7 @@ using Kv.Node.Engine;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Peers;
 using Kv.Node.Storage.Values;
+using Microsoft.AspNetCore.Http.Features;
 using Xunit;
 
 namespace Kv.Node.Tests.Peers;
@@ -66,7 +67,7 @@ public sealed class PeerTransportTests
                     return;
                 }
 
-                await http.Request.Body.ReadExactlyAsync(new byte[1]);
+                await (await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync()).ReadExactlyAsync(new byte[1]);
                 await finished.Task.WaitAsync(Eventually.Patience);
                 http.Abort();
             },
@@ -118,6 +119,34 @@ public sealed class PeerTransportTests
         }
 
         Assert.Equal(1, b.StreamsOpened);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_stream_leaves_HTTP_if_the_peer_agrees(bool agrees)
+    {
+        await using var a = new TestMember(1);
+        var bodies = 0;
+        await using var b = new TestMember(2)
+        {
+            Intercept = (http, next) =>
+            {
+                Interlocked.Add(ref bodies, http.Request.Headers.TransferEncoding.Count);
+                http.Request.Headers.Upgrade = agrees ? http.Request.Headers.Upgrade : default;
+                return next(http);
+            },
+        };
+        await b.ServeAsync();
+        a.Transport.SetPeers([b.Address]);
+
+        for (var i = 1UL; i <= 200; i++)
+        {
+            a.Transport.Send(a.MessageTo(2, i, payloadBytes: (int)i % 2));
+            Assert.Equal(i, TestMember.NumberOf(await b.Handler.NextMessageAsync()));
+        }
+
+        Assert.Equal((agrees, 0), (bodies == 0, a.Handler.UnreachableReports));
     }
 
     [Fact]
@@ -292,7 +321,7 @@ public sealed class PeerTransportTests
 
         using var first = await stalled.AcceptSocketAsync();
         await first.ReceiveAsync(new byte[4096]);
-        await first.SendAsync(Encoding.ASCII.GetBytes("HTTP/1.1 100 Continue\r\n\r\n"));
+        await first.SendAsync(Encoding.ASCII.GetBytes("HTTP/1.1 101 Switching Protocols\r\n\r\n"));
         for (var i = 0UL; i < 40; i++)
         {
             a.Transport.Send(a.MessageTo(2, i, payloadBytes: 1_000_000));
