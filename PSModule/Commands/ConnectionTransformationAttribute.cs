@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Management.Automation;
+using System.Runtime.CompilerServices;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
@@ -11,13 +12,25 @@ namespace Kv.PowerShell.Commands;
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ConnectionTransformationAttribute : ArgumentTransformationAttribute
 {
+    private static readonly ConditionalWeakTable<object, KvConnection> Opened = new();
+
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) => KvValue.Plain(inputData) switch
     {
         KvClusterStatus { Source.IsOpen: true } status => status.Source,
         KvCluster { RootCredential: null } cluster when KvSession.Current?.Default is { IsOpen: true } open && open.Endpoint.Intersect(cluster.Endpoint).Any() => open,
-        KvClusterStatus or KvCluster => ScriptBlock.Create("$args[0] | & $args[1] -NoDefault")
-            .Invoke(inputData, new CmdletInfo("Connect-KvCluster", typeof(ConnectKvClusterCommand)))[0],
+        KvClusterStatus or KvCluster => Connect(KvValue.Plain(inputData)!),
         _ => inputData,
     };
+
+    private static KvConnection Connect(object cluster)
+    {
+        if (Opened.TryGetValue(cluster, out var earlier) && !earlier.IsOpen)
+        {
+            Opened.Remove(cluster);
+        }
+
+        return Opened.GetValue(cluster, static item => (KvConnection)ScriptBlock.Create("$args[0] | & $args[1] -NoDefault")
+            .Invoke(item, new CmdletInfo("Connect-KvCluster", typeof(ConnectKvClusterCommand)))[0].BaseObject);
+    }
 }

@@ -33,7 +33,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter(ParameterSetName = ByPrefix, Mandatory = true)]
-    public SwitchParameter Prefix { get; set; }
+    public virtual SwitchParameter Prefix { get; set; }
 
     /// <summary>The first key of the range. By default, the first key of the store.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
@@ -73,6 +73,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
         ByKey when IsPiped(nameof(Key)) => Key!.Select(KeyRange.Single),
         ByRange => [KeyRange.Interval(From, To)],
         ByRow => InputObject!.Select(static row => KeyRange.Single(row.RawKey)),
+        _ when Prefix => (Key ?? [string.Empty]).Select(KeyRange.Prefix),
         _ => (Key ?? ["*"]).Select(KeyRange.Pattern),
     };
 }

@@ -259,7 +259,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <summary>Selects the connection for the next requests. A command keeps its default, even if the pipeline connects elsewhere.</summary>
     private protected void Use(KvConnection? piped = null)
     {
-        var connection = piped ?? Connection ?? (_default ??= Session.Default);
+        var connection = Connection ?? piped ?? (_default ??= Session.Default);
         if (connection is not { IsOpen: true })
         {
             End(NotConnected(connection), connection);

@@ -7,20 +7,20 @@ namespace Kv.PowerShell.Commands;
 public abstract class KvReadCommandBase : KvConnectedCommandBase
 {
     private protected const string ByName = "Name";
-    private protected const string ByConnection = "PipedConnection";
+    private protected const string ByConnection = "GivenConnection";
 
     /// <summary>A connection from the pipeline.</summary>
     [Parameter(ParameterSetName = ByConnection, Mandatory = true, ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]
-    public KvConnection? PipedConnection { get; set; }
+    public KvConnection? GivenConnection { get; set; }
 
-    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;
+    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || GivenConnection is not null;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        Use(PipedConnection);
+        Use(GivenConnection);
         Read();
     }
 

@@ -15,7 +15,9 @@ internal static class KnownClusters
     public static string[] Names(KvSession session) => Guard(() =>
     {
         var folder = Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName);
-        var stored = (Directory.Exists(folder) ? Directory.GetDirectories(folder) : []).Select(Path.GetFileName).Where(static name => ClusterProfile.Find(name) is not null);
+        var stored = (Directory.Exists(folder) ? Directory.GetDirectories(folder) : [])
+            .Where(static one => File.Exists(Path.Combine(one, ClusterProfile.FileName)) || File.Exists(Path.Combine(one, ClusterProfile.MembersName)))
+            .Select(Path.GetFileName);
         return stored.Union(Local(session).Select(static cluster => cluster.Name)).OrderBy(static name => name, StringComparer.OrdinalIgnoreCase).ToArray();
     });
 
@@ -25,11 +27,11 @@ internal static class KnownClusters
         var found = Local(session).Where(cluster => cluster.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
             .Select(static cluster => new ClusterProfile([.. cluster.Access.ClientUrls], null, cluster.Access.AuthorityFile))
             .Append(ClusterProfile.Find(name)).OfType<ClusterProfile>().ToList();
-        return found.Count < 2 ? found.FirstOrDefault() : throw new KvConnectionException(
+        return found.TrueForAll(one => one.Endpoints.Intersect(found[0].Endpoints).Any()) ? found.FirstOrDefault() : throw new KvConnectionException(
             KvErrorId.ClusterMismatch,
             ErrorCategory.InvalidArgument,
             $"Several clusters are named '{name}', at {string.Join(" and ", found.Select(static one => one.Endpoints.FirstOrDefault()))}. "
-            + "Remove a local one with Remove-KvCluster, or pipe its nodes from Get-KvNode.");
+            + $"Pipe the nodes of a local one from Get-KvNode, or specify the file of a profile in {Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName)}.");
     });
 
     /// <exception cref="KvException">The file is unreadable or invalid.</exception>

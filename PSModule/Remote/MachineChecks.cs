@@ -167,7 +167,7 @@ internal static class MachineChecks
         return from denied in await DeniedAsync(machine, [.. written.Select(static path => "w:" + path), .. read.Select(static path => "r:" + path)]).ConfigureAwait(false)
                let path = denied.Substring(2)
                select denied[0] == 'r' ? $"{machine}: the service cannot read {path}. Let the user kvnode read it, outside of /home and /root."
-                   : path == backup ? $"{machine}: the service cannot write to {path}. Enable-KvBackup prepares the folder."
+                   : path == backup ? $"{machine}: the service cannot write to {path}. Omit backup-to, and run Enable-KvBackup afterwards."
                    : $"{machine}: the service cannot write {path}. Choose a path below /var/lib/kvnode, or give the folder to the user kvnode and add it to ReadWritePaths with 'systemctl edit kvnode'.";
 
         bool IsCreated(string path) => path.StartsWith("/var/lib/kvnode/", StringComparison.Ordinal) || path.StartsWith(machine.DataDirectory + "/", StringComparison.Ordinal);
@@ -180,5 +180,5 @@ internal static class MachineChecks
         where line.StartsWith("failed", StringComparison.Ordinal)
             ? !(machine.HasService && text.StartsWith("listen on", StringComparison.Ordinal))
             : changed.Any(key => text.Contains($"unrecognized key \"{key}\""))
-        select $"{machine}: {text.Replace("check.yaml", "kvnode.yaml")}. Correct it with -Setting.";
+        select $"{machine}: {text.Replace("check.yaml", "kvnode.yaml").Replace(" is ignored", null)}. Correct it with -Setting.";
 }

@@ -23,10 +23,12 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
     /// <summary>Starts the stopped nodes and reports failures. Returns the nodes to wait for.</summary>
     public List<StartedNode> Start(IEnumerable<KvNode> nodes)
     {
-        var started = nodes.Select(Launch).OfType<StartedNode>().ToList();
-        if (started.Count > 0 && KvSession.Current is { } session)
+        var selected = nodes.ToList();
+        var started = selected.Select(Launch).OfType<StartedNode>().ToList();
+        // The rest of the pipeline means this cluster, even if it was already running.
+        if ((started.LastOrDefault()?.Node ?? selected.LastOrDefault()) is { } last && KvSession.Current is { } session)
         {
-            var cluster = LocalCluster.Open(started[started.Count - 1].Node.ClusterPath);
+            var cluster = LocalCluster.Open(last.ClusterPath);
             session.RememberFolder(cluster.Folder);
             session.RememberStarted(cluster.Access);
         }

@@ -59,6 +59,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     /// <summary>Keeps the current default connection.</summary>
     [Parameter]
+    [Alias("N")]
     public SwitchParameter NoDefault { get; set; }
 
     /// <summary>The time limit in seconds for one attempt to reach an endpoint.</summary>
@@ -304,13 +305,28 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
                 KvErrorId.EndpointInvalid, ErrorCategory.ObjectNotFound, $"Cluster '{name}' was not found on this computer. Add its profile with Import-KvProfile.");
         }
 
-        if (known is not null && ServesPlainHttp([name]))
+        if (known is not null && (IsAwaitedHost(name, known) || ServesPlainHttp([name])))
         {
             WriteWarning($"Connecting to the host '{name}'. For the cluster of that name, use -Name.");
             return null;
         }
 
         return known;
+    }
+
+    /// <summary>A host that is still booting cannot show that it serves plain HTTP.</summary>
+    private bool IsAwaitedHost(string name, ClusterProfile known)
+    {
+        try
+        {
+            return (WaitSec > 0 || MaximumRetryCount > 0)
+                && !known.Endpoints.Any(url => KvEndpoint.Parse(url).Uri.Host.Split('.')[0].Equals(name, StringComparison.OrdinalIgnoreCase))
+                && Wait(Dns.GetHostAddressesAsync(name)).Length > 0;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Scripts for earlier releases rely on a bare host meaning http, whatever profiles and authorities exist. The request has no secret.</summary>

@@ -20,12 +20,17 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [Parameter(ParameterSetName = nameof(PipedConnection), Position = 0)]
+    [Parameter(ParameterSetName = nameof(GivenConnection), Position = 0)]
     [AllowEmptyString]
     [SupportsWildcards]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [NameTransformation]
     public override string[]? Key { get; set; }
+
+    /// <summary>Selects all keys that begin with -Key.</summary>
+    [Parameter(ParameterSetName = ByPrefix, Mandatory = true)]
+    [Parameter(ParameterSetName = nameof(GivenConnection))]
+    public override SwitchParameter Prefix { get; set; }
 
     /// <summary>Reads the keys at this revision.</summary>
     [Parameter]
@@ -74,17 +79,17 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     public SwitchParameter AsJson { get; set; }
 
     /// <summary>A connection from the pipeline.</summary>
-    [Parameter(ParameterSetName = nameof(PipedConnection), Mandatory = true, ValueFromPipeline = true)]
+    [Parameter(ParameterSetName = nameof(GivenConnection), Mandatory = true, ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]
-    public KvConnection? PipedConnection { get; set; }
+    public KvConnection? GivenConnection { get; set; }
 
-    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || PipedConnection is not null;
+    private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || GivenConnection is not null;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        Use(PipedConnection);
+        Use(GivenConnection);
         if (_resolvedFor != Used)
         {
             (_revision, _resolvedFor) = (ResolveRevision(), Used);

@@ -39,6 +39,18 @@ Describe 'A cluster' {
         { Connect-KvCluster spec } | Should -Throw '*Several clusters*'
     }
 
+    It 'is found if it is both local and imported, and completed next to a damaged profile' {
+        $null = Import-KvProfile $file named
+        $null = New-Item "$env:KV_CLUSTER_HOME/_installed/damaged/cluster.kvprofile" -Force
+        (Connect-KvCluster named -N).ClusterId | Should -Be $named.ClusterId
+        (TabExpansion2 'Connect-KvCluster sha').CompletionMatches.CompletionText | Should -Be shared
+    }
+
+    It 'does not replace a host that may still be booting' {
+        $null = Import-KvProfile $file 127.0.0.87
+        { Connect-KvCluster 127.0.0.87 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop 3>$null } | Should -Throw '*Connecting to the host*'
+    }
+
     It 'uses https with an authority, unless it serves plain HTTP' -Tag Unix {
         foreach ($url in $named.Endpoint[0], $plain.Endpoint[0]) {
             (Connect-KvCluster ([uri] $url).Authority -CACertificateFile $file -WarningVariable warned -WarningAction SilentlyContinue).Endpoint | Should -Be $url
@@ -52,6 +64,17 @@ Describe 'The output of a cmdlet' {
 
     It 'leads to its cluster: <_>' -ForEach { $named }, { $named | Get-KvClusterStatus }, { $named | Wait-KvCluster }, { Get-KvNode named-* } {
         (& $_ | Connect-KvCluster -NoDefault | Get-KvMember).Name | Should -Be named-n1
+    }
+
+    It 'leads to the cluster of nodes that were already running' {
+        'spec', 'named' | ForEach-Object { (Get-KvNode "$_-*" | Start-KvNode | Wait-KvCluster).HexClusterId } | Should -Be $plain.HexClusterId, $named.HexClusterId
+    }
+
+    It 'opens one connection, and yields to -Connection' {
+        $status, $before = (Get-KvNode named-* | Wait-KvCluster), @(Get-KvConnection).Count
+        1..3 | ForEach-Object { ($status | Get-KvKey wh -P).Value | Should -Be named }
+        Get-KvConnection | Should -HaveCount ($before + 1)
+        $status | Get-KvMember -Connection $plain | Should -HaveCount 3
     }
 
     It 'is not taken for a host: <_>' -ForEach { Get-KvHash }, { Get-KvAuthentication }, { New-KvLease 60 } {
