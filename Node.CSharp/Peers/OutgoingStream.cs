@@ -20,7 +20,9 @@ internal sealed class OutgoingStream(HttpClient client, PeerOptions options, Fun
         upgrade.Headers.Connection.Add("Upgrade");
         upgrade.Headers.Upgrade.Add(new(PeerHeaders.Frames));
         var response = await client.SendAsync(upgrade, HttpCompletionOption.ResponseHeadersRead, token);
-        if (response.StatusCode is not (HttpStatusCode.SwitchingProtocols or HttpStatusCode.NoContent or HttpStatusCode.BadRequest or HttpStatusCode.Forbidden))
+        // Members give these responses. Any other may be a proxy's way to refuse the switch.
+        if (response.Headers.Location is not null
+            || response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.Gone or HttpStatusCode.PreconditionFailed)
         {
             return response;
         }

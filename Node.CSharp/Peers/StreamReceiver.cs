@@ -154,7 +154,7 @@ internal sealed class StreamReceiver(PeerServerContext context, bool isMain, ILo
         {
             return stopping.IsCancellationRequested ? "this member is stopping"
                 : problem is OperationCanceledException ? "read timeout, or replaced by a newer stream"
-                : problem.Message;
+                : problem.GetBaseException().Message;
         }
     }
 

@@ -122,9 +122,10 @@ public sealed class PeerTransportTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_stream_leaves_HTTP_if_the_peer_agrees(bool agrees)
+    [InlineData(true, 0)]
+    [InlineData(false, 0)]
+    [InlineData(false, 501)]
+    public async Task A_stream_leaves_HTTP_if_the_peer_agrees(bool agrees, int refusal)
     {
         await using var a = new TestMember(1);
         var bodies = 0;
@@ -132,6 +133,12 @@ public sealed class PeerTransportTests
         {
             Intercept = (http, next) =>
             {
+                if (refusal > 0 && http.Request.Headers.Upgrade.Count > 0)
+                {
+                    http.Response.StatusCode = refusal;
+                    return Task.CompletedTask;
+                }
+
                 Interlocked.Add(ref bodies, http.Request.Headers.TransferEncoding.Count);
                 http.Request.Headers.Upgrade = agrees ? http.Request.Headers.Upgrade : default;
                 return next(http);
