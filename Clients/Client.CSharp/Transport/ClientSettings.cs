@@ -25,6 +25,9 @@ internal sealed record ClientSettings
     /// <summary>Used if there is no <see cref="AuthorityFile"/>.</summary>
     public X509Certificate2Collection? Authorities { get; init; }
 
+    /// <summary>Reads certificates that may complete a chain, but are not trusted. Called only for incomplete chains.</summary>
+    public Func<X509Certificate2Collection>? Issuers { get; init; }
+
     /// <summary>Used if there is no <see cref="CertificateFile"/>.</summary>
     public X509Certificate2? Certificate { get; init; }
 

@@ -16,18 +16,18 @@ internal static class ClientTls
         var authorities = settings.Authorities;
         try
         {
+            if (settings.AuthorityFile.Length > 0)
+            {
+                (authorities = []).ImportFromPemFile(settings.AuthorityFile);
+            }
+
             if (settings.CertificateFile.Length > 0)
             {
-                ReadIdentity(settings, options);
+                ReadIdentity(settings, authorities ?? [], options);
             }
             else if (settings.Certificate is { } given)
             {
                 options.ClientCertificates = [TlsIdentity.Of(given)];
-            }
-
-            if (settings.AuthorityFile.Length > 0)
-            {
-                (authorities = []).ImportFromPemFile(settings.AuthorityFile);
             }
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
@@ -43,7 +43,7 @@ internal static class ClientTls
 
         options.RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
         {
-            if (errors != SslPolicyErrors.None && authorities is not null && chain?.LeadsTo(authorities) == true)
+            if (errors != SslPolicyErrors.None && authorities is not null && chain is not null && LeadsTo(chain, (X509Certificate2)certificate!, authorities, settings))
             {
                 errors &= ~SslPolicyErrors.RemoteCertificateChainErrors;
             }
@@ -59,12 +59,28 @@ internal static class ClientTls
         return options;
     }
 
-    private static void ReadIdentity(ClientSettings settings, SslClientAuthenticationOptions options)
+    private static bool LeadsTo(X509Chain chain, X509Certificate2 certificate, X509Certificate2Collection authorities, ClientSettings settings)
+    {
+        if (settings.Issuers is { } issuers && !chain.LeadsTo(authorities))
+        {
+            chain.ChainPolicy.ExtraStore.AddRange(issuers());
+            chain.Build(certificate);
+        }
+
+        return chain.LeadsTo(authorities);
+    }
+
+    private static void ReadIdentity(ClientSettings settings, X509Certificate2Collection authorities, SslClientAuthenticationOptions options)
     {
         var text = File.ReadAllText(settings.CertificateFile);
         using var own = X509Certificate2.CreateFromPem(text, settings.KeyFile.Length > 0 ? File.ReadAllText(settings.KeyFile) : text);
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(text);
+        if (settings.Issuers is { } issuers && !authorities.Any(authority => authority.Subject == chain[^1].Issuer))
+        {
+            chain.AddRange(issuers());
+        }
+
         if (chain.Count > 1)
         {
             options.ClientCertificateContext = SslStreamCertificateContext.Create(TlsIdentity.Of(own), chain, offline: true);

@@ -27,12 +27,7 @@ internal sealed record Invocation(
         var settings = command.Missing.Contains(Format)
             ? throw new CtlException(ExitCode.BadFeature, $"{Format.ToString().ToLowerInvariant()} not supported as output format")
             : await Global.ReadAsync(Parsed);
-        if (settings.AuthorityFile.Length > 0 && !command.UsesSecondCluster)
-        {
-            SystemRoots.Hide();
-        }
-
-        return settings;
+        return command.UsesSecondCluster ? settings : SystemRoots.HideFor(settings);
     }
 
     /// <summary>Writes a response in the chosen format.</summary>

@@ -1,16 +1,22 @@
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Kv.Client.Transport;
 
 namespace Kv.Ctl.Connecting;
 
 /// <summary>On Linux, .NET loads all of the system's authorities even if it must not trust them. That takes most of a command's time.</summary>
 internal static partial class SystemRoots
 {
-    /// <summary>Hides them from this process. Call this before the first connection.</summary>
-    public static void Hide()
+    /// <summary>Where distributions keep them.</summary>
+    private static readonly string[] Bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
+
+    /// <summary>Hides them from this process if the settings have an authority. Call this before the first connection.</summary>
+    public static ClientSettings HideFor(ClientSettings settings)
     {
-        if (!OperatingSystem.IsLinux())
+        if (!OperatingSystem.IsLinux() || settings.AuthorityFile.Length == 0)
         {
-            return;
+            return settings;
         }
 
         foreach (var name in new[] { "SSL_CERT_FILE", "SSL_CERT_DIR" })
@@ -19,6 +25,29 @@ internal static partial class SystemRoots
             Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name));
             _ = SetForLibraries(name, "/dev/null", overwrite: 1);
         }
+
+        // Some companies install their intermediate authorities there.
+        return settings with { Issuers = Read };
+    }
+
+    private static X509Certificate2Collection Read()
+    {
+        var folders = (Environment.GetEnvironmentVariable("SSL_CERT_DIR") ?? "/etc/ssl/certs").Split(':').Where(Directory.Exists);
+        var found = new X509Certificate2Collection();
+        foreach (var path in (Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { } file ? [file] : Bundles)
+            .Concat(folders.SelectMany(folder => Directory.GetFiles(folder, "*", new EnumerationOptions()))))
+        {
+            try
+            {
+                found.ImportFromPemFile(path);
+            }
+            catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+            {
+                // .NET also skips such files.
+            }
+        }
+
+        return [.. found.Where(one => one.Subject != one.Issuer)];
     }
 
     [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]

@@ -41,7 +41,7 @@ internal sealed class V2Flags
             ? Endpoints(parsed)
             : await SrvDiscovery.FindAsync(domain, "", _insecureDiscovery.Get(parsed));
         var (user, password) = GlobalFlags.Login(Value(parsed, _user), "", "Password: ");
-        return new ClientSettings
+        return SystemRoots.HideFor(new ClientSettings
         {
             Endpoints = endpoints,
             AuthorityFile = Value(parsed, _authority),
@@ -52,7 +52,7 @@ internal sealed class V2Flags
             CommandTimeout = _totalTimeout.Get(parsed),
             User = user,
             Password = password,
-        };
+        });
     }
 
     private string[] Endpoints(ParseResult parsed)

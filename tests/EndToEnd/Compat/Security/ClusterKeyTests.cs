@@ -204,6 +204,21 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         await Eventually.Holds(async () => await CtlAsync(cluster.Nodes[0], "get b") == "b\nv\n", "the key is mirrored");
     }
 
+    [Fact]
+    public async Task Kvctl_completes_chains_from_the_systems_store_without_trusting_it()
+    {
+        using TestCertificates root = new(_directory, "root"), middle = new(_directory, "middle", root);
+        using var leaf = middle.IssueNode("leaf").Load();
+        await File.WriteAllTextAsync(In("leaf.pem"), leaf.ExportCertificatePem());
+        await File.AppendAllTextAsync(middle.AuthorityFile, await File.ReadAllTextAsync(root.AuthorityFile));
+        using var cluster = TestCluster.PlanSecure(1, TestCertificates.Flags(In("leaf.pem"), In("leaf.key"), root.AuthorityFile));
+        await cluster.Nodes[0].Start().WhenReadyAsync();
+        var put = $"SSL_CERT_FILE={middle.AuthorityFile} {Tools.KvCtl} --endpoints {cluster.Endpoints} --cert @leaf.pem --key @leaf.key put a v";
+
+        Assert.Equal("OK\n", await RunAsync("env", $"{put} --dial-timeout 1m --command-timeout 1m --cacert @root.pem"));
+        Assert.Equal("", (await Command.TryAsync("env", Words($"{put} --cacert @ca.crt"))).Output);
+    }
+
     /// <summary>Returns curl's flags for the certificate.</summary>
     private async Task<string> SignThroughIntermediateAsync(string authority, string key)
     {
