@@ -150,7 +150,7 @@ type AuthState
 
     /// Users may read their own entry; root may read all.
     member this.CheckUserRead(caller: Caller, name: string) : StoreError =
-        if caller.Name.Length > 0 && caller.Name = name then
+        if caller.Name = name then
             this.CheckUser caller
         else
             this.CheckRoot caller

@@ -74,11 +74,8 @@ type internal KeyCover private (intervals: KeyInterval[]) =
             let stop = intervals[at].End
             let isInside = isNull stop || compare key stop < 0
             let isOpen = rangeEnd.Length = 1 && rangeEnd[0] = 0uy
-            let isBounded = rangeEnd.Length > 0 && not isOpen
 
-            isInside
-            && (isNull stop || not isOpen)
-            && (isNull stop || not isBounded || compare rangeEnd stop <= 0)
+            isInside && (isNull stop || (not isOpen && compare rangeEnd stop <= 0))
 
     /// The covered parts of an interval, in key order. The interval and its parts are in etcd's notation, with
     /// a range end.

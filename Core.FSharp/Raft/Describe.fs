@@ -45,9 +45,6 @@ module private Text =
         else
             printed bytes
 
-    let kind (kind: EntryKind) =
-        if kind = EntryKind.Normal then "normal" else "conf"
-
     let role (role: Role) =
         match role with
         | Role.Follower -> "Follower"

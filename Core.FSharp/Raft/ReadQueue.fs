@@ -32,8 +32,6 @@ module internal ReadQueue =
 
     let isIdle (queue: ReadQueue) = queue.Round.Length = 0
 
-    let isEmpty (queue: ReadQueue) = isIdle queue && queue.Waiting.IsEmpty
-
     let add (read: PendingRead) (queue: ReadQueue) = {
         queue with
             Waiting = queue.Waiting.Enqueue read
