@@ -344,3 +344,126 @@ let ``every key of a lease needs a permission, but the gaps between them do not`
             expected,
             askAs store (user store "writer") (Command.Put(Ask.leased "aa" "" lease))
         )
+
+[<Fact>]
+let ``only root's own role is protected, and only while authentication is enabled`` () =
+    let store = secured ()
+
+    let allow one =
+        Assert.Equal(StoreError.None, askAs store (root store) (Command.Auth one))
+
+    List.iter allow [
+        AuthChange.UserGrant("root", "r")
+        AuthChange.UserRevoke("root", "r")
+        AuthChange.UserGrant("both", "root")
+        AuthChange.UserRevoke("both", "root")
+        AuthChange.Disable
+        AuthChange.UserRevoke("root", "root")
+        AuthChange.RoleAdd "root"
+        AuthChange.RoleDelete "root"
+        AuthChange.UserDelete "root"
+        AuthChange.UserPassword("both", "new")
+    ]
+
+    Assert.Equal("new", store.State.Auth.FindUser("both").PasswordHash)
+
+[<Fact>]
+let ``a member may do everything, and so may everybody without authentication`` () =
+    Assert.Equal(StoreError.None, secured().State.Auth.CheckRoot Caller.Node)
+
+    Assert.Equal(
+        StoreError.None,
+        AuthState.Empty.CheckRead(Caller.User("old", 0UL), Text.bytes "a", Text.bytes "")
+    )
+
+/// A user and a role named "r", after these grants.
+let private granted (rules: GrantRules) (ranges: (string * string) list) =
+    let grant state (first, last) =
+        let struct (_, next) =
+            AuthEdit.apply
+                state
+                (AuthChange.RoleGrant("r", permit PermissionKind.Read first last))
+                rules
+
+        next
+
+    List.fold
+        grant
+        (AuthEdit.create true 1UL [ User("r", "", [| "r" |]) ] (Map [ "r", Role("r", [||]) ]))
+        ranges
+
+[<Theory; InlineData(false, "ay az bz"); InlineData(true, "az ay ay bz")>]
+let ``a grant replaces the permission for the same keys, as the release does``
+    (replacesFirst: bool)
+    (expected: string)
+    =
+    let ranges = [ "b", "z"; "a", "z"; "b", "z"; "a", "y"; "a", "y"; "c", "c" ]
+
+    let role =
+        (granted
+            {
+                AnyRange = false
+                ReplacesFirst = replacesFirst
+            }
+            ranges)
+            .FindRole
+            "r"
+
+    Assert.Equal(
+        expected,
+        String.Join(
+            " ",
+            role.Permissions
+            |> Array.map (fun one -> $"{char one.Key[0]}{char one.RangeEnd[0]}")
+        )
+    )
+
+[<Fact>]
+let ``a permission from the empty key grants nothing`` () =
+    let state =
+        granted
+            {
+                AnyRange = true
+                ReplacesFirst = false
+            }
+            [ "", "z" ]
+
+    Assert.Single(state.FindRole("r").Permissions) |> ignore
+
+    Assert.Equal(
+        StoreError.PermissionDenied,
+        state.CheckRead(Caller.User("r", state.Revision), Text.bytes "a", Text.bytes "")
+    )
+
+[<Fact>]
+let ``a snapshot omits only users and roles that were never touched`` () =
+    for state in
+        [
+            AuthEdit.create true 1UL [] Map.empty
+            AuthEdit.create false 2UL [] Map.empty
+            AuthEdit.create false 1UL [ User("u", "", [||]) ] Map.empty
+            AuthEdit.create false 1UL [] (Map [ "r", Role("r", [||]) ])
+        ] do
+        Assert.False state.IsUntouched
+
+/// The first byte of a record is 1 for the head, 2 for a role, and 3 for a user.
+[<Theory>]
+[<InlineData("010001 02016100 02016200 0301610002 0161 0162", true)>]
+[<InlineData("010000", false)>]
+[<InlineData("010001 010001", false)>]
+[<InlineData("02016100", false)>]
+[<InlineData("0301610000", false)>]
+[<InlineData("010001 020000", false)>]
+[<InlineData("010001 02016100 02016100", false)>]
+[<InlineData("010001 0301610000 02016200", false)>]
+[<InlineData("010001 0301610000 0301610000", false)>]
+[<InlineData("010001 0301610002 0161 0161", false)>]
+let ``a snapshot needs one head, then roles and users with ascending names``
+    (hex: string)
+    (isValid: bool)
+    =
+    let mutable reader =
+        FieldReader(ReadOnlyMemory(Convert.FromHexString(hex.Replace(" ", ""))))
+
+    AuthBlockReader().Read &reader
+    Assert.Equal(isValid, reader.IsComplete)

@@ -120,3 +120,12 @@ let ``an interval without keys counts as the key it begins with`` () =
     Assert.True(covers cover [| 98uy |] [| 97uy |])
     Assert.True(covers cover [| 98uy |] [| 98uy |])
     Assert.False(covers cover [| 100uy |] [| 97uy |])
+
+[<Fact>]
+let ``an interval that only touches the covered keys has no parts`` () =
+    let cover = KeyCover.Of [ interval ("b"B, "c"B) ]
+    let unbounded = KeyCover.Of [ interval ("b"B, any) ]
+
+    for cover, start, stop in
+        [ cover, "c"B, any; unbounded, "a"B, "b"B; cover, any, [| 0uy; 1uy |] ] do
+        Assert.Empty(cover.PartsOf(ReadOnlyMemory start, ReadOnlyMemory stop))

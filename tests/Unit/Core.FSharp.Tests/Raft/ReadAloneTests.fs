@@ -32,6 +32,18 @@ type ReadAloneTests() =
         Assert.True(node.State.MayReadAlone 3UL<index>)
 
     [<Fact>]
+    member _.``A restarted voter does not read before it leads, because it may have forgotten commits``
+        ()
+        =
+        let state = (First.leader [ 1 ] []).Node
+        let mark = SnapshotMark(state.Commit, state.Term, state.Membership.Configuration)
+
+        Assert.False(
+            RaftMachine.Restore(state.Options, state.Durability.Saved, mark, [||]).MayReadAlone
+                state.Commit
+        )
+
+    [<Fact>]
     member _.``A read waits for the first commit of the term``() =
         let node = First.start [ 1 ] []
         node.Step Input.CampaignRequested |> ignore

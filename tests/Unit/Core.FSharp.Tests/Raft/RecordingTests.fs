@@ -82,27 +82,22 @@ type RecordingTests() =
             |]
         )
 
-    [<Fact>]
-    member _.``Random runs are repeated from recorded states and inputs``() =
-        let mutable steps = 0
+    static member Seeds: obj[] list = [ for seed in 101UL .. 130UL -> [| seed |] ]
 
-        for seed in 101UL .. 130UL do
-            let repeaters = Dictionary<NodeId, Repeater>()
-            let schedule = Schedule seed
+    [<Theory; MemberData("Seeds")>]
+    member _.``Random runs are repeated from recorded states and inputs``(seed: uint64) =
+        let repeaters = Dictionary<NodeId, Repeater>()
+        let schedule = Schedule seed
 
-            schedule.Cluster.Watcher <-
-                fun host start input ->
-                    if not (repeaters.ContainsKey host.Id) then
-                        repeaters[host.Id] <- Repeater(7 + int (seed % 40UL))
+        schedule.Cluster.Watcher <-
+            fun host start input ->
+                if not (repeaters.ContainsKey host.Id) then
+                    repeaters[host.Id] <- Repeater(7 + int (seed % 40UL))
 
-                    repeaters[host.Id].Step(host, start, input)
+                repeaters[host.Id].Step(host, start, input)
 
-            schedule.Run 1200 |> ignore
-
-            for repeater in repeaters.Values do
-                steps <- steps + repeater.Steps
-
-        Assert.True(steps > 10_000, "too few steps were replayed")
+        schedule.Run 1200 |> ignore
+        Assert.True(repeaters.Values |> Seq.sumBy _.Steps > 334, "too few steps were replayed")
 
     [<Fact>]
     member _.``Every setting comes back``() =

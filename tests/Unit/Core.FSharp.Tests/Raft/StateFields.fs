@@ -37,6 +37,20 @@ module internal StateFields =
     let private isQueue (kind: Type) =
         kind.IsGenericType && kind.GetGenericTypeDefinition() = typedefof<Fifo<_>>
 
+    /// F#'s reflection is slow.
+    let private cached (compute: Type -> 'T) =
+        let known = Concurrent.ConcurrentDictionary<Type, 'T>()
+        fun (kind: Type) -> known.GetOrAdd(kind, compute)
+
+    let private isUnion = cached (fun kind -> FSharpType.IsUnion(kind, everything))
+
+    let private propertiesOf =
+        cached (fun kind ->
+            if FSharpType.IsRecord(kind, everything) then
+                FSharpType.GetRecordFields(kind, everything)
+            else
+                kind.GetProperties(BindingFlags.Public ||| BindingFlags.Instance))
+
     let rec private walk (path: string) (kind: Type) (value: obj) : string seq =
         seq {
             match value with
@@ -57,21 +71,14 @@ module internal StateFields =
                         path
                         typeof<Array>
                         (kind.GetMethod("ToArray", everything).Invoke(value, [||]))
-            | _ when FSharpType.IsUnion(kind, everything) ->
+            | _ when isUnion kind ->
                 let case, fields = FSharpValue.GetUnionFields(value, kind, everything)
                 yield path + ": " + case.Name
 
                 for field in fields do
                     yield! walk (path + "." + case.Name) (field.GetType()) field
-            | _ when FSharpType.IsRecord(kind, everything) ->
-                for property in FSharpType.GetRecordFields(kind, everything) do
-                    yield!
-                        walk
-                            (path + "." + property.Name)
-                            property.PropertyType
-                            (property.GetValue value)
             | _ ->
-                let properties = kind.GetProperties(BindingFlags.Public ||| BindingFlags.Instance)
+                let properties = propertiesOf kind
 
                 if properties.Length = 0 then
                     invalidOp ("no fields to compare in " + kind.FullName)

@@ -37,6 +37,16 @@ type HostSurveyTests() =
     member _.``Init creates a cluster only if every host is empty``() =
         let init = HostSurvey.Init >> show
         Assert.Equal("Create a", init [| empty "b"; empty "a"; empty "c" |])
+
+        Assert.Equal(
+            "Create a",
+            init [|
+                empty "a"
+                HostAnswer.Empty("b", "b", 1UL)
+                HostAnswer.Empty("c", "a", 999UL)
+            |]
+        )
+
         Assert.Equal("WaitForHost c", init [| empty "a"; empty "b"; HostAnswer.Silent "c" |])
         Assert.Equal("WaitForHost b", init [| empty "a"; empty "b"; empty "b" |])
         Assert.Equal("Exists c", init [| empty "a"; HostAnswer.Silent "b"; leaderless "c" |])
@@ -241,3 +251,20 @@ type JoinTests() =
         Assert.Equal("AddedByHand 4", promotion [ byHand 4 ] (connected [ 2; 4 ]) 50)
         Assert.Equal("Done 4", promotion [ voter 4 ] (connected [ 2; 4 ]) 50)
         Assert.Equal("NotMember", promotion [] (connected [ 2; 4 ]) 50)
+
+    [<Fact>]
+    member _.``Half of the voters are no quorum for a join``() =
+        Assert.Equal("NoQuorum", next [ voter 4; joining 5 ] [ 2 ] (from 5))
+
+    [<Fact>]
+    member _.``A request needs a nonce, and a name that no other address has``() =
+        Assert.Equal("StartOver", next [] [ 2; 3 ] { from 4 with Nonce = 0UL })
+        Assert.Equal("NameInUse 2", next [] [ 2 ] { from 3 with Name = "m2" })
+
+        Assert.Equal(
+            "NameInUse 1",
+            next [] [] {
+                from 1 with
+                    PeerUrls = Array.append (urls 2) (urls 3)
+            }
+        )

@@ -28,6 +28,30 @@ public class RefusedChangesTests
         Assert.Equal([2UL, 0, 4], judged.Entries.Select(entry => ChangeOf(entry).Node));
     }
 
+    [Theory]
+    [InlineData(1UL, 0UL)]
+    [InlineData(0UL, 3UL)]
+    public void A_change_in_the_log_counts_unless_the_append_replaces_it(ulong previous, ulong added)
+    {
+        var raft = RaftMachine.Restore(new RaftOptions(9, 10, 1, 1), default, new SnapshotMark(0, 0, new Configuration([], [])), [Add(1, 2, "http://b")]);
+        var put = new Entry(previous + 1, 1, EntryKind.Normal, ReadOnlyMemory<byte>.Empty);
+        var append = MessageBody.NewAppend(previous, previous, [put, Add(previous + 2, 3, "http://b")], 0);
+
+        var judged = (MessageBody.Append)RefusedChanges.Mark(State, raft, new Message(1, 9, 1, append), learnersMax: 1).Body;
+
+        Assert.Same(put, judged.Entries[0]);
+        Assert.Equal(added, ChangeOf(judged.Entries[1]).Node);
+    }
+
+    [Fact]
+    public void A_message_without_changes_or_etcd_members_stays_as_it_is()
+    {
+        Message empty = new(1, 9, 1, MessageBody.NewAppend(0, 0, [], 0)), change = new(1, 9, 1, MessageBody.NewAppend(0, 0, [Add(1, 2, "http://a")], 0));
+
+        Assert.Same(empty, RefusedChanges.Mark(State, Raft, empty, learnersMax: 1));
+        Assert.Same(change, RefusedChanges.Mark(StoreState.Create(1, [.. State.Members]), Raft, change, learnersMax: 1));
+    }
+
     [Fact]
     public void A_change_waits_for_the_members_of_a_snapshot()
     {
