@@ -4,9 +4,12 @@ namespace Kv.Core.Exhaustive
 open Kv.Core
 open Kv.Core.Raft
 
-/// A leader's commit, with the voters before and after its step.
+/// A decision that needs a majority of the voters before or after its step.
+[<NoEquality; NoComparison>]
 type Count = {
-    Last: Entry
+    Supports: Disk -> bool
+    Rule: string
+    Decision: string
     Electorates: NodeId[] list
 }
 
@@ -98,32 +101,40 @@ module Invariants =
     ]
 
     let countOf (before: RaftState) (after: RaftState) : Count option =
-        if before.LeadsIn after.Node.Term && after.Commit > before.Commit then
+        let term, id = after.Node.Term, after.Node.Options.Id
+
+        let count rule decision supports =
             Some {
-                Last = after.Node.Log[after.Commit]
+                Supports = supports
+                Rule = rule
+                Decision = decision
                 Electorates = [
                     before.Status.Configuration.Voters
                     after.Status.Configuration.Voters
                 ]
             }
+
+        if before.LeadsIn term && after.Commit > before.Commit then
+            let last = after.Node.Log[after.Commit]
+
+            count "commit-durability" $"entry {last.Index} is committed" (fun disk ->
+                disk.Holds(last.Index, last.Term))
+        elif after.LeadsIn term && not (before.LeadsIn term) then
+            count "election-quorum" $"member {id} is elected in term {term}" (fun disk ->
+                disk.Hard.Term > term || (disk.Hard.Term = term && disk.Hard.Vote = id))
         else
             None
 
-    /// A committed entry survives the crash of all members. A disk may be wiped just after it has confirmed one.
+    /// A decision survives the crash of all members. A disk may be wiped just after it has confirmed one.
     let checkCount (memberAt: int -> Member) (count: Count) =
         let copies voter =
             let present = memberAt (Machine.ofId voter)
             let isWiped = present.Raft.Value.Node.Options.Id > voter
 
-            if isWiped || present.Disk.Holds(count.Last.Index, count.Last.Term) then
-                1
-            else
-                0
+            if isWiped || count.Supports present.Disk then 1 else 0
 
         if
             count.Electorates
             |> List.forall (fun voters -> 2 * Array.sumBy copies voters <= voters.Length)
         then
-            violated
-                "commit-durability"
-                $"entry {count.Last.Index} is committed, but not durable on a majority"
+            violated count.Rule $"{count.Decision}, but that is not durable on a majority"

@@ -112,10 +112,11 @@ let afterStall (part: Stall) (attempt: int) (raft: RaftState) : RaftState option
     else
         None
 
-/// A recipient that has a later term on its disk ignores the packet, also after a restart.
-let lastTermOf (packet: Packet) : Term =
-    let never = Limits.countMax * 1UL<term>
+let never: Term = Limits.countMax * 1UL<term>
 
+/// A recipient that has a later term on its disk should ignore the packet, also after a restart. `ignoresAll`
+/// checks that.
+let lastTermOf (packet: Packet) : Term =
     match packet.Content with
     | Content.Message message ->
         match message.Value.Body with
@@ -129,3 +130,26 @@ let lastTermOf (packet: Packet) : Term =
     | Content.Snapshot _
     | Content.Join _
     | Content.Position _ -> never
+
+/// True if no packet that counts as outdated has any effect on the member.
+let ignoresAll (packets: Packet[]) (self: Member) =
+    let raft = self.Raft.Value
+
+    packets
+    |> Array.forall (fun packet ->
+        match packet.Content with
+        | Content.Message message when
+            message.Value.To = raft.Node.Options.Id
+            && self.Disk.Hard.Term > lastTermOf packet
+            ->
+            let output = StepOutput()
+
+            try
+                obj.ReferenceEquals(
+                    raft,
+                    RaftMachine.Step(raft, Input.Received message.Value, output)
+                )
+                && Seq.isEmpty output.Effects
+            with :? InvariantException ->
+                false
+        | _ -> true)

@@ -125,6 +125,6 @@ let ``Dropping outdated responses saves states, but no combination of members an
         states.Count, seen
 
     let fewer, merged = explore Merging.lastTermOf
-    let all, unmerged = explore (fun _ -> 1000UL<term>)
+    let all, unmerged = explore (fun _ -> Merging.never)
     Assert.True(fewer < all)
     Assert.True(merged.SetEquals unmerged)

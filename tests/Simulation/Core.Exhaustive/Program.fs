@@ -5,8 +5,9 @@ open System
 open System.Diagnostics
 
 let private usage =
-    "usage: simulate.sh --exhaustive [--long] [--scenario NAME]... [--in-flight N] [--seconds N] [--memory MIB]\n"
-    + "  --long           also run the large scenarios\n"
+    "usage: simulate.sh --exhaustive [--long] [--round N]... [--scenario NAME]... [--in-flight N] [--seconds N] [--memory MIB]\n"
+    + "  --long           also run the large scenarios, and ten rounds of generated ones\n"
+    + "  --round N        run only this round of generated scenarios\n"
     + "  --scenario NAME  run only this scenario; docs/guarantees.md lists them\n"
     + "  --in-flight N    maximum messages in flight, 1 to 8 (default: that of the scenario)\n"
     + "  --seconds N      time limit per scenario (default: none)\n"
@@ -24,9 +25,7 @@ let private (|Positive|_|) (word: string) =
     | true, number when number > 0 -> Some number
     | _ -> None
 
-let private (|Known|_|) (name: string) =
-    Scenarios.short @ Scenarios.long
-    |> List.tryFind (fun scenario -> scenario.Name = name)
+let private (|Known|_|) = Scenarios.tryNamed
 
 let rec private parse (given: Arguments) (words: string list) : Arguments option =
     match words with
@@ -38,6 +37,13 @@ let rec private parse (given: Arguments) (words: string list) : Arguments option
             {
                 given with
                     Named = given.Named @ [ scenario ]
+            }
+            rest
+    | "--round" :: Positive number :: rest ->
+        parse
+            {
+                given with
+                    Named = given.Named @ Generated.round number
             }
             rest
     | "--in-flight" :: Positive count :: rest when count <= 8 ->
@@ -80,7 +86,7 @@ let private search (given: Arguments) (scenario: Scenario) : Report =
         }
 
     Console.WriteLine(
-        "{0,-22}{1,12:N0}{2,15:N0}{3,7}{4,8:F1}  {5}",
+        "{0,-44}{1,12:N0}{2,15:N0}{3,7}{4,8:F1}  {5}",
         [|
             box scenario.Name
             report.States
@@ -110,11 +116,16 @@ let main (words: string[]) : int =
         2
     | Some given ->
         let scenarios =
-            if not given.Named.IsEmpty then given.Named
-            elif given.IsLong then Scenarios.short @ Scenarios.long
-            else Scenarios.short
+            if not given.Named.IsEmpty then
+                given.Named
+            elif given.IsLong then
+                List.collect Generated.round [ 1..10 ] @ Scenarios.short @ Scenarios.long
+            else
+                Generated.first @ Scenarios.short
 
-        Console.WriteLine "scenario                    states  member states  steps   CPU s"
+        Console.WriteLine
+            "scenario                                          states  member states  steps   CPU s"
+
         let reports = List.map (search given) scenarios
 
         let count (holds: Verdict -> bool) =

@@ -1,4 +1,4 @@
-// The scenarios. docs/guarantees.md lists them with their bounds.
+// The deep scenarios. docs/guarantees.md lists them with their bounds.
 [<RequireQualifiedAccess>]
 module Kv.Core.Exhaustive.Scenarios
 
@@ -367,5 +367,9 @@ let long = [
     fourthVoter
 ]
 
-let named (name: string) =
-    short @ long |> List.find (fun scenario -> scenario.Name = name)
+let tryNamed (name: string) =
+    short @ long
+    |> List.tryFind (fun scenario -> scenario.Name = name)
+    |> Option.orElseWith (fun () -> Generated.tryNamed name)
+
+let named (name: string) = (tryNamed name).Value

@@ -69,11 +69,11 @@ module Search =
         else
             pathTo states states[position].Parent @ [ states[position] ]
 
-    let private moveBetween scenario transitions (state: State, next: State) : Move =
+    let private moveBetween scenario transitions lastTermOf (state: State, next: State) : Move =
         let visit = ref ignore<State>
 
         let successors =
-            Successors(scenario, transitions, Merging.lastTermOf, fun state -> visit.Value state)
+            Successors(scenario, transitions, lastTermOf, fun state -> visit.Value state)
 
         let moves = ResizeArray<Move>()
 
@@ -93,10 +93,15 @@ module Search =
         else
             None
 
-    let run (budget: Budget) (scenario: Scenario) : Report =
-        let watch = Stopwatch.StartNew()
-        let transitions, states = Transitions scenario, StateSet()
-        let successors = Successors(scenario, transitions, Merging.lastTermOf, states.Add)
+    let private explore
+        (budget: Budget)
+        watch
+        scenario
+        (transitions: Transitions)
+        lastTermOf
+        : Report =
+        let states = StateSet()
+        let successors = Successors(scenario, transitions, lastTermOf, states.Add)
         let mutable position = -1
         let mutable stopped = None
 
@@ -120,7 +125,7 @@ module Search =
             let path = pathTo states position
 
             let moves =
-                List.map (moveBetween scenario transitions) (List.pairwise path)
+                List.map (moveBetween scenario transitions lastTermOf) (List.pairwise path)
                 @ [ successors.Move ]
 
             stopped <- Some(Failed(rule, List.map2 (describe scenario transitions) path moves))
@@ -137,6 +142,22 @@ module Search =
             MemberStates = transitions.Members.Count
             Steps = max 0 ((pathTo states position).Length - 1)
         }
+
+    /// Drops outdated responses. If any state of a member turns out to react to one, searches again with them.
+    let run (budget: Budget) (scenario: Scenario) : Report =
+        let transitions = Transitions scenario
+        let explore = explore budget (Stopwatch.StartNew()) scenario transitions
+        let report = explore Merging.lastTermOf
+
+        if
+            report.Verdict.IsPassed
+            && not (
+                Array.forall (Merging.ignoresAll transitions.Packets.All) transitions.Members.All
+            )
+        then
+            explore (fun _ -> Merging.never)
+        else
+            report
 
     let explain (verdict: Verdict) : string =
         match verdict with

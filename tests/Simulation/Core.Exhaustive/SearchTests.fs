@@ -13,6 +13,14 @@ let ``No schedule breaks a rule`` (name: string) =
     let report = Search.run Search.defaultBudget (Scenarios.named name)
     Assert.True(report.Verdict.IsPassed, Search.explain report.Verdict)
 
+/// A class of its own runs next to the deep scenarios.
+type GeneratedTests() =
+    static member Names: obj[] list = [ for scenario in Generated.first -> [| scenario.Name |] ]
+
+    [<Theory; MemberData("Names")>]
+    member _.``No schedule of a generated scenario breaks a rule``(name: string) =
+        ``No schedule breaks a rule`` name
+
 let private small = {
     Scenarios.named "learner" with
         InFlight = 8

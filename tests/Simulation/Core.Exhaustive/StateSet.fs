@@ -26,7 +26,7 @@ type State = {
 [<Sealed>]
 type StateSet() =
     [<Literal>]
-    let ChunkBits = 16
+    let ChunkBits = 12
 
     let chunks = ResizeArray<State[]>()
     let mutable count = 0

@@ -12,7 +12,7 @@ type Move =
     | Act of Id: int * Action: Action
     | Wait of Seconds: int
 
-/// Passes each successor to `visit`. `lastTermOf` is `Merging.lastTermOf`, except in its test.
+/// Passes each successor to `visit`. A packet is dropped once its recipient has passed `lastTermOf`.
 [<Sealed>]
 type Successors
     (scenario: Scenario, transitions: Transitions, lastTermOf: Packet -> Term, visit: State -> unit)

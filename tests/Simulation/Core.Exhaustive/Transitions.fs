@@ -12,6 +12,7 @@ type Numbering<'T when 'T: equality>() =
     let values = ResizeArray<'T>()
 
     member _.Count = values.Count
+    member _.All = values.ToArray()
 
     member _.Item
         with get (number: int) = values[number - 1]

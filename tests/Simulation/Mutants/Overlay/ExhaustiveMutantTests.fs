@@ -15,7 +15,12 @@ type ExhaustiveMutantTests(output: ITestOutputHelper) =
         Mutants.Active <- bug.Name
 
         try
-            (Search.run Search.defaultBudget (Scenarios.named bug.Exhaustive[0])).Verdict
+            match bug.Exhaustive[0] with
+            | "generated" -> Generated.first
+            | name -> [ Scenarios.named name ]
+            |> Seq.map (fun scenario -> (Search.run Search.defaultBudget scenario).Verdict)
+            |> Seq.tryFind _.IsFailed
+            |> Option.defaultValue Passed
         finally
             Mutants.Active <- null
 
