@@ -10,12 +10,21 @@
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Simulation/Core.Simulation)
 #   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Simulation/Core.Exhaustive)
+#   scripts/simulate.sh --mutations [--file NAME]                changes conditions of the core, and reports which suite notices each
 set -euo pipefail
 cd "$(dirname "$0")/.."
 project=tests/Simulation/Node.Simulation
 case ${1:-} in
   --core) project=tests/Simulation/Core.Simulation; shift ;;
   --exhaustive) project=tests/Simulation/Core.Exhaustive; shift ;;
+  --mutations)
+    project=tests/Simulation/Mutations
+    echo "building the core without optimizations, and its tests" >&2
+    # Without the commit in the version, results stay valid until the code changes.
+    log=$(dotnet build $project -c Release -v quiet --nologo --artifacts-path artifacts/mutations -p:EnableSourceControlManagerQueries=false \
+      -p:DirectoryBuildTargetsPath="$PWD/$project/Build.targets") || { echo "$log" >&2; exit 1; }
+    exec dotnet artifacts/mutations/bin/Mutations/release/Mutations.dll "${@:2}"
+    ;;
 esac
 root=.
 arguments=(simulate)

@@ -1,0 +1,45 @@
+using System.Runtime.CompilerServices;
+
+namespace Kv.Mutations;
+
+/// <summary>The rewritten core calls this class at each condition. At most one mutation is active.</summary>
+public static class Probe
+{
+    public const int None = -1;
+
+    private static readonly bool[] Effective = new bool[1 << 16];
+    private static int _active = None;
+    private static long _callsMax = long.MaxValue;
+
+    public static long Calls { get; private set; }
+
+    /// <summary>The mutations that would have changed a result since <see cref="Reset"/>. No other one can make this run fail.</summary>
+    public static HashSet<int> Reached => [.. Enumerable.Range(0, Effective.Length).Where(id => Effective[id])];
+
+    public static void Reset(int active, long callsMax)
+    {
+        (_active, _callsMax, Calls) = (active, callsMax, 0);
+        Array.Clear(Effective);
+    }
+
+    /// <param name="id">The mutation to true. The next one is that to false.</param>
+    public static bool Condition(bool value, int id) => value ^ Flips(value ? id + 1 : id);
+
+    /// <summary>Returns 0, 1 or 2 for less, equal or greater. The mutation returns <paramref name="tie"/> instead of 1.</summary>
+    public static int Compare(nint left, nint right, bool isUnsigned, int tie, int id) =>
+        left == right ? (Flips(id) ? tie : 1) : (isUnsigned ? (nuint)left < (nuint)right : left < right) ? 0 : 2;
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool Flips(int id)
+    {
+        if (++Calls > _callsMax)
+        {
+            Abort();
+        }
+
+        Effective[id] = true;
+        return id == _active;
+    }
+
+    private static void Abort() => throw new TimeoutException("the mutation causes an endless loop");
+}

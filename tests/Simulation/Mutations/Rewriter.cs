@@ -1,0 +1,160 @@
+using System.Text.RegularExpressions;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
+using static Mono.Cecil.Cil.Instruction;
+
+namespace Kv.Mutations;
+
+/// <param name="Name">Has no line number, so that it outlasts changes elsewhere in the file.</param>
+internal sealed record Mutation(int Id, string File, int Line, string Name);
+
+/// <summary>Writes a copy of the core that contains all mutations. Each condition can become true or false, and each comparison of order
+/// can treat equal values the other way (&lt; becomes &lt;=).</summary>
+internal sealed partial class Rewriter(ModuleDefinition module)
+{
+    private readonly MethodReference _condition = module.ImportReference(typeof(Probe).GetMethod(nameof(Probe.Condition)));
+    private readonly MethodReference _compare = module.ImportReference(typeof(Probe).GetMethod(nameof(Probe.Compare)));
+    private readonly Dictionary<string, int> _uses = [];
+    private readonly List<Mutation> _mutations = [];
+
+    public static List<Mutation> Write(string original, string copy)
+    {
+        using var resolver = new DefaultAssemblyResolver();
+        resolver.AddSearchDirectory(Path.GetDirectoryName(original));
+        using var module = ModuleDefinition.ReadModule(original, new() { ReadSymbols = true, AssemblyResolver = resolver });
+        var rewriter = new Rewriter(module);
+        foreach (var method in module.GetTypes().SelectMany(type => type.Methods))
+        {
+            if (SourceFile().Match(method.DebugInformation.SequencePoints.FirstOrDefault()?.Document.Url.Replace('\\', '/') ?? "") is { Success: true } file)
+            {
+                rewriter.Rewrite(method, file.Groups[1].Value, File.ReadAllLines(file.Value));
+            }
+        }
+
+        // This attribute would turn the JIT compiler's optimizations off.
+        module.Assembly.CustomAttributes.Remove(module.Assembly.CustomAttributes.Single(one => one.AttributeType.Name == "DebuggableAttribute"));
+        module.Write(copy);
+        return rewriter._mutations;
+    }
+
+    private static bool IsBranch(Instruction one) => one.OpCode.FlowControl == FlowControl.Cond_Branch && one.OpCode != OpCodes.Switch;
+
+    private static bool IsComparison(Instruction one) => one.OpCode.Code is Code.Ceq or Code.Clt or Code.Clt_Un or Code.Cgt or Code.Cgt_Un;
+
+    private static bool IsOrder(Instruction one) =>
+        (IsBranch(one) || IsComparison(one)) && one.OpCode.Name[1..3] is "lt" or "le" or "gt" or "ge" && one.Previous.OpCode != OpCodes.Ldnull;
+
+    private static bool IsBoolean(Instruction one) => one.Operand switch
+    {
+        MethodReference called => called.ReturnType,
+        FieldReference field when one.OpCode == OpCodes.Ldfld => field.FieldType,
+        VariableReference variable when one.OpCode == OpCodes.Ldloc => variable.VariableType,
+        ParameterReference parameter when one.OpCode == OpCodes.Ldarg => parameter.ParameterType,
+        _ => null,
+    } is { MetadataType: MetadataType.Boolean };
+
+    private static string TextOf(SequencePoint point, string[] source)
+    {
+        var lines = source[(point.StartLine - 1)..point.EndLine];
+        lines[^1] = lines[^1][..(point.EndColumn - 1)];
+        lines[0] = lines[0][(point.StartColumn - 1)..];
+        return string.Join(' ', lines.Select(line => line.Trim()));
+    }
+
+    [GeneratedRegex(@"Core\.FSharp/((Raft|Rules|Auth)/.*)")]
+    private static partial Regex SourceFile();
+
+    /// <summary>Changes to the branches of loops and patterns would only crash, and flatter the score.</summary>
+    [GeneratedRegex(@"^(match|function|for|in|to|downto|try|with|finally|use)\b")]
+    private static partial Regex NoCondition();
+
+    /// <summary>The boundary of min and max has no effect, and the probe takes only integers.</summary>
+    [GeneratedRegex(@"^(?!.*\bfloat\b).* [<>]=? ")]
+    private static partial Regex HasBoundary();
+
+    [GeneratedRegex(@"^ {0,4}(?:static )?(?:let|and|member|override) (?:(?:private|internal|rec|inline|mutable) )*(?:\w+\.)?(\w+)")]
+    private static partial Regex Definition();
+
+    private void Rewrite(MethodDefinition method, string file, string[] source)
+    {
+        var points = method.DebugInformation.GetSequencePointMapping();
+        method.Body.SimplifyMacros();
+        var il = method.Body.GetILProcessor();
+        SequencePoint? point = null;
+        var (isJoin, checkEnd) = (false, -1);
+        foreach (var one in method.Body.Instructions.ToArray())
+        {
+            if (points.TryGetValue(one, out var own))
+            {
+                (point, isJoin) = (own.IsHidden ? point : own, own.IsHidden && one.Offset > checkEnd);
+            }
+
+            // The compiler checks that a static value is initialized, in the middle of any expression.
+            if (one.Previous?.Previous?.Operand is FieldReference field && field.Name.StartsWith("init@", StringComparison.Ordinal) && one.Operand is Instruction end)
+            {
+                checkEnd = end.Next.Offset;
+                continue;
+            }
+
+            // Where branches join, the code only repeats their result, unless it compares that of min or max.
+            var text = point is null ? "" : TextOf(point, source);
+            if (point is null || one.Next is not { } next || NoCondition().IsMatch(text) || (isJoin && !(IsOrder(one) && text.Split(' ', '(').Any(word => word is "min" or "max"))))
+            {
+                continue;
+            }
+
+            List<Instruction> before = [], after = [];
+            var (code, operand) = (one.OpCode, one.Operand);
+            if (IsOrder(one) && HasBoundary().IsMatch(text))
+            {
+                var right = new VariableDefinition(module.TypeSystem.IntPtr);
+                method.Body.Variables.Add(right);
+                before =
+                [
+                    Create(OpCodes.Conv_I), Create(OpCodes.Stloc, right), Create(OpCodes.Conv_I), Create(OpCodes.Ldloc, right),
+                    Number(code.Name.EndsWith(".un", StringComparison.Ordinal) ? 1 : 0), Number(code.Name[1..3] is "lt" or "ge" ? 0 : 2),
+                    Add("boundary"), Create(OpCodes.Call, _compare), Number(1),
+                ];
+            }
+
+            if (IsBranch(one))
+            {
+                // The compiler jumps if the condition is false.
+                var (jumped, probe) = (Number(0), AddBoth());
+                after = [Number(1), Create(OpCodes.Br, probe), jumped, probe, Create(OpCodes.Call, _condition), Create(OpCodes.Brfalse, (Instruction)operand!)];
+                operand = jumped;
+            }
+            else if (IsComparison(one) ? !IsBranch(next) && !(next.Operand is 0 && next.Next.OpCode == OpCodes.Ceq) : IsBoolean(one) && EndsOperand())
+            {
+                after = [AddBoth(), Create(OpCodes.Call, _condition)];
+            }
+
+            if (before.Count + after.Count > 0)
+            {
+                // Jumps to the instruction must reach what precedes it now.
+                var moved = Create(OpCodes.Nop);
+                (moved.OpCode, moved.Operand, one.OpCode, one.Operand) = (code, operand, OpCodes.Nop, null);
+                before.Append(moved).Concat(after).ToList().ForEach(added => il.InsertBefore(next, added));
+            }
+
+            // The last operand of && or || has no branch of its own.
+            bool EndsOperand() => source[point!.StartLine - 1][..(point.StartColumn - 1)].TrimEnd(' ', '(') is [.., '&', '&'] or [.., '|', '|']
+                && (points.ContainsKey(next) || next.OpCode.Code is Code.Br or Code.Ret or Code.Nop);
+
+            // isNull has a branch of its own, before the negation.
+            Instruction AddBoth() => (text.Contains("not (isNull", StringComparison.Ordinal) ? (Add("false"), Add("true")) : (Add("true"), Add("false"))).Item1;
+
+            Instruction Add(string change)
+            {
+                var function = source[..point.StartLine].Select(line => Definition().Match(line)).LastOrDefault(found => found.Success)?.Groups[1];
+                var name = $"{file} {function}: {text[..Math.Min(text.Length, 70)].TrimEnd()} => {change}";
+                var use = _uses[name] = _uses.GetValueOrDefault(name) + 1;
+                _mutations.Add(new(_mutations.Count, file, point.StartLine, use > 1 ? $"{name} ({use})" : name));
+                return Number(_mutations.Count - 1);
+            }
+        }
+
+        static Instruction Number(int value) => Create(OpCodes.Ldc_I4, value);
+    }
+}

@@ -1,0 +1,106 @@
+using System.Reflection;
+using System.Runtime.Loader;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Xunit.Abstractions;
+using Xunit.Sdk;
+
+namespace Kv.Mutations;
+
+/// <summary>A project whose tests run in this process.</summary>
+/// <param name="Seeds">The command lines of a simulator, each of which is one test. Without any, xunit finds the tests.</param>
+internal sealed record Suite(string Name, string Project, params string[] Seeds)
+{
+    /// <summary>The order in which they get to notice a mutation.</summary>
+    public static readonly Suite[] All =
+    [
+        new("unit", "Core.FSharp.Tests"),
+        new("host", "Node.CSharp.Tests") { Filter = @"\.(DamagedRecording|ForcedCluster|LeaseClock|MembershipRules|PromotionGuard|RefusedChanges|ReplayCommand|StepWords)Tests\." },
+        new("cores", "Core.Simulation", [.. Runs("", 200)]),
+        new("checker", "Core.Exhaustive"),
+        new("nodes", "Node.Simulation", [.. Runs("", 40), .. Runs(" --join", 12), .. Runs(" --etcd", 6)]),
+    ];
+
+    private Dictionary<string, Func<string?>>? _tests;
+
+    /// <summary>Selects tests by name.</summary>
+    public string Filter { get; init; } = "";
+
+    public string Folder => Path.GetFullPath($"{Files.Root}/bin/{Project}/release/");
+
+    public string Program => $"{Folder}{Project}.dll";
+
+    /// <summary>Each returns why it has failed, or null.</summary>
+    public Dictionary<string, Func<string?>> Tests
+    {
+        get
+        {
+            // Tests look for their data there.
+            AppContext.SetData("APP_CONTEXT_BASE_DIRECTORY", Folder);
+            return _tests ??= Load();
+        }
+    }
+
+    private static IEnumerable<string> Runs(string flags, int count) => Enumerable.Range(7_000_000, count).Select(seed => $"--from {seed} --seeds 1{flags}");
+
+    private static string? Simulate(MethodInfo main, string arguments)
+    {
+        try
+        {
+            return main.Invoke(null, [arguments.Split(' ')]) is 0 ? null : "a rule is broken";
+        }
+        catch (TargetInvocationException failure)
+        {
+            return failure.InnerException!.Message;
+        }
+    }
+
+    private Dictionary<string, Func<string?>> Load()
+    {
+        foreach (var (name, value) in JsonNode.Parse(File.ReadAllText($"{Folder}{Project}.runtimeconfig.json"))!["runtimeOptions"]!["configProperties"]!.AsObject())
+        {
+            AppContext.SetData(name, value!.ToString());
+        }
+
+        AssemblyLoadContext.Default.Resolving += (context, name) => File.Exists($"{Folder}{name.Name}.dll") ? context.LoadFromAssemblyPath($"{Folder}{name.Name}.dll") : null;
+        var assembly = AssemblyLoadContext.Default.LoadFromAssemblyPath(Program);
+        if (Seeds.Length > 0)
+        {
+            return Seeds.ToDictionary(seed => seed, Func<string?> (seed) => () => Simulate(assembly.EntryPoint!, seed));
+        }
+
+        var xunit = new XunitTestFramework(new NullMessageSink());
+        var executor = xunit.GetExecutor(assembly.GetName());
+        return XunitCall.Run<ITestCaseDiscoveryMessage>(call => xunit.GetDiscoverer(Reflector.Wrap(assembly)).Find(false, call, call))
+            .GroupBy(found => found.TestCase.DisplayName, found => found.TestCase)
+            .Where(cases => Regex.IsMatch(cases.Key, Filter))
+            .ToDictionary(cases => cases.Key, Func<string?> (cases) => () => XunitCall.Run<IFailureInformation>(call => executor.RunTests(cases, call, call)).FirstOrDefault()?.Messages[^1]);
+    }
+
+    /// <summary>Gives xunit its default options, and collects its messages.</summary>
+    private sealed class XunitCall : Xunit.LongLivedMarshalByRefObject, IMessageSink, ITestFrameworkDiscoveryOptions, ITestFrameworkExecutionOptions
+    {
+        private readonly List<IMessageSinkMessage> _messages = [];
+        private readonly TaskCompletionSource _end = new();
+
+        public static T[] Run<T>(Action<XunitCall> start)
+        {
+            var call = new XunitCall();
+            start(call);
+            call._end.Task.Wait();
+            return [.. call._messages.OfType<T>()];
+        }
+
+        public bool OnMessage(IMessageSinkMessage message)
+        {
+            _messages.Add(message);
+            return message is not (IDiscoveryCompleteMessage or ITestAssemblyFinished) || _end.TrySetResult();
+        }
+
+        public T GetValue<T>(string name) => default!;
+
+        public void SetValue<T>(string name, T value)
+        {
+        }
+    }
+}
