@@ -177,3 +177,24 @@ let ``Events that would undo a commit or commit a missing entry stop the member`
         ] do
         Assert.Throws<InvariantException>(fun () -> Evolve.next state event |> ignore)
         |> ignore
+
+[<Fact>]
+let ``A confirmation does not wait for a write that needs no sync`` () =
+    let node = three () |> hear 2 1 (heartbeat 1) |> ticks 1
+
+    Assert.Equal(
+        "Send 1->2 term 1 AppendAccepted 3",
+        node |> effects (received 2 1 (append 3 1 [] 1))
+    )
+
+[<Fact>]
+let ``The highest valid term and index are accepted`` () =
+    let index, term = Limits.countMax * 1UL<index>, Limits.countMax * 1UL<term>
+
+    let body =
+        MessageBody.InstallSnapshot(SnapshotMark(index, term, (mark 0 0).Configuration))
+
+    Assert.Equal(
+        index,
+        (three () |> step (Input.Received(Message(NodeId 2, NodeId 1, term, body)))).Status.Commit
+    )

@@ -127,3 +127,21 @@ let ``A removal cancels only a transfer to the removed member`` (target: int) (r
         |> hear 2 1 (accepted 2)
 
     Assert.Equal(remaining, int node.Node.Leadership.Value.TransferTarget)
+
+[<Fact>]
+let ``Without pre-votes, a long timeout is not shortened`` () =
+    let node =
+        restore (RaftOptions(NodeId 1, 100, 1, 5UL, PreVote = false)) (hard 0 0 0) (mark 0 0) []
+
+    Assert.Equal(Role.Follower, (ticks 99 node).Status.Role)
+
+[<Fact>]
+let ``A repeated response enters the ballot once`` () =
+    let refuse = hear 2 2 (MessageBody.VoteResponse false)
+
+    Assert.Single((withLog [] |> campaign |> refuse |> refuse).Node.Ballot.Value.Rejected)
+    |> ignore
+
+[<Fact>]
+let ``A learner without a leader keeps counting, so that it can campaign as soon as it votes`` () =
+    Assert.Equal(30, (First.start [ 2 ] [ 1 ] |> ticks 30).Node.Timers.Election)

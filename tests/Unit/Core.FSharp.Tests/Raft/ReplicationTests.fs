@@ -156,3 +156,59 @@ let ``Only appends and proposals may be overtaken`` () =
         [ true; true; false ],
         [ for body in bodies -> Message(NodeId 1, NodeId 2, Term 1, body).IsBulk ]
     )
+
+[<Fact>]
+let ``A late confirmation moves the next entry forward, and never the match back`` () =
+    let ahead = progress 2 (leader ()) |> Progress.matched (LogIndex 1) (LogIndex 5)
+
+    Assert.Equal(
+        (6, 5),
+        (int ahead.Next, int (Progress.matched (LogIndex 1) (LogIndex 4) ahead).Match)
+    )
+
+[<Fact>]
+let ``A silent follower gets no snapshot, and no notice about an entry that is gone`` () =
+    let node = leader ()
+    node.Node.Options.TailEntriesMax <- 0
+
+    node
+    |> write
+    |> persist
+    |> ticks 10
+    |> hear 2 1 (accepted 2)
+    |> apply
+    |> step (Input.PeerUnreachable(NodeId 3))
+    |> ignore
+
+    Assert.DoesNotContain(
+        "Snapshot",
+        node
+        |> effects (Input.ConfigurationProposed(change ConfigurationOperation.AddLearner 4))
+    )
+
+    node
+    |> persist
+    |> hear 2 1 (accepted 3)
+    |> persist
+    |> apply
+    |> propose ConfigurationOperation.Remove 4
+    |> persist
+    |> ignore
+
+    Assert.DoesNotContain("1->3 term 0 CommitKnown", node |> effects (received 2 1 (accepted 4)))
+
+[<Fact>]
+let ``A probe loses its entries only if it is large and was sent before`` () =
+    let sent (bytes: int64) (prepare: Alone -> Alone) =
+        let node = leader ()
+        First.propose (int bytes - Limits.entryOverheadBytes) node |> ignore
+
+        node
+        |> step (Input.PeerUnreachable(NodeId 2))
+        |> prepare
+        |> ticks 1
+        |> effects (received 2 1 (MessageBody.HeartbeatResponse 0UL))
+
+    let probed = ticks 1 >> hear 2 1 (MessageBody.HeartbeatResponse 0UL)
+    Assert.Contains("[2/1", sent (Limits.repeatedProbeBytesMax + 1L) id)
+    Assert.Contains("[2/1", sent Limits.repeatedProbeBytesMax probed)

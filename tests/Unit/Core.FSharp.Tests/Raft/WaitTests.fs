@@ -126,3 +126,43 @@ let ``Resignations are limited, rest only in their term, and end with a commit``
 let ``A follower waits for no commits, and never stalls without a limit`` () =
     let node = withLog [ entry 1 1 ]
     Assert.Equal((0, Stall.None), ((Stalls.tick node.Node).Committing.Ticks, node.State.Stall))
+
+[<Fact>]
+let ``Counters of ticks never overflow`` () =
+    let most = System.Int32.MaxValue
+    let node = First.start [ 1; 2; 3 ] [] |> hear 2 1 (heartbeat 0)
+    node.Node.Options.LateTicks <- 3
+    let state = waited (most, 0, 0) node
+
+    let timers = {
+        state.Timers with
+            Election = most
+            Heartbeat = most
+    }
+
+    let next =
+        Evolve.next
+            {
+                state with
+                    Timers = timers
+                    Waits = { state.Waits with SilentTicks = 13 }
+            }
+            Event.Ticked
+
+    Assert.Equal(
+        (most, most, most),
+        (next.Timers.Election, next.Timers.Heartbeat, next.Waits.Writing.Ticks)
+    )
+
+    Assert.Equal((13, 100), (next.Waits.SilentTicks, next.Waits.Grace))
+
+[<Fact>]
+let ``A slow commit earns grace also at the tick at which a command ends`` () =
+    let state = leader () |> write |> ticks 5 |> _.Node
+
+    let waits = {
+        state.Waits with
+            Applying = { Reached = 0UL; Ticks = 1 }
+    }
+
+    Assert.Equal(40, (Stalls.tick { state with Waits = waits }).Grace)

@@ -105,6 +105,7 @@ let ``The log is kept for a follower while it takes no more space than is free``
 
     Assert.Equal(10, released (LogClaim.Follower(LogIndex 10, 5L, 5L, true)))
     Assert.Equal(90, released (LogClaim.Follower(LogIndex 10, 6L, 5L, true)))
+    Assert.Equal(90, released (LogClaim.Follower(LogIndex 10, 5L, 5L, false)))
     Assert.Equal(90, released (LogClaim.Backup(LogIndex 95, 5L, 5L)))
 
 [<Fact>]
