@@ -167,14 +167,15 @@ public sealed class BackupTests : BackupTestBase
         // This is how an unmounted file system looks.
         Directory.Move(backup, backup + ".lost");
         await WhenMissingAsync(node);
-        var oldest = OldestLogOf(node);
+        var (oldest, missing) = (OldestLogOf(node), default(DateTimeOffset));
         for (var i = 0; OldestLogOf(node) == oldest; i++)
         {
             Assert.True(i < 1_000, "the log is never deleted");
+            // The next snapshot has the exact state of any second that begins after the last write.
+            missing = DateTimeOffset.UtcNow;
             await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("large"), Value = UnsafeByteOperations.UnsafeWrap(new byte[1_000_000]) });
         }
 
-        var missing = DateTimeOffset.UtcNow;
         Assert.False(Directory.Exists(backup));
         Directory.Move(backup + ".lost", backup);
         await WhenUploadedAsync(node);
