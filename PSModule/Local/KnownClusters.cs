@@ -26,8 +26,14 @@ internal static class KnownClusters
     {
         var found = Local(session).Where(cluster => cluster.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
             .Select(static cluster => new ClusterProfile([.. cluster.Access.ClientUrls], null, cluster.Access.AuthorityFile))
-            .Append(ClusterProfile.Find(name)).OfType<ClusterProfile>().ToList();
-        return found.TrueForAll(one => one.Endpoints.Intersect(found[0].Endpoints).Any()) ? found.FirstOrDefault() : throw new KvConnectionException(
+            .ToList();
+        // A local cluster may also have been imported.
+        if (ClusterProfile.Find(name) is { } profile && !found.Exists(local => local.Endpoints.Intersect(profile.Endpoints).Any()))
+        {
+            found.Add(profile);
+        }
+
+        return found.Count < 2 ? found.FirstOrDefault() : throw new KvConnectionException(
             KvErrorId.ClusterMismatch,
             ErrorCategory.InvalidArgument,
             $"Several clusters are named '{name}', at {string.Join(" and ", found.Select(static one => one.Endpoints.FirstOrDefault()))}. "

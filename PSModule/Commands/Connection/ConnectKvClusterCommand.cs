@@ -317,16 +317,16 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     /// <summary>A host that is still booting cannot show that it serves plain HTTP.</summary>
     private bool IsAwaitedHost(string name, ClusterProfile known)
     {
-        try
-        {
-            return (WaitSec > 0 || MaximumRetryCount > 0)
-                && !known.Endpoints.Any(url => KvEndpoint.Parse(url).Uri.Host.Split('.')[0].Equals(name, StringComparison.OrdinalIgnoreCase))
-                && Wait(Dns.GetHostAddressesAsync(name)).Length > 0;
-        }
-        catch (SocketException)
+        if ((WaitSec == 0 && MaximumRetryCount == 0)
+            || known.Endpoints.Any(url => $"{KvEndpoint.Parse(url).Uri.Host}.".StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase)))
         {
             return false;
         }
+
+        var lookup = Dns.GetHostAddressesAsync(name);
+        return Wait(Task.WhenAny(lookup, Task.Delay(TimeSpan.FromSeconds(Math.Max(WaitSec, OperationTimeoutSeconds)), Stop))) == lookup
+            ? lookup.Exception is null && lookup.Result.Length > 0
+            : throw new KvTimeoutException($"DNS did not report in time whether '{name}' is a host. For the cluster of that name, use -Name.");
     }
 
     /// <summary>Scripts for earlier releases rely on a bare host meaning http, whatever profiles and authorities exist. The request has no secret.</summary>

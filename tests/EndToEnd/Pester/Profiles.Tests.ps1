@@ -39,6 +39,11 @@ Describe 'A cluster' {
         { Connect-KvCluster spec } | Should -Throw '*Several clusters*'
     }
 
+    It 'is refused if two local ones have the same name and ports' {
+        Invoke-Shell ("Import-Module '$((Get-Module Kv).Path)'; Set-Location '$TestDrive'; `$null = 'a', 'b' | ForEach-Object { New-KvCluster twin -Count 1 -Path `$_ -ClientPort 28700 }; " +
+            "Copy-Item a/*.json b; try { Connect-KvCluster -Name twin } catch { `$_.Exception.Message }") | Out-String | Should -Match 'Several clusters .* at (\S+) and \1\.'
+    }
+
     It 'is found if it is both local and imported, and completed next to a damaged profile' {
         $null = Import-KvProfile $file named
         $null = New-Item "$env:KV_CLUSTER_HOME/_installed/damaged/cluster.kvprofile" -Force
@@ -49,6 +54,12 @@ Describe 'A cluster' {
     It 'does not replace a host that may still be booting' {
         $null = Import-KvProfile $file 127.0.0.87
         { Connect-KvCluster 127.0.0.87 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop 3>$null } | Should -Throw '*Connecting to the host*'
+    }
+
+    It 'is awaited by the full name of one of its hosts' {
+        $null = Import-KvProfile $file 127.0.0.1
+        # This proxy refuses all requests, so none reaches the default port.
+        { Connect-KvCluster 127.0.0.1 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop } | Should -Throw "No endpoint responded*$(([uri] $named.Endpoint[0]).Port)*"
     }
 
     It 'uses https with an authority, unless it serves plain HTTP' -Tag Unix {
