@@ -17,19 +17,17 @@ internal sealed class OutgoingStream(HttpClient client, PeerOptions options, Fun
     public async Task<HttpResponseMessage> RunAsync(Uri url, string path, PeerAddress peer, CancellationToken token)
     {
         using var upgrade = PeerHttp.CreateUpload(url, path, options, peer, content: null);
-        upgrade.Headers.Connection.Add("Upgrade");
-        upgrade.Headers.Upgrade.Add(new(PeerHeaders.Frames));
-        var response = await client.SendAsync(upgrade, HttpCompletionOption.ResponseHeadersRead, token);
+        var response = await RequestSwitchAsync(upgrade, token);
         // Members give these responses. Any other may be a proxy's way to refuse the switch.
-        if (response.Headers.Location is not null
-            || response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.Gone or HttpStatusCode.PreconditionFailed)
+        if (response?.Headers.Location is not null
+            || response?.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict or HttpStatusCode.Gone or HttpStatusCode.PreconditionFailed)
         {
             return response;
         }
 
         using (response)
         {
-            if (response.StatusCode == HttpStatusCode.SwitchingProtocols)
+            if (response?.StatusCode == HttpStatusCode.SwitchingProtocols)
             {
                 var stream = await response.Content.ReadAsStreamAsync(token);
                 _writing = write(stream);
@@ -47,4 +45,19 @@ internal sealed class OutgoingStream(HttpClient client, PeerOptions options, Fun
     public async Task FinishAsync() => await (_writing ?? _body.Finished).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public void Dispose() => _body.Dispose();
+
+    /// <summary>Returns null if the connection is closed after the request, as some firewalls do.</summary>
+    private async Task<HttpResponseMessage?> RequestSwitchAsync(HttpRequestMessage upgrade, CancellationToken token)
+    {
+        upgrade.Headers.Connection.Add("Upgrade");
+        upgrade.Headers.Upgrade.Add(new(PeerHeaders.Frames));
+        try
+        {
+            return await client.SendAsync(upgrade, HttpCompletionOption.ResponseHeadersRead, token);
+        }
+        catch (HttpRequestException problem) when (problem is { HttpRequestError: HttpRequestError.ResponseEnded or HttpRequestError.Unknown, InnerException: IOException })
+        {
+            return null;
+        }
+    }
 }

@@ -27,7 +27,8 @@ internal static partial class SystemRoots
         }
 
         // Some companies install their intermediate authorities there.
-        return settings with { Issuers = Read };
+        var issuers = new Lazy<X509Certificate2Collection>(Read);
+        return settings with { Issuers = () => issuers.Value };
     }
 
     private static X509Certificate2Collection Read()

@@ -125,6 +125,7 @@ public sealed class PeerTransportTests
     [InlineData(true, 0)]
     [InlineData(false, 0)]
     [InlineData(false, 501)]
+    [InlineData(false, 444)]
     public async Task A_stream_leaves_HTTP_if_the_peer_agrees(bool agrees, int refusal)
     {
         await using var a = new TestMember(1);
@@ -136,6 +137,12 @@ public sealed class PeerTransportTests
                 if (refusal > 0 && http.Request.Headers.Upgrade.Count > 0)
                 {
                     http.Response.StatusCode = refusal;
+                    // As in nginx, this status closes the connection.
+                    if (refusal == 444)
+                    {
+                        http.Abort();
+                    }
+
                     return Task.CompletedTask;
                 }
 
