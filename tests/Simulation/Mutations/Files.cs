@@ -12,10 +12,11 @@ internal static class Files
 
     private static readonly Lock Appending = new();
 
-    /// <summary>Returns the folder for a suite's results. They are valid as long as its files and the mutations stay the same.</summary>
+    /// <summary>Returns the folder for a suite's results. They are valid as long as its files, this program and the mutations stay the same.</summary>
     public static string ResultsOf(Suite suite)
     {
-        var files = Directory.GetFiles(suite.Folder, "*", SearchOption.AllDirectories).Concat(Directory.GetFiles("tests/testdata/raft")).Order(StringComparer.Ordinal).Append(Core);
+        var files = Directory.GetFiles(suite.Folder, "*", SearchOption.AllDirectories).Concat(Directory.GetFiles("tests/testdata/raft")).Order(StringComparer.Ordinal)
+            .Concat([Core, typeof(Files).Assembly.Location]);
         var hash = SHA256.HashData([.. files.SelectMany(file => SHA256.HashData(File.ReadAllBytes(file)))]);
         return Directory.CreateDirectory($"{Root}/results/{suite.Name}-{Convert.ToHexStringLower(hash, 0, 6)}").FullName;
     }

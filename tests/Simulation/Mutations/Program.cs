@@ -64,9 +64,10 @@ try
     Console.WriteLine($"{chosen.Count} of {all.Count} mutations. After a change, each suite first runs without them, which takes minutes.");
     var verdicts = Judge(chosen, explained);
     explained.Except(all.Select(one => one.Name)).ToList().ForEach(name => Console.WriteLine($"{Files.Survivors} has an outdated line: {name}"));
-    var noticed = verdicts.Count(verdict => verdict is not (Explained or Unexplained));
+    var noticed = chosen.Where((_, i) => verdicts[i] is not (Explained or Unexplained)).Select(one => one.Name).ToList();
+    explained.Intersect(noticed).ToList().ForEach(name => Console.WriteLine($"{Files.Survivors} lists a mutation that was noticed: {name}"));
     var counts = suites.Select(suite => suite.Name).Concat([Explained, Unexplained]).Select(name => $"{name} {verdicts.Count(name.Equals)}");
-    Console.WriteLine($"{noticed} of {chosen.Count} noticed ({(double)noticed / chosen.Count:P1}): {string.Join(", ", counts)}");
+    Console.WriteLine($"{noticed.Count} of {chosen.Count} noticed ({(double)noticed.Count / chosen.Count:P1}): {string.Join(", ", counts)}");
     return verdicts.Contains(Unexplained) ? 1 : 0;
 }
 catch (Exception problem) when ((problem.InnerException ?? problem) is InvalidDataException or IOException)

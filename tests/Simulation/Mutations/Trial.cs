@@ -32,10 +32,16 @@ internal sealed class Trial
         var tests = _tests.Where(test => test.Reached.Contains(mutation.Id)).TakeWhile((test, position) => (spent += test.CpuSeconds) < seconds || position == 0);
         foreach (var test in tests.OrderByDescending(test => test == _lastFailed))
         {
-            if (Send(new(Name, test.Test, mutation.Id, CallsMax: (100 * test.Calls) + 10_000_000)) is not [{ Failure: null }] and var runs)
+            var request = new Request(Name, test.Test, mutation.Id, CallsMax: (100 * test.Calls) + 10_000_000);
+            if (Send(request) is [{ Failure: null }])
             {
-                // An earlier mutation may have damaged the process.
-                MustPass(test.Test);
+                continue;
+            }
+
+            // An earlier mutation may have damaged the process, or something else may have killed it.
+            MustPass(test.Test);
+            if (Send(request) is not [{ Failure: null }] and var runs)
+            {
                 _lastFailed = test;
                 return runs is null ? $"{test.Test} (crashes or hangs)" : test.Test;
             }

@@ -97,6 +97,10 @@ let ``Data is shown as text only if that is unambiguous`` () =
     Assert.Equal("1/1 (3 bytes)", shown (StandIn.Of 3))
 
 [<Fact>]
+let ``A placeholder has the length of a large command`` () =
+    Assert.Equal(1_500_000, (StandIn.Of 1_500_000).Length)
+
+[<Fact>]
 let ``A description has the parts of a state that are in use`` () =
     let node =
         leader ()
