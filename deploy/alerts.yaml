@@ -63,6 +63,16 @@ groups:
         expr: kv_certificate_expiry_timestamp_seconds{kind=~"server|outgoing"} < time()
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }}: the {{ $labels.kind }} certificate of the {{ $labels.port }} port has expired"}
+      - alert: KvIdentityRulesDiffer
+        expr: max by (job) (kv_identity_file_hash) != min by (job) (kv_identity_file_hash)
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "The members of {{ $labels.job }} have different identity files"}
+      - alert: KvIdentityProblems
+        expr: kv_identity_problems > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has an invalid identity file, or cannot get the keys of an issuer"}
       - alert: KvAuxiliaryFailures
         expr: increase(kv_auxiliary_failures_total[5m]) > 0
         for: 15m

@@ -146,8 +146,8 @@ internal sealed class ConsoleHttp(
     {
         try
         {
-            var caller = await gate.IdentifyAsync(CallOrigin.OfGateway(context), context.RequestAborted);
-            await gate.DemandAsync(rule, caller, context.RequestAborted);
+            var origin = CallOrigin.OfGateway(context);
+            await gate.DemandAsync(origin, rule, await gate.IdentifyAsync(origin, context.RequestAborted), context.RequestAborted);
             await serve();
         }
         catch (EtcdException refused)

@@ -28,4 +28,19 @@ internal static partial class Log
 
     [LoggerMessage(504, LogLevel.Information, "the audit log {File} is writable again")]
     public static partial void AuditLogGoesOn(this ILogger logger, string file);
+
+    [LoggerMessage(505, LogLevel.Information, "loaded the identity rules in {File}")]
+    public static partial void IdentityFileLoaded(this ILogger logger, string file);
+
+    [LoggerMessage(506, LogLevel.Error, "logins with identity tokens are disabled until --identity-file is corrected: {Problem}")]
+    public static partial void IdentityFileInvalid(this ILogger logger, string problem);
+
+    [LoggerMessage(507, LogLevel.Information, "loaded the keys of {Issuer}")]
+    public static partial void IssuerKeysLoaded(this ILogger logger, string issuer);
+
+    [LoggerMessage(508, LogLevel.Warning, "cannot get the keys of {Issuer}, retrying: {Problem}")]
+    public static partial void IssuerKeysFailed(this ILogger logger, string issuer, string problem);
+
+    [LoggerMessage(509, LogLevel.Warning, "refused an identity token for user {User} from {Client}: {Reason}; {Suppressed} similar warnings suppressed")]
+    public static partial void IdentityRefused(this ILogger logger, string user, string client, string reason, int suppressed);
 }

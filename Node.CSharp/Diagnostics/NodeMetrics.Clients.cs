@@ -70,4 +70,10 @@ internal sealed partial class NodeMetrics
         "grpc_server_handling_seconds",
         "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.",
         new HistogramConfiguration { Buckets = CallBuckets, LabelNames = MethodLabels });
+
+    public Gauge IdentityFileHash { get; } = factory.CreateGauge(
+        "kv_identity_file_hash", "First four bytes of the SHA-256 of the identity file in use; 0 without one.");
+
+    public Gauge IdentityProblems { get; } = factory.CreateGauge(
+        "kv_identity_problems", "Issuers whose keys could not be read at the last attempt, or 1 if the identity file is invalid.");
 }

@@ -5,6 +5,7 @@ using Kv.Node.Api.Cluster;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Http2;
+using Kv.Node.Api.Identity;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
@@ -38,6 +39,11 @@ internal static class ClientApi
     public static IServiceCollection AddClientApi(this IServiceCollection services, NodeEngine engine)
     {
         var options = engine.Context.Options;
+        if (options.IdentityFile.Length > 0)
+        {
+            services.AddSingleton(services => NewIdentities(engine.Context, services.GetRequiredService<ILogger<IdentityLogins>>()));
+        }
+
         return services
             .AddSingleton(options)
             .AddSingleton(engine.Context)
@@ -192,6 +198,13 @@ internal static class ClientApi
         applier.Applying += tokens.OnApplying;
         applier.Published += tokens.OnPublished;
         return tokens;
+    }
+
+    private static IdentityLogins NewIdentities(NodeContext node, ILogger logger)
+    {
+        var file = new IdentityFile(node.Options.IdentityFile, node.Metrics, TimeProvider.System, logger);
+        _ = file.FollowAsync();
+        return new IdentityLogins(file, TimeProvider.System, logger);
     }
 
     private static WatchHub NewHub(IServiceProvider services)

@@ -164,6 +164,9 @@ internal sealed record NodeOptions
     /// <summary>Whether to serve the member list without authentication.</summary>
     public bool OpenMemberList { get; init; }
 
+    /// <summary>The rules for logins with identity tokens; empty for none.</summary>
+    public string IdentityFile { get; init; } = "";
+
     public AuditOptions Audit { get; init; } = new();
 
     public StorageTuning Tuning { get; init; } = StorageTuning.Default;

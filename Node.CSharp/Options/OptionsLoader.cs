@@ -75,8 +75,8 @@ internal static class OptionsLoader
             var settings = file is not null
                 ? ConfigFile.Read(file.Text, warnings)
                 : CloudConfig.Read(given.Text, environment, warnings);
-            // A folder with the settings and the key works wherever it is copied. Other paths follow etcd.
-            return settings.ConvertAll(setting => setting.Flag.Name == FlagTable.ClusterKeyFile
+            // A folder with the settings, the key and the rules works wherever it is copied. Other paths follow etcd.
+            return settings.ConvertAll(setting => setting.Flag.Name is FlagTable.ClusterKeyFile or FlagTable.IdentityFile
                 ? setting with { Text = Path.Combine(Path.GetDirectoryName(given.Text) ?? "", setting.Text) }
                 : setting);
         }

@@ -145,9 +145,11 @@ internal sealed class YamlText
 
             var key = ReadScalar();
             var value = ReadValue(depth + 1);
-            if (key is { IsPlain: true, Text: MergeKey })
+            var items = value is YamlList list ? list.Items : [value];
+            // An alias that lacks its asterisk must not vanish silently.
+            if (key is { IsPlain: true, Text: MergeKey } && items.All(item => item is YamlMap))
             {
-                merged.AddRange(value is YamlList list ? list.Items : [value]);
+                merged.AddRange(items);
             }
             else
             {

@@ -155,6 +155,8 @@ internal static class EtcdErrors
     public static EtcdException TimeoutWaitAppliedIndex =>
         Unavailable("etcdserver: request timed out, waiting for the applied index took too long");
 
+    public static EtcdException IdentityUnavailable => Unavailable("etcdserver: cannot verify identity tokens now; see the member's log");
+
     public static EtcdException Unhealthy => Unavailable("etcdserver: unhealthy cluster");
 
     public static EtcdException Corrupt => new(StatusCode.DataLoss, "etcdserver: corrupt cluster");

@@ -12,6 +12,8 @@ internal interface ICallMetadata
     /// <summary>The client's address and port.</summary>
     string Client { get; }
 
+    bool IsTls => false;
+
     CallTimeout Timeout => CallTimeout.Parse(Find(CallTimeout.Header));
 
     /// <summary>Returns the first value of a header; null if it is missing.</summary>

@@ -2,6 +2,7 @@ using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Identity;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -11,7 +12,7 @@ using Permission = Kv.Core.Auth.Permission;
 namespace Kv.Node.Api.Auth;
 
 /// <summary>Handles the Auth service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
-internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, Passwords passwords, ITokens tokens)
+internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, Passwords passwords, ITokens tokens, IdentityLogins? identities = null)
 {
     public async ValueTask<AuthEnableResponse> EnableAsync(AuthEnableRequest request, Caller caller, CallToken token) =>
         new() { Header = await ChangeAsync(AuthChange.Enable, caller, token) };
@@ -33,7 +34,7 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
     /// <summary>Verifies the password before anything is written to the log, and again if users change before the token is
     /// issued.</summary>
     public async ValueTask<AuthenticateResponse> AuthenticateAsync(
-        AuthenticateRequest request, Caller caller, CallToken token)
+        AuthenticateRequest request, CallOrigin origin, Caller caller, CallToken token)
     {
         while (true)
         {
@@ -44,6 +45,13 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
             }
 
             var user = auth.FindUser(request.Name);
+            if (identities is not null && (user is { HasPassword: false } || request.Password.Length > Passwords.BytesMax))
+            {
+                var login = await identities.LogInAsync(request.Name, request.Password, origin.Metadata, auth, token);
+                origin.Caller?.Workload = login.Workload;
+                return new AuthenticateResponse { Header = headers.Now(), Token = login.Token };
+            }
+
             if (user is { HasPassword: false })
             {
                 throw EtcdErrors.NoPasswordUser;

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Core.Auth;
+using Kv.Node.Api.Identity;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
@@ -25,6 +26,9 @@ internal sealed class CallIdentity
 
     /// <inheritdoc cref="CallToken.Recipient"/>
     public IRecipient? Recipient => _origin.Recipient;
+
+    /// <summary>True for an identity token. Streams outlive other tokens, as in etcd.</summary>
+    public bool EndsWithLogin => _gate is not null && IdentityLogins.IsLogin(_origin.Token);
 
     /// <summary>Returns the caller, which is anonymous while authentication is disabled.</summary>
     /// <exception cref="EtcdException">The credentials are invalid.</exception>

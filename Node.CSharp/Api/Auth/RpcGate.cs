@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Kv.Core;
 using Kv.Core.Auth;
 using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Identity;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Integrity;
@@ -17,6 +18,9 @@ namespace Kv.Node.Api.Auth;
 internal sealed class CallerName
 {
     public string Name { get; set; } = "";
+
+    /// <summary>Null unless the caller has an identity token.</summary>
+    public Workload? Workload { get; set; }
 }
 
 /// <summary>The connection and headers of a call, with the credentials they contain. gRPC metadata and HTTP headers are
@@ -74,6 +78,8 @@ internal sealed class HttpMetadata(HttpContext http) : ICallMetadata
 {
     public X509Certificate2? ClientCertificate => http.Connection.ClientCertificate;
 
+    public bool IsTls => http.Request.IsHttps;
+
     public string Client => ICallMetadata.Show(
         http.Connection.RemoteIpAddress is { } address ? new IPEndPoint(address, http.Connection.RemotePort) : null);
 
@@ -84,7 +90,8 @@ internal sealed class HttpMetadata(HttpContext http) : ICallMetadata
 /// <summary>Decides whether a call is served: this member must be able to serve it, the caller's credentials must be valid, and the
 /// RPC's access rule must allow the caller.</summary>
 internal sealed class RpcGate(
-    ReplicatedStore store, NodeContext node, Leadership leadership, HealthMonitor health, ITokens tokens, CallLog calls)
+    ReplicatedStore store, NodeContext node, Leadership leadership, HealthMonitor health, ITokens tokens, CallLog calls,
+    IdentityLogins? identities = null)
 {
     /// <summary>Maximum attempts per call while users are changing.</summary>
     private const int AttemptsMax = 16;
@@ -141,6 +148,13 @@ internal sealed class RpcGate(
 
         if (origin.Token is { } text)
         {
+            if (identities is not null && IdentityLogins.IsLogin(text))
+            {
+                var identity = await identities.FindAsync(text, origin.Metadata, auth, token) ?? throw EtcdErrors.InvalidAuthToken;
+                origin.Caller?.Workload = identity.Workload;
+                return Logged(Caller.User(identity.User, auth.Revision), origin);
+            }
+
             return Logged(await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken, origin);
         }
 
@@ -171,12 +185,12 @@ internal sealed class RpcGate(
         for (var attempt = 1; ; attempt++)
         {
             var caller = await IdentifyAsync(origin, token);
-            await DemandAsync(rule, caller, token);
+            await DemandAsync(origin, rule, caller, token);
             try
             {
                 return await serve(caller);
             }
-            catch (EtcdException e) when (IsOutdated(e, caller) && attempt < AttemptsMax)
+            catch (EtcdException e) when (IsOutdated(e, caller, origin) && attempt < AttemptsMax)
             {
                 // The credentials are still valid. Only the identity derived from them is outdated, so derive it again.
             }
@@ -184,9 +198,11 @@ internal sealed class RpcGate(
     }
 
     /// <exception cref="EtcdException">Access is denied.</exception>
-    public ValueTask DemandAsync(AccessRule rule, Caller caller, CancellationToken token) => rule switch
+    public ValueTask DemandAsync(CallOrigin origin, AccessRule rule, Caller caller, CancellationToken token) => rule switch
     {
         AccessRule.User => store.DemandAsync(state => state.Auth.CheckUser(caller), token),
+        // A newer state than that of the login may have given the user the root role.
+        AccessRule.Root when !caller.IsNobody && IdentityLogins.IsLogin(origin.Token) => throw EtcdErrors.PermissionDenied,
         AccessRule.Root => store.DemandAsync(state => state.Auth.CheckRoot(caller), token),
         _ => ValueTask.CompletedTask,
     };
@@ -206,6 +222,6 @@ internal sealed class RpcGate(
         return caller;
     }
 
-    private bool IsOutdated(EtcdException error, Caller caller) =>
-        error.Message == EtcdErrors.AuthOldRevision.Message && !tokens.CarryRevision && !caller.IsNobody;
+    private bool IsOutdated(EtcdException error, Caller caller, CallOrigin origin) =>
+        error.Message == EtcdErrors.AuthOldRevision.Message && (!tokens.CarryRevision || IdentityLogins.IsLogin(origin.Token)) && !caller.IsNobody;
 }

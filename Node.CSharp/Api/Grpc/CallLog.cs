@@ -211,6 +211,17 @@ internal sealed class CallLog : IDisposable
             CallSubject.WriteText(json, "user", user);
         }
 
+        if (origin.Caller?.Workload is var (issuer, subject, repository, run))
+        {
+            foreach (var (name, text) in (ReadOnlySpan<(string, string?)>)[("issuer", issuer), ("subject", subject), ("repository", repository), ("run", run)])
+            {
+                if (text is not null)
+                {
+                    CallSubject.WriteText(json, name, text);
+                }
+            }
+        }
+
         if (origin.CommonName is { } certificate)
         {
             CallSubject.WriteText(json, "certificate", certificate);

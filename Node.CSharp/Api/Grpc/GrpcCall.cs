@@ -11,6 +11,7 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Kv.Node.Api.Grpc;
@@ -28,6 +29,8 @@ internal sealed class GrpcHeaders(HeaderField[] fields, ConnectionContext connec
     public MessageEncoding? Encoding { get; init; }
 
     public X509Certificate2? ClientCertificate => Connection.Features.Get<ITlsConnectionFeature>()?.ClientCertificate;
+
+    public bool IsTls => Connection.Features.Get<ITlsHandshakeFeature>() is not null;
 
     public string Client => field ??= ICallMetadata.Show(Connection.RemoteEndPoint);
 

@@ -352,7 +352,7 @@ internal sealed class StreamScope(RpcGate gate, LeaderMonitor leader, string typ
             var identity = new CallIdentity(gate, log?.Origin ?? origin, log is null ? null : log.Write);
             if (gate.IsAuthEnabled && _rule is AccessRule.User or AccessRule.Root)
             {
-                await gate.DemandAsync(_rule, await identity.IdentifyAsync(token), token);
+                await gate.DemandAsync(origin, _rule, await identity.IdentifyAsync(token), token);
             }
 
             await handler(identity, ended.Token);

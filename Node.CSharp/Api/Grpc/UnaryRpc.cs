@@ -145,10 +145,10 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
 {
     private readonly RpcGate _gate;
     private readonly RpcMetrics _metrics;
-    private readonly Func<TRequest, Caller, CallToken, ValueTask<TResponse>> _handler;
+    private readonly Func<TRequest, CallOrigin, Caller, CallToken, ValueTask<TResponse>> _handler;
     private readonly AccessRule _rule;
-    private readonly Predicate<TRequest> _servedByLearner;
-    private readonly Predicate<TRequest> _isBrief;
+    private readonly Predicate<TRequest> _servedByLearner = static _ => false;
+    private readonly Predicate<TRequest> _isBrief = static _ => false;
 
     /// <param name="servedByLearner">Selects the requests that a learner serves; none by default.</param>
     /// <param name="isBrief">Selects the requests that take little work, however large the store is; none by default.</param>
@@ -158,14 +158,20 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
         Func<TRequest, Caller, CallToken, ValueTask<TResponse>> handler,
         Predicate<TRequest>? servedByLearner = null,
         Predicate<TRequest>? isBrief = null)
+        : this(gate, info, (request, _, caller, token) => handler(request, caller, token))
+    {
+        _servedByLearner = servedByLearner ?? _servedByLearner;
+        _isBrief = isBrief ?? _isBrief;
+    }
+
+    /// <summary>For a handler that also needs the connection.</summary>
+    public UnaryRpc(RpcGate gate, RpcInfo info, Func<TRequest, CallOrigin, Caller, CallToken, ValueTask<TResponse>> handler)
     {
         _gate = gate;
         _metrics = new RpcMetrics(gate.Metrics, "unary", info);
         _handler = handler;
         _rule = gate.RuleOf(info);
         Info = info;
-        _servedByLearner = servedByLearner ?? (static _ => false);
-        _isBrief = isBrief ?? (static _ => false);
     }
 
     public override RpcInfo Info { get; }
@@ -225,7 +231,7 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
             _gate.Check(_servedByLearner(request), Info.IsServedByFenced, origin.RequiresLeader);
             var response = _gate.IsAuthEnabled
                 ? await ServeKnownAsync(request, origin, token)
-                : await _handler(request, Caller.Nobody, token);
+                : await _handler(request, origin, Caller.Nobody, token);
             End(StatusCode.OK, started, trace, origin, request, response, error: null);
             return response;
         }
@@ -246,7 +252,7 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
     /// <summary>Serves a call that requires an identified caller. A separate method, because its closure would otherwise be
     /// allocated for every call, even while authentication is disabled.</summary>
     private ValueTask<TResponse> ServeKnownAsync(TRequest request, CallOrigin origin, CallToken token) =>
-        _gate.ServeAsync(origin, _rule, caller => _handler(request, caller, token), token);
+        _gate.ServeAsync(origin, _rule, caller => _handler(request, origin, caller, token), token);
 
     /// <summary>Serves a call on another thread, so that this one can read other connections. A separate method, because its
     /// closure would otherwise be allocated for every call.</summary>

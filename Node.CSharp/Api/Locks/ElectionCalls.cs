@@ -124,7 +124,7 @@ internal sealed class ElectionCalls(
         async Task SendAsync(Row leader, long revision)
         {
             // The stream may have begun before authentication was enabled.
-            caller = caller.IsNobody ? await identity.IdentifyAsync(token) : caller;
+            caller = caller.IsNobody || identity.EndsWithLogin ? await identity.IdentifyAsync(token) : caller;
             StoreErrors.ThrowIfAny(store.State.Auth.CheckStillReads(caller, keys.Prefix, keys.PrefixEnd));
             var loaded = await loader.LoadAsync(leader, PlanAt(revision), call);
             using var delivery = loader.Deliveries.Begin(call.Recipient, loaded.Claim, loaded);

@@ -1,4 +1,4 @@
-// Ends watchers whose user may no longer read their keys.
+// Ends watchers whose user may no longer read their keys, or whose identity token is no longer accepted.
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Protocol;
@@ -7,10 +7,15 @@ namespace Kv.Node.Api.Watch;
 
 internal sealed partial class WatchStream
 {
+    /// <summary>How often an idle stream checks its identity token.</summary>
+    private static readonly TimeSpan LoginCheckInterval = TimeSpan.FromSeconds(1);
+
+    private readonly bool _endsWithLogin;
+
     /// <summary>The users and roles with which all watchers were last checked.</summary>
     private AuthState? _checked;
 
-    /// <summary>The stream's user, once it is known. Its watchers outlive its token.</summary>
+    /// <summary>The stream's user, once it is known.</summary>
     private Caller _reader = Caller.Nobody;
 
     /// <summary>As in etcd, a refusal is a regular response that contains the text of a gRPC error.</summary>
@@ -38,6 +43,29 @@ internal sealed partial class WatchStream
             if (auth.CheckStillReads(_reader, watcher.Range.Start, watcher.Range.RangeEnd) is not StoreError.None and var error)
             {
                 await EndAsync(watcher, ReasonOf(StoreErrors.ToException(error)), token);
+            }
+        }
+    }
+
+    /// <summary>Call this while no changes are taken and unsent.</summary>
+    private async ValueTask CheckLoginAsync(CancellationToken token)
+    {
+        try
+        {
+            await _identity.IdentifyAsync(token);
+        }
+        catch (EtcdException refusal)
+        {
+            // Clients resume with a new token. The last event of an idle watch may have been compacted, so they need its position.
+            var (routed, unsent) = AdoptDropped() ? (0, []) : TakeAll();
+            if ((unsent.Count == 0 ? routed : _watchers.Count == 1 ? unsent[0].Rows[0].ModRevision - 1 : 0) is > 0 and var position)
+            {
+                await _writer.WriteProgressAsync(position, NoWatcher, token);
+            }
+
+            foreach (var watcher in _watchers.Values.ToArray())
+            {
+                await EndAsync(watcher, ReasonOf(refusal), token);
             }
         }
     }

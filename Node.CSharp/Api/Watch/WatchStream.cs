@@ -51,6 +51,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         CallIdentity identity)
     {
         _identity = identity;
+        _endsWithLogin = identity.EndsWithLogin;
         _hub = hub;
         _metrics = hub.Metrics;
         _settings = settings;
@@ -66,6 +67,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(token);
         await using var waking = ended.Token.UnsafeRegister(static stream => ((WatchStream)stream!).Wake(), this);
         _metrics.WatchStreams.Inc();
+        using var loginTimer = _endsWithLogin ? _hub.Host.Clock.CreateTimer(_ => Wake(), null, LoginCheckInterval, LoginCheckInterval) : null;
         var reading = ReadAsync(requests, ended.Token);
         try
         {
@@ -167,6 +169,11 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     private async ValueTask<bool> RunOnceAsync(CancellationToken token)
     {
         await EndForbiddenAsync(token);
+        if (_endsWithLogin && _watchers.Count > 0)
+        {
+            await CheckLoginAsync(token);
+        }
+
         if (_requests.Reader.TryRead(out var request))
         {
             await HandleAsync(request, token);

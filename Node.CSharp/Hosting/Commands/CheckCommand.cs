@@ -16,8 +16,8 @@ internal static class CheckCommand
         Usage: kvnode check [--config FILE | flags of kvnode]
 
         Settings can also come from environment variables, as for kvnode itself. Neither the data
-        directory nor other members are changed. The exit code is 0 if the node would start,
-        otherwise 1.
+        directory nor other members are changed. The exit code is 0 if the node would start and
+        any --identity-file is valid, otherwise 1.
 
         """;
 

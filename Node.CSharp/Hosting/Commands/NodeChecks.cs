@@ -54,6 +54,11 @@ internal static class NodeChecks
             yield return await BackupAsync(options.Backup, File.Exists(DataDirectory.Backup(options)), token);
         }
 
+        foreach (var result in options.IdentityFile.Length > 0 ? await IdentityCheck.RunAsync(options) : [])
+        {
+            yield return result;
+        }
+
         yield return Data(options, out var isNew);
         if (tls is null)
         {
@@ -281,7 +286,7 @@ internal enum CheckGrade
     /// <summary>The node would start, but there is a problem.</summary>
     Warning,
 
-    /// <summary>The node would not start.</summary>
+    /// <summary>The node would not start, or its identity file is invalid.</summary>
     Failed,
 }
 

@@ -27,6 +27,7 @@ public sealed class EtcdErrorsTests
         ElectionNotLeader 2 election: not leader
         EmptyKey 3 etcdserver: key is not provided
         FutureRevision 11 etcdserver: mvcc: required revision is a future revision
+        IdentityUnavailable 14 etcdserver: cannot verify identity tokens now; see the member's log
         InvalidAuthManagement 3 etcdserver: invalid auth management
         InvalidAuthToken 16 etcdserver: invalid auth token
         InvalidDowngradeTargetVersion 3 etcdserver: invalid downgrade target version

@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.Security.Authentication;
+using Kv.Core.Auth;
+using Kv.Node.Diagnostics;
+using Kv.Node.Protocol;
+
+namespace Kv.Node.Api.Identity;
+
+/// <summary>Logins with the token of a pipeline or pod. The login token consists of the user name and that token, and each member
+/// verifies it independently. So a login writes nothing to the log, survives restarts, and expires with the platform's token.</summary>
+internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILogger logger) : IDisposable
+{
+    private const string Prefix = "oidc:";
+
+    /// <summary>Maximum total length of the cached tokens: about 10,000 usual ones.</summary>
+    private const int CachedMax = 12 << 20;
+
+    private const int RefusalsPerSecond = 10;
+
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMinutes(1);
+
+    private readonly IdentityVerifier _verifier = new(file, clock);
+    private readonly LogRateLimiter _refusals = new(RefusalsPerSecond, clock);
+    private readonly ConcurrentDictionary<string, VerifiedIdentity> _verified = new(EqualityComparer<string>.Create(
+        // The end is a part of the signature. Hashing kilobytes for each call would cost more than many calls do.
+        string.Equals, text => string.GetHashCode(text.AsSpan(Math.Max(0, text.Length - 64)))));
+
+    private readonly Lock _adding = new();
+    private long _cached;
+    private long _sweptAt;
+
+    public static bool IsLogin(string? token) => token?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+
+    /// <exception cref="EtcdException">The login failed. The reason is only logged, because it would reveal the rules.</exception>
+    public async Task<(string Token, Workload Workload)> LogInAsync(string user, string password, ICallMetadata call, AuthState auth, CancellationToken token)
+    {
+        try
+        {
+            var text = call.IsTls ? password.Trim() : throw new AuthenticationException("the connection does not use TLS");
+            var identity = await _verifier.VerifyAsync(user, text, token);
+            var login = identity.FindObstacle(auth) is { } obstacle ? throw new AuthenticationException(obstacle) : $"{Prefix}{Uri.EscapeDataString(user)}:{text}";
+            Remember(login, identity);
+            return (login, identity.Workload);
+        }
+        catch (AuthenticationException refusal)
+        {
+            if (_refusals.TryTake(out var suppressed))
+            {
+                logger.IdentityRefused(Claims.Quote(user), call.Client, refusal.Message, suppressed);
+            }
+
+            throw EtcdErrors.AuthFailed;
+        }
+    }
+
+    /// <summary>Returns null if the login token is not accepted. Clients then know that their call had no effect, and learn more
+    /// when they log in again.</summary>
+    public async ValueTask<VerifiedIdentity?> FindAsync(string login, ICallMetadata call, AuthState auth, CancellationToken token)
+    {
+        var identity = !call.IsTls ? null : _verified.TryGetValue(login, out var known) && known.IsCurrent() ? known : await VerifyAsync(login, token);
+        return identity?.FindObstacle(auth) is null ? identity : null;
+    }
+
+    public void Dispose()
+    {
+        file.Dispose();
+        _verifier.Dispose();
+    }
+
+    private async Task<VerifiedIdentity?> VerifyAsync(string login, CancellationToken token)
+    {
+        try
+        {
+            return login.Split(':', 3) is [_, var user, var text] ? Remember(login, await _verifier.VerifyAsync(Uri.UnescapeDataString(user), text, token)) : null;
+        }
+        catch (Exception problem) when (problem is AuthenticationException or EtcdException)
+        {
+            return null;
+        }
+    }
+
+    private VerifiedIdentity Remember(string login, VerifiedIdentity identity)
+    {
+        lock (_adding)
+        {
+            if (clock.GetElapsedTime(_sweptAt) > SweepInterval)
+            {
+                _sweptAt = clock.GetTimestamp();
+                _cached -= _verified.Where(entry => !entry.Value.IsCurrent()).Sum(entry => _verified.TryRemove(entry) ? entry.Key.Length : 0);
+            }
+
+            if (_cached > CachedMax)
+            {
+                _verified.Clear();
+                _cached = 0;
+            }
+
+            _cached += _verified.ContainsKey(login) ? 0 : login.Length;
+            return _verified[login] = identity;
+        }
+    }
+}
