@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Globalization;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client;
@@ -28,6 +29,13 @@ public sealed class KvClientOptions
 
     /// <summary>A file with the user's password. It is read at each login.</summary>
     public string? PasswordFile { get; set; }
+
+    /// <summary>Where each login gets the token of this pipeline or pod, instead of a password: <c>github</c>, <c>env:NAME</c> or
+    /// <c>file:PATH</c>. It needs TLS, and members with --identity-file.</summary>
+    public string? Identity { get; set; }
+
+    /// <summary>The audience of the token that is requested from GitHub.</summary>
+    public string? Audience { get; set; }
 
     /// <summary>The time limit of a call, including its retries. The default is 10 seconds.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
@@ -60,6 +68,7 @@ public sealed class KvClientOptions
 
         (options.CaFile, options.CertFile, options.KeyFile) = (Take(nameof(CaFile)), Take(nameof(CertFile)), Take(nameof(KeyFile)));
         (options.User, options.Password, options.PasswordFile) = (Take(nameof(User)), Take(nameof(Password)), Take(nameof(PasswordFile)));
+        (options.Identity, options.Audience) = (Take(nameof(Identity)), Take(nameof(Audience)));
         options.Timeout = TakeTime(nameof(Timeout)) ?? options.Timeout;
         options.FailoverTimeout = TakeTime(nameof(FailoverTimeout)) ?? options.FailoverTimeout;
         options.LockTimeToLive = TakeTime(nameof(LockTimeToLive)) ?? options.LockTimeToLive;
@@ -81,7 +90,8 @@ public sealed class KvClientOptions
     {
         Require(Endpoints.Count > 0, "Endpoints is missing");
         Require(Password is null || PasswordFile is null, "Password and PasswordFile cannot be used together");
-        Require(string.IsNullOrEmpty(User) == (Password is null && PasswordFile is null), "a login needs User, and Password or PasswordFile");
+        Require(Identity is null || (Password ?? PasswordFile) is null, "Identity and a password cannot be used together");
+        Require(string.IsNullOrEmpty(User) == ((Password ?? PasswordFile ?? Identity) is null), "a login needs User, and Password, PasswordFile or Identity");
         Require(KeyFile is null || CertFile is not null, "KeyFile needs CertFile");
         RequireTime(Timeout, nameof(Timeout));
         RequireTime(FailoverTimeout, nameof(FailoverTimeout));
@@ -95,6 +105,7 @@ public sealed class KvClientOptions
             User = User ?? "",
             Password = Password ?? "",
             PasswordFile = PasswordFile ?? "",
+            Identity = Identity is null ? null : new IdentitySource(Identity, Audience),
             DialTimeout = Timeout / 2,
             CommandTimeout = Timeout,
             FailoverTimeout = FailoverTimeout,

@@ -1,3 +1,5 @@
+using Kv.Node.Net;
+
 // Settings for the connections to the endpoints.
 
 using System;
@@ -51,6 +53,9 @@ internal sealed class KvClientOptions
 
     /// <summary>The user and password to log in with, or null.</summary>
     public PSCredential? Credential { get; init; }
+
+    /// <summary>Supplies the password of <see cref="Credential"/> for each login, or null.</summary>
+    public IdentitySource? Identity { get; init; }
 
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     public bool AllowsUnencryptedLogin { get; init; }

@@ -1,3 +1,6 @@
+using System.Security.Authentication;
+using Kv.Node.Net;
+
 // HTTP requests to one endpoint, without retries: checks the connection, logs in, sends a JSON body, and returns the parsed
 // response or throws the error.
 
@@ -313,6 +316,14 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
     /// <exception cref="KvConnectionException">The password or token would be sent unencrypted.</exception>
     public void Check(KvEndpoint endpoint)
     {
+        if (options.Identity is not null && endpoint.Uri.Scheme != "https")
+        {
+            throw new KvConnectionException(KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, $"An identity token needs TLS, but {endpoint.Text} does not use it.")
+            {
+                EndsCommand = true,
+            };
+        }
+
         if (!endpoint.IsPrivate && !options.AllowsUnencryptedLogin && (options.Credential is not null || options.Token is not null))
         {
             throw new KvConnectionException(
@@ -386,7 +397,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                 var body = GatewayJson.Write(new UserRequest
                 {
                     Name = user.UserName,
-                    Password = Plain(user.Password),
+                    Password = options.Identity is { } identity ? await GetTokenAsync(identity, stop).ConfigureAwait(false) : Plain(user.Password),
                 });
                 _token = (await http.RequestAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop).ConfigureAwait(false)).Token;
             }
@@ -399,9 +410,37 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
             _isAuthOff = true;
             return null;
         }
+        catch (KvAuthorizationException refusal) when (options.Identity is not null && refusal.Endpoint is not null)
+        {
+            throw new KvAuthorizationException(refusal.ErrorId, refusal.Category, $"{refusal.Message} ({IdentitySource.Refused})", refusal)
+            {
+                Code = refusal.Code,
+                Endpoint = refusal.Endpoint,
+                EndsCommand = true,
+            };
+        }
+        catch (KvConnectionException failure) when (options.Identity is not null)
+        {
+            // Only the login has failed, so even a write may try the next member.
+            throw new KvConnectionException(failure.ErrorId, failure.Category, failure.Message, failure) { Code = failure.Code, Endpoint = failure.Endpoint, NotSent = true };
+        }
         finally
         {
             _gate.Release();
+        }
+    }
+
+    private static async Task<string> GetTokenAsync(IdentitySource identity, CancellationToken stop)
+    {
+        try
+        {
+            return await identity.GetAsync(stop).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem is IOException or AuthenticationException)
+        {
+            throw problem is IOException
+                ? new KvConnectionException(KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, problem.Message)
+                : new KvAuthorizationException(KvErrorId.AuthFailed, ErrorCategory.AuthenticationError, $"Cannot log in: {problem.Message.TrimEnd('.')}.") { EndsCommand = true };
         }
     }
 

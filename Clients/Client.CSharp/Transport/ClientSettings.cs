@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Kv.Node.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Transport;
@@ -67,6 +68,9 @@ internal sealed record ClientSettings
 
     /// <summary>A file that is read at each login instead; empty for none.</summary>
     public string PasswordFile { get; init; } = "";
+
+    /// <summary>Supplies the password for each login instead.</summary>
+    public IdentitySource? Identity { get; init; }
 
     /// <summary>A token to send instead of logging in; empty for none.</summary>
     public string Token { get; init; } = "";

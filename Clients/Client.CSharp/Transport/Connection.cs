@@ -35,6 +35,11 @@ internal sealed class Connection : IDisposable
             throw new FormatException("some endpoints use TLS and others do not: use https:// or http:// for all");
         }
 
+        if (settings.Identity is not null && Endpoints.FirstOrDefault(endpoint => !endpoint.IsTls) is { } plain)
+        {
+            throw new FormatException($"an identity token needs TLS, but {plain.Text} does not use it");
+        }
+
         // Report mistakes in the files before connecting.
         ClientTls.Read(settings);
         _members = new MemberPool(settings, Endpoints, Closed);

@@ -1,4 +1,6 @@
+using System.Security.Authentication;
 using Grpc.Core;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client.Transport;
@@ -22,13 +24,14 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
 
     public bool CanRenew => settings is { User.Length: > 0, Token.Length: 0 };
 
+    /// <summary>Creates the request without the thread pool.</summary>
     /// <exception cref="KvException">The password file cannot be read.</exception>
     public static AuthenticateRequest Request(ClientSettings settings)
     {
         try
         {
             var password = settings.PasswordFile.Length == 0 ? settings.Password : WithoutBlankLines(File.ReadAllText(settings.PasswordFile));
-            return new() { Name = settings.User, Password = password };
+            return new() { Name = settings.User, Password = settings.Identity?.Read() ?? password };
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
@@ -37,6 +40,20 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
 
         // Spaces at the end of the password's own line are part of it.
         static string WithoutBlankLines(string text) => text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
+    }
+
+    /// <exception cref="KvException">There is no token. Locks and watches outlast a <see cref="KvUnavailableException"/>.</exception>
+    public static async Task<string> GetTokenAsync(IdentitySource identity, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(Background.Clamp(timeout));
+        try
+        {
+            return await identity.GetAsync(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem is IOException or AuthenticationException)
+        {
+            throw problem is IOException ? new KvUnavailableException(problem.Message, problem) : new KvException(problem.Message, StatusCode.Unauthenticated, problem);
+        }
     }
 
     /// <summary>Returns the headers, after logging in if necessary. Concurrent callers share one login.</summary>
@@ -69,15 +86,23 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
 
     private async Task<Headers> AuthenticateAsync()
     {
+        // With a shorter limit than the call's, the error names the platform instead of the member.
+        var request = settings.Identity is { } identity
+            ? new() { Name = settings.User, Password = await GetTokenAsync(identity, settings.SetupTimeout * 0.8).ConfigureAwait(false) }
+            : Request(settings);
         var options = new CallOptions(settings.IsCommand ? null : Headers.Anonymous.WithLeader, DateTime.UtcNow + settings.SetupTimeout, member.Left);
         try
         {
-            return Headers.Of((await member.CallAsync(Rpc.Authenticate, Request(settings), options).ConfigureAwait(false)).Token);
+            return Headers.Of((await member.CallAsync(Rpc.Authenticate, request, options).ConfigureAwait(false)).Token);
         }
         catch (RpcException problem) when (problem.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal))
         {
             // Clients get their users before authentication is enabled.
             return Headers.Anonymous;
+        }
+        catch (RpcException problem) when (settings.Identity is not null && problem.Status.Detail.Contains("authentication failed", StringComparison.Ordinal))
+        {
+            throw new KvException($"{problem.Status.Detail} ({IdentitySource.Refused})", problem.StatusCode, problem);
         }
     }
 }

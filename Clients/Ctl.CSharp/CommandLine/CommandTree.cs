@@ -40,6 +40,7 @@ internal static class CommandTree
         ("role", () => new CommandGroup(
             "role", "Manages roles.", new RoleAddCommand(), new RoleDeleteCommand(), new RoleGetCommand(), new RoleListCommand(),
             new RoleGrantCommand(), new RoleRevokeCommand())),
+        ("identity", () => new IdentityCommand()),
         ("version", () => new VersionCommand()),
         ("help", () => new HelpCommand()),
         ("completion", () => new CommandGroup(

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
+using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 
@@ -21,6 +22,8 @@ internal sealed class GlobalFlags
     private readonly Flag<bool> _unchecked = Flag.Switch("insecure-skip-tls-verify", "Accept any server certificate. Anyone on the network could then read and change the data.");
     private readonly Flag<string> _user = Flag.Text("user", "User as name or name:password. Without a password, it is read from the terminal.");
     private readonly Flag<string> _password = Flag.Text("password", "Password of the user, if --user has only the name.");
+    private readonly Flag<string> _identity = Flag.Text("identity", "Token of this pipeline or pod, instead of a password: github, env:NAME or file:PATH.");
+    private readonly Flag<string> _audience = Flag.Text("audience", "Audience of the token for --identity github.");
     private readonly Flag<string> _token = Flag.Text("auth-jwt-token", "Token to use instead of a user and password.");
     private readonly Flag<TimeSpan> _dialTimeout = Flag.Duration("dial-timeout", "Time limit for connecting; 0 for that of the command.", TimeSpan.FromSeconds(2));
     private readonly Flag<TimeSpan> _commandTimeout = Flag.Duration("command-timeout", "Time limit for a response.", TimeSpan.FromSeconds(5));
@@ -41,7 +44,7 @@ internal sealed class GlobalFlags
 
     public IEnumerable<Flag> All =>
     [
-        _endpoints, _profile, _cacert, _cert, _key, _insecure, _unchecked, _user, _password, _token, _dialTimeout, _commandTimeout,
+        _endpoints, _profile, _cacert, _cert, _key, _insecure, _unchecked, _user, _password, _identity, _audience, _token, _dialTimeout, _commandTimeout,
         _keepAliveTime, _keepAliveTimeout, _requestMax, _responseMax, _domain, _domainService, _insecureDiscovery, _format, _hex, _color, _compatibility, _debug, Help,
     ];
 
@@ -80,7 +83,7 @@ internal sealed class GlobalFlags
 
         if (Value(parsed, _debug))
         {
-            foreach (var flag in All.Where(flag => flag != Help && flag != _password && flag != _token && flag != _user))
+            foreach (var flag in All.Where(flag => flag != Help && flag != _password && flag != _identity && flag != _token && flag != _user))
             {
                 var value = flag.IsGiven(parsed) ? parsed.GetValue(flag) : Environment.GetEnvironmentVariable(Variable(flag));
                 await Console.Error.WriteLineAsync($"{Variable(flag)}={value ?? flag.DefaultText}");
@@ -92,7 +95,9 @@ internal sealed class GlobalFlags
         var found = domain.Length == 0
             ? [] : await SrvDiscovery.FindAsync(domain, Value(parsed, _domainService), isInsecureDiscovery);
         var profile = Value(parsed, _profile) is { Length: > 0 } name ? ReadProfile(name) : null;
-        var (user, password) = Login(Value(parsed, _user), Value(parsed, _password), "Password: ");
+        var identity = Identity(parsed);
+        var (user, password) = identity is null ? Login(Value(parsed, _user), Value(parsed, _password), "Password: ") : (Value(parsed, _user).Split(':')[0], "");
+        Invocation.Require(identity is null || user.Length > 0, "--identity needs --user");
         return new ClientSettings
         {
             Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],
@@ -111,9 +116,23 @@ internal sealed class GlobalFlags
             ResponseBytesMax = Size(parsed, _responseMax),
             User = user,
             Password = password,
-            Token = Value(parsed, _token),
+            Identity = identity,
+            Token = identity is null ? Value(parsed, _token) : "",
         };
     }
+
+    /// <summary>Returns null if there is none, or the command line has another login.</summary>
+    /// <exception cref="CtlException">A setting is invalid.</exception>
+    public IdentitySource? Identity(ParseResult parsed)
+    {
+        var source = Value(parsed, _identity);
+        var hasSecret = _password.IsGiven(parsed) || _token.IsGiven(parsed) || _user.Get(parsed).Contains(':');
+        Invocation.Require(!hasSecret || _identity.Get(parsed).Length == 0, "--identity cannot be used with a password or --auth-jwt-token");
+        Invocation.Require(source.Length > 0 || !_audience.IsGiven(parsed), "--audience needs --identity");
+        return hasSecret || source.Length == 0 ? null : Connector.Checked(() => new IdentitySource(source, Value(parsed, _audience)));
+    }
+
+    public TimeSpan CommandTimeout(ParseResult parsed) => Value(parsed, _commandTimeout);
 
     /// <summary>Splits name:password, and prompts for a missing password.</summary>
     public static (string User, string Password) Login(string user, string password, string prompt)

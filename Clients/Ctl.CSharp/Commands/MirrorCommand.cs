@@ -52,6 +52,7 @@ internal sealed class MirrorCommand : CtlCommand
             ServerName = "",
             User = user,
             Password = password,
+            Identity = null,
             Token = "",
         });
         using var timer = new PeriodicTimer(ReportInterval);

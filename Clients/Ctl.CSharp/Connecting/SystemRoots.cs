@@ -11,10 +11,10 @@ internal static partial class SystemRoots
     /// <summary>Where distributions keep them.</summary>
     private static readonly string[] Bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
 
-    /// <summary>Hides them from this process if the settings have an authority. Call this before the first connection.</summary>
+    /// <summary>Hides them from this process unless the cluster or GitHub needs them. Call this before the first connection.</summary>
     public static ClientSettings HideFor(ClientSettings settings)
     {
-        if (!OperatingSystem.IsLinux() || settings.AuthorityFile.Length == 0)
+        if (!OperatingSystem.IsLinux() || settings.AuthorityFile.Length == 0 || settings.Identity is { IsGitHub: true })
         {
             return settings;
         }

@@ -10,6 +10,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
@@ -33,6 +34,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     private readonly List<string> _given = [];
     private ClusterProfile? _known;
+    private IdentitySource? _identity;
 
     /// <summary>The scheme of endpoints that have none.</summary>
     private string _scheme = "http";
@@ -157,8 +159,25 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [ValidateNotNull]
     public SecureString? Token { get; set; }
 
+    /// <summary>The user to log in as with -Identity. By default, ETCDCTL_USER.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string? User { get; set; }
+
+    /// <summary>Where each login gets the token of this pipeline or pod, instead of a password: github, env:NAME or file:PATH. By default,
+    /// ETCDCTL_IDENTITY.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string? Identity { get; set; }
+
+    /// <summary>The audience of the token for -Identity github. By default, ETCDCTL_AUDIENCE.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string? Audience { get; set; }
+
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     [Parameter]
+    [Alias("A")]
     public SwitchParameter AllowUnencryptedAuthentication { get; set; }
 
     /// <summary>Creates a drive with this name, such as kv, that shows the keys as items. An existing drive switches to this
@@ -181,9 +200,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             End(new KvConnectionException(KvErrorId.EndpointInvalid, ErrorCategory.InvalidArgument, $"A {item.GetType().Name} has no endpoint. Specify the name or the URLs of the cluster."), item);
         }
 
-        if (PipedItem is KvClusterStatus status && Endpoint?.SequenceEqual(status.Endpoint) == true)
+        if (PipedItem is KvClusterStatus status && Endpoint?.SequenceEqual(status.Endpoint) == true && (RootCredential, Credential, Token) is (null, null, null))
         {
-            RootCredential ??= status.Source.Client.Options.Credential;
+            (RootCredential, _identity) = (status.Source.Client.Options.Credential, status.Source.Client.Options.Identity);
         }
 
         _given.AddRange(Endpoint ?? []);
@@ -196,6 +215,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         try
         {
             CheckParameters();
+            SelectIdentity();
             _known = FindKnown();
             _scheme = CACertificate is null && AuthorityFile() is null ? "http" : "https";
             List<StatusResponse>? answers;
@@ -232,16 +252,42 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private void CheckParameters()
     {
         var conflict = Credential is not null && Token is not null ? "-Credential and -Token cannot be used together."
+            : Identity is not null && (Credential, Token) is not (null, null) ? "-Identity cannot be used with -Credential or -Token."
             : Name is not null && _given.Count > 0 ? "-Name and -Endpoint cannot be used together."
             : Prefix is not null && Drive is null ? "-Prefix needs -Drive."
             : Proxy is { IsAbsoluteUri: false } ? "-Proxy needs a URL such as http://proxy.example:3128."
             : null;
         if (conflict is not null)
         {
-            throw new KvConnectionException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, conflict)
-            {
-                EndsCommand = true,
-            };
+            throw Conflict(conflict);
+        }
+    }
+
+    private static KvConnectionException Conflict(string message) => new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
+
+    /// <summary>The variable yields to any login in the arguments.</summary>
+    private void SelectIdentity()
+    {
+        var source = Identity ?? ((Credential, RootCredential, Token) is (null, null, null) ? Variable("ETCDCTL_IDENTITY") : null);
+        if ((source ?? User ?? Audience) is null)
+        {
+            return;
+        }
+
+        if (source is null)
+        {
+            throw Conflict("-User and -Audience need -Identity. For a password, use -Credential.");
+        }
+
+        var user = User ?? Variable("ETCDCTL_USER")?.Split(':')[0];
+        Credential = string.IsNullOrEmpty(user) ? throw Conflict("-Identity needs -User.") : new PSCredential(user, new SecureString());
+        try
+        {
+            _identity = new IdentitySource(source, Audience ?? Variable("ETCDCTL_AUDIENCE"), path => FullPath(path));
+        }
+        catch (FormatException problem)
+        {
+            throw Conflict($"Invalid -Identity or -Audience: {problem.Message}.");
         }
     }
 
@@ -386,6 +432,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         SkipCertificateCheck = SkipCertificateCheck
             || string.Equals(Environment.GetEnvironmentVariable("ETCDCTL_INSECURE_SKIP_TLS_VERIFY"), "true", StringComparison.OrdinalIgnoreCase),
         Token = Token,
+        Identity = _identity,
         Credential = Credential ?? (Token is null ? RootCredential ?? EnvironmentCredential() : null),
         AllowsUnencryptedLogin = AllowUnencryptedAuthentication,
     };
