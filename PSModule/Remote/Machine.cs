@@ -1,3 +1,5 @@
+using System.Linq;
+
 // A machine of a cluster, with the state in which a command found it.
 
 using System;
@@ -53,6 +55,10 @@ internal sealed class Machine
 
     /// <summary>Where that key is, or belongs.</summary>
     public string BackupKeyFile => Settings?["backup-key-file"] ?? SettingsFolder.Replace('\\', '/') + "/backup.key";
+
+    /// <summary>The bytes of the files in the folder identity, by name.</summary>
+    public Hashtable IdentityFiles => new(_found.Get<Hashtable>("IdentityFiles").Cast<DictionaryEntry>()
+        .ToDictionary(static file => file.Key.ToString(), static file => Convert.FromBase64String(file.Value.ToString())));
 
     /// <summary>Null if there are no programs, or they do not run.</summary>
     public Version? Version => ProgramPackage.VersionIn(_found.Find<string>("Version"));

@@ -180,5 +180,8 @@ internal static class MachineChecks
         where line.StartsWith("failed", StringComparison.Ordinal)
             ? !(machine.HasService && text.StartsWith("listen on", StringComparison.Ordinal))
             : changed.Any(key => text.Contains($"unrecognized key \"{key}\""))
-        select $"{machine}: {text.Replace("check.yaml", "kvnode.yaml").Replace(" is ignored", null)}. Correct it with -Setting.";
+        let remedy = text.StartsWith("identities:", StringComparison.Ordinal)
+            ? "Pass valid rules, and the files that they name, to Update-KvCluster -IdentityFile"
+            : "Correct it with -Setting"
+        select $"{machine}: {text.Replace("check.yaml", "kvnode.yaml").Replace(" is ignored", null).TrimEnd('.')}. {remedy}.";
 }

@@ -34,13 +34,16 @@ public abstract class RolloutCommandBase : RunningClusterCommandBase
     [ValidateNotNull]
     public IDictionary? Setting { get; set; }
 
-    private protected IReadOnlyDictionary<string, string?> Changes { get; private set; } = new Dictionary<string, string?>();
+    private protected IReadOnlyDictionary<string, string?> Changes { get; set; } = new Dictionary<string, string?>();
 
     private protected ProgramSource Programs => _programs ??=
         NodePath is null ? Await(ProgramSource.FindAsync(Stop)) : ProgramSource.Of(NodePath.Select(path => NodeProgram.FindFile(FullPath(path))));
 
     /// <inheritdoc/>
     protected override void BeginProcessing() => Try(Name, () => Changes = SettingChanges.Read(Setting));
+
+    /// <summary>Returns the files for a machine's folder identity.</summary>
+    private protected virtual Hashtable IdentityFilesFor(Machine machine) => machine.IdentityFiles;
 
     /// <summary>Copies a file to the temporary folder of each machine.</summary>
     private protected void Upload(string what, string name, Dictionary<Machine, Stream> files)
@@ -78,6 +81,7 @@ public abstract class RolloutCommandBase : RunningClusterCommandBase
         Begin("Checking the settings");
         var results = OnAll(machines, machine => machine.RunAsync("Configure", new()
         {
+            ["IdentityFiles"] = IdentityFilesFor(machine),
             ["Files"] = new Hashtable
             {
                 ["settings/kv.key"] = key(machine),
@@ -88,9 +92,12 @@ public abstract class RolloutCommandBase : RunningClusterCommandBase
         Refuse(machines.SelectMany((machine, i) => MachineChecks.Settings(machine, results[i].Get<string[]>("Findings"), Changes.Keys)));
         Refuse(OnAll(machines, machine => MachineChecks.PathsAsync(machine, Checked(machine), Changes.Keys)).SelectMany(static problems => problems));
 
-        // A new member gets the key of the backup with its installation.
-        SettingsText Checked(Machine machine) =>
-            machine.Package is null && !Changes.ContainsKey("backup-key-file") ? settings(machine).With("backup-key-file", null) : settings(machine);
+        // A new member gets the key of the backup with its installation. An old member's identity rules must not block other changes.
+        SettingsText Checked(Machine machine)
+        {
+            var skipped = machine.Package is null ? "backup-key-file" : IdentityFiles.Key;
+            return Changes.ContainsKey(skipped) ? settings(machine) : settings(machine).With(skipped, null);
+        }
     }
 
     /// <summary>Only an upload shows that a destination in -Setting works. Members without a session still use another one.</summary>

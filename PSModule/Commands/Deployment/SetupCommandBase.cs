@@ -32,6 +32,8 @@ public abstract class SetupCommandBase : RolloutCommandBase
             ? throw Invalid($"-HostName has an entry for '{unknown}', but the sessions are {Names(computerNames)}.")
             : Array.ConvertAll(computerNames, name => HostName?[name]?.ToString() ?? name);
 
+    private protected override Hashtable IdentityFilesFor(Machine machine) => (ModelFor(machine) ?? machine).IdentityFiles;
+
     /// <summary>Finds the missing machines, and returns the problems that would make their installation fail.</summary>
     private protected List<string> Survey()
     {
@@ -87,6 +89,7 @@ public abstract class SetupCommandBase : RolloutCommandBase
             OnAll(Missing, machine => machine.RunAsync("Install", new(BackupOf(machine).For(machine))
             {
                 ["Installer"] = ServiceFiles.Installer(),
+                ["HasIdentity"] = IdentityFilesFor(machine).Count > 0,
                 ["Package"] = Programs.For(machine).Id,
             }));
         }

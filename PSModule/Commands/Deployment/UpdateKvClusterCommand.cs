@@ -1,4 +1,6 @@
 using System;
+using System.Collections;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
@@ -15,6 +17,8 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
 {
     private const string Snapshot = "Snapshot";
 
+    private IdentityFiles? _identity;
+
     /// <summary>A new file on this computer for the snapshot. By default, it is saved next to the cluster's ca.crt.</summary>
     [Parameter(ParameterSetName = Snapshot)]
     [ValidateNotNullOrEmpty]
@@ -28,12 +32,21 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
     [Parameter]
     public SwitchParameter Restart { get; set; }
 
+    /// <summary>The file on this computer with the rules by which pipelines and pods log in, followed by any files that it names without a
+    /// folder. Only the first use restarts the members.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string[]? IdentityFile { get; set; }
+
+    private protected override Hashtable IdentityFilesFor(Machine machine) => _identity?.For(machine) ?? machine.IdentityFiles;
+
     /// <summary>Programs that the user has not selected never replace newer ones, nor another build of their release for a change of settings.</summary>
     private protected override bool KeepsPrograms(Machine machine) => NodePath is null && machine.Version is { } installed
         && (Restart || (Programs.VersionFor(machine) is { } own && (own < installed || (own == installed && Changes.Count > 0))));
 
     private protected override object? Run()
     {
+        ReadIdentityFiles();
         Survey();
         var all = Plan(Restart);
         if (Serving.Count == 0 && !NoSnapshot)
@@ -46,22 +59,63 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
             WriteWarning($"The machines keep Kv {newer.Version}, because this computer has only {Programs.VersionFor(newer)}. To downgrade, specify -NodePath.");
         }
 
-        if (all.Count == 0)
+        if (all.Count == 0 && _identity is null)
         {
             return ShouldProcess(Names(Machines), $"Keep cluster '{Name}', which is up to date") ? Complete([]) : null;
         }
 
-        Stage(all);
-        if (!ShouldProcess(Names(all), $"Update and restart the members of cluster '{Name}' in this order"))
+        if (all.Count > 0)
+        {
+            Stage(all);
+        }
+
+        List<Machine> reloading = [.. Machines.Where(machine => _identity?.IsOn(machine) == false)];
+        if (reloading.Count > 0)
+        {
+            CopySettings([.. reloading.Except(all)], SettingsFor, static machine => machine.Key!);
+            Tell($"{Names(reloading)}: new identity rules");
+        }
+
+        if (!(all.Count > 0
+            ? ShouldProcess(Names(all), $"Update and restart the members of cluster '{Name}' in this order")
+            : ShouldProcess(Names(Machines), $"Set the identity rules of cluster '{Name}' without a restart")))
         {
             return null;
         }
 
-        var snapshot = NoSnapshot ? null : SaveSnapshot(Serving[0]);
-        var cluster = Complete(Roll(all, snapshot));
+        var snapshot = NoSnapshot || all.Count == 0 ? null : SaveSnapshot(Serving[0]);
+        OnAll(reloading, static machine => machine.RunAsync("InstallIdentity"));
+        var cluster = Complete(Roll(all, snapshot).Union(reloading));
         cluster.SnapshotPath = snapshot;
+        if (_identity is not null)
+        {
+            ConfirmIdentity(_identity);
+        }
+
         ConfirmNewBackup(cluster);
         return cluster;
+    }
+
+    private void ReadIdentityFiles()
+    {
+        if (IdentityFile is not null)
+        {
+            Refuse(Changes.ContainsKey(IdentityFiles.Key) ? [$"-IdentityFile and the setting {IdentityFiles.Key} cannot be used together."] : [], KvErrorId.ParameterConflict);
+            _identity = new IdentityFiles(Array.ConvertAll(IdentityFile, path => FullPath(path)));
+            Changes = Changes.Append(new(IdentityFiles.Key, IdentityFiles.Value)).ToDictionary(static change => change.Key, static change => change.Value);
+        }
+    }
+
+    /// <summary>Only a service shows whether it has the rules, and reaches their issuers.</summary>
+    private void ConfirmIdentity(IdentityFiles files)
+    {
+        Begin("Waiting for the identity rules");
+        var metrics = Settle(() => OnAll(Machines, machine => Access.MetricsAsync(machine)), found => found.All(files.IsInUse) && !found.Any(IdentityFiles.HasProblem));
+        Refuse(Machines.Where((_, i) => !files.IsInUse(metrics[i])).Select(static machine => $"{machine}: its member has not loaded the identity rules. See Get-KvLog."));
+        if (Machines.Where((_, i) => IdentityFiles.HasProblem(metrics[i])).ToList() is { Count: > 0 } failing)
+        {
+            WriteWarning($"{Names(failing)}: the rules are in use, but the keys of an issuer cannot be read. Get-KvLog shows the reason.");
+        }
     }
 
     private string SaveSnapshot(Machine machine)

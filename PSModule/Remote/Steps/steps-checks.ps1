@@ -20,6 +20,8 @@ function Step-Inspect {
             $files[$file.Substring($programs.Length + 1).Replace('\', '/')] = Get-Hash $file
         }
     }
+    $identityFiles = @{}
+    foreach ($file in Get-ChildItem -LiteralPath "$settings/identity" -File -ErrorAction Ignore) { $identityFiles[$file.Name] = [Convert]::ToBase64String((Read-Bytes $file.FullName)) }
     $package, $settingsHash = Read-Lines "$settings/installed"
     @{
         System = if ($onWindows) { "win-$env:PROCESSOR_ARCHITECTURE" -replace 'AMD64', 'x64' } else { "linux-$([Runtime.InteropServices.RuntimeInformation]::OSArchitecture)" }
@@ -27,6 +29,7 @@ function Step-Inspect {
         Runtimes = @(if (Find-Program dotnet) { Invoke-Program dotnet --list-runtimes }) -notmatch '\[(/root/|/home/|.:\\Users\\)'
         Key = Read-Bytes "$settings/kv.key"
         BackupKey = Read-Bytes $With.BackupKeyFile
+        IdentityFiles = $identityFiles
         IsRotating = [IO.File]::Exists("$settings/rotating")
         Version = if ($files.Count) { try { Get-NodeVersion $programs } catch { 'damaged' } }
         Members = @(Read-Lines "$settings/members")
@@ -97,6 +100,7 @@ function Step-Probe {
 
 function Step-Configure {
     Write-Stage $With.Files
+    foreach ($file in $With.IdentityFiles.GetEnumerator()) { Write-Stage @{ "settings/identity/$($file.Key)" = $file.Value } }
     # A running node changes its data, so the check gets an empty directory.
     [IO.File]::AppendAllText("$stage/settings/check.yaml", "data-dir: '$stage/data'`n")
     @{ Findings = @(Receive-Program (Start-Node check --config "$stage/settings/check.yaml") -Success 0, 1) }

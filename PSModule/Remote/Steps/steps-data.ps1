@@ -91,5 +91,5 @@ function Step-RemoveData {
 # The settings go last, because they name the cluster for a repeated run. The key of the backup stays, like the backup.
 function Step-RemoveSettings {
     if (-not $onWindows) { Remove-Path /etc/systemd/system/kvnode.service.d/kvnode-backup.conf }
-    foreach ($name in 'kv.key', 'ca.crt', 'rotating', 'members', 'installed', 'installed.yaml', 'rejected.yaml', 'kvnode.yaml') { Remove-Path "$settings/$name" }
+    foreach ($name in 'kv.key', 'ca.crt', 'identity', 'rotating', 'members', 'installed', 'installed.yaml', 'rejected.yaml', 'kvnode.yaml') { Remove-Path "$settings/$name" }
 }

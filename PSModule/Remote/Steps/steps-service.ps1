@@ -29,6 +29,7 @@ function Install-Service([string] $From, [string] $Config, [string] $Package) {
     $null = if ($onWindows) { & (Get-Installer) -From $From -Config $Config -NoStart }
     else { Invoke-Program bash "$stage/service/install-service.sh" --from $From --config $Config --no-start }
     Step-AllowBackup
+    if ($With.HasIdentity) { Step-InstallIdentity }
     Write-Installed $Package
 }
 
@@ -59,6 +60,13 @@ function Step-KeepPrograms {
 function Step-Install {
     Write-Stage $With.Installer
     Install-Service "$stage/programs" "$stage/settings" $With.Package
+}
+
+# The node reloads the rules, so they come after the files that they name.
+function Step-InstallIdentity {
+    $null = if ($onWindows) { [IO.Directory]::CreateDirectory("$settings/identity") } else { Invoke-Program install --directory --mode=750 --group=kvnode "$settings/identity" }
+    Get-ChildItem -LiteralPath "$stage/settings/identity" -Force | Sort-Object { $_.Name -eq 'identities.yaml' } |
+        ForEach-Object { Write-File "$settings/identity/$($_.Name)" (Read-Bytes $_.FullName) root 640 }
 }
 
 function Step-Start {

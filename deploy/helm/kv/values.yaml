@@ -34,6 +34,9 @@ service:
   # More names or addresses for the members' certificates, such as that of a load balancer.
   hosts: []
 
+# The text of an identity file, by which pipelines and pods log in (docs/identities.md). Changes need no restart.
+identities: ""
+
 backup:
   # s3://bucket/prefix, or a directory below /backup.
   to: ""

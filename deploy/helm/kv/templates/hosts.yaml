@@ -1,4 +1,4 @@
-# The list is not part of the pod template, so that changing replicas restarts no member.
+# These are not part of the pod template, so that changing them restarts no member.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -6,3 +6,5 @@ metadata:
   labels: {{- include "kv.labels" . | nindent 4 }}
 data:
   hosts: {{ include "kv.hosts" . | quote }}
+  # Pods that started with rules still mount this key after the rules are removed.
+  identities: {{ .Values.identities | default "issuers: []" | quote }}

@@ -62,6 +62,9 @@ spec:
             {{- if .Values.recoverFrom }}
             - --force-new-cluster
             {{- end }}
+            {{- if .Values.identities }}
+            - --identity-file=/etc/kv-identity/identities.yaml
+            {{- end }}
             {{- with .Values.backup.to }}
             - {{ print "--backup-to=" . | quote }}
             {{- if $.Values.backup.keySecret }}
@@ -93,6 +96,9 @@ spec:
             - {name: key, mountPath: /etc/kv, readOnly: true}
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
+            {{- if .Values.identities }}
+            - {name: identity, mountPath: /etc/kv-identity, readOnly: true}
+            {{- end }}
             {{- if .Values.backup.claim }}
             - {name: backup, mountPath: /backup}
             {{- end }}
@@ -109,6 +115,17 @@ spec:
             defaultMode: 0440
             items: [{key: kv.key, path: kv.key}]
         - {name: tmp, emptyDir: {}}
+        {{- with .Values.identities }}
+        - name: identity
+          projected:
+            defaultMode: 0440
+            sources:
+              - configMap: {name: {{ include "kv.name" $ }}-members, items: [{key: identities, path: identities.yaml}]}
+              - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
+              {{- if contains "bearer-token-file" . }}
+              - serviceAccountToken: {path: token}
+              {{- end }}
+        {{- end }}
         {{- with .Values.backup.claim }}
         - {name: backup, persistentVolumeClaim: {claimName: {{ quote . }}}}
         {{- end }}

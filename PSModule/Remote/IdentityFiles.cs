@@ -1,0 +1,51 @@
+// The rules for identity tokens, and the files that they name. Machines keep them in one folder next to kvnode.yaml.
+
+using System;
+using System.Collections;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+
+namespace Kv.PowerShell.Remote;
+
+internal sealed class IdentityFiles
+{
+    public const string Key = "identity-file";
+    public const string Value = "identity/" + RulesName;
+
+    private const string RulesName = "identities.yaml";
+
+    /// <param name="paths">The rules, followed by the other files.</param>
+    /// <exception cref="IOException">A file is unreadable, or two have the same name.</exception>
+    public IdentityFiles(string[] paths)
+    {
+        foreach (var path in paths)
+        {
+            var name = Contents.Count == 0 ? RulesName : Path.GetFileName(path);
+            Contents[name] = Contents.ContainsKey(name) ? throw new IOException($"Two files would be named {name}. Specify the rules first.") : File.ReadAllBytes(path);
+        }
+    }
+
+    /// <summary>The bytes of the files by name.</summary>
+    public Hashtable Contents { get; } = [];
+
+    public static bool HasProblem(string metrics) => !metrics.Contains("\nkv_identity_problems 0\n");
+
+    public bool IsOn(Machine machine) =>
+        Contents.Keys.Cast<string>().All(name => machine.IdentityFiles[name] is byte[] there && there.SequenceEqual((byte[])Contents[name]));
+
+    /// <summary>Returns the files that a machine will have.</summary>
+    public Hashtable For(Machine machine)
+    {
+        var files = new Hashtable(machine.IdentityFiles);
+        Contents.Keys.Cast<string>().ToList().ForEach(name => files[name] = Contents[name]);
+        return files;
+    }
+
+    public bool IsInUse(string metrics)
+    {
+        using var sha = SHA256.Create();
+        var hash = sha.ComputeHash((byte[])Contents[RulesName]).Take(4).Aggregate(0L, static (sum, part) => (sum << 8) | part);
+        return metrics.Contains(FormattableString.Invariant($"\nkv_identity_file_hash {hash}\n"));
+    }
+}
