@@ -67,6 +67,10 @@ internal sealed class IdentitySource
         }
     }
 
+    /// <summary>The clients have no JSON library in common, and a token has no characters that need escapes.</summary>
+    private static async Task<string> ValueInAsync(HttpResponseMessage response) =>
+        Regex.Match(await response.Content.ReadAsStringAsync().ConfigureAwait(false), "\"value\"\\s*:\\s*\"([^\"]*)\"").Groups[1].Value;
+
     private string Checked(string text) => text.Trim() is { Length: <= LengthMax } token && Regex.IsMatch(token, @"^[\w-]+\.[\w-]+\.[\w-]+$", RegexOptions.ECMAScript)
         ? token
         : throw new AuthenticationException($"{_source} does not provide a JSON Web Token of at most {LengthMax >> 10} KiB");
@@ -108,9 +112,5 @@ internal sealed class IdentitySource
         }
 
         throw new IOException($"cannot get an identity token from {url.Host}: {failure}");
-
-        // The clients have no JSON library in common, and a token has no characters that need escapes.
-        static async Task<string> ValueInAsync(HttpResponseMessage response) =>
-            Regex.Match(await response.Content.ReadAsStringAsync().ConfigureAwait(false), "\"value\"\\s*:\\s*\"([^\"]*)\"").Groups[1].Value;
     }
 }

@@ -10,11 +10,9 @@ internal sealed record Issuer(IssuerRules Rules, IssuerKeys Keys);
 /// <summary>The issuers of --identity-file, as the file changes.</summary>
 internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvider clock, ILogger logger) : IDisposable
 {
-    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
-
     private const int BytesMax = 4 << 20;
 
-    private readonly PeriodicTimer _timer = new(PollInterval, clock);
+    private readonly PeriodicTimer _timer = new(TimeSpan.FromSeconds(1), clock);
 
     /// <summary>They outlast changes to the file, because their issuer may be down.</summary>
     private Dictionary<KeySource, IssuerKeys> _keys = [];
@@ -47,12 +45,13 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
         var barrier = new FaultBarrier("identities", metrics, clock, logger);
         do
         {
-            barrier.Run(Poll);
+            barrier.Run(() => _ = PollAsync());
         }
         while (await _timer.WaitForNextTickAsync());
     }
 
-    public void Poll()
+    /// <summary>Applies a change before it returns. The task completes when the keys that were due have been read.</summary>
+    public Task PollAsync()
     {
         var (content, failure) = (Array.Empty<byte>(), default(OptionsException));
         try
@@ -71,13 +70,9 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
         }
 
         _seen = content;
-        foreach (var keys in _keys.Values)
-        {
-            _ = keys.RefreshAsync();
-        }
-
         metrics.IdentityProblems.Set(_issuers is null ? 1 : _keys.Values.Count(keys => !keys.IsWorking));
         metrics.IdentityFileHash.Set(BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(_loaded!)));
+        return Task.WhenAll(_keys.Values.Select(keys => keys.RefreshAsync()));
     }
 
     public void Dispose() => _timer.Dispose();

@@ -15,9 +15,9 @@ internal sealed record KeySet(string Text, SecurityKey[] Keys)
 /// <summary>Where an issuer's keys come from. Nothing in a token influences these requests. Unused paths are empty.</summary>
 internal sealed record KeySource(string Url, string CaFile, string BearerTokenFile, string KeysFile)
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
-
     private const int BytesMax = 1 << 20;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     public bool IsFile => KeysFile.Length > 0;
 
@@ -43,7 +43,9 @@ internal sealed record KeySource(string Url, string CaFile, string BearerTokenFi
     }
 
     private static KeySet Parse(string text) =>
-        new JsonWebKeySet(text).GetSigningKeys() is { Count: > 0 } keys ? new(text, [.. keys]) : throw new InvalidDataException();
+        new JsonWebKeySet(text).GetSigningKeys().Where(key => key is AsymmetricSecurityKey).ToArray() is { Length: > 0 } keys
+            ? new(text, keys)
+            : throw new InvalidDataException();
 
     private static async Task<string> GetAsync(HttpClient http, Uri url, CancellationToken token)
     {
