@@ -40,6 +40,21 @@ internal static class DotnetClients
         return 0;
     }
 
+    /// <summary>Compares calls after a login with a password, and with a token as long as GitHub's.</summary>
+    public static async Task<int> CompareLoginsAsync(int seconds)
+    {
+        using var cluster = new IdentityCluster();
+        await cluster.StartAsync();
+        await cluster.AsRootAsync("user add app:pw", "user grant-role app deploy");
+        using var password = new KvClient($"{cluster.ConnectionString};User=app;Password=pw");
+        using var identity = new KvClient($"{cluster.ConnectionString};User=deploy;Identity=file:{cluster.Write("token", cluster.Issuer.Token())}");
+        await CompareAsync(
+            seconds,
+            ("put, password", () => password.PutAsync("app/key", "x")), ("put, identity", () => identity.PutAsync("app/key", "x")),
+            ("get, password", () => password.GetAsync("app/key")), ("get, identity", () => identity.GetAsync("app/key")));
+        return 0;
+    }
+
     /// <summary>Takes turns, and prints the medians. The first round only warms up.</summary>
     private static async Task CompareAsync(int seconds, params (string Name, Func<Task> Call)[] loads)
     {

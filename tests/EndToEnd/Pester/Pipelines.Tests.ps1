@@ -29,10 +29,9 @@ Describe 'A pipeline' {
         Invoke-Pipeline './kv.ps1 -Apply' | Out-String | Should -BeLike '*nothing to do*'
     }
 
-    It 'previews as a user who cannot write' {
+    It 'previews with the password of a user who cannot write' {
         $password = ConvertTo-SecureString secret -AsPlainText -Force
-        function Read-Host { $password }
-        & ([scriptblock]::Create([regex]::Match($page, '(?s)<!-- users -->\s*```powershell\n(.*?)```').Groups[1].Value))
+        & ([scriptblock]::Create([regex]::Match($page, '(?s)<!-- users -->\s*```powershell\n(.*?)```').Groups[1].Value.Replace('-NoPassword', '$password')))
         New-KvUser root $password
         Grant-KvRole root root
         Set-KvKey app/db/host manual
@@ -55,18 +54,16 @@ Describe 'A pipeline' {
         $LASTEXITCODE | Should -Be 1
     }
 
-    It 'gives the write password only to the step that applies, in <_>' -ForEach 'GitHub Actions', 'Azure Pipelines', 'GitLab' {
+    It 'has an identity and no password in <_>' -ForEach 'GitHub Actions', 'Azure Pipelines', 'GitLab' {
         Set-Content $TestDrive/pipeline.yml ([regex]::Match($page, "(?s)## $_\n.*?``````yaml\n(.*?)``````").Groups[1].Value)
         $null = Import-KvKey $TestDrive/pipeline.yml -Prefix pipeline/ -WarningAction SilentlyContinue
-        $scripts = (Get-KvKey pipeline/ -Prefix).Value -match 'kv\.ps1' -replace '^pwsh '
-        $scripts | Sort-Object | Should -Be './kv.ps1', './kv.ps1 -Apply'
-        foreach ($step in Get-KvKey pipeline/ -Prefix | Where-Object Value -Match 'kv\.ps1') {
-            $user = $step.Value -like '*-Apply' ? 'deploy' : 'preview'
+        $all = Get-KvKey pipeline/ -Prefix
+        $all.Value -match 'kv\.ps1' -replace '^pwsh ' | Sort-Object | Should -Be './kv.ps1', './kv.ps1 -Apply'
+        foreach ($step in $all | Where-Object Value -Match 'kv\.ps1') {
             $settings = Get-KvKey ($step.Key -replace '[^/]+$') -Prefix
-            ($settings | Where-Object Key -Like '*/ETCDCTL_USER').Value | Should -Be $user
-            ($settings | Where-Object Key -Like '*/ETCDCTL_PASSWORD').Value | Should -BeLike "*KV_${user}_PASSWORD*"
+            ($settings | Where-Object Key -Like '*/ETCDCTL_USER').Value | Should -Be ($step.Value -like '*-Apply' ? 'deploy' : 'preview')
         }
-        (Get-KvKey pipeline/ -Prefix).Value -match 'KV_DEPLOY_PASSWORD' | Should -HaveCount 1
+        $all.Key -match 'IDENTITY|PASSWORD' -replace '.*/' | Should -Be ETCDCTL_IDENTITY
         Remove-KvKey pipeline/ -Prefix -Force
     }
 }

@@ -39,6 +39,15 @@ BeforeAll {
         Wait-Spec { (Get-Content "$env:MACHINES_CGROUP/$Name/cgroup.events") -contains 'populated 0' }
     }
 
+    $signer = [Security.Cryptography.RSA]::Create(2048)
+    function ConvertTo-Base64Url($Data) { [Convert]::ToBase64String($Data -is [string] ? [Text.Encoding]::UTF8.GetBytes($Data) : $Data).TrimEnd('=').Replace('+', '-').Replace('/', '_') }
+    function Set-Rule([string] $Claim) { Set-Content "$TestDrive/rules.yaml" "issuers: [{url: 'https://ci.example', audience: kv, keys-file: keys.json, users: {job: {$Claim}}}]" }
+    function Connect-Job([string] $Machine, [string] $Subject) {
+        $signed = (@{ alg = 'RS256' }, @{ iss = 'https://ci.example'; aud = 'kv'; sub = $Subject; exp = 1L -shl 32 } | ForEach-Object { ConvertTo-Base64Url (ConvertTo-Json $_) }) -join '.'
+        $env:JOB_TOKEN = "$signed.$(ConvertTo-Base64Url $signer.SignData([Text.Encoding]::ASCII.GetBytes($signed), [Security.Cryptography.HashAlgorithmName]::SHA256, [Security.Cryptography.RSASignaturePadding]::Pkcs1))"
+        (Connect-KvCluster "https://${Machine}:2379" -CACertificateFile "$env:KV_CLUSTER_HOME/_installed/years/ca.crt" -User job -Identity env:JOB_TOKEN -NoDefault).UserName
+    }
+
     function Assert-Written {
         $written = $load.Written.ToArray()
         $written.Count | Should -BeGreaterThan 10
@@ -128,6 +137,22 @@ Describe 'A cluster that runs for years' {
             Should -Match aGVsbG8=
     }
 
+    It 'gets identity rules, and changes them without a restart' {
+        New-KvUser job -NoPassword
+        @{ keys = , @{ kty = 'RSA'; e = 'AQAB'; n = ConvertTo-Base64Url $signer.ExportParameters($false).Modulus } } | ConvertTo-Json | Set-Content "$TestDrive/keys.json"
+        Set-Rule 'sub: first'
+        $null = Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml", "$TestDrive/keys.json" -NoSnapshot -WarningAction Stop
+        $starts = Get-Start a b c
+        Set-Rule 'team: all'
+        Get-Failure KvMachineUnfit { Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml" } | Should -BeLike 'a: *could admit strangers*'
+        Connect-Job a first | Should -Be job
+        Set-Rule 'sub: second'
+        (Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml").Changed | Should -Be a, b, c
+        'a', 'b', 'c' | ForEach-Object { Connect-Job $_ second } | Should -Be job, job, job
+        { Connect-Job a first } | Should -Throw -ErrorId 'KvAuthFailed,*'
+        Get-Start a b c | Should -Be $starts
+    }
+
     It 'rotates its key, although the rotation is killed at each step' {
         $old = New-KvClientCertificate years (Get-Machine a) root -Path "$TestDrive/old.crt"
         (Get-KvKey greeting -Connection ($old | Connect-KvCluster years -NoDefault)).Value | Should -Be hello
@@ -151,6 +176,7 @@ Describe 'A cluster that runs for years' {
         (Install-KvCluster years (Get-Machine a b d) -Credential $root -DataDirectory /data @sudo).Changed | Should -Be d
         (Update-KvCluster years (Get-Machine d) -Restart -NoSnapshot @sudo).Changed | Should -Be d
         ssh d test -d /data/member -a -s /etc/kvnode/backup.key
+        Connect-Job d second | Should -Be job
         Assert-Cluster a b d
     }
 

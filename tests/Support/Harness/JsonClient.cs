@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 
@@ -12,9 +13,9 @@ internal sealed record JsonReply(HttpStatusCode Status, JsonObject Body)
 }
 
 /// <summary>A client of one member's JSON gateway, like curl.</summary>
-internal sealed class JsonClient(string url) : IDisposable
+internal sealed class JsonClient(string url, string? authorityFile = null) : IDisposable
 {
-    private readonly HttpClient _http = new() { BaseAddress = new Uri(url) };
+    private readonly HttpClient _http = new(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = Trust(authorityFile) } }) { BaseAddress = new Uri(url) };
 
     /// <summary>Encodes text for a JSON field of type bytes.</summary>
     public static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
@@ -61,4 +62,11 @@ internal sealed class JsonClient(string url) : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static X509ChainPolicy? Trust(string? file)
+    {
+        var policy = file is null ? null : new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy?.CustomTrustStore.ImportFromPemFile(file!);
+        return policy;
+    }
 }

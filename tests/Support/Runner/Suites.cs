@@ -45,7 +45,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         new("interop", "tests with etcd, other clients, Chromium and S3", "conda etcd compiler clients", "Tier=interop&Tier!=system"),
         new("system", "tests that need root: networks, disks and services", "etcd compiler system", "Tier=system&Tier!=chart"),
         new("remoting", "clusters that the module installs over SSH", "etcd compiler system machines"),
-        new("chart", "the Helm chart", "compiler system kubernetes", "Tier=chart"),
+        new("chart", "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
         new("packages", "the release for this machine", "etcd system release", "Tier=packages"),
         new("native", "tests of the native build", "conda etcd compiler clients system"),
         new("windows", "tests of the Windows build under Wine", "wine"),
@@ -60,7 +60,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     /// <summary>The native build can differ where code uses reflection or libraries.</summary>
     private static readonly string NativeTests = Named(
         ".AuthReferenceTests. .BackupTests. .BackupHistoryTests. .BackupStoreTests. .ClusterKeyTests. .ConfigFileTests. .DiscoveryTests. "
-        + ".JsonReferenceTests. .MetricsTests. .ObservingTests. .ReplayTests. .SnapshotTests. .TlsTests.");
+        + ".JsonReferenceTests. .MetricsTests. .ObservingTests. .ReplayTests. .SnapshotTests. .TlsTests. .WorkloadTests.");
 
     /// <summary>Long jobs come first in each phase.</summary>
     private (string Tiers, Phase Phase, Job Job)[] Table =>

@@ -11,14 +11,17 @@ internal enum Outcome
 }
 
 /// <summary>Where and how the clients connect.</summary>
-internal sealed record Access(string[] Urls, string? Authority = null, Issued? Identity = null)
+/// <param name="Source">The source of an identity token for the user deploy; null for root's password.</param>
+internal sealed record Access(string[] Urls, string? Authority = null, Issued? Identity = null, string? Source = null)
 {
-    public string ConnectionString => $"Endpoints={string.Join(',', Urls)};User=root;Password=pw"
+    public string ConnectionString => $"Endpoints={string.Join(',', Urls)};"
+        + (Source is null ? "User=root;Password=pw" : $"User=deploy;Identity={Source};Audience={TestIssuer.Audience};CaFile={Authority}")
         + (Identity is null ? "" : $";CaFile={Authority};CertFile={Identity.Certificate};KeyFile={Identity.Key}");
 
     public string[] Flags =>
     [
-        $"--endpoints={string.Join(',', Urls)}", "--user=root:pw",
+        $"--endpoints={string.Join(',', Urls)}",
+        .. Source is null ? (string[])["--user=root:pw"] : ["--user=deploy", $"--identity={Source}", $"--audience={TestIssuer.Audience}", $"--cacert={Authority}"],
         .. Identity is null ? (string[])[] : [$"--cacert={Authority}", $"--cert={Identity.Certificate}", $"--key={Identity.Key}"],
     ];
 }

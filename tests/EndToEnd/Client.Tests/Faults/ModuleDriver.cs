@@ -52,7 +52,8 @@ internal sealed class ModuleDriver(Access access) : Driver("module")
             state.ImportPSModule(Path.Combine(DocsPage.Repository, "artifacts/Kv/Kv.psd1"));
             var shell = PowerShell.Create(state);
             var tls = access.Identity is var (certificate, key, _) ? $" -CACertificateFile '{access.Authority}' -CertificateFile '{certificate}' -KeyFile '{key}'" : "";
-            shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] -Credential $args[1] {(waits ? "-WaitSec" : "-OperationTimeoutSeconds")} 120{tls}")
+            var login = access.Source is null ? "-Credential $args[1]" : $"-User deploy -Identity {access.Source} -Audience {TestIssuer.Audience} -CACertificateFile '{access.Authority}'";
+            shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] {login} {(waits ? "-WaitSec" : "-OperationTimeoutSeconds")} 120{tls}")
                 .AddArgument(access.Urls).AddArgument(new PSCredential("root", new NetworkCredential("", "pw").SecurePassword)).Invoke();
             return shell;
         }

@@ -1,4 +1,5 @@
 using Harness;
+using Kv.Client;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -20,6 +21,7 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
         service: {type: LoadBalancer, annotations: {a: "true"}, hosts: ["*.example.test", "::1"]}
         backup: {to: "s3://bucket/a: #b?endpoint=https://s3.example.test", claim: "1", credentialsSecret: "2", keySecret: "3"}
         restore: {from: /backup/kv, at: 2026-12-22T13:05:00Z}
+        identities: "issuers: [{bearer-token-file: token}]"
         oneMemberPerMachine: false
         nodeSelector: {disk: ssd}
         tolerations: [{operator: Exists}]
@@ -80,6 +82,34 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
     [Fact]
     public async Task The_chart_has_the_version_of_the_programs() => Assert.Contains(
         $"\nversion: {typeof(ChartTests).Assembly.GetName().Version!.ToString(3)}\n", await kubernetes.RunAsync("helm show chart ./deploy/helm/kv"), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task All_clients_log_in_with_the_token_of_the_right_service_account()
+    {
+        using var cluster = new IdentityCluster();
+        var issuer = await kubernetes.RunAsync($$"""
+            cd {{cluster.Folder}}
+            for account in shop other; do kubectl create serviceaccount $account >&2; kubectl create token $account --audience kv-production >$account; done
+            kubectl create token shop >token
+            kubectl config view -o jsonpath={..server}
+            """);
+        cluster.Write("identities.yaml", File.ReadAllText($"{DocsPage.Repository}/docs/identities.md").Split("```yaml\n")[1].Split("```")[0]
+            .Replace("https://kubernetes.default.svc.cluster.local", issuer).Replace("ca.crt", $"{kubernetes.Home}/kubernetes.pem"));
+        await cluster.StartAsync();
+
+        foreach (var (file, refusal) in new[] { ("shop", null), ("other", "sub is \"system:serviceaccount:prod:other\""), ("token", $"aud is \"{issuer}\"") })
+        {
+            var source = $"file:{cluster.Folder}/{file}";
+            using var library = new KvClient($"{cluster.ConnectionString};User=deploy;Identity={source}");
+            var kvctl = await Command.TryAsync(Tools.KvCtl, [.. cluster.Flags, "--user=deploy", $"--identity={source}", "put", "app/kvctl", "x"]);
+            var module = await Command.RunAsync("dotnet", Pwsh.Arguments(
+                $"try {{ $null = Connect-KvCluster {cluster.Nodes[0].ClientUrl} -CACertificateFile {cluster.AuthorityFile} -User deploy -Identity {source}; Set-KvKey app/module x; 'OK' }} catch {{ \"$_\" }}"));
+            Assert.All(
+                [(await Record.ExceptionAsync(() => library.PutAsync("app/library", "x")))?.Message ?? "OK", kvctl.Output + kvctl.Error, module],
+                result => Assert.Contains(refusal is null ? "OK" : "authentication failed", result));
+            await cluster.Nodes[0].Process!.WhenLoggedAsync(refusal ?? "loaded the keys");
+        }
+    }
 
     [Fact]
     public async Task A_cluster_keeps_its_data_through_the_documented_operations()

@@ -68,16 +68,22 @@ internal sealed class Pod(ControlPlane kubernetes, JsonNode manifest, int host)
         ], environment);
     }
 
-    /// <summary>Writes secrets like the kubelet: the files are links through "..data", which is replaced atomically.</summary>
+    /// <summary>Writes secrets and projected config maps like the kubelet: the files are links through "..data", which is replaced atomically.</summary>
     public async Task UpdateSecretsAsync()
     {
-        foreach (var volume in Items(Spec["volumes"]).Where(volume => volume["secret"] is not null))
+        foreach (var volume in Items(Spec["volumes"]).Where(volume => (volume["secret"] ?? volume["projected"]) is not null))
         {
-            var (secret, folder, version) = (volume["secret"]!, $"{Folder}/{volume["name"]}", $"..{Guid.NewGuid()}");
-            var data = (await kubernetes.GetAsync($"secrets/{secret["secretName"]}"))["data"]!;
+            var (secret, folder, version) = (volume["secret"] ?? volume["projected"]!, $"{Folder}/{volume["name"]}", $"..{Guid.NewGuid()}");
             Directory.CreateDirectory($"{folder}/{version}");
+            foreach (var map in Items(secret["sources"]).Select(source => source["configMap"]!))
+            {
+                var (data, item) = ((await kubernetes.GetAsync($"configmaps/{map["name"]}"))["data"]!, Items(map["items"]).Single());
+                await File.WriteAllTextAsync($"{folder}/{version}/{item["path"]}", $"{data[$"{item["key"]}"]}");
+            }
+
             foreach (var item in Items(secret["items"]))
             {
+                var data = (await kubernetes.GetAsync($"secrets/{secret["secretName"]}"))["data"]!;
                 await File.WriteAllBytesAsync($"{folder}/{version}/{item["path"]}", Convert.FromBase64String((string)data[$"{item["key"]}"]!));
             }
 

@@ -33,6 +33,7 @@ internal sealed class Scenario : IDisposable
     {
         await StepAsync("install", InstallAsync);
         await StepAsync("turn on backups", BackUpAsync);
+        await StepAsync("admit a pipeline", AdmitPipelineAsync);
         var history = await CheckedLoad.RunAsync(_endpoints, async () =>
         {
             foreach (var name in Names[..3])
@@ -147,6 +148,28 @@ internal sealed class Scenario : IDisposable
         END
         {{Documented("Back up")}}
         """);
+
+    private async Task AdmitPipelineAsync()
+    {
+        using var issuer = new TestIssuer(_kubernetes.Home, TestHosts.BridgeAddress);
+        await File.WriteAllTextAsync($"{_kubernetes.Home}/identities.yaml", issuer.Rules.Replace(issuer.AuthorityFile, "ca.crt"));
+        await _kubernetes.RunAsync($"kubectl create configmap kube-root-ca.crt --from-file=ca.crt={issuer.AuthorityFile}\n{Documented("Let pipelines and pods log in")}");
+        await Retry.CallAsync(
+            end => _endpoints[0].Client.Auth.UserAddAsync(new AuthUserAddRequest { Name = "deploy", Options = new() { NoPassword = true } }, deadline: end), "the user is added");
+        await LogInAsync("{}");
+
+        var pods = Pods(3);
+        await _kubernetes.RunAsync($"sed -i s/push/release/ identities.yaml\n{Documented("Let pipelines and pods log in")}");
+        await Task.WhenAll(pods.Select(pod => pod.UpdateSecretsAsync()));
+        await LogInAsync("""{"event_name": "release"}""");
+        Assert.Equal(pods, Pods(3));
+
+        Task LogInAsync(string claims) => Task.WhenAll(Names[..3].Select(async name =>
+        {
+            using var client = _clients.To(name, user: null);
+            await Eventually.Holds(async () => await Record.ExceptionAsync(() => client.LogInAsync("deploy", issuer.Token(claims))) is null, $"the job logs in at {name}");
+        }));
+    }
 
     private async Task UpgradeAsync()
     {
