@@ -43,13 +43,23 @@ internal sealed class YamlText
         (_parser, _fileName) = (YamlTokens.ParserOf(text), fileName);
 
     /// <summary>Parses a text that contains a map; returns null if it is empty.</summary>
+    /// <param name="isWhole">Whether further documents are an error. etcd ignores them.</param>
     /// <exception cref="OptionsException">The text is not YAML or not a map.</exception>
-    public static YamlMap? Parse(string text, string fileName)
+    public static YamlMap? Parse(string text, string fileName, bool isWhole = false)
     {
         YamlValue? root;
         try
         {
-            root = new YamlText(text, fileName).ReadDocument();
+            var yaml = new YamlText(text, fileName);
+            yaml._parser.Consume<StreamStart>();
+            root = yaml.ReadDocument();
+            while (isWhole && yaml.ReadDocument() is { } next)
+            {
+                if (next is not YamlScalar { IsNull: true })
+                {
+                    throw new OptionsException($"{fileName}({next.Line}): only one YAML document is allowed; remove the ---");
+                }
+            }
         }
         catch (YamlException problem)
         {
@@ -72,7 +82,6 @@ internal sealed class YamlText
 
     private YamlValue? ReadDocument()
     {
-        _parser.Consume<StreamStart>();
         if (!_parser.TryConsume<DocumentStart>(out _))
         {
             return null;

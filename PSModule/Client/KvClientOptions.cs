@@ -1,5 +1,3 @@
-using Kv.Node.Net;
-
 // Settings for the connections to the endpoints.
 
 using System;
@@ -8,6 +6,7 @@ using System.Management.Automation;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;

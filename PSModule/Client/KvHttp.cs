@@ -1,6 +1,3 @@
-using System.Security.Authentication;
-using Kv.Node.Net;
-
 // HTTP requests to one endpoint, without retries: checks the connection, logs in, sends a JSON body, and returns the parsed
 // response or throws the error.
 
@@ -13,9 +10,11 @@ using System.Net.Http;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Security;
+using System.Security.Authentication;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;

@@ -1,9 +1,8 @@
-using System.Linq;
-
 // A machine of a cluster, with the state in which a command found it.
 
 using System;
 using System.Collections;
+using System.Linq;
 using System.Threading.Tasks;
 using Kv.PowerShell.Local;
 

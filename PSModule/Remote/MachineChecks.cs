@@ -184,4 +184,10 @@ internal static class MachineChecks
             ? "Pass valid rules, and the files that they name, to Update-KvCluster -IdentityFile"
             : "Correct it with -Setting"
         select $"{machine}: {text.Replace("check.yaml", "kvnode.yaml").Replace(" is ignored", null).TrimEnd('.')}. {remedy}.";
+
+    /// <summary>Selects the warnings about issuers of identity tokens. A running member would notice a wrong file only at its next refresh.</summary>
+    public static IEnumerable<string> Issuers(Machine machine, IEnumerable<string> findings) =>
+        from line in findings
+        where line.StartsWith("warning  identities: ", StringComparison.Ordinal)
+        select $"{machine}{line.Substring(line.IndexOf(':'))}";
 }

@@ -15,9 +15,9 @@ internal readonly struct Claims(JsonElement json)
         this["iss"], this["sub"], this["repository"] ?? this["project_path"] ?? this["rpo_uri"],
         this["run_id"] ?? this["pipeline_id"] ?? Inside("kubernetes.io").Inside("pod")["name"]);
 
-    public bool IsOfPullRequest => this["event_name"]?.StartsWith("pull_request", StringComparison.Ordinal) == true
+    public bool IsOfPullRequest => this["event_name"]?.Split('_') is ["pull", "request", ..] or ["merge", "group"]
         || this["pipeline_source"] is "merge_request_event" or "external_pull_request_event"
-        || this["rpo_ref"]?.StartsWith("refs/pull/", StringComparison.Ordinal) == true;
+        || (this["rpo_ref"] ?? this["ref_path"] ?? this["ref"])?.Split('/') is ["refs", "pull" or "merge-requests", ..];
 
     /// <summary>Returns null unless the claim is text, a number or a Boolean.</summary>
     public string? this[string name] => Find(name) switch

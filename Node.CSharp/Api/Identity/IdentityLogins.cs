@@ -49,7 +49,7 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
                 logger.IdentityRefused(Claims.Quote(user), call.Client, refusal.Message, suppressed);
             }
 
-            throw EtcdErrors.AuthFailed;
+            throw refusal.InnerException ?? EtcdErrors.AuthFailed;
         }
     }
 

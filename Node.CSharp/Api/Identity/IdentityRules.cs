@@ -21,7 +21,7 @@ internal sealed partial class IdentityRules(string path)
     public Dictionary<string, IssuerRules> Parse(byte[] content)
     {
         var name = Path.GetFileName(path);
-        var root = Map(YamlText.Parse(TextFile.Decode(content, name), name) ?? new YamlMap(1, []), "the file", "issuers");
+        var root = Map(YamlText.Parse(TextFile.Decode(content, name), name, isWhole: true) ?? new YamlMap(1, []), "the file", "issuers");
         var issuers = new Dictionary<string, IssuerRules>(StringComparer.Ordinal);
         foreach (var item in Items(Required(root, "issuers")))
         {
@@ -58,11 +58,13 @@ internal sealed partial class IdentityRules(string path)
     {
         Require(user != Core.Auth.Names.RootUser, rule, "root cannot log in with an identity token: create a user with fewer permissions");
         ClaimRule[] claims = [.. Map(rule, $"the rule for {user}").Entries.Select(claim => new ClaimRule(claim.Key.Text, Values(claim.Value, claim.Key.Text)))];
+        // The URL of a company's GitLab may not reveal it.
+        ids = claims.Any(claim => claim.Values.Any(value => value.StartsWith("project_path:", StringComparison.Ordinal))) ? GitLabIds : ids;
         var identifying = Array.FindAll(claims, claim => ids.Contains(claim.Name));
         Require(identifying.Length > 0, rule, $"the rule for {user} could admit strangers: add one of the claims {string.Join(", ", ids)}");
-        foreach (var id in identifying.Where(_ => !ids.Contains("sub")))
+        foreach (var id in identifying.Where(claim => claim.Name != "sub"))
         {
-            Require(id.Values.All(value => value.All(char.IsAsciiDigit)), rule, $"{id.Name} must be a number, not a name");
+            Require(id.Values.All(value => ids.Contains("sub") ? !value.Contains('/') : value.All(char.IsAsciiDigit)), rule, $"{id.Name} must be a number, not a name");
         }
 
         return claims;

@@ -35,16 +35,18 @@ internal sealed class IdentityVerifier(IdentityFile file, TimeProvider clock) : 
     private readonly BackgroundThreads _thread = new("identities", WaitingMax);
     private readonly JsonWebTokenHandler _handler = new();
 
-    /// <exception cref="AuthenticationException">The token is refused. The message is only for the log.</exception>
-    /// <exception cref="EtcdException">This member cannot judge the token now.</exception>
+    /// <exception cref="AuthenticationException">The token is refused. The message is only for the log. If this member cannot
+    /// judge the token now, the inner exception is the error for the caller.</exception>
+    /// <exception cref="EtcdException">Too many tokens are waiting.</exception>
     public async Task<VerifiedIdentity> VerifyAsync(string user, string text, CancellationToken token)
     {
         Require(text.Length <= LengthMax, $"the token exceeds {LengthMax >> 10} KiB");
         var (jwt, algorithm, keyId) = await _thread.RunAsync(() => Parse(text), token);
         Require(!jwt.IsEncrypted && Algorithms.Contains(algorithm), $"alg is {Claims.Quote(algorithm)}, not RS256 or ES256");
-        var issuers = file.Issuers ?? throw EtcdErrors.IdentityUnavailable;
+        var issuers = file.Issuers ?? throw new AuthenticationException("the identity file is invalid", EtcdErrors.IdentityUnavailable);
         var issuer = issuers.GetValueOrDefault(jwt.Issuer.TrimEnd('/')) ?? throw new AuthenticationException($"iss is {Claims.Quote(jwt.Issuer)}, which is not configured");
-        var keys = await issuer.Keys.FindAsync(keyId, token) ?? throw EtcdErrors.IdentityUnavailable;
+        var keys = await issuer.Keys.FindAsync(keyId, token)
+            ?? throw new AuthenticationException($"kid is {Claims.Quote(keyId)}, which is unknown, and the issuer's keys cannot be refreshed now", EtcdErrors.IdentityUnavailable);
         var candidates = keys.WithId(keyId);
         Require(candidates.Length > 0, $"kid is {Claims.Quote(keyId)}, which is not among the issuer's keys");
         var claims = await await _thread.RunAsync(() => ValidateAsync(jwt, issuer.Rules, candidates), token);

@@ -28,7 +28,7 @@ internal sealed class IssuerKeys(KeySource source, TimeProvider clock, ILogger l
     public bool IsWorking => _problem is null && Current is not null;
 
     /// <summary>Reads the keys if that is due.</summary>
-    public Task RefreshAsync() => ReadIfDue(ref _scheduledAt, source.IsFile ? TimeSpan.Zero : IsWorking ? RefreshInterval : RetryInterval);
+    public Task RefreshAsync() => ReadIfDue(ref _scheduledAt, IsWorking ? RefreshInterval : RetryInterval) ?? Task.CompletedTask;
 
     /// <summary>Returns the keys by which to judge a token; null if it is unknown whether the issuer has its key.</summary>
     public async Task<KeySet?> FindAsync(string id, CancellationToken token)
@@ -38,21 +38,29 @@ internal sealed class IssuerKeys(KeySource source, TimeProvider clock, ILogger l
             return known;
         }
 
+        // Without a new attempt, the key may just be new. A refusal would end the watches of healthy clients.
         var reading = ReadIfDue(ref _demandedAt, RetryInterval);
-        await reading.WaitAsync(WaitMax, clock, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return reading.IsCompleted && IsWorking ? Current : null;
+        await (reading ?? Task.CompletedTask).WaitAsync(WaitMax, clock, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Current is { } keys && (keys.WithId(id).Length > 0 || (reading is { IsCompleted: true } && IsWorking)) ? keys : null;
     }
 
-    private Task ReadIfDue(ref long? last, TimeSpan interval)
+    /// <summary>Returns the running attempt, or null. A file is always due.</summary>
+    private Task? ReadIfDue(ref long? last, TimeSpan interval)
     {
         lock (_gate)
         {
-            if (_reading.IsCompleted && (last is null || clock.GetElapsedTime(last.Value) >= interval))
+            if (!_reading.IsCompleted)
             {
-                (last, _reading) = (clock.GetTimestamp(), Task.Run(ReadAsync));
+                return _reading;
             }
 
-            return _reading;
+            if (!source.IsFile && last is { } time && clock.GetElapsedTime(time) < interval)
+            {
+                return null;
+            }
+
+            last = clock.GetTimestamp();
+            return _reading = Task.Run(ReadAsync);
         }
     }
 

@@ -91,6 +91,10 @@ public abstract class RolloutCommandBase : RunningClusterCommandBase
         }));
         Refuse(machines.SelectMany((machine, i) => MachineChecks.Settings(machine, results[i].Get<string[]>("Findings"), Changes.Keys)));
         Refuse(OnAll(machines, machine => MachineChecks.PathsAsync(machine, Checked(machine), Changes.Keys)).SelectMany(static problems => problems));
+        foreach (var warning in machines.SelectMany((machine, i) => MachineChecks.Issuers(machine, results[i].Get<string[]>("Findings"))))
+        {
+            WriteWarning(warning);
+        }
 
         // A new member gets the key of the backup with its installation. An old member's identity rules must not block other changes.
         SettingsText Checked(Machine machine)

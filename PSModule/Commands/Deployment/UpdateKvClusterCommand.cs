@@ -40,9 +40,11 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
 
     private protected override Hashtable IdentityFilesFor(Machine machine) => _identity?.For(machine) ?? machine.IdentityFiles;
 
-    /// <summary>Programs that the user has not selected never replace newer ones, nor another build of their release for a change of settings.</summary>
+    /// <summary>Programs that the user has not selected never replace newer ones, nor another build of their release for a change of settings.
+    /// A change of identity rules may be urgent, so it does not upgrade.</summary>
     private protected override bool KeepsPrograms(Machine machine) => NodePath is null && machine.Version is { } installed
-        && (Restart || (Programs.VersionFor(machine) is { } own && (own < installed || (own == installed && Changes.Count > 0))));
+        && (Restart || (IdentityFile is not null && machine.Settings![IdentityFiles.Key] is not null)
+            || (Programs.VersionFor(machine) is { } own && (own < installed || (own == installed && Changes.Count > 0))));
 
     private protected override object? Run()
     {
@@ -73,7 +75,7 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
         if (reloading.Count > 0)
         {
             CopySettings([.. reloading.Except(all)], SettingsFor, static machine => machine.Key!);
-            Tell($"{Names(reloading)}: new identity rules");
+            Tell($"{Names(reloading)}: new identity rules, which a rollback keeps");
         }
 
         if (!(all.Count > 0
@@ -83,13 +85,13 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
             return null;
         }
 
-        var snapshot = NoSnapshot || all.Count == 0 ? null : SaveSnapshot(Serving[0]);
         OnAll(reloading, static machine => machine.RunAsync("InstallIdentity"));
+        var snapshot = NoSnapshot || all.Count == 0 ? null : SaveSnapshot(Serving[0]);
         var cluster = Complete(Roll(all, snapshot).Union(reloading));
         cluster.SnapshotPath = snapshot;
         if (_identity is not null)
         {
-            ConfirmIdentity(_identity);
+            ConfirmIdentity(_identity, cluster);
         }
 
         ConfirmNewBackup(cluster);
@@ -107,8 +109,13 @@ public sealed class UpdateKvClusterCommand : RestartCommandBase
     }
 
     /// <summary>Only a service shows whether it has the rules, and reaches their issuers.</summary>
-    private void ConfirmIdentity(IdentityFiles files)
+    private void ConfirmIdentity(IdentityFiles files, KvCluster cluster)
     {
+        if (cluster.Endpoint.Length > Machines.Count)
+        {
+            WriteWarning("Members that were left out keep their identity rules, including any that you have revoked.");
+        }
+
         Begin("Waiting for the identity rules");
         var metrics = Settle(() => OnAll(Machines, machine => Access.MetricsAsync(machine)), found => found.All(files.IsInUse) && !found.Any(IdentityFiles.HasProblem));
         Refuse(Machines.Where((_, i) => !files.IsInUse(metrics[i])).Select(static machine => $"{machine}: its member has not loaded the identity rules. See Get-KvLog."));

@@ -27,3 +27,6 @@
     {{- end }}
   {{- end }}
 {{- end }}
+{{- if and .Values.identities (ne "issuers" (fromYaml .Values.identities | keys | join ",")) }}
+  {{- fail "identities must be YAML with only the key issuers: use --set-file, and test the file with kvnode check" }}
+{{- end }}

@@ -55,6 +55,7 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
     [InlineData("kv", "init=true,restore.from=s3://b/kv", "cannot be used together")]
     [InlineData("kv", "backup.to=s3://b/kv,restore.from=s3://b/kv", "needs its own backup")]
     [InlineData("kv", "recoverFrom=kv-3", "the pod of a member")]
+    [InlineData("kv", "identities=identities.yaml", "use --set-file")]
     [InlineData("kv.prod", "init=true", "part of host names")]
     public async Task Wrong_values_are_rejected(string release, string values, string error)
     {

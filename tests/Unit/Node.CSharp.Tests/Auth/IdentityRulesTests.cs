@@ -22,7 +22,7 @@ public sealed class IdentityRulesTests
     [InlineData("utf-16")]
     public void A_file_from_Windows_is_read(string encoding)
     {
-        var issuer = new IdentityRules("a.yaml").Parse(Encoding.GetEncoding(encoding).GetBytes("\ufeff" + Valid.ReplaceLineEndings(" \r\n")))["https://token.actions.githubusercontent.com"];
+        var issuer = new IdentityRules("a.yaml").Parse(Encoding.GetEncoding(encoding).GetBytes("\ufeff" + $"---\n{Valid}\n---\n".ReplaceLineEndings(" \r\n")))["https://token.actions.githubusercontent.com"];
         Assert.Equal(["repository_id=456789", "ref=main,next"], Assert.Single(issuer.Users["deploy"]).Select(claim => $"{claim.Name}={string.Join(',', claim.Values)}"));
     }
 
@@ -44,6 +44,9 @@ public sealed class IdentityRulesTests
     [InlineData("issuers:", "issuers:\n  - {url: 'https://other.example', audience: kv, users: {a: {team: x}}}", "add one of the claims sub,")]
     [InlineData("issuers:", "issuers:\n  - {url: 'https://token.actions.githubusercontent.com', audience: b, users: {}}", "listed twice")]
     [InlineData("issuers:", "<<: base\nissuers:", "unknown key \"<<\"")]
+    [InlineData("issuers:", "issuers:\n  - {url: 'https://git.example', audience: kv, users: {a: {sub: 'project_path:a/b'}}}", "claims project_id,")]
+    [InlineData("issuers:", "issuers:\n  - {url: 'https://git.example', audience: kv, users: {a: {project_id: a/b}}}", "must be a number")]
+    [InlineData("issuers:", "issuers: []\n---\nissuers:", "(3): only one YAML document")]
     [InlineData(Valid, "", "issuers is missing")]
     public void A_mistake_is_an_error(string correct, string wrong, string error) => Assert.Contains(
         error, Assert.Throws<OptionsException>(() => new IdentityRules("a.yaml").Parse(Encoding.UTF8.GetBytes(Valid.Replace(correct, wrong)))).Message);

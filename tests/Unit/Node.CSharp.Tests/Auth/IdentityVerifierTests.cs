@@ -93,19 +93,18 @@ public sealed class IdentityVerifierTests : IDisposable
     public async Task Keys_are_refreshed_hourly_and_at_most_twice_a_minute_for_unknown_ones()
     {
         await LoadAsync(_issuer.Rules);
-        var first = _issuer.Token();
+        var login = await VerifyAsync(_issuer.Token());
         _issuer.Rotate();
         await VerifyAsync(_issuer.Token());
         _issuer.Rotate();
         await PassAsync(29);
-        Assert.EndsWith("not among the issuer's keys", await RefusalAsync(_issuer.Token()));
-        var login = await VerifyAsync(first);
+        await AssertUnavailableAsync(VerifyAsync(_issuer.Token()));
         Assert.Equal(2, _issuer.Downloads);
 
         await PassAsync(1);
+        Assert.EndsWith("not among the issuer's keys", await RefusalAsync(_issuer.Token(header: """{"kid": "invented"}""")));
         await VerifyAsync(_issuer.Token());
         Assert.False(login.IsCurrent());
-        Assert.EndsWith("not among the issuer's keys", await RefusalAsync(first));
         await PassAsync(3569);
         Assert.Equal(3, _issuer.Downloads);
         await PassAsync(1);
@@ -194,12 +193,15 @@ public sealed class IdentityVerifierTests : IDisposable
 
     [Theory]
     [InlineData("""{"event_name": "pull_request_target", "repository": "a/b", "run_id": "7"}""")]
+    [InlineData("""{"event_name": "dynamic", "ref": "refs/pull/7/head", "repository": "a/b", "run_id": "7"}""")]
+    [InlineData("""{"event_name": "merge_group", "repository": "a/b", "run_id": "7"}""")]
     [InlineData("""{"pipeline_source": "merge_request_event", "project_path": "a/b", "pipeline_id": "7"}""")]
     [InlineData("""{"rpo_ref": "refs/pull/3/merge", "rpo_uri": "a/b", "run_id": 7}""")]
     public void Pull_requests_and_runs_are_recognized_on_each_platform(string claims) =>
         Assert.Equal((true, new Workload(null, null, "a/b", "7")), (Claims.Parse(claims).IsOfPullRequest, Claims.Parse(claims).Workload));
 
-    private static async Task AssertUnavailableAsync(Task login) => Assert.Equal(StatusCode.Unavailable, (await Assert.ThrowsAsync<EtcdException>(() => login)).Code);
+    private static async Task AssertUnavailableAsync(Task login) =>
+        Assert.Equal(StatusCode.Unavailable, Assert.IsType<EtcdException>((await Assert.ThrowsAsync<AuthenticationException>(() => login)).InnerException).Code);
 
     private Task<VerifiedIdentity> VerifyAsync(string token) => _verifier.VerifyAsync("deploy", token, default);
 
