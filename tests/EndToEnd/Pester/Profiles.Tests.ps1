@@ -40,7 +40,7 @@ Describe 'A cluster' {
     }
 
     It 'is refused if two local ones have the same name and ports' {
-        Invoke-Shell ("Import-Module '$((Get-Module Kv).Path)'; Set-Location '$TestDrive'; `$null = 'a', 'b' | ForEach-Object { New-KvCluster -Name twin -Count 1 -Path `$_ -ClientPort 28700 }; " +
+        Invoke-Shell ("Import-Module '$((Get-Module Kv).Path)'; Set-Location '$TestDrive'; `$null = 'a', 'b' | ForEach-Object { New-KvCluster twin -Count 1 -Path `$_ }; " +
             "Copy-Item a/*.json b; try { Connect-KvCluster -Name twin } catch { `$_.Exception.Message }") | Out-String | Should -Match 'Several clusters .* at (\S+) and \1\.'
     }
 
