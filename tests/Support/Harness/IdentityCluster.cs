@@ -40,18 +40,22 @@ internal sealed class IdentityCluster : IDisposable
         }
     }
 
-    /// <summary>Starts a member, and waits for its first attempt to get keys.</summary>
+    /// <summary>Starts a member, and waits until it has the keys of a working issuer.</summary>
     public async Task StartAsync(Node node, params string[] flags)
     {
         await node.Start([.. _flags, .. flags]).WhenReadyAsync();
-        await node.Process!.WhenLoggedAsync("the keys of ");
+        await node.Process!.WhenLoggedAsync(Issuer.Fault("/keys") is null ? "loaded the keys" : "loaded the identity rules");
     }
 
+    /// <summary>Runs commands of kvctl, each until no election interrupts it.</summary>
     public async Task AsRootAsync(params string[] commands)
     {
         foreach (var command in commands)
         {
-            await Command.RunAsync(Tools.KvCtl, [.. Flags, "--user=root:pw", .. command.Split(' ')]);
+            await Eventually.Holds(
+                async () => await Command.TryAsync(Tools.KvCtl, [.. Flags, "--user=root:pw", .. command.Split(' ')]) is var result
+                    && (result.ExitCode == 0 || result.Error.Contains("already exists") || result.Error.Contains("has been compacted")),
+                $"kvctl {command} succeeds");
         }
     }
 

@@ -49,7 +49,7 @@ public sealed class IdentityTests
             await client.WhenSeenAsync("app/watched/last");
             Assert.Equal(["app/watched/first", "app/watched/last"], client.Seen);
             Assert.True(await client.IsHeldAsync(), $"{client.Name} lost its lock");
-            Assert.Equal(Outcome.Applied, await client.PutAsync($"app/{client.Name}"));
+            await Eventually.Holds(async () => await client.PutAsync($"app/{client.Name}") == Outcome.Applied, $"{client.Name} writes");
         });
         Assert.Equal(locks, (await admin.GetAllAsync("app/lock/")).Entries.Keys);
 

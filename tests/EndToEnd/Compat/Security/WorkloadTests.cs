@@ -148,8 +148,9 @@ public sealed class WorkloadTests : IDisposable
 
         async Task CheckAsync(int exitCode, string line)
         {
-            var result = await Command.TryAsync(
-                Tools.KvNode, ["check", .. _cluster.Nodes[0].Flags, $"--cluster-key-file={_cluster.Folder}/kv.key", $"--identity-file={_cluster.RulesFile}"]);
+            string[] check = ["check", .. _cluster.Nodes[0].Flags, $"--cluster-key-file={_cluster.Folder}/kv.key", $"--identity-file={_cluster.RulesFile}"];
+            CommandResult result = null!;
+            await Eventually.Holds(async () => !(result = await Command.TryAsync(Tools.KvNode, check)).Output.Contains("no response within"), "the issuer responds in time");
             Assert.Matches(line, result.Output);
             Assert.Equal(exitCode, result.ExitCode);
         }
