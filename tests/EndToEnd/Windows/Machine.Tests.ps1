@@ -36,13 +36,15 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
         & $step Unpack @{ Files = @{ 'kvnode.exe' = $hash } }
         $settings = [Text.Encoding]::UTF8.GetBytes(
             "data-dir: data`nlisten-client-urls: $($urls.ClientUrl)`nadvertise-client-urls: $($urls.ClientUrl)`nlisten-peer-urls: $($urls.PeerUrl)`n")
-        (& $step Configure @{ Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Findings -match '^ok +data in' | Should -HaveCount 1
-        & $step Install @{ Installer = $installer; Package = 'first' }
+        $rules = @{ 'identities.yaml' = [Text.Encoding]::UTF8.GetBytes('issuers: []') }
+        (& $step Configure @{ IdentityFiles = $rules; Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Findings -match '^ok +data in' | Should -HaveCount 1
+        & $step Install @{ Installer = $installer; Package = 'first'; HasIdentity = $true }
         & $step Start
         Wait-Spec { Test-Port ([uri] $urls.ClientUrl).Port }
         Wait-Spec { (& $step LogTail).Text }
         $found = & $step Inspect $folders
         (& $step Status).Service, $found.HasData, $found.Package, $found.IsEdited, $found.Files['kvnode.exe'] | Should -Be Running, $true, first, $false, $hash
+        $found.IdentityFiles['identities.yaml'] | Should -Be ([Convert]::ToBase64String($rules['identities.yaml']))
     }
 
     It 'remove the service, and then the data' {
