@@ -56,9 +56,9 @@ Describe 'A cluster' {
         { Connect-KvCluster 127.0.0.87 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop 3>$null } | Should -Throw '*Connecting to the host*'
     }
 
-    It 'is awaited by the full name of one of its hosts' {
+    It 'is awaited by the full name of one of its hosts' -Tag Unix {
         $null = Import-KvProfile $file 127.0.0.1
-        # This proxy refuses all requests, so none reaches the default port.
+        # A port with TLS refuses all requests as a proxy, so none reaches the default port.
         { Connect-KvCluster 127.0.0.1 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop } | Should -Throw "No endpoint responded*$(([uri] $named.Endpoint[0]).Port)*"
     }
 

@@ -75,7 +75,8 @@ public sealed class WorkloadTests : IDisposable
             Assert.DoesNotContain("eyJ", result.Output + result.Error);
         }
 
-        var claims = await Command.TryAsync(Tools.KvCtl, Job, "identity", "--identity=github", "--audience=kv-production");
+        var claims = await Command.TryAsync(Tools.KvCtl, Job, [.. EtcdCtl.Patience, "identity", "--identity=github", "--audience=kv-production"]);
+        Assert.Equal("", claims.Error);
         Assert.Equal("456789", (string?)JsonNode.Parse(claims.Output)!["repository_id"]);
     }
 
