@@ -244,6 +244,8 @@ internal sealed class PeerLink : IPeerLink
 
     private void Report(Uri url, Exception problem)
     {
+        // Tell Raft before the streams are closed, which can take a tick. Until it knows that its leader is gone, it refuses votes.
+        _reports.Dropped(count: 0);
         if (problem is HttpRequestException or IOException or OperationCanceledException)
         {
             _reports.Problem(url, problem is OperationCanceledException ? "no response in time" : PeerHttp.Describe(problem));

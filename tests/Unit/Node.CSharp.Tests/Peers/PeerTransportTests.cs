@@ -187,6 +187,22 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
+    public async Task A_lost_peer_is_reported_before_its_streams_are_closed()
+    {
+        await using var a = new TestMember(1);
+        await using var b = await TestMember.StartAsync(2);
+        a.Transport.SetPeers([b.Address]);
+        await Eventually.Holds(() => a.Transport.ConnectedFor(2) is not null, "a stream");
+        var connectedFor = new TaskCompletionSource<TimeSpan?>();
+        a.Handler.OnUnreachable = () => connectedFor.TrySetResult(a.Transport.ConnectedFor(2));
+
+        await b.StopServingAsync();
+
+        await Eventually.Holds(() => connectedFor.Task.IsCompleted, "a report");
+        Assert.NotNull(await connectedFor.Task);
+    }
+
+    [Fact]
     public async Task A_peer_that_calls_is_called_back_without_waiting_for_the_delay()
     {
         await using var a = new TestMember(1, o => o with

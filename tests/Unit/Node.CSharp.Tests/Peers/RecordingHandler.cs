@@ -53,7 +53,13 @@ internal sealed class RecordingHandler : IPeerHandler
 
     public void ReceivedPart() => HasReceivedPart = true;
 
-    public void Unreachable(ulong peerId) => _unreachable.Writer.TryWrite(peerId);
+    public Action? OnUnreachable { get; set; }
+
+    public void Unreachable(ulong peerId)
+    {
+        OnUnreachable?.Invoke();
+        _unreachable.Writer.TryWrite(peerId);
+    }
 
     /// <summary>The peers that reported the removal of this member.</summary>
     public ConcurrentQueue<ulong> RemovalReports { get; } = new();
