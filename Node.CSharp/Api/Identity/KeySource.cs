@@ -29,7 +29,7 @@ internal sealed record KeySource(string Url, string CaFile, string BearerTokenFi
         using var limit = new CancellationTokenSource(Timeout, clock);
         try
         {
-            var text = IsFile ? TextFile.Read(KeysFile, "keys-file") : await DownloadAsync(limit.Token);
+            var text = IsFile ? ReadText(KeysFile) : await DownloadAsync(limit.Token);
             return text == previous?.Text ? previous : Parse(text);
         }
         // The libraries throw many types for malformed documents.
@@ -41,6 +41,8 @@ internal sealed record KeySource(string Url, string CaFile, string BearerTokenFi
             throw IsFile ? new OptionsException($"{KeysFile}: {reason}") : new IOException(reason, problem);
         }
     }
+
+    private static string ReadText(string path) => TextFile.Decode(IdentityFile.Read(path), Path.GetFileName(path));
 
     private static KeySet Parse(string text) =>
         new JsonWebKeySet(text).GetSigningKeys().Where(key => key is AsymmetricSecurityKey).ToArray() is { Length: > 0 } keys
@@ -81,8 +83,8 @@ internal sealed record KeySource(string Url, string CaFile, string BearerTokenFi
     private HttpClient CreateClient()
     {
         var settings = new ClientSettings { Endpoints = [], Authorities = CaFile.Length > 0 ? [] : null };
-        settings.Authorities?.ImportFromPem(TextFile.Read(CaFile, "ca-file"));
-        var bearer = BearerTokenFile.Length > 0 ? TextFile.Read(BearerTokenFile, "bearer-token-file").Trim() : null;
+        settings.Authorities?.ImportFromPem(ReadText(CaFile));
+        var bearer = BearerTokenFile.Length > 0 ? ReadText(BearerTokenFile).Trim() : null;
         if (settings.Authorities is { Count: 0 } || bearer?.Any(char.IsControl) == true)
         {
             throw new OptionsException(settings.Authorities is { Count: 0 } ? $"{CaFile} has no certificate in PEM format" : $"{BearerTokenFile} must have one line");

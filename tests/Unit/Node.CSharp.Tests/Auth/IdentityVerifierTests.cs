@@ -176,6 +176,18 @@ public sealed class IdentityVerifierTests : IDisposable
         Assert.Empty(_issuer.Requests);
     }
 
+    [Theory]
+    [InlineData("keys-file")]
+    [InlineData("ca-file")]
+    [InlineData("bearer-token-file")]
+    public async Task An_oversized_file_is_refused(string setting)
+    {
+        await File.WriteAllTextAsync($"{_folder}/large", _issuer.KeySet.PadRight((4 << 20) + 1));
+        await LoadAsync(_issuer.Rules.Replace("ca-file", $"{setting}: large #"));
+        await AssertUnavailableAsync(VerifyAsync(_issuer.Token()));
+        Assert.Contains("cannot read large: it exceeds 4 MiB", Assert.Single(_log.Messages));
+    }
+
     [Fact]
     public async Task A_half_written_file_is_ignored_and_an_invalid_one_disables_the_logins()
     {
