@@ -5,6 +5,7 @@
 #   scripts/torture.sh --fault HungSync …         one lasting fault per round, during which the cluster must stay available
 #   scripts/torture.sh --minutes 60 --endurance   a long run that also reports resource usage
 #   scripts/torture.sh --etcd 2                   2 etcd members and 1 kvnode; with 1, the reverse
+#   scripts/torture.sh --tls                      clients and members use TLS
 #   scripts/torture.sh --join                     members also lose their data, and are killed while they join again
 #   scripts/torture.sh --seed S …                 repeats the faults and requests of an earlier run
 set -euo pipefail

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 
@@ -15,7 +14,7 @@ internal sealed record JsonReply(HttpStatusCode Status, JsonObject Body)
 /// <summary>A client of one member's JSON gateway, like curl.</summary>
 internal sealed class JsonClient(string url, string? authorityFile = null) : IDisposable
 {
-    private readonly HttpClient _http = new(new SocketsHttpHandler { SslOptions = { CertificateChainPolicy = Trust(authorityFile) } }) { BaseAddress = new Uri(url) };
+    private readonly HttpClient _http = new(TestCertificates.Trusting(authorityFile)) { BaseAddress = new Uri(url) };
 
     /// <summary>Encodes text for a JSON field of type bytes.</summary>
     public static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
@@ -62,11 +61,4 @@ internal sealed class JsonClient(string url, string? authorityFile = null) : IDi
     }
 
     public void Dispose() => _http.Dispose();
-
-    private static X509ChainPolicy? Trust(string? file)
-    {
-        var policy = file is null ? null : new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        policy?.CustomTrustStore.ImportFromPemFile(file!);
-        return policy;
-    }
 }

@@ -45,6 +45,14 @@ internal sealed class TestCertificates : IDisposable
         "--peer-client-cert-auth",
     ];
 
+    /// <summary>Returns a handler that trusts the authorities in a file, or without one, those of the system.</summary>
+    public static SocketsHttpHandler Trusting(string? file)
+    {
+        var policy = file is null ? null : new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy?.CustomTrustStore.ImportFromPemFile(file!);
+        return new() { UseProxy = false, SslOptions = { CertificateChainPolicy = policy } };
+    }
+
     /// <summary>Issues a certificate for 127.0.0.1 that works for servers and clients, and overwrites existing files.</summary>
     public Issued IssueNode(string file) => Issue(file, "node", ["127.0.0.1", "localhost"]);
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using Harness;
@@ -42,9 +41,7 @@ public sealed class ControlPlane : IAsyncLifetime, IDisposable
             $"--service-account-issuer={server}", $"--service-account-key-file={serving.Certificate}", $"--service-account-signing-key-file={serving.Key}",
             "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection");
 
-        var trust = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        trust.CustomTrustStore.ImportFromPemFile(authority.AuthorityFile);
-        _api = new HttpClient(new SocketsHttpHandler { UseProxy = false, SslOptions = { CertificateChainPolicy = trust } })
+        _api = new HttpClient(TestCertificates.Trusting(authority.AuthorityFile))
         {
             BaseAddress = new Uri($"{server}/api/v1/namespaces/prod/"),
             DefaultRequestHeaders = { Authorization = new("Bearer", token) },

@@ -18,14 +18,20 @@ internal sealed class Member : IDisposable
     private readonly string[] _flags;
     private int _starts;
 
-    private Member(TestHosts hosts, int host, string[] flags, string log, SmallDisk disk, Interposer system) =>
-        (_hosts, Host, _flags, LogFile, Disk, System, Client) = (hosts, host, flags, log, disk, system, new Client(ClientUrlOf(host)));
+    private Member(TestHosts hosts, int host, string[] flags, string log, SmallDisk disk, Interposer system)
+    {
+        (_hosts, Host, _flags, LogFile, Disk, System) = (hosts, host, flags, log, disk, system);
+        Client = new Client(ClientUrl, AuthorityFile is null ? null : TestCertificates.Trusting(AuthorityFile));
+    }
 
     public int Host { get; }
 
     public string Name => NameOf(Host);
 
-    public string ClientUrl => ClientUrlOf(Host);
+    public string ClientUrl => ClientUrlOf(Host, _flags);
+
+    /// <summary>The authority of both ports; null without TLS.</summary>
+    public string? AuthorityFile => _flags.SkipWhile(flag => flag != "--peer-trusted-ca-file").ElementAtOrDefault(1);
 
     public string PeerUrl => PeerUrlOf(Host, _flags);
 
@@ -68,7 +74,7 @@ internal sealed class Member : IDisposable
         string[] flags =
         [
             "--name", name, "--data-dir", Path.Combine(directory, name, "data"),
-            "--listen-client-urls", ClientUrlOf(host), "--advertise-client-urls", ClientUrlOf(host),
+            "--listen-client-urls", ClientUrlOf(host, moreFlags), "--advertise-client-urls", ClientUrlOf(host, moreFlags),
             "--listen-peer-urls", PeerUrlOf(host, moreFlags), "--initial-advertise-peer-urls", PeerUrlOf(host, moreFlags),
             "--initial-cluster", string.Join(',', Enumerable.Range(0, voters).Union([host]).Select(i => $"{NameOf(i)}={PeerUrlOf(i, moreFlags)}")),
 
@@ -142,7 +148,8 @@ internal sealed class Member : IDisposable
 
     private static string NameOf(int host) => $"n{host + 1}";
 
-    private static string ClientUrlOf(int host) => $"http://{TestHosts.AddressOf(host)}:2379";
+    private static string ClientUrlOf(int host, string[] flags) =>
+        $"{(flags.Contains("--cert-file") ? "https" : "http")}://{TestHosts.AddressOf(host)}:2379";
 
     private static string PeerUrlOf(int host, string[] flags) =>
         $"{(flags.Contains("--peer-cert-file") ? "https" : "http")}://{TestHosts.AddressOf(host)}:2380";

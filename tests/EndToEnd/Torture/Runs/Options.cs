@@ -9,12 +9,13 @@ internal sealed record Options
 {
     public const string Usage = """
         usage: torture.sh [--minutes M | --seconds S] [--nodes N] [--fault KIND] [--seed S] [--etcd N] [--endurance] [--keep DIR]
-                          [--join [--from PROGRAM]]
+                          [--tls] [--join [--from PROGRAM]]
           --minutes M    duration, without the end of the last round (default: 10)
           --nodes N      number of voters; a single voter gets two learners (default: first 3, then 5, then 1)
           --fault KIND   in every round, inject only this fault and check availability: HungSync, FrozenDisk, SlowLink, ThinLink,
                          Partition, Pause or Kill
           --etcd N       number of etcd members in a cluster of 3; the others are kvnodes that have replaced etcd members
+          --tls          clients and members use TLS, as they always do with --join
           --join         the members adopt --join; then one loses its data in every round. Not with --fault, --etcd, --endurance or
                          a single voter
           --from PROGRAM the kvnode that runs until then, such as an older release
@@ -30,6 +31,8 @@ internal sealed record Options
     public FaultKind? Fault { get; private init; }
 
     public int Etcds { get; private init; }
+
+    public bool UsesTls { get; private init; }
 
     public bool Joins { get; private init; }
 
@@ -57,7 +60,8 @@ internal sealed record Options
             Options? next = (words[0], number) switch
             {
                 ("--endurance", _) => options with { IsEndurance = true, Sizes = [options.Sizes[0]] },
-                ("--join", _) => options with { Joins = true, Sizes = [.. options.Sizes.Take(2)] },
+                ("--tls", _) => options with { UsesTls = true },
+                ("--join", _) => options with { Joins = true, UsesTls = true, Sizes = [.. options.Sizes.Take(2)] },
                 ("--from", _) when words.Length > 1 => options with { From = Path.GetFullPath(words[1]) },
                 ("--minutes", > 0) => options with { Length = TimeSpan.FromMinutes(number) },
                 ("--seconds", > 0) => options with { Length = TimeSpan.FromSeconds(number) },
@@ -75,7 +79,7 @@ internal sealed record Options
                 return null;
             }
 
-            words = words[(words[0] is "--endurance" or "--join" ? 1 : 2)..];
+            words = words[(words[0] is "--endurance" or "--tls" or "--join" ? 1 : 2)..];
             options = next;
         }
 

@@ -6,7 +6,7 @@ namespace Torture.Runs;
 
 /// <summary>Measures the resources of members between rounds. Over a whole run they must not grow: the median of the last third
 /// may exceed that of the middle third by 10% and a small amount of noise. The first third is the warm-up.</summary>
-internal sealed class ResourceSamples : IDisposable
+internal sealed class ResourceSamples(string? authorityFile) : IDisposable
 {
     private const long Megabyte = 1 << 20;
 
@@ -16,7 +16,7 @@ internal sealed class ResourceSamples : IDisposable
         ("files", 1, 5), ("log, MB", Megabyte, 64 * Megabyte), ("snapshots, MB", Megabyte, 10 * Megabyte),
     ];
 
-    private readonly HttpClient _http = new();
+    private readonly HttpClient _http = new(TestCertificates.Trusting(authorityFile));
     private readonly List<long[]> _taken = [];
 
     /// <summary>Measures a member.</summary>

@@ -31,12 +31,16 @@ internal sealed class Run(Options options, TextWriter output)
 
     private static int ShareOf(ClusterSize size) => size.Voters == 1 ? 1 : 2;
 
-    /// <summary>Joining requires peer certificates, and older releases have no cluster key.</summary>
-    private static string[] PeerTls(string directory, ClusterSize size)
+    /// <summary>Uses certificate files, because etcd and older releases have no cluster key.</summary>
+    private static string[] TlsFlags(string directory, ClusterSize size)
     {
         using var authority = new TestCertificates(directory);
-        var peer = authority.Issue("peer", "peer", [.. Enumerable.Range(0, size.Members).Select(TestHosts.AddressOf)]);
-        return ["--peer-cert-file", peer.Certificate, "--peer-key-file", peer.Key, "--peer-trusted-ca-file", authority.AuthorityFile, "--peer-client-cert-auth"];
+        var node = authority.Issue("node", "node", [.. Enumerable.Range(0, size.Members).Select(TestHosts.AddressOf)]);
+        return
+        [
+            "--cert-file", node.Certificate, "--key-file", node.Key,
+            "--peer-cert-file", node.Certificate, "--peer-key-file", node.Key, "--peer-trusted-ca-file", authority.AuthorityFile, "--peer-client-cert-auth",
+        ];
     }
 
     private void Prepare(Member member) => (member.IsEtcd, member.Program) = (options.Etcds > 0, options.From ?? Tools.KvNode);
@@ -44,9 +48,9 @@ internal sealed class Run(Options options, TextWriter output)
     private async Task<bool> RunAsync(ClusterSize size, TimeSpan length)
     {
         var directory = Directory.CreateTempSubdirectory("kv-torture-").FullName;
-        string[] flags = options.Joins ? PeerTls(directory, size) : size.Learners > 0 ? [$"--max-learners={size.Learners}"] : [];
+        string[] flags = size.Learners > 0 ? [$"--max-learners={size.Learners}"] : [];
         bool isGood;
-        using (var cluster = await Cluster.StartAsync(size, directory, Prepare, flags))
+        using (var cluster = await Cluster.StartAsync(size, directory, Prepare, options.UsesTls ? [.. flags, .. TlsFlags(directory, size)] : flags))
         {
             foreach (var learner in cluster.Learners)
             {
@@ -70,7 +74,7 @@ internal sealed class Run(Options options, TextWriter output)
 
     private async Task<bool> RunAsync(Cluster cluster, TimeSpan length)
     {
-        using var samples = new ResourceSamples();
+        using var samples = new ResourceSamples(cluster.Members[0].AuthorityFile);
         var random = new Random(options.Seed + cluster.Size.Voters);
         Round? last = null;
         var begun = Stopwatch.GetTimestamp();
