@@ -71,7 +71,7 @@ public sealed class AuthClusterTests : IDisposable
             Assert.Contains("permission denied", await AsAnnAsync(node, "list"), StringComparison.Ordinal);
         }
 
-        // Revoking the permission ends an open stream.
+        // Revoking the permission ends an open stream. Only the member that confirms it is known to have applied it.
         using var channel = GrpcChannel.ForAddress(cluster.Nodes[1].ClientUrl);
         using var stream = new Lease.LeaseClient(channel).LeaseKeepAlive(
             new Metadata { { "token", await LoginAsync(cluster.Nodes[1], "ann:pw") } }, DateTime.UtcNow + Eventually.Patience);
@@ -79,7 +79,7 @@ public sealed class AuthClusterTests : IDisposable
         await stream.RequestStream.WriteAsync(renewal);
         Assert.True(await stream.ResponseStream.MoveNext());
         Assert.Equal(3_000, stream.ResponseStream.Current.TTL);
-        await EtcdCtl.RunAsync(cluster.Endpoints, "user", "revoke-role", "ann", "r", "--user", "root:rp");
+        await EtcdCtl.RunAsync(cluster.Nodes[1].ClientUrl, "user", "revoke-role", "ann", "r", "--user", "root:rp");
         await stream.RequestStream.WriteAsync(renewal);
         var refusal = await Assert.ThrowsAsync<RpcException>(() => stream.ResponseStream.MoveNext());
         Assert.Equal("etcdserver: permission denied", refusal.Status.Detail);
