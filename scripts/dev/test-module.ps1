@@ -42,9 +42,7 @@ $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PI
 # A busy machine must not cause elections or timeouts, and backups need not wait.
 $env:ETCD_ELECTION_TIMEOUT = 10000
 $env:ETCD_BACKUP_UPLOAD_INTERVAL = '1s'
-$PSDefaultParameterValues['*-Kv*Node:TimeoutSec'] = 120
-$PSDefaultParameterValues['Connect-KvCluster:ConnectionTimeoutSeconds'] = 60
-$PSDefaultParameterValues['Connect-KvCluster:OperationTimeoutSeconds'] = 120
+. "$root/tests/Support/Harness/patience.ps1"
 try {
     $nodes = New-KvCluster spec -Count 3
     if (-not $NoCluster) { $nodes | Start-KvNode }

@@ -66,8 +66,8 @@ public sealed class ConnectionTests
 
         var file = Path.Combine(cluster.Directory, "password");
         await File.WriteAllTextAsync(file, "old\r\n \r\n");
-        using var kv = new KvClient(
-            $"Endpoints={cluster.Endpoints};CaFile={authority.AuthorityFile};CertFile={certificate};KeyFile={key};User=app;PasswordFile={file}{SharedServer.Patience}");
+        using var kv = Patient.Client(
+            $"Endpoints={cluster.Endpoints};CaFile={authority.AuthorityFile};CertFile={certificate};KeyFile={key};User=app;PasswordFile={file}");
         await kv.PingAsync();
         Assert.Equal(StatusCode.PermissionDenied, (await Assert.ThrowsAsync<KvException>(() => kv.LockAsync("other"))).StatusCode);
         Assert.Equal(StatusCode.PermissionDenied, (await Assert.ThrowsAsync<KvException>(async () => await kv.WatchAsync("other").FirstAsync())).StatusCode);
@@ -79,9 +79,9 @@ public sealed class ConnectionTests
         await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => kv.PutAsync("app/key", "")));
         Assert.Equal((50, before + 1), ((await kv.GetAsync("app/key"))!.Version, await LoginsAsync()));
 
-        async Task RunAsync(string command, string input = "") => Assert.Equal(0, (await Command.TryWithInputAsync(Tools.KvCtl, input, [
+        async Task RunAsync(string command, string input = "") => Assert.Equal(0, (await KvCtl.TryWithInputAsync(input, [
             $"--endpoints={cluster.Endpoints}", $"--cacert={authority.AuthorityFile}", $"--cert={certificate}", $"--key={key}", "--user=root:pw",
-            .. EtcdCtl.Patience, .. command.Split(' ')])).ExitCode);
+            .. command.Split(' ')])).ExitCode);
 
         async Task<int> LoginsAsync()
         {

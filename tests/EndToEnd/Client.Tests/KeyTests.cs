@@ -101,7 +101,7 @@ public sealed class KeyTests(SharedServer server)
     {
         using var silent = Relay.To(server.Server.Endpoint);
         silent.IsCut = true;
-        using var kv = new KvClient($"Endpoints={silent.Url},{server.Server.Endpoint}{SharedServer.Patience}");
+        using var kv = Patient.Client($"Endpoints={silent.Url},{server.Server.Endpoint}");
         Assert.True(await kv.TryCreateAsync("second", ""));
         using var alone = new KvClient($"Endpoints={silent.Url};Timeout=0.2");
         await Assert.ThrowsAsync<KvUnavailableException>(() => alone.PutAsync("never", ""));
@@ -118,8 +118,8 @@ public sealed class KeyTests(SharedServer server)
     [Fact]
     public async Task Keys_that_are_not_text_stay_distinct_and_can_be_used()
     {
-        await Command.TryWithInputAsync(
-            Tools.KvCtl, "\nput \"raw/\\xfe\" 1\nput \"raw/\\xff\" 2\n\n\n", [$"--endpoints={server.Server.Endpoint}", .. EtcdCtl.Patience, "txn"]);
+        await KvCtl.TryWithInputAsync(
+            "\nput \"raw/\\xfe\" 1\nput \"raw/\\xff\" 2\n\n\n", [$"--endpoints={server.Server.Endpoint}", "txn"]);
         await using var view = await _kv.OpenViewAsync("raw/");
         var both = view.Current;
         Assert.Equal(2, both.Entries.Count);

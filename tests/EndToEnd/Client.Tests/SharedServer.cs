@@ -8,14 +8,11 @@ public sealed class SharedServer : ICollectionFixture<SharedServer>, IAsyncLifet
 {
     public const string Name = "shared server";
 
-    /// <summary>Limits that a stalling machine does not reach.</summary>
-    public const string Patience = ";Timeout=120;FailoverTimeout=120;LockTimeToLive=600";
-
     public KvTestServer Server { get; private set; } = null!;
 
     public KvClient Client { get; private set; } = null!;
 
-    public string ConnectionString => Server.ConnectionString + Patience;
+    public string ConnectionString => Patient.Settings(Server.ConnectionString);
 
     public async Task InitializeAsync()
     {

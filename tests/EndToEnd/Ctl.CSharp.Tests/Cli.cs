@@ -13,7 +13,7 @@ internal sealed class Cli(string endpoints)
 
     /// <summary>Runs a command that may fail.</summary>
     public Task<(int ExitCode, byte[] Output, string Error)> TryAsync(params string[] arguments) =>
-        InProcess.RunAsync("", [$"--endpoints={endpoints}", .. EtcdCtl.Patience, .. arguments]);
+        InProcess.RunAsync("", KvCtl.WithLimits([$"--endpoints={endpoints}", .. arguments]));
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
     public async Task<string> RunAsync(params string[] arguments)
@@ -28,5 +28,5 @@ internal sealed class Cli(string endpoints)
         (await RunAsync("get", "none", "-w", "fields")).Split('\n').First(line => line.StartsWith("\"Revision\"", StringComparison.Ordinal)).Split(' ')[^1];
 
     /// <summary>Starts a command that keeps running.</summary>
-    public RunningCommand Open(params string[] arguments) => new([Program, $"--endpoints={endpoints}", .. EtcdCtl.Patience, .. arguments]);
+    public RunningCommand Open(params string[] arguments) => new([.. KvCtl.Words, $"--endpoints={endpoints}", .. arguments]);
 }

@@ -40,7 +40,7 @@ public sealed class ExtraTests(TwoStores servers)
     [Trait("Needs", "linux")]
     public async Task Keys_and_values_may_be_any_bytes()
     {
-        var ctl = $"'{Cli.Program}' --endpoints={servers.KvUrl} {string.Join(' ', EtcdCtl.Patience)}";
+        var ctl = $"{KvCtl.InShell} --endpoints={servers.KvUrl}";
         var line = $"{ctl} put $'k\\xff\\xc3ü😀' $'\\x80\\xfe' && {ctl} get $'k\\xff\\xc3ü😀' --hex";
         Assert.Equal("OK\n\\x6b\\xff\\xc3\\xc3\\xbc\\xf0\\x9f\\x98\\x80\n\\x80\\xfe\n", await Command.RunAsync("bash", "-c", line));
     }

@@ -27,8 +27,8 @@ public sealed class LongCommandTests(TwoStores servers)
     [Trait("Needs", "linux")]
     public async Task A_program_knows_its_lock_and_its_exit_code_is_returned()
     {
-        var result = await Command.TryAsync(
-            Cli.Program, [$"--endpoints={servers.KvUrl}", .. EtcdCtl.Patience, "lock", "known", "--", "sh", "-c", "echo $ETCD_LOCK_KEY $ETCD_LOCK_REV; exit 7"]);
+        var result = await KvCtl.TryAsync(
+            [$"--endpoints={servers.KvUrl}", "lock", "known", "--", "sh", "-c", "echo $ETCD_LOCK_KEY $ETCD_LOCK_REV; exit 7"]);
         Assert.Equal(7, result.ExitCode);
         Assert.Matches(@"^known/[0-9a-f]+ \d+\n$", result.Output);
         await CountAsync("known/", 0);
@@ -74,7 +74,7 @@ public sealed class LongCommandTests(TwoStores servers)
         await _ctl.RunAsync("put", "piped", "1");
         var revision = await _ctl.RevisionAsync();
         using var shell = Command.Open(
-            "bash", new Dictionary<string, string>(), "-c", $"'{Cli.Program}' --endpoints={servers.KvUrl} --dial-timeout=1m watch piped --rev={revision} | head -n 1");
+            "bash", new Dictionary<string, string>(), "-c", $"{KvCtl.InShell} --endpoints={servers.KvUrl} watch piped --rev={revision} | head -n 1");
         await Eventually.Holds(async () =>
         {
             await _ctl.RunAsync("put", "piped", "2");

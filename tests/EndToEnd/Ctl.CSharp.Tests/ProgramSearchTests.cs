@@ -45,8 +45,8 @@ public sealed class ProgramSearchTests(TwoStores servers) : IDisposable
             """, _directory);
         return new RunningCommand(
         [
-            $"--chdir={_directory}", $"PATH=:.:{RunningCommand.WithKvNode["PATH"]}", Cli.Program, $"--endpoints={servers.KvUrl}",
-            .. EtcdCtl.Patience, .. line.Split(' '),
+            $"--chdir={_directory}", $"PATH=:.:{RunningCommand.WithKvNode["PATH"]}", .. KvCtl.Words, $"--endpoints={servers.KvUrl}",
+            .. line.Split(' '),
         ]);
     }
 }

@@ -15,7 +15,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
     public async Task An_interrupt_releases_the_key_of_a_background_job(string command, string argument)
     {
         using var job = new RunningCommand(
-            ["--ignore-signal=INT", Cli.Program, $"--endpoints={servers.KvUrl}", .. EtcdCtl.Patience, command, "background", argument]);
+            ["--ignore-signal=INT", .. KvCtl.Words, $"--endpoints={servers.KvUrl}", command, "background", argument]);
         var key = await job.LineAsync();
         Assert.Equal(0, (await job.InterruptAsync()).ExitCode);
         Assert.Empty(await new Cli(servers.KvUrl).RunAsync("get", key));
@@ -25,7 +25,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
     [Trait("Tier", "interop")]
     public async Task A_terminal_gets_no_keypad_codes_and_programs_still_know_its_type()
     {
-        var ctl = $"TERM=xterm '{Cli.Program}' --endpoints={servers.KvUrl} {string.Join(' ', EtcdCtl.Patience)}";
+        var ctl = $"TERM=xterm {KvCtl.InShell} --endpoints={servers.KvUrl}";
         var output = await Command.RunAsync("script", "-qec", $"{ctl} get none -w json; {ctl} lock terminal -- printenv TERM", "/dev/null");
         Assert.Matches("^{.*}\r\nxterm\r\n$", output);
     }

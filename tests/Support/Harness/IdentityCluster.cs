@@ -27,7 +27,7 @@ internal sealed class IdentityCluster : IDisposable
     public string ConnectionString => $"Endpoints={_cluster.Endpoints};CaFile={AuthorityFile};Timeout=120";
 
     /// <summary>The flags of kvctl and etcdctl, without a login.</summary>
-    public string[] Flags => [$"--endpoints={_cluster.Endpoints}", $"--cacert={AuthorityFile}", .. EtcdCtl.Patience];
+    public string[] Flags => [$"--endpoints={_cluster.Endpoints}", $"--cacert={AuthorityFile}"];
 
     public async Task StartAsync(params string[] flags)
     {
@@ -53,7 +53,7 @@ internal sealed class IdentityCluster : IDisposable
         foreach (var command in commands)
         {
             await Eventually.Holds(
-                async () => await Command.TryAsync(Tools.KvCtl, [.. Flags, "--user=root:pw", .. command.Split(' ')]) is var result
+                async () => await KvCtl.TryAsync([.. Flags, "--user=root:pw", .. command.Split(' ')]) is var result
                     && (result.ExitCode == 0 || result.Error.Contains("already exists") || result.Error.Contains("has been compacted")),
                 $"kvctl {command} succeeds");
         }

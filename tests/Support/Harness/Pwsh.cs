@@ -3,14 +3,17 @@ namespace Harness;
 /// <summary>Runs scripts in PowerShell 7.</summary>
 internal static class Pwsh
 {
-    /// <summary>Returns the arguments for <c>dotnet</c> that run a script with the module. The script stops at its first error.
-    /// Connections get long time limits, because the module's own are too short for a busy machine.</summary>
+    /// <summary>The statements that give a session long time limits.</summary>
+    public static string Patience { get; } =
+        File.ReadAllText(Path.Combine(DocsPage.Repository, "tests/Support/Harness/patience.ps1"));
+
+    /// <summary>Returns the arguments for <c>dotnet</c> that run a script with the module. The script stops at
+    /// its first error.</summary>
     public static string[] Arguments(string script) =>
     [
         "pwsh", "-NoProfile", "-Command", $"""
             $ErrorActionPreference = 'Stop'
-            $PSDefaultParameterValues['Connect-KvCluster:ConnectionTimeoutSeconds'] = 60
-            $PSDefaultParameterValues['Connect-KvCluster:OperationTimeoutSeconds'] = 120
+            {Patience}
             Import-Module '{Path.Combine(Tools.Scripts, "../artifacts/Kv/Kv.psd1")}'
             {script}
             """,

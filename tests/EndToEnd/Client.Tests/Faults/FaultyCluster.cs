@@ -43,7 +43,7 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
         await Task.WhenAll(Members.Select(StartAsync));
         await RunAsync("user", "add", "root:pw");
         await RunAsync("auth", "enable");
-        Admin = new KvClient($"{_direct.ConnectionString};Timeout=120");
+        Admin = Patient.Client($"{_direct.ConnectionString};FailoverTimeout=1;LockTimeToLive=15");
     }
 
     public Task DisposeAsync()

@@ -11,7 +11,7 @@ internal sealed class KvctlDriver(Access access) : Driver("kvctl")
 
     public override async Task<Outcome> PutAsync(string key)
     {
-        var result = await Command.TryAsync(Tools.KvCtl, [.. _flags, "--command-timeout=20s", "put", key, "x"]);
+        var result = await KvCtl.TryAsync([.. _flags, "--command-timeout=20s", "put", key, "x"]);
         Assert.DoesNotMatch("auth token|Exception", result.Error);
         return result.ExitCode == 0 ? Outcome.Applied
             : Regex.IsMatch(result.Error, "may have been made|etcdserver: (request timed out|leader changed|server stopped)") ? Outcome.Unknown
@@ -58,6 +58,5 @@ internal sealed class KvctlDriver(Access access) : Driver("kvctl")
         return await _watch.StandardError.ReadToEndAsync();
     }
 
-    private Process Start(params string[] arguments) =>
-        Command.Begin(Tools.KvCtl, new Dictionary<string, string>(), [.. _flags, .. EtcdCtl.Patience, .. arguments]);
+    private Process Start(params string[] arguments) => KvCtl.Begin([.. _flags, .. arguments]);
 }

@@ -12,7 +12,7 @@ public sealed class NetworkTests
     public async Task Pages_shrink_to_fit_a_slow_link()
     {
         using var cluster = await TestCluster.StartAsync(1);
-        using var near = new KvClient($"Endpoints={cluster.Endpoints}{SharedServer.Patience}");
+        using var near = Patient.Client($"Endpoints={cluster.Endpoints}");
         await Task.WhenAll(Enumerable.Range(0, 70).Select(i => near.PutAsync($"large/{i}", new byte[200_000])));
         using var relay = Relay.To(cluster.Endpoints);
         relay.BytesPerSecond = 2_000_000;
@@ -36,7 +36,7 @@ public sealed class NetworkTests
         using var proxy = ServerProcess.Start(
             Tools.Etcd, ["grpc-proxy", "start", $"--endpoints={cluster.Endpoints}", $"--listen-addr={address}", $"--advertise-client-url={address}"]);
         using var log = new TestLog();
-        using var kv = log.Connect($"Endpoints={address}{SharedServer.Patience}");
+        using var kv = log.Connect(Patient.Settings($"Endpoints={address}"));
         await kv.PutAsync("idle/a", "");
         await using var view = await kv.OpenViewAsync("idle/");
         using var blocked = new BlockedDriver(new([address]));
@@ -70,10 +70,9 @@ public sealed class NetworkTests
         Assert.Equal("OK\n", (await PutAsync(open, "")).Output);
         Assert.Matches("connection refused.*through the proxy.*407", (await PutAsync(closed, "")).Error);
 
-        Task<CommandResult> PutAsync(string endpoint, string login) => Command.TryAsync(
-            Tools.KvCtl,
+        Task<CommandResult> PutAsync(string endpoint, string login) => KvCtl.TryAsync(
             new Dictionary<string, string> { ["HTTPS_PROXY"] = $"http://{login}{proxy.LocalEndpoint}", ["NO_PROXY"] = "other" },
-            [$"--endpoints={endpoint}", .. EtcdCtl.Patience, "put", "a", "1"]);
+            [$"--endpoints={endpoint}", "put", "a", "1"]);
 
         async Task TunnelAsync(TcpClient accepted)
         {
@@ -112,7 +111,7 @@ public sealed class NetworkTests
             var access = new Access([cluster.Endpoints], authority, user);
             using var kv = new KvClient($"{access.ConnectionString};Timeout={(isTrusted ? 120 : 1)}");
             Assert.Equal(isTrusted, await Record.ExceptionAsync(() => kv.PingAsync()) is null);
-            Assert.Matches(isTrusted ? "^$" : "certificate", (await Command.TryAsync(Tools.KvCtl, [.. access.Flags, .. EtcdCtl.Patience, "get", "a"])).Error);
+            Assert.Matches(isTrusted ? "^$" : "certificate", (await KvCtl.TryAsync([.. access.Flags, "get", "a"])).Error);
             Assert.Matches(isTrusted ? "^$" : "certificate", Record.Exception(() => ModuleDriver.Connect(access, waits: isTrusted).Dispose())?.Message ?? "");
         }
     }

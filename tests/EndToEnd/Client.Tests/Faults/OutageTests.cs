@@ -79,7 +79,7 @@ public sealed class OutageTests(SharedServer server) : IDisposable
         using var kv = Connect(timeout: 600);
         Assert.Null(await kv.TryLockAsync("plain", TimeSpan.Zero));
         Assert.Contains("behind the key plain/setting", _log.Text);
-        using var command = ServerProcess.Start(Tools.KvCtl, [$"--endpoints={_relay.Url}", .. EtcdCtl.Patience, "lock", "plain", "--", "true"]);
+        using var command = ServerProcess.Start(Tools.KvCtl, KvCtl.WithLimits($"--endpoints={_relay.Url}", "lock", "plain", "--", "true"));
         await command.WhenLoggedAsync("behind the key plain/setting");
         using var shell = ModuleDriver.Connect(new([_relay.Url]));
         Assert.Contains("behind the key 'plain/setting'", await ModuleDriver.RunAsync(
@@ -89,7 +89,7 @@ public sealed class OutageTests(SharedServer server) : IDisposable
     [Fact]
     public async Task A_short_timeout_gets_a_free_lock_over_a_slow_link()
     {
-        using var kv = new KvClient($"Endpoints={_relay.Url};Timeout=120;FailoverTimeout=5;LockTimeToLive=600");
+        using var kv = Patient.Client($"Endpoints={_relay.Url};FailoverTimeout=5");
         _relay.Latency = 1000;
         Assert.NotNull(await kv.TryLockAsync("far", TimeSpan.FromSeconds(1)));
     }

@@ -43,7 +43,7 @@ public sealed class InitTests
         Assert.Equal((0, ""), (init.ExitCode, init.Error));
         Assert.EndsWith("is ready: 2 voters\n", init.Output, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, await hosts.ProbeAsync(1, "/readyz"));
-        var anonymous = await Command.TryAsync(Tools.KvCtl, [.. hosts.CtlArguments(1), "put", "k", "v"]);
+        var anonymous = await KvCtl.TryAsync([.. hosts.CtlArguments(1), "put", "k", "v"]);
         Assert.Contains("user name is empty", anonymous.Error, StringComparison.Ordinal);
         Assert.Equal("OK\n", await hosts.AsRootAsync(1, "put", "k", "v"));
 

@@ -52,10 +52,10 @@ internal sealed class JoiningHosts(int count) : IDisposable
         return await Command.RunAsync(Tools.KvNode, [.. InitArguments(hosts), "--password-file", PathOf("password")]);
     }
 
-    public string[] CtlArguments(int host) => ["--endpoints", ClientUrl(host), "--cacert", PathOf("ca.crt"), "--dial-timeout=2m", "--command-timeout=2m"];
+    public string[] CtlArguments(int host) => ["--endpoints", ClientUrl(host), "--cacert", PathOf("ca.crt")];
 
     public Task<string> AsRootAsync(int host, params string[] arguments) =>
-        Command.RunAsync(Tools.KvCtl, [.. CtlArguments(host), "--user", $"root:{Password}", .. arguments]);
+        KvCtl.RunAsync([.. CtlArguments(host), "--user", $"root:{Password}", .. arguments]);
 
     public async Task<HttpStatusCode> ProbeAsync(int host, string path)
     {

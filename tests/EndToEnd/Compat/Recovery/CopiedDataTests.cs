@@ -28,7 +28,7 @@ public sealed class CopiedDataTests
         ]);
         Assert.Equal(1, await clone.WhenExitedAsync());
         Assert.Contains($"at {follower.PeerUrl}, so {image} is a copy of its data", clone.Log, StringComparison.Ordinal);
-        await Command.RunAsync(Tools.KvCtl, [.. EtcdCtl.Patience, "--endpoints", follower.ClientUrl, "put", "k", "v"]);
+        await KvCtl.RunAsync("--endpoints", follower.ClientUrl, "put", "k", "v");
 
         follower.Kill();
         Assert.Equal(1, await follower.Start("--data-dir", image).WhenExitedAsync());

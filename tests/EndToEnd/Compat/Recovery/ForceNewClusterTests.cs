@@ -42,7 +42,7 @@ public sealed class ForceNewClusterTests
         Assert.Equal("k\n2\n", await RunAsync(node, "get", "k"));
 
         static Task<string> RunAsync(Node member, params string[] command) =>
-            Command.RunAsync(Tools.KvCtl, [.. EtcdCtl.Patience, "--endpoints", member.ClientUrl, .. command]);
+            KvCtl.RunAsync(["--endpoints", member.ClientUrl, .. command]);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class ScriptTests
     public Task The_cluster_of_the_quick_start_has_three_members() => RunAsync("""
         dotnet pwsh -Command '
           $ErrorActionPreference = "Stop"; Import-Module ./artifacts/Kv/Kv.psd1
-          $PSDefaultParameterValues = @{ "*-Kv*:TimeoutSec" = 120; "Connect-KvCluster:ConnectionTimeoutSeconds" = 60 }
+          . ./tests/Support/Harness/patience.ps1
           '"$(documented README.md New-KvCluster)" | grep -o 'demo-n[0-9]' | sort -u | wc -l | grep -x 3
         """);
 
@@ -155,7 +155,7 @@ public sealed class ScriptTests
         printf 'Key,Value\napp/color,blue\n' >settings.csv
         {
           echo '$ErrorActionPreference = "Stop"; $ConfirmPreference = "None"; Import-Module ./artifacts/Kv/Kv.psd1'
-          echo '$PSDefaultParameterValues = @{ "*-KvNode:TimeoutSec" = 120; "Connect-KvCluster:OperationTimeoutSeconds" = 120 }'
+          echo '. ./tests/Support/Harness/patience.ps1'
           documented docs/powershell.md 'New-KvCluster -Count'
           echo 'Get-KvNode | Start-KvNode | Wait-KvCluster; Connect-KvCluster'
           for text in Import-Csv -IfModRevision Invoke-KvTransaction Use-KvLock Export-KvKey -IfAbsent Save-KvSnapshot; do

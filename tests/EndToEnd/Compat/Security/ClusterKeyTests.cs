@@ -41,7 +41,7 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         await CtlAsync(node, "--user root:secret put k v");
         const string Root = "--cacert @ca.crt --cert @root.crt --key @root.key";
         Assert.Equal("k\nv\n", await CtlAsync(node, $"{Root} get k"));
-        Assert.Equal("k\nv\n", await RunAsync(Tools.KvCtl, $"--endpoints {node.ClientUrl} --dial-timeout 2m --command-timeout 2m {Root} get k"));
+        Assert.Equal("k\nv\n", await KvCtl.RunAsync(Words($"--endpoints {node.ClientUrl} {Root} get k")));
         var anonymous = await Assert.ThrowsAsync<InvalidOperationException>(() => CtlAsync(node, "get k"));
         Assert.Contains("user name is empty", anonymous.Message, StringComparison.Ordinal);
         Assert.False(await OpensAsync(node.ClientUrl, "--cacert @ca.crt --cert @foreign.crt --key @foreign.key"));
@@ -194,7 +194,7 @@ public sealed class ClusterKeyTests : IAsyncLifetime
     {
         using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key"));
         await cluster.StartAllAsync();
-        var kvctl = $"-u SSL_CERT_DIR SSL_CERT_FILE={In("ca.crt")} {Tools.KvCtl} --endpoints {cluster.Endpoints} --dial-timeout 2m --command-timeout 2m --cacert @ca.crt";
+        var kvctl = $"-u SSL_CERT_DIR SSL_CERT_FILE={In("ca.crt")} {string.Join(' ', KvCtl.Words)} --endpoints {cluster.Endpoints} --cacert @ca.crt";
 
         var variables = (await RunAsync("env", $"{kvctl} lock job env")).Split('\n');
         Assert.Equal([$"SSL_CERT_FILE={In("ca.crt")}"], variables.Where(line => line.StartsWith("SSL_CERT_", StringComparison.Ordinal)));

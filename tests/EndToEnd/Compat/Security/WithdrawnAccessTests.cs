@@ -39,7 +39,7 @@ public sealed class WithdrawnAccessTests
         {
             foreach (var command in commands)
             {
-                await Command.RunAsync(Tools.KvCtl, [.. EtcdCtl.Patience, "--endpoints", cluster.Endpoints, "--user", "root:pw", .. command.Split(' ')]);
+                await KvCtl.RunAsync(["--endpoints", cluster.Endpoints, "--user", "root:pw", .. command.Split(' ')]);
             }
         }
     }

@@ -70,12 +70,12 @@ public sealed class WorkloadTests : IDisposable
         })
         {
             var variables = new Dictionary<string, string>(Job) { ["ID"] = token, ["ETCDCTL_USER"] = "deploy", ["ETCDCTL_IDENTITY"] = "env:ID" };
-            var result = await Command.TryAsync(Tools.KvCtl, variables, [.. _cluster.Flags, .. $"put app/k v {arguments}".Trim().Split(' ')]);
+            var result = await KvCtl.TryAsync(variables, [.. _cluster.Flags, .. $"put app/k v {arguments}".Trim().Split(' ')]);
             Assert.Contains(expected, result.Output + result.Error);
             Assert.DoesNotContain("eyJ", result.Output + result.Error);
         }
 
-        var claims = await Command.TryAsync(Tools.KvCtl, Job, [.. EtcdCtl.Patience, "identity", "--identity=github", "--audience=kv-production"]);
+        var claims = await KvCtl.TryAsync(Job, "identity", "--identity=github", "--audience=kv-production");
         Assert.Equal("", claims.Error);
         Assert.Equal("456789", (string?)JsonNode.Parse(claims.Output)!["repository_id"]);
     }
@@ -85,7 +85,9 @@ public sealed class WorkloadTests : IDisposable
     public async Task Etcdctl_sends_the_token_as_its_password()
     {
         await _cluster.StartAsync();
-        Assert.Equal("OK\n", await Command.RunAsync(Tools.NewEtcdCtl, [.. _cluster.Flags, $"--user=deploy:{Issuer.Token()}", "put", "app/k", "v"]));
+        Assert.Equal("OK\n", await Command.RunAsync(
+            Tools.NewEtcdCtl,
+            KvCtl.WithLimits([.. _cluster.Flags, $"--user=deploy:{Issuer.Token()}", "put", "app/k", "v"])));
     }
 
     [Fact]
@@ -122,8 +124,8 @@ public sealed class WorkloadTests : IDisposable
         Assert.Equal(Failed, (string?)(await LogInAsync(plain, "deploy", Issuer.Token())).Body["message"]);
         await Node.WhenLoggedAsync("does not use TLS");
         var login = (await LogInAsync(secure, "deploy", Issuer.Token())).Body["token"];
-        Assert.Contains("invalid auth token", (await Command.TryAsync(Tools.KvCtl, [$"--endpoints={url}", .. EtcdCtl.Patience, $"--auth-jwt-token={login}", "get", "app/k"])).Error);
-        Assert.Contains("needs TLS", (await Command.TryAsync(Tools.KvCtl, $"--endpoints={url}", "--user=deploy", "--identity=env:ID", "get", "app/k")).Error);
+        Assert.Contains("invalid auth token", (await KvCtl.TryAsync($"--endpoints={url}", $"--auth-jwt-token={login}", "get", "app/k")).Error);
+        Assert.Contains("needs TLS", (await KvCtl.TryAsync($"--endpoints={url}", "--user=deploy", "--identity=env:ID", "get", "app/k")).Error);
     }
 
     [Fact]

@@ -213,7 +213,7 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
                 line = line.Replace(name, id, StringComparison.Ordinal);
             }
 
-            return [$"--endpoints={url}", "--command-timeout=1m", "--dial-timeout=1m", "-w", format, .. line.Split(' ')];
+            return KvCtl.WithLimits([$"--endpoints={url}", "-w", format, .. line.Split(' ')]);
         }
 
         /// <summary>Remembers the ids in a response in the simple format.</summary>

@@ -154,7 +154,7 @@ public sealed class BootstrapTests
 
     private static async Task<ClusterIdentity> IdentifyAsync(NodeOptions options)
     {
-        using var search = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0 });
+        using var search = TestMember.Client(id: 0, cluster: 0);
         return await Kv.Node.Engine.Startup.Bootstrap.IdentifyAsync(options, search, CancellationToken.None);
     }
 

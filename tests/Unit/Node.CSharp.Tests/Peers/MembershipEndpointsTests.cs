@@ -14,8 +14,6 @@ namespace Kv.Node.Tests.Peers;
 
 public sealed class MembershipEndpointsTests
 {
-    private static readonly PeerOptions Asking = new() { MemberId = 1, ClusterId = 0xc1 };
-
     [Fact]
     public async Task A_change_reaches_the_leader_with_everything_in_it()
     {
@@ -26,7 +24,7 @@ public sealed class MembershipEndpointsTests
             seen = request;
             return new MembershipResult([new Member(5, "", ["http://a:1"], [], true)], 5);
         };
-        using var client = new PeerClient(Asking);
+        using var client = TestMember.Client();
 
         var result = (await client.AskAsync(
             leader.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Add(["http://a:1"], isLearner: true)), default)).Value?.ToResult();
@@ -47,7 +45,7 @@ public sealed class MembershipEndpointsTests
             seen = request;
             return request.User == "root" ? new MembershipResult([], 5) : null;
         };
-        using var client = new PeerClient(Asking);
+        using var client = TestMember.Client();
         var retry = MembershipRequest.Add(["http://a:1"], isLearner: true) with { User = "root" };
 
         Assert.Equal(5UL, ((await client.AskAsync(member.Address, PeerCatalog.ClaimChange, MembershipRequestDocument.Of(retry), default)).Value?.ToResult())?.AddedId);
@@ -59,7 +57,7 @@ public sealed class MembershipEndpointsTests
     public async Task A_member_tells_how_large_its_store_is_and_may_become()
     {
         await using var member = await TestMember.StartAsync(2);
-        using var client = new PeerClient(Asking);
+        using var client = TestMember.Client();
 
         Assert.Equal(new StoreRoom(3, 2), (await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default)).Value);
     }
@@ -68,8 +66,8 @@ public sealed class MembershipEndpointsTests
     public async Task Only_members_learn_the_position_which_contains_a_key()
     {
         await using var member = await TestMember.StartAsync(2);
-        using var client = new PeerClient(Asking);
-        using var stranger = new PeerClient(Asking with { ClusterId = Asking.ClusterId + 1 });
+        using var client = TestMember.Client();
+        using var stranger = TestMember.Client(cluster: 0xc2);
 
         var position = (await client.AskAsync(member.Address, PeerCatalog.Position, NoQuery.Value, default)).Value;
 
@@ -83,7 +81,7 @@ public sealed class MembershipEndpointsTests
     {
         await using var leader = await TestMember.StartAsync(2);
         leader.ChangeMembership = _ => throw EtcdErrors.MemberNotEnoughStarted;
-        using var client = new PeerClient(Asking);
+        using var client = TestMember.Client();
 
         var refusal = await Assert.ThrowsAsync<EtcdException>(async () => (await client.AskAsync(
             leader.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Value?.ToResult());
@@ -96,7 +94,7 @@ public sealed class MembershipEndpointsTests
     public async Task Whoever_does_not_lead_or_answer_changes_nothing()
     {
         await using var follower = await TestMember.StartAsync(2);
-        using var client = new PeerClient(Asking);
+        using var client = TestMember.Client();
 
         Assert.Equal(PeerOutcome.Declined, (await client.AskAsync(
             follower.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Outcome);
@@ -108,7 +106,7 @@ public sealed class MembershipEndpointsTests
     public async Task An_unknown_request_is_reported_as_unsupported()
     {
         await using var member = await TestMember.StartAsync(2);
-        using var client = new PeerClient(Asking);
+        using var client = TestMember.Client();
 
         var reply = await client.AskAsync(member.Address, new PeerRequest<NoQuery, string>(HttpMethod.Get, "/members/new", null), NoQuery.Value, default);
 
@@ -127,7 +125,7 @@ public sealed class MembershipEndpointsTests
     public async Task Joins_require_a_peer_certificate()
     {
         await using var member = await TestMember.StartAsync(2);
-        using var client = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0 });
+        using var client = TestMember.Client(id: 0, cluster: 0);
 
         string[] reasons =
         [
@@ -144,7 +142,7 @@ public sealed class MembershipEndpointsTests
     {
         await using var leader = await TestMember.StartAsync(2);
         leader.ChangeMembership = _ => throw new InvalidOperationException("must not be called");
-        using var stranger = new PeerClient(Asking with { ClusterId = 0xc2 });
+        using var stranger = TestMember.Client(cluster: 0xc2);
 
         Assert.Equal(PeerOutcome.Unreachable, (await stranger.AskAsync(
             leader.Address, PeerCatalog.ChangeMembership, MembershipRequestDocument.Of(MembershipRequest.Remove(7)), default)).Outcome);

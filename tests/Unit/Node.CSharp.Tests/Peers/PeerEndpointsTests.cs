@@ -35,7 +35,7 @@ public sealed class PeerEndpointsTests
         await b.ServeAsync();
         var options = b.Options with { MemberId = 1, WriteTimeout = Eventually.Patience };
         using var prober = new RoundTripProber(options);
-        using var client = new PeerClient(options, prober.Client);
+        using var client = TestMember.Client(shared: prober.Client);
 
         for (var i = 0; i < 2; i++)
         {
@@ -249,7 +249,7 @@ public sealed class PeerEndpointsTests
     {
         await using var b = await TestMember.StartAsync(2);
         b.Members = [new Member(3, "m3", ["http://h3:2380"], [], true)];
-        using var client = new PeerClient(new PeerOptions { MemberId = 0, ClusterId = 0 });
+        using var client = TestMember.Client(id: 0, cluster: 0);
 
         var patience = TimeSpan.FromSeconds(20);
         var failures = new ConcurrentQueue<(Uri, string)>();
@@ -283,7 +283,7 @@ public sealed class PeerEndpointsTests
     public async Task Members_ask_each_other_for_hashes()
     {
         await using var b = await TestMember.StartAsync(2);
-        using var client = new PeerClient(new PeerOptions { MemberId = 1, ClusterId = 0xc1 });
+        using var client = TestMember.Client();
         using var stranger = new HttpClient();
 
         Assert.Equal(new EtcdHashAnswer(null, 7, -1, 5), (await client.AskAsync(b.Address, PeerCatalog.Hash, new(5), default)).Value);
@@ -309,7 +309,7 @@ public sealed class PeerEndpointsTests
     public async Task Lease_calls_reach_the_leader_and_only_the_leader_answers()
     {
         await using var b = await TestMember.StartAsync(2);
-        using var client = new PeerClient(new PeerOptions { MemberId = 1, ClusterId = 0xc1 });
+        using var client = TestMember.Client();
         var token = CancellationToken.None;
 
         Assert.Equal(PeerOutcome.Declined, (await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new([5]), token)).Outcome);

@@ -293,7 +293,7 @@ public sealed class PeerTransportTests
         await b.ServeAsync();
         a.Transport.SetPeers([b.Address]);
         await Eventually.Holds(() => a.Transport.ClockOf(2) is not null, "the first probe is answered");
-        using var client = new PeerClient(a.Options, a.Transport.Probes);
+        using var client = TestMember.Client(shared: a.Transport.Probes);
 
         var renewed = (await client.AskAsync(b.Address, PeerCatalog.RenewLeases, new([1]), default)).Value?.Ttls;
 

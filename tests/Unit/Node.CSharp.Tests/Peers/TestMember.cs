@@ -97,6 +97,10 @@ internal sealed class TestMember : IAsyncDisposable
 
     public PeerAddress Address => new(Options.MemberId, [Url]);
 
+    /// <summary>Returns a client with time limits that a busy machine does not reach.</summary>
+    public static PeerClient Client(ulong id = 1, ulong cluster = TestCluster, HttpClient? shared = null) =>
+        new(new PeerOptions { MemberId = id, ClusterId = cluster, WriteTimeout = Eventually.Patience }, shared);
+
     /// <summary>Returns a loopback URL on which nothing listens.</summary>
     public static Uri DeadUrl()
     {

@@ -1,0 +1,38 @@
+using System.Diagnostics;
+
+namespace Harness;
+
+/// <summary>Runs kvctl with time limits that a busy machine does not reach. A test of a limit passes its own
+/// flag, which overrides them.</summary>
+internal static class KvCtl
+{
+    /// <summary>The program and its limits, for commands such as env that start it.</summary>
+    public static string[] Words => [Tools.KvCtl, .. EtcdCtl.Patience];
+
+    /// <summary>The same for a shell script.</summary>
+    public static string InShell => string.Join(' ', Words.Select(word => $"'{word}'"));
+
+    /// <inheritdoc cref="Command.RunAsync"/>
+    public static Task<string> RunAsync(params string[] arguments) =>
+        Command.RunAsync(Tools.KvCtl, WithLimits(arguments));
+
+    /// <summary>Runs a command that may fail.</summary>
+    public static Task<CommandResult> TryAsync(params string[] arguments) =>
+        Command.TryAsync(Tools.KvCtl, WithLimits(arguments));
+
+    /// <summary>Runs a command that may fail, with these environment variables.</summary>
+    public static Task<CommandResult> TryAsync(
+        IReadOnlyDictionary<string, string> environment, params string[] arguments) =>
+        Command.TryAsync(Tools.KvCtl, environment, WithLimits(arguments));
+
+    /// <inheritdoc cref="Command.TryWithInputAsync"/>
+    public static Task<CommandResult> TryWithInputAsync(string input, params string[] arguments) =>
+        Command.TryWithInputAsync(Tools.KvCtl, input, WithLimits(arguments));
+
+    /// <inheritdoc cref="Command.Begin"/>
+    public static Process Begin(params string[] arguments) =>
+        Command.Begin(Tools.KvCtl, new Dictionary<string, string>(), WithLimits(arguments));
+
+    /// <summary>Adds the limits for another build of kvctl, or for etcdctl.</summary>
+    public static string[] WithLimits(params string[] arguments) => [.. EtcdCtl.Patience, .. arguments];
+}
