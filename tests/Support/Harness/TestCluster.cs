@@ -83,6 +83,22 @@ internal sealed class TestCluster : IDisposable
         return leader!;
     }
 
+    /// <summary>Waits until all members have applied every acknowledged write. An acknowledgment proves that
+    /// only for the member that sent it. Clients must have stopped writing.</summary>
+    public async Task WhenAppliedAsync()
+    {
+        // Unlike the status, the metrics need no login.
+        using var http = new HttpClient { Timeout = Eventually.Patience };
+        await Eventually.Holds(
+            async () =>
+            {
+                var metrics = await Task.WhenAll(Nodes.Select(node => Scrape.OfAsync(http, node.ClientUrl)));
+                var indexes = Array.ConvertAll(metrics, member => member["etcd_server_proposals_applied_total"]);
+                return indexes[0] > 0 && indexes.Distinct().Count() == 1;
+            },
+            "all members have applied the same entries");
+    }
+
     public async Task StartAllAsync()
     {
         var processes = Nodes.Select(node => node.Start()).ToArray();

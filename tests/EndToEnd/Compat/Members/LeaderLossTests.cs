@@ -64,13 +64,8 @@ public sealed class LeaderLossTests
             await Task.Delay(timeout / 3);
             heard = Stopwatch.GetTimestamp();
             leader.Process.Resume();
-            var revision = await client.RevisionAsync();
             await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k") });
-            foreach (var node in cluster.Nodes)
-            {
-                using var member = new Client(node.ClientUrl);
-                await Eventually.Holds(async () => await member.RevisionAsync() > revision, "every member has heard from the leader");
-            }
+            await cluster.WhenAppliedAsync();
 
             // On a busy machine, the pause may have lasted long enough for an election.
             hasSurvived = await client.LeadsAsync() && (await client.Maintenance.StatusAsync(new StatusRequest())).RaftTerm == term;

@@ -27,7 +27,7 @@ public sealed partial class LargeValueTests
         await PutAllAsync(writer, 'a');
         var node = cluster.Nodes[2];
         await RestartAsync(node);
-        await Eventually.Holds(async () => await writer.RevisionAsync() == await RevisionAsync(node), "the member has all keys");
+        await cluster.WhenAppliedAsync();
 
         Damage(node, content => content.Write(new byte[content.Length]));
 
@@ -272,12 +272,6 @@ public sealed partial class LargeValueTests
             var reply = await client.Kv.RangeAsync(new RangeRequest { Key = Key(i), Serializable = true });
             Assert.Equal(Value(i, letter), reply.Kvs[0].Value);
         }
-    }
-
-    private static async Task<long> RevisionAsync(Node node)
-    {
-        using var client = new Client(node.ClientUrl);
-        return (await client.Kv.RangeAsync(new RangeRequest { Key = Key(0), Serializable = true })).Header.Revision;
     }
 
     private static ByteString Key(int number) => ByteString.CopyFromUtf8($"k{number:00}");

@@ -42,6 +42,7 @@ public sealed class AuthClusterTests : IDisposable
         var changed = await EtcdCtl.TryWithInputAsync(
             cluster.Endpoints, "new\n", "user", "passwd", "ann", "--interactive=false", "--user", "root:rp");
         Assert.True(changed.ExitCode == 0, changed.Error);
+        await cluster.WhenAppliedAsync();
         Assert.Equal("etcdserver: invalid auth token", await ErrorAsync(cluster.Nodes[0], token));
         Assert.Equal("etcdserver: invalid auth token", await ErrorAsync(cluster.Nodes[2], token));
 
@@ -64,6 +65,7 @@ public sealed class AuthClusterTests : IDisposable
         using var cluster = await TestCluster.StartAsync(3);
         var (own, other) = (await GrantAsync("a"), await GrantAsync("q"));
         await EnableAsync(cluster.Nodes[0].ClientUrl);
+        await cluster.WhenAppliedAsync();
         foreach (var node in cluster.Nodes)
         {
             Assert.Contains("keepalived", await AsAnnAsync(node, "keep-alive", "--once", own), StringComparison.Ordinal);
@@ -71,7 +73,7 @@ public sealed class AuthClusterTests : IDisposable
             Assert.Contains("permission denied", await AsAnnAsync(node, "list"), StringComparison.Ordinal);
         }
 
-        // Revoking the permission ends an open stream. Only the member that confirms it is known to have applied it.
+        // Revoking the permission ends an open stream.
         using var channel = GrpcChannel.ForAddress(cluster.Nodes[1].ClientUrl);
         using var stream = new Lease.LeaseClient(channel).LeaseKeepAlive(
             new Metadata { { "token", await LoginAsync(cluster.Nodes[1], "ann:pw") } }, DateTime.UtcNow + Eventually.Patience);
@@ -79,7 +81,8 @@ public sealed class AuthClusterTests : IDisposable
         await stream.RequestStream.WriteAsync(renewal);
         Assert.True(await stream.ResponseStream.MoveNext());
         Assert.Equal(3_000, stream.ResponseStream.Current.TTL);
-        await EtcdCtl.RunAsync(cluster.Nodes[1].ClientUrl, "user", "revoke-role", "ann", "r", "--user", "root:rp");
+        await EtcdCtl.RunAsync(cluster.Endpoints, "user", "revoke-role", "ann", "r", "--user", "root:rp");
+        await cluster.WhenAppliedAsync();
         await stream.RequestStream.WriteAsync(renewal);
         var refusal = await Assert.ThrowsAsync<RpcException>(() => stream.ResponseStream.MoveNext());
         Assert.Equal("etcdserver: permission denied", refusal.Status.Detail);

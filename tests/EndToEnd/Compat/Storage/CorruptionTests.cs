@@ -44,6 +44,7 @@ public sealed class CorruptionTests : IDisposable
         await Eventually.Holds(
             async () => await EtcdCtl.RunAsync(sound.ClientUrl, "alarm", "list") == $"memberID:{Convert.ToUInt64(id, 16)} alarm:CORRUPT \n",
             "the damaged member, and no other, has the alarm");
+        await cluster.WhenAppliedAsync();
         foreach (var command in new[] { "get k", "put k v", "get k --consistency=s", "lease list", "lock l" })
         {
             var refused = await EtcdCtl.TryAsync(damaged.ClientUrl, command.Split(' '));

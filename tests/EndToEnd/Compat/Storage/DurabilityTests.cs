@@ -125,9 +125,7 @@ public sealed class DurabilityTests
         var clients = cluster.Nodes.Select(n => new Client(n.ClientUrl)).ToArray();
         try
         {
-            await Eventually.Holds(
-                async () => (await Task.WhenAll(clients.Select(c => c.RevisionAsync()))).Distinct().Count() == 1,
-                "all members are at one revision");
+            await cluster.WhenAppliedAsync();
             var hashes = await Task.WhenAll(clients.Select(c => c.HashAsync()));
             Assert.Single(hashes.Distinct());
         }

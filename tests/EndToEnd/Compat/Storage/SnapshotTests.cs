@@ -96,6 +96,7 @@ public sealed class SnapshotTests : IDisposable
         using var cluster = TestCluster.Plan(3);
         await RestoreAsync("source.db", cluster, cluster.Nodes[..2]);
         await cluster.StartAllAsync();
+        await cluster.WhenAppliedAsync();
         Assert.Equal("old\ndata\n", await EtcdCtl.RunAsync(cluster.Nodes[2].ClientUrl, "get", "old", "--consistency=s"));
     }
 
