@@ -31,7 +31,7 @@ public sealed partial class BackupTests : IDisposable
     [Fact]
     public async Task A_destroyed_cluster_is_restored_to_any_second_as_its_clients_saw_it()
     {
-        var seed = Environment.TickCount;
+        var seed = TestSeed.Value;
         var history = new History();
         var destroyed = await RunAndDestroyAsync(history, new Random(seed));
 

@@ -8,6 +8,8 @@ namespace Compat;
 [Trait("Tier", "interop")]
 public sealed class MemberLifecycleTests
 {
+    private readonly Random _random = new(TestSeed.Value);
+
     [Fact]
     public async Task Kubeadms_procedure_from_learner_to_removal()
     {
@@ -233,7 +235,7 @@ public sealed class MemberLifecycleTests
             {
                 node.Kill();
                 node.Start();
-                await Task.Delay(Random.Shared.Next(1_000));
+                await Task.Delay(_random.Next(1_000));
                 node.Kill();
                 node.Start();
             }
