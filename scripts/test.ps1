@@ -3,6 +3,7 @@
 [CmdletBinding()]
 param([Parameter(ValueFromRemainingArguments)] [string[]] $Tier = @())
 if (-not (Get-Command dotnet -ErrorAction Ignore)) { throw 'Install the .NET SDK 10 first: https://dotnet.microsoft.com/download' }
+Write-Output 'Building the test runner'
 Push-Location -LiteralPath (Split-Path -Parent $PSScriptRoot)
 try { dotnet run --project tests/Support/Runner --disable-build-servers '--' @Tier }
 finally { Pop-Location }

@@ -8,4 +8,5 @@ export DOTNET_NOLOGO=1
 . scripts/dev/dotnet-root.sh
 # Without the ICU libraries, the SDK and PowerShell start only in this mode.
 if [[ $(ulimit -c 0; dotnet --version 2>&1) == *ICU* ]]; then export DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1; fi
+echo "Building the test runner"
 exec dotnet run --project tests/Support/Runner --disable-build-servers -- "$@"

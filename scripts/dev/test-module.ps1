@@ -1,11 +1,15 @@
 #!/usr/bin/env pwsh
 # Runs the module's Pester tests (tests/EndToEnd/Pester) on a shared cluster.
-#   dotnet tool restore; dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-ResultPath FILE]
+#   dotnet tool restore; dotnet pwsh scripts/dev/test-module.ps1 [FILE...] [-Tier standard|extended] [-ResultPath FILE]
 # ResultPath is a report file in NUnit 2.5 format. The exit code is 1 if a test failed.
 [CmdletBinding(PositionalBinding = $false)]
 param(
     [Parameter(ValueFromRemainingArguments)] [string[]] $Path = "$PSScriptRoot/../../tests/EndToEnd/Pester",
     [string] $ResultPath,
+    # Only the specs without the tag Extended, or only those with it.
+    [ValidateSet('standard', 'extended')] [string] $Tier,
+    # For scripts/test.sh, which has built the programs and restored Pester.
+    [switch] $NoBuild,
     # For tests/EndToEnd/Remoting, which installs its own clusters.
     [switch] $NoCluster,
     # For tests/EndToEnd/Windows/Wine/run.sh. There is no SDK under Wine.
@@ -13,19 +17,23 @@ param(
 )
 $ErrorActionPreference = 'Stop'
 $root = Convert-Path "$PSScriptRoot/../.."
-& "$root/scripts/build.ps1"
-if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
+$harness = "$root/tests/Support/Harness"
+if (-not ($NoBuild -or $Wine)) {
+    & "$root/scripts/build.ps1" -Quick
+    if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE }
+    dotnet restore $harness -v quiet
+}
 Import-Module "$root/artifacts/Kv/Kv.psd1"
 if ($Wine) { Import-Module "$root/artifacts/Pester/Pester.psd1" }
-else {
-    dotnet restore "$root/tests/EndToEnd/PSModule.Tests" -v quiet
-    Import-Module "$(dotnet msbuild "$root/tests/EndToEnd/PSModule.Tests" -getProperty:PkgPester)/tools/Pester.psd1"
-}
+else { Import-Module "$(dotnet msbuild $harness -getProperty:PkgPester)/tools/Pester.psd1" }
 
 $configuration = New-PesterConfiguration
 $configuration.Run.Path = $Path
 $configuration.Run.PassThru = $true
+if ($Tier -eq 'extended') { $configuration.Filter.Tag = 'Extended' }
 $configuration.Filter.ExcludeTag = @(
+    if ($Tier -eq 'standard') { 'Extended' }
+    if (-not $IsLinux) { 'Linux' }
     if ($IsWindows) { 'Unix' }
     if ($Wine) { 'NotOnWine' } else { 'OnlyOnWine' }
     if ($IsWindows -and -not $Wine -and -not [Environment]::IsPrivilegedProcess) { 'Administrator' }
@@ -42,7 +50,7 @@ $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PI
 # A busy machine must not cause elections or timeouts, and backups need not wait.
 $env:ETCD_ELECTION_TIMEOUT = 10000
 $env:ETCD_BACKUP_UPLOAD_INTERVAL = '1s'
-. "$root/tests/Support/Harness/patience.ps1"
+. "$harness/patience.ps1"
 try {
     $nodes = New-KvCluster spec -Count 3
     if (-not $NoCluster) { $nodes | Start-KvNode }

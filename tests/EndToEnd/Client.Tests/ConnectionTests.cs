@@ -52,6 +52,7 @@ public sealed class ConnectionTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task Waiting_calls_share_one_login_with_the_current_password()
     {
         using var cluster = TestCluster.PlanSecure(1, "--bcrypt-cost=4");

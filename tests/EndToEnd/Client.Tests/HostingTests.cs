@@ -37,6 +37,7 @@ public sealed class HostingTests(SharedServer server)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task Settings_outlast_an_outage_which_the_health_check_reports()
     {
         await _kv.PutAsync("outage/Color", "blue");

@@ -129,6 +129,7 @@ public sealed class KeyTests(SharedServer server)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_key_with_a_fixed_time_expires_while_its_client_runs()
     {
         await _kv.PutAsync("brief", "", TimeSpan.FromSeconds(5));

@@ -5,6 +5,7 @@ using Xunit;
 namespace Kv.Ctl.Tests;
 
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class ClusterTests
 {
     [Fact]

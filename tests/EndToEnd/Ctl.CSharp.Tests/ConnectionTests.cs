@@ -6,6 +6,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>A connection that fails is explained. With etcdctl, all of these are "context deadline exceeded".</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class ConnectionTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kvctl-").FullName;

@@ -6,6 +6,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>The holder of a lock or leadership learns that it has lost it.</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class LockLossTests(TwoStores servers)
 {
     private readonly Cli _ctl = new(servers.KvUrl);

@@ -6,6 +6,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>Commands that keep running, and the programs that they start.</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class LongCommandTests(TwoStores servers)
 {
     private readonly Cli _ctl = new(servers.KvUrl);

@@ -6,6 +6,7 @@ namespace Kv.Ctl.Tests;
 
 /// <summary>Settings and surroundings that scripts for etcdctl rely on.</summary>
 [Collection(OneByOne.Name)]
+[Trait("Tier", "extended")]
 public sealed class UnusualSettingTests(TwoStores servers)
 {
     [Theory]

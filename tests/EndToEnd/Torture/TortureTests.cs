@@ -4,6 +4,7 @@ using Xunit;
 
 namespace Torture;
 
+[Trait("Tier", "ci")]
 public sealed class TortureTests
 {
     [Fact]

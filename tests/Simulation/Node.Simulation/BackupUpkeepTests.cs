@@ -6,6 +6,7 @@ using static Kv.Simulation.Runs.BackupScenario;
 
 namespace Kv.Simulation;
 
+[Trait("Tier", "extended")]
 public sealed class BackupUpkeepTests
 {
     private const ulong Seed = 7_100_000;

@@ -22,6 +22,16 @@ public sealed class SimulationTests(ITestOutputHelper output)
     private const int JoinSeeds = 24;
 
     [Fact]
+    public void A_short_simulation_keeps_all_rules() =>
+        MustPass(Enumerable.Range(SeedCount, 20).Select(i => SwarmOptions.Of(FirstSeed + (ulong)i)));
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    public void A_short_simulation_with_a_backup_keeps_all_rules() =>
+        MustPass(Enumerable.Range(BackupSeeds, 6).Select(i => SwarmOptions.OfBackup(10 * (FirstSeed + (ulong)i))));
+
+    [Fact]
+    [Trait("Tier", "extended")]
     public void Seeds_keep_all_rules()
     {
         var total = MustPass(Enumerable.Range(0, SeedCount).Select(i => SwarmOptions.Of(FirstSeed + (ulong)i)));
@@ -37,6 +47,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Hardships))]
+    [Trait("Tier", "extended")]
     public void A_healthy_majority_stays_available_and_keeps_its_leases(string hardship) =>
         MustPass(Enumerable.Range(0, int.MaxValue).Select(seed => SwarmOptions.Of((ulong)seed))
             .Where(swarm => swarm.Hardship == Enum.Parse<Hardship>(hardship)).Take(4));
@@ -51,12 +62,14 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Ours_replace_members_of_etcd_and_keep_all_rules()
     {
         MustPass(Enumerable.Range(0, EtcdSeeds).Select(i => SwarmOptions.OfEtcd(FirstSeed + (ulong)i)));
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Machines_join_after_wipes_and_after_a_crash_at_every_step()
     {
         var total = MustPass(Enumerable.Range(0, JoinSeeds).Select(i => SwarmOptions.OfJoin(FirstSeed + (ulong)i)));
@@ -73,6 +86,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     /// <summary>The store is slow, fails at times or for ten minutes, clocks jump across midnight, and members are killed while they
     /// upload.</summary>
     [Fact]
+    [Trait("Tier", "long")]
     public void Backups_are_complete_and_exact()
     {
         var total = MustPass(Enumerable.Range(0, BackupSeeds).Select(i => SwarmOptions.OfBackup(10 * (FirstSeed + (ulong)i))));
@@ -80,6 +94,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Backups_stay_exact_for_months()
     {
         // These have found errors after pruning, with wrong clocks and with damaged objects.
@@ -92,6 +107,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(1UL)]
     [InlineData(77UL)]
     [InlineData(4711UL)]
+    [Trait("Tier", "extended")]
     public void A_seed_is_a_run(ulong seed)
     {
         var (first, second) = (Simulator.Run(seed), Simulator.Run(seed));
@@ -104,6 +120,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [InlineData(1UL)]
     [InlineData(77UL)]
     [InlineData(4711UL)]
+    [Trait("Tier", "extended")]
     public void A_seed_is_the_same_run_when_it_is_recorded_and_every_member_replays_it(ulong seed)
     {
         var directory = Directory.CreateTempSubdirectory("kv-recorded-seed-").FullName;

@@ -28,6 +28,7 @@ internal sealed class TestRun
     private static readonly Dictionary<string, string> NodeTuning = new() { ["DOTNET_TC_CallCountingDelayMs"] = "7D0", ["KVNODE_WARM_UP"] = "0" };
 
     private readonly ConcurrentDictionary<string, Report> _reports = new();
+    private readonly ConcurrentDictionary<string, Stopwatch> _running = new();
     private readonly string _logs;
 
     public TestRun(string logs)
@@ -42,26 +43,58 @@ internal sealed class TestRun
     public bool Prepare(params string[] command)
     {
         using var process = Process.Start(OperatingSystem.IsWindows() ? new ProcessStartInfo(command[0], command[1..]) : new("env", command))!;
+        var title = string.Join(' ', command);
+        _running[title] = Stopwatch.StartNew();
         process.WaitForExit();
-        _reports[command[0]] = Report.OfStep(string.Join(' ', command), process.ExitCode, []);
+        _running.TryRemove(title, out _);
+        _reports[command[0]] = Report.OfStep(title, process.ExitCode, []);
         return process.ExitCode == 0;
     }
 
-    public async ValueTask RunAsync(IEnumerable<Job> queue, Phase phase)
+    public void PrintRunningJobs()
+    {
+        var jobs = _running.Select(job => $"{job.Key} ({job.Value.Elapsed.TotalSeconds:0} s)").Order().ToList();
+        if (jobs.Count > 0)
+        {
+            Console.WriteLine($"   ... running: {string.Join(", ", jobs)}");
+        }
+    }
+
+    /// <summary>Runs the jobs of a phase, one per core, and prints what the phase has cost.</summary>
+    public async Task RunAsync(Phase phase, Job[] jobs)
+    {
+        if (jobs.Length == 0)
+        {
+            return;
+        }
+
+        Console.WriteLine($"== {phase}: {string.Join(", ", jobs.Select(job => job.Name))}");
+        var (clock, before) = (Stopwatch.StartNew(), MachineTime.BusySeconds());
+        var lanes = phase == Phase.Alone ? 1 : Environment.ProcessorCount;
+        await Parallel.ForEachAsync(
+            jobs.GroupBy(job => job.Queue),
+            new ParallelOptions { MaxDegreeOfParallelism = lanes },
+            (queue, _) => RunQueueAsync(queue, phase));
+        var busy = MachineTime.BusySeconds() - before;
+        Console.WriteLine($"   {phase} took {clock.Elapsed.TotalSeconds:0} s, and {busy:0} s of the machine's CPU time");
+    }
+
+    private async ValueTask RunQueueAsync(IEnumerable<Job> queue, Phase phase)
     {
         foreach (var job in queue)
         {
             var (path, clock) = (Path.Combine(_logs, job.Name), Stopwatch.StartNew());
+            _running[job.Name] = clock;
             var evidence = Directory.CreateDirectory(path);
             var (exitCode, log) = await ExecuteAsync(job, path, phase >= Phase.Clusters && job.TunesNodes ? NodeTuning : []);
+            _running.TryRemove(job.Name, out _);
             var isSuite = job.Command.Any(argument => argument.Contains(Job.ReportFile, StringComparison.Ordinal));
             var report = _reports[job.Name] = isSuite
                 ? Report.OfSuite(job.Name, exitCode, log, File.Exists($"{path}.xml") ? await File.ReadAllTextAsync($"{path}.xml") : "")
                 : Report.OfStep(job.Name, exitCode, log);
             var result = isSuite ? $"{report.Passed} of {report.Passed + report.Failures.Count} tests passed" : exitCode == 0 ? "done" : "FAILED";
-            var cpu = log.LastOrDefault(line => line.EndsWith(" s of CPU time", StringComparison.Ordinal)) is { } line ? $", {line}" : "";
             Console.WriteLine(string.Join('\n', [
-                .. HasFailed(job.Name) ? log : [], $"   {job.Name}: {result} ({clock.Elapsed.TotalSeconds:0} s{cpu})", .. report.Slowest]));
+                .. HasFailed(job.Name) ? log : [], $"   {job.Name}: {result} ({clock.Elapsed.TotalSeconds:0} s)", .. report.Slowest]));
             Tidy(evidence, keepsLogs: isSuite && HasFailed(job.Name));
             if (!isSuite && exitCode != 0)
             {

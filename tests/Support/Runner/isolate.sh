@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# Runs a job so that it leaves no processes or temporary files, and adds its CPU time to the log. As root, it also gets its own network,
-# mounts and process ids.
+# Runs a job so that it leaves no processes or temporary files. As root, it also gets its own network, mounts and process ids.
 # usage: isolate.sh LOG user|root COMMAND...
 exec >"$1" 2>&1 </dev/null
 user=$2 sudo=()
@@ -14,9 +13,8 @@ if [ "$user" = root ]; then
     sh -c 'mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && exec "$@"' sh "$@"
 fi
 
-TIMEFORMAT='%0U+%0S s of CPU time'
 set -m
-(time "$@") &
+"$@" &
 set +m
 trap 'kill -- -$! 2>/dev/null; "${sudo[@]}" rm -rf "$TMPDIR"; "${sudo[@]}" chown -R "$(id -u):$(id -g)" "$TEST_NODE_LOGS"' EXIT
 wait $!

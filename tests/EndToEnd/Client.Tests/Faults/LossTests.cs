@@ -114,9 +114,11 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
+    [Trait("Tier", "long")]
     public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
+    [Trait("Tier", "long")]
     public sealed class InCompany(FaultyCluster.OfCompany cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfCompany>;
 }

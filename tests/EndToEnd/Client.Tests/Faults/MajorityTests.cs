@@ -96,9 +96,11 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
+    [Trait("Tier", "long")]
     public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
+    [Trait("Tier", "long")]
     public sealed class InCompany(FaultyCluster.OfCompany cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfCompany>;
 }

@@ -5,6 +5,7 @@ using System.Text;
 namespace Kv.Client.Tests.Faults;
 
 /// <summary>Slow links, proxies and certificates.</summary>
+[Trait("Tier", "extended")]
 public sealed class NetworkTests
 {
     [Fact]

@@ -2,6 +2,7 @@ namespace Kv.Client.Tests.Faults;
 
 /// <summary>Locks while the cluster is out of reach. Limits and leases that must play no part are longer than a test waits.</summary>
 [Collection(SharedServer.Name)]
+[Trait("Tier", "extended")]
 public sealed class OutageTests(SharedServer server) : IDisposable
 {
     private readonly KvClient _admin = server.Client;

@@ -8,6 +8,7 @@ namespace Compat;
 
 /// <summary>Watches over gRPC on a real cluster: the end of a stream that requires a leader, and a client that stops
 /// reading.</summary>
+[Trait("Tier", "extended")]
 public sealed class WatchTests
 {
     [Fact]

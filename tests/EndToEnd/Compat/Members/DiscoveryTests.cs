@@ -4,8 +4,6 @@ using Xunit;
 
 namespace Compat;
 
-[Trait("Tier", "faults")]
-[Trait("Needs", "linux")]
 public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-discovery-");
@@ -20,7 +18,6 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
-    [Trait("Tier", "interop")]
     public async Task Three_nodes_meet_through_any_node_and_a_fourth_is_told_that_the_cluster_is_full()
     {
         // The registry needs no flag, and no other part of the v2 API is available.
@@ -37,11 +34,12 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task A_node_that_was_stopped_while_it_waited_keeps_its_place()
     {
         var registry = shared.Url;
         var url = await _http.GetStringAsync($"{registry}/new?size=2");
-        var (first, again) = Start(Tools.KvNode, "n1", ["--discovery", url]);
+        var (first, again, _) = Start(Tools.KvNode, "n1", ["--discovery", url]);
         await first.WhenLoggedAsync("waiting for 1 of 2 members");
         first.Kill();
         again();
@@ -57,6 +55,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Theory]
+    [Trait("Tier", "faults")]
     [InlineData("http://127.0.0.1:9/v2/keys/_etcd/registry/t", "discovery: too many retries: http://127.0.0.1:9", "--discovery-patience", "1s")]
     [InlineData("{registry}/v2/keys/_etcd/registry/none", "discovery: size key not found: ")]
     [InlineData("{registry}/v2/keys/_etcd/registry/words", "has a size of \"many\"; expected a number of members")]
@@ -81,6 +80,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Theory]
+    [Trait("Tier", "faults")]
     [InlineData("size=many")]
     [InlineData("size=0")]
     [InlineData("size=-1")]
@@ -94,6 +94,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
     public async Task The_service_can_be_turned_off()
     {
         var registry = await StartRegistryAsync(Tools.KvNode, "--discovery-service=false");
@@ -189,7 +190,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
         (await _http.PutAsync($"{registry}/v2/keys/_etcd/registry/{path}", form)).EnsureSuccessStatusCode();
     }
 
-    private (ServerProcess Process, Action Again) Start(string program, string name, string[] way)
+    private (ServerProcess Process, Action Again, string Url) Start(string program, string name, string[] way)
     {
         var ports = Ports.Free(2);
         var (client, peer) = ($"http://127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
@@ -199,7 +200,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
             "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, Elections.Rare, .. way,
         ];
         Again();
-        return (_processes[^1], Again);
+        return (_processes[^1], Again, client);
 
         void Again() => _processes.Add(ServerProcess.Start(program, flags));
     }
@@ -208,15 +209,16 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
     private async Task AssertMeetAsync(string program, int count, string[] way)
     {
         var names = Enumerable.Range(1, count).Select(i => $"n{i}").ToArray();
-        var members = names.Select(name => Start(program, name, way).Process).ToArray();
+        var members = names.Select(name => Start(program, name, way)).ToArray();
         foreach (var member in members)
         {
-            await member.WhenReadyAsync();
+            await member.Process.WhenReadyAsync();
         }
 
-        var url = System.Text.RegularExpressions.Regex.Match(
-            await File.ReadAllTextAsync($"/proc/{members[0].Pid}/cmdline"), "--listen-client-urls\0(http://[^\0]+)").Groups[1].Value;
+        using var client = new Client(members[0].Url);
         await Eventually.Holds(
-            async () => (await Membership.ListAsync(url)).Select(row => row.Name).Order().SequenceEqual(names), "all are members");
+            async () => (await client.Cluster.MemberListAsync(new())).Members
+                .Select(row => row.Name).Order().SequenceEqual(names),
+            "all are members");
     }
 }

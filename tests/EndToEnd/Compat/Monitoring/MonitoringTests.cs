@@ -6,6 +6,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Tests health checks and metrics: --listen-metrics-urls, all health endpoints, and /debug/vars.</summary>
+[Trait("Tier", "extended")]
 public sealed class MonitoringTests : IDisposable
 {
     private readonly HttpClient _http = new();

@@ -12,6 +12,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Uses the dotnet-etcd package with a real cluster, like a .NET program.</summary>
+[Trait("Tier", "extended")]
 public sealed class DotnetEtcdTests(ThreeNodes three) : IClassFixture<ThreeNodes>
 {
     [Fact]

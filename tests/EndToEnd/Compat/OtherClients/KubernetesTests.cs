@@ -7,6 +7,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>Tests the calls of kube-apiserver and kubeadm individually.</summary>
+[Trait("Tier", "extended")]
 public sealed class KubernetesTests(KubernetesTests.OfKubeadm node) : IClassFixture<KubernetesTests.OfKubeadm>, IDisposable
 {
     private static readonly TimeSpan Patience = Eventually.Patience;

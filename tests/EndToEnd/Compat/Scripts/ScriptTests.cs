@@ -21,6 +21,7 @@ public sealed class ScriptTests
         """);
 
     [Fact]
+    [Trait("Tier", "ci")]
     public Task The_cluster_of_the_quick_start_has_three_members() => RunAsync("""
         dotnet pwsh -Command '
           $ErrorActionPreference = "Stop"; Import-Module ./artifacts/Kv/Kv.psd1

@@ -3,6 +3,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "extended")]
 public sealed class WithdrawnAccessTests
 {
     [Theory]

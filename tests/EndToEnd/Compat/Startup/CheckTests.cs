@@ -6,6 +6,7 @@ using Xunit;
 namespace Compat;
 
 [UnsupportedOSPlatform("windows")]
+[Trait("Tier", "extended")]
 public sealed class CheckTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-check-").FullName;

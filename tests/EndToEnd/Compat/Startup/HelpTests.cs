@@ -4,6 +4,7 @@ using Xunit;
 namespace Compat;
 
 /// <summary>All common ways to ask a program for help or its version work, and never start a node.</summary>
+[Trait("Tier", "extended")]
 public sealed class HelpTests
 {
     [Theory]

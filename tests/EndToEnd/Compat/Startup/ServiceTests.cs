@@ -6,6 +6,7 @@ using Xunit;
 
 namespace Compat;
 
+[Trait("Tier", "extended")]
 public sealed class ServiceTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-service-");

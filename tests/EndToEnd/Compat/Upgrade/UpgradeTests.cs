@@ -36,6 +36,7 @@ public sealed class UpgradeTests : IDisposable
 
     [Fact]
     [Trait("Needs", "linux")]
+    [Trait("Tier", "extended")]
     public async Task The_present_format_is_written_when_it_is_asked_for()
     {
         using (var node = await StartAsync())

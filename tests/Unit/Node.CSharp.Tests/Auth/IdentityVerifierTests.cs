@@ -49,6 +49,7 @@ public sealed class IdentityVerifierTests : IDisposable
     [InlineData("""{"ref": "refs/heads/Main"}""", "no rule matches: ref is \"refs/heads/Main\"")]
     [InlineData("""{"ref": "a\nb"}""", "no rule matches: ref is \"a?b\"")]
     [InlineData("""{"ref": null}""", "no rule matches: ref is (none)")]
+    [Trait("Tier", "extended")]
     public async Task Claims_must_match_exactly(string claims, string? refusal)
     {
         await LoadAsync(_issuer.Rules);
@@ -120,6 +121,7 @@ public sealed class IdentityVerifierTests : IDisposable
     [InlineData("/.well", 200, "<html>", "not JSON")]
     [InlineData("/.well", 200, """{"issuer": "other", "jwks_uri": "URL/keys"}""", "has the issuer \"other\"")]
     [InlineData("/.well", 200, """{"issuer": "URL", "jwks_uri": "PLAIN/keys"}""", "no https URL")]
+    [Trait("Tier", "extended")]
     public async Task The_keys_of_a_failing_issuer_last_a_day(string path, int status, string body, string problem)
     {
         await LoadAsync(_issuer.Rules);

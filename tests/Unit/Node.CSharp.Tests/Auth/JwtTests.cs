@@ -45,6 +45,7 @@ public sealed class JwtTests : IDisposable
     [Theory]
     [MemberData(nameof(Methods))]
     [Trait("Wine", "unsupported")]
+    [Trait("Tier", "extended")]
     public async Task A_token_says_whose_it_is_until_it_ends(string method)
     {
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);

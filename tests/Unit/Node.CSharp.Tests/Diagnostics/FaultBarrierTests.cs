@@ -12,6 +12,7 @@ namespace Kv.Node.Tests.Diagnostics;
 public sealed class FaultBarrierTests
 {
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task The_backup_reports_a_bug_and_tries_again()
     {
         await using var node = await RunningNode.StartAsync(backup: DispatchProxy.Create<IBackupStore, BrokenStore>());

@@ -30,6 +30,7 @@ public sealed class ReadGateTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void A_read_ends_if_its_index_is_applied_just_when_the_quorum_answers()
     {
         const int Rounds = 10_000;

@@ -66,6 +66,7 @@ public sealed class EtcdEntryTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void The_password_of_a_resent_entry_is_hashed_only_once()
     {
         var salt = Guid.NewGuid().ToByteArray();

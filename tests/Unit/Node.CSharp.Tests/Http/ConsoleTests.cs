@@ -99,6 +99,7 @@ public sealed class ConsoleTests(NodeFixture fixture) : IClassFixture<NodeFixtur
 
     /// <summary>Each response to a search examines a limited number of keys, so a client reads several until it has all.</summary>
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_search_finds_text_inside_keys_and_values_without_examining_all_keys_at_once()
     {
         await using var node = await RunningNode.StartAsync(configure: options => options with { MaxTxnOps = 50_000, MaxRequestBytes = 16 << 20 });

@@ -16,6 +16,7 @@ public sealed class LongAnswerTests(NodeFixture fixture) : IClassFixture<NodeFix
     private readonly RunningNode _node = fixture.Node;
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_long_answer_is_the_same_over_both_protocols_and_in_transactions()
     {
         var kv = new KV.KVClient(_node.Channel);

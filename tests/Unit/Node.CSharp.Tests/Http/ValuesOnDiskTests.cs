@@ -40,6 +40,7 @@ public sealed class ValuesOnDiskTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task The_space_of_compacted_values_is_reclaimed()
     {
         await using var node = await RunningNode.StartAsync();
@@ -64,6 +65,7 @@ public sealed class ValuesOnDiskTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task Deleting_and_compacting_frees_the_disk_without_further_writes()
     {
         await using var node = await RunningNode.StartAsync(configure: options => options with { SnapshotCount = 100 });

@@ -123,6 +123,7 @@ public sealed class ConnectionEndTests
     [InlineData(1_000, false)]
     [InlineData(1_000, true)]
     [InlineData(100_000, true)]
+    [Trait("Tier", "extended")]
     public async Task All_replies_arrive_when_many_threads_send_them(int unreadMax, bool isEncrypted)
     {
         const int Calls = 300;

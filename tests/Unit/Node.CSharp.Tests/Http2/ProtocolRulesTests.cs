@@ -222,6 +222,7 @@ public sealed class ProtocolRulesTests
     [InlineData("settings")]
     [InlineData("priorities")]
     [InlineData("empty data")]
+    [Trait("Tier", "extended")]
     public async Task A_flood_of_frames_that_ask_for_nothing_ends_the_connection(string kind)
     {
         await using var client = await Http2Harness.StartAsync(new Http2Server { Unary = (_, _) => { }, Clock = new FakeTimeProvider() });

@@ -8,6 +8,7 @@ using Xunit;
 namespace Kv.Node.Tests.Options;
 
 [Trait("Wine", "unsupported")]
+[Trait("Tier", "extended")]
 public sealed class OddSettingsTests : IDisposable
 {
     private const int Seed = 23;

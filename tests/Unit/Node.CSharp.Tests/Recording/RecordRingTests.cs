@@ -38,6 +38,7 @@ public sealed class RecordRingTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task One_puts_while_another_takes()
     {
         const uint count = 200_000;

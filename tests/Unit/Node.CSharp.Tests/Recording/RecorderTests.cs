@@ -28,6 +28,7 @@ public sealed class RecorderTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void A_recording_is_bounded_and_what_is_left_is_replayed()
     {
         using var member = new RecordedMember(bytesMax: RecordingFiles.BytesMin);
@@ -48,6 +49,7 @@ public sealed class RecorderTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void Runs_of_the_process_share_the_bound_and_follow_each_other()
     {
         using var first = new RecordedMember(bytesMax: RecordingFiles.BytesMin);
@@ -71,6 +73,7 @@ public sealed class RecorderTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void A_writer_that_does_not_keep_up_leaves_a_gap_that_is_told()
     {
         using var member = new RecordedMember();

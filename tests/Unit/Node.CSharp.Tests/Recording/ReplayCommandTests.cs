@@ -195,6 +195,7 @@ public sealed class ReplayCommandTests(RecordedCluster cluster) : IClassFixture<
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void No_key_is_in_a_recording()
     {
         foreach (var name in new[] { "n1", "n2", "n3" })

@@ -11,6 +11,7 @@ using static Kv.Node.Tests.Grpc.Requests;
 namespace Kv.Node.Tests.Responses;
 
 /// <summary>Tests a node with 30 MB of values on disk, of which a response can have 26 MB.</summary>
+[Trait("Tier", "extended")]
 public sealed class ResponseMemoryTests : IAsyncLifetime
 {
     private const int Keys = 300;

@@ -10,6 +10,7 @@ namespace Kv.Node.Tests.V2;
 public sealed class V2ApiTests
 {
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task Without_a_leader_only_local_data_is_served()
     {
         await using var node = await RunningNode.StartAsync(hasQuorum: false, WithV2);

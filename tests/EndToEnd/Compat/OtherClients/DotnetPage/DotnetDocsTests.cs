@@ -9,6 +9,7 @@ using Xunit;
 namespace Compat.DotnetPage;
 
 /// <summary>Uses dotnet-etcd on a node with TLS and users, with the connection from docs/dotnet.md.</summary>
+[Trait("Tier", "extended")]
 public sealed class DotnetDocsTests(DotnetDocsTests.SecureNode node) : IClassFixture<DotnetDocsTests.SecureNode>
 {
     [Fact]

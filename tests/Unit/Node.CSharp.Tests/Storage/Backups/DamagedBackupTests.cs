@@ -184,6 +184,7 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public async Task A_partial_restore_survives_the_loss_of_any_object_with_any_kind_of_data()
     {
         var commands = SampleCommands.OfEveryKind(1).ToArray();

@@ -10,12 +10,19 @@ public sealed class SharedPartsTests(ITestOutputHelper output)
 {
     private static readonly BackupOptions KeepNothing = new() { KeepLog = default, KeepSnapshots = default, KeepDaily = default };
 
+    [Fact]
+    [Trait("Tier", "extended")]
+    public Task A_snapshot_costs_what_has_changed() => AssertCostsAsync(days: 2);
+
+    [Fact]
+    [Trait("Tier", "long")]
+    public Task A_month_of_snapshots_costs_less_than_five_stores() => AssertCostsAsync(days: 33);
+
     /// <summary>Each hour overwrites a random 0.1 % of the keys. Unless KV_FULL_SIZE is set, a store of 1 GB and its parts are scaled
     /// down. The number of parts stays the same, and so does the size of the manifests.</summary>
-    [Fact]
-    public async Task A_snapshot_costs_what_has_changed_and_a_month_less_than_five_stores()
+    private async Task AssertCostsAsync(int days)
     {
-        const int storeBytes = 1_000_000_000, valueBytes = 10_000, days = 33;
+        const int storeBytes = 1_000_000_000, valueBytes = 10_000;
         var scale = Environment.GetEnvironmentVariable("KV_FULL_SIZE") is null ? 50 : 1;
         var keys = storeBytes / valueBytes / scale;
         using var backup = new TestBackup { PartBytes = new BackupOptions().PartBytes / scale };

@@ -59,6 +59,7 @@ public sealed class CrashTests
     }
 
     [Fact]
+    [Trait("Tier", "extended")]
     public void FilesInUseNeitherStopTheLogNorLoseEntriesInACrash()
     {
         for (var seed = 0; seed < 60; seed++)

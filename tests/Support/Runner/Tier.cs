@@ -1,0 +1,66 @@
+namespace Runner;
+
+/// <param name="Minutes">The approximate duration on two cores, without the first build.</param>
+/// <param name="Programs">What scripts/dev/install.sh installs first. Such a tier needs Linux.</param>
+/// <param name="Filter">Selects the tier's tests by their traits. A trait of a method can raise the tier of its
+/// class.</param>
+internal sealed record Tier(string Name, int Minutes, string Purpose, string Programs = "", string Filter = "")
+{
+    /// <summary>The filter of a plain dotnet test: the tiers standard and extended.</summary>
+    public const string Plain = $"Runs!=alone&Tier!=faults&Tier!=long&{SdkOnly}";
+
+    private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages";
+    private const int BuildMinutes = 3;
+    private const int CiMinutes = 22;
+
+    public static readonly Tier[] All =
+    [
+        new("standard", 2, "the default, also --quick; needs only the .NET SDK", Filter: $"{Plain}&Tier!=extended"),
+        new("extended", 7, "the checker, all simulators, and slower tests", Filter: $"{Plain}&Tier=extended"),
+        new("faults", 10, "tests that mostly wait for failures, restarts and expiries",
+            Filter: $"(Tier=faults|Runs=alone)&{SdkOnly}"),
+        new("interop", 20, "tests with etcd, other clients, Chromium and S3",
+            "conda etcd compiler clients", "Tier=interop&Tier!=system"),
+        new("system", 15, "tests that need root: networks, disks and services",
+            "etcd compiler system", "Tier=system&Tier!=chart"),
+        new("long", 3, "long variants, and the properties with a random seed",
+            Filter: $"Tier=long&Runs!=alone&Tier!=faults&{SdkOnly}"),
+        new("remoting", 20, "clusters that the module installs over SSH", "etcd compiler system machines"),
+        new("chart", 10, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
+        new("packages", 10, "the release for this machine", "etcd system release", "Tier=packages"),
+        new("native", 10, "tests of the native build", "conda etcd compiler clients system"),
+        new("windows", 15, "tests of the Windows build under Wine", "wine"),
+        new("mutants", 10, "planted bugs, which the simulators must find"),
+    ];
+
+    /// <summary>The list for --help.</summary>
+    public static string Usage =>
+        string.Concat(All.Select(tier => $"  --{tier.Name,-10}{tier.Purpose}\n"))
+        + "  --ci        extended, and the main cases of faults, interop and system\n"
+        + "  --all       all tiers";
+
+    /// <summary>Returns the tiers that an argument stands for; none if it is unknown.</summary>
+    public static Tier[] Named(string name) => name switch
+    {
+        "all" => All,
+        "quick" => Named("standard"),
+        "ci" =>
+        [
+            .. Named("extended"),
+            PartOf("faults", "Tier!=long"),
+            PartOf("interop", "Tier!=long"),
+            PartOf("system", "Tier=ci"),
+        ],
+        _ => Array.FindAll(All, tier => tier.Name == name),
+    };
+
+    /// <summary>Returns the approximate duration of a run with these arguments in a new clone.</summary>
+    public static int MinutesOf(IEnumerable<string> names) =>
+        BuildMinutes + names.Sum(name => name == "ci" ? CiMinutes : Named(name).Sum(tier => tier.Minutes));
+
+    private static Tier PartOf(string name, string filter)
+    {
+        var tier = Named(name).Single();
+        return tier with { Filter = $"{tier.Filter}&{filter}" };
+    }
+}

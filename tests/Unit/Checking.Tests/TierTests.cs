@@ -1,0 +1,51 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using Runner;
+using Xunit;
+
+namespace Checking.Tests;
+
+/// <summary>Checks that no test falls between the tiers, and no tier between the workflows.</summary>
+public sealed class TierTests
+{
+    public TierTests() =>
+        Environment.CurrentDirectory = Path.Combine(AppContext.BaseDirectory, "../../../../../..");
+
+    public static TheoryData<string> Names => [.. Tier.All.Select(tier => tier.Name)];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_workflow_runs_the_tier(string name) =>
+        Assert.Matches($@"tier: \[.*\b{name}\b", File.ReadAllText(".github/workflows/linux.yml"));
+
+    [Fact]
+    public void The_tier_that_a_test_names_runs_its_project()
+    {
+        var marks = (
+            from file in Directory.GetFiles("tests", "*.cs", SearchOption.AllDirectories)
+            from trait in Regex.Matches(File.ReadAllText(file), """Trait\("Tier", "(\w+)"\)""")
+            let folders = file.Split(Path.DirectorySeparatorChar)
+            select (Group: folders[1], Project: folders[2], Tier: trait.Groups[1].Value)).Distinct().ToList();
+
+        // Planted bugs are copied into other projects. A long end-to-end test stays in its other tier.
+        marks.RemoveAll(mark => mark is { Tier: "mutants" } or { Group: "EndToEnd", Tier: "long" });
+        Assert.NotEmpty(marks);
+        Assert.All(marks, mark => Assert.Contains(mark.Project, ProjectsOf(mark.Tier)));
+    }
+
+    [Fact]
+    public void The_standard_tier_builds_only_the_tests_that_it_runs()
+    {
+        var built = Regex.Matches(File.ReadAllText("tests/Standard.slnf"), @"tests.*\\(.+)\.[cf]sproj");
+        Assert.Equal(ProjectsOf("standard").Order(), built.Select(match => match.Groups[1].Value).Order());
+    }
+
+    [Fact]
+    public void Dotnet_test_selects_the_first_two_tiers() => Assert.Equal(
+        Tier.Plain, XDocument.Load("tests/Directory.Build.props").Descendants("PlainTests").Single().Value);
+
+    private static IEnumerable<string> ProjectsOf(string tier) =>
+        from job in Enum.GetValues<Phase>().SelectMany(new Suites(Tier.Named(tier)).In)
+        where job.Command is ["dotnet", "test", ..]
+        select Path.GetFileNameWithoutExtension(job.Command[2]);
+}
