@@ -15,41 +15,64 @@ env:
   STRICT_BUILD: 1
 
 jobs:
-  test:
-    name: ${{ matrix.name }}
+  ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - name: standard
-            run: scripts/test.sh ${{ github.event_name == 'schedule' && '--all' || '' }}
-          - { name: faults, run: scripts/test.sh --faults }
-          - { name: interop, run: scripts/test.sh --interop }
-          - { name: system, run: scripts/test.sh --system }
-          - { name: remoting, run: scripts/test.sh --remoting }
-          - { name: chart, run: scripts/test.sh --chart }
-          - { name: packages, run: scripts/test.sh --packages }
-          # Builds as a user does, because analyzers differ between SDKs.
-          - { name: oldest-sdk, run: STRICT_BUILD=0 scripts/test.sh, sdk: 10.0.100 }
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
-          # That tier builds an earlier release.
-          fetch-depth: ${{ matrix.name == 'remoting' && '0' || '1' }}
-      - if: matrix.sdk
-        name: Hide the runner's newer SDKs
-        run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
+          fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: ${{ matrix.sdk || '10.0.x' }}
-      - run: ${{ matrix.run }}
+          dotnet-version: 10.0.x
+      - run: .ci/run
       - if: failure()
         name: Make the logs of tests that ran as root readable
         run: sudo chown -R "$USER" TestResults
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: TestResults-${{ matrix.name }}
+          name: TestResults-ci
+          path: TestResults
+
+  oldest-sdk:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - name: Hide the runner's newer SDKs
+        run: echo "DOTNET_INSTALL_DIR=$RUNNER_TEMP/dotnet" >>"$GITHUB_ENV"
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.100
+      # Builds as a user does, because analyzers differ between SDKs.
+      - run: STRICT_BUILD=0 scripts/test.sh --standard --extended
+
+  all:
+    name: ${{ matrix.tier }}
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [standard, extended, faults, interop, system, long, remoting, chart, packages, native, windows, mutants]
+    env:
+      KV_TEST_SEED: ${{ github.run_number }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Upgrade tests build earlier releases.
+          fetch-depth: 0
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: scripts/test.sh --${{ matrix.tier }}
+      - if: failure()
+        name: Make the logs of tests that ran as root readable
+        run: sudo chown -R "$USER" TestResults
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: TestResults-${{ matrix.tier }}
           path: TestResults

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - run: scripts/test.sh
+      - run: scripts/test.sh --standard --extended
       - name: Quick start
         run: |
           scripts/run-node.sh &

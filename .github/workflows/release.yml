@@ -18,6 +18,16 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: scripts/test.sh
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
@@ -64,7 +74,7 @@ jobs:
 
   publish:
     if: github.event_name == 'push'
-    needs: install
+    needs: [test, install]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
-      - run: ./scripts/test.ps1
+      - run: ./scripts/test.ps1 --standard --extended
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -45,8 +45,12 @@ internal static class Command
             throw new TimeoutException($"{process.StartInfo.FileName} {string.Join(' ', process.StartInfo.ArgumentList)} did not end");
         }
 
-        return new CommandResult(process.ExitCode, await output, await error);
+        return new CommandResult(process.ExitCode, WithLineFeeds(await output), WithLineFeeds(await error));
     }
+
+    /// <summary>Lets tests expect the same text on every system.</summary>
+    private static string WithLineFeeds(string text) =>
+        text.Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
 
     /// <summary>Runs a program that must succeed, and returns its output.</summary>
     public static async Task<string> RunAsync(string program, params string[] arguments)

@@ -1,11 +1,11 @@
 // Tests kvnode check: its results for valid and invalid settings, and that it changes nothing.
+using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Harness;
 using Xunit;
 
 namespace Compat;
 
-[UnsupportedOSPlatform("windows")]
 [Trait("Tier", "extended")]
 public sealed class CheckTests : IDisposable
 {
@@ -31,6 +31,7 @@ public sealed class CheckTests : IDisposable
             """);
 
         var output = await Command.RunAsync(Tools.KvNode, "check", "--config", file);
+        var refused = new SocketException((int)SocketError.ConnectionRefused).Message;
 
         Assert.Equal(
             [
@@ -40,7 +41,7 @@ public sealed class CheckTests : IDisposable
                 $"ok       listen on http://127.0.0.1:{ports[0]}: free",
                 $"ok       listen on http://127.0.0.1:{ports[1]}: free",
                 $"ok       data in {_directory}/data: none: this is a new member",
-                $"ok       member n2 at http://127.0.0.1:{ports[2]}: not started yet (Connection refused)",
+                $"ok       member n2 at http://127.0.0.1:{ports[2]}: not started yet ({refused})",
             ],
             output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         Assert.Equal(["node.yml"], Directory.EnumerateFileSystemEntries(_directory).Select(Path.GetFileName));
@@ -54,6 +55,7 @@ public sealed class CheckTests : IDisposable
     [InlineData("--wal-dir", "closed/wal", "cannot read and write in {0}/closed: Permission denied")]
     [InlineData("--data-dir", "file/data", "{0}/file is not a directory")]
     [Trait("Tier", "system")]
+    [UnsupportedOSPlatform("windows")]
     public async Task A_directory_that_cannot_be_used_fails(string flag, string path, string reason)
     {
         Directory.CreateDirectory(Path.Combine(_directory, "closed"), UnixFileMode.UserRead | UnixFileMode.UserExecute);

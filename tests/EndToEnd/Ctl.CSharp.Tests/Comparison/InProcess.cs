@@ -17,7 +17,7 @@ internal static partial class InProcess
         await Console.WaitAsync();
         var (oldInput, oldError, oldOutput) = (StandardStreams.OpenInput, System.Console.Error, StandardStreams.OpenOutput);
         using var output = new MemoryStream();
-        using var error = new StringWriter();
+        using var error = new StringWriter { NewLine = "\n" };
         try
         {
             StandardStreams.OpenInput = () => new MemoryStream(Encoding.UTF8.GetBytes(input));

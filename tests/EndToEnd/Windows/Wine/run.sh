@@ -41,7 +41,10 @@ if [ -e "$tests.dll" ]; then
   rm -rf "$copy" && mkdir "$copy" && cp artifacts/windows/xunit/*.{dll,exe} "$copy" && cp -r "${tests%/*}/." "$copy"
   [ ! -d "$copy/runtimes/win" ] || cp "$copy"/runtimes/win/lib/*/*.dll "$copy"
   cp "$tests.runtimeconfig.json" "$copy/xunit.console.runtimeconfig.json"
-  "$wine/wine64" "$copy/xunit.console.exe" "$copy/${2##*/}.dll" -notrait Needs=linux -notrait Wine=unsupported -nunit "Z:$report" "${@:3}"
+  omitted=()
+  for trait in Needs=linux Wine=unsupported Runs=alone Tier={faults,interop,system,packages,long}; do omitted+=(-notrait "$trait"); done
+  export KVNODE=Z:$PWD/artifacts/windows/kvnode/kvnode.exe
+  "$wine/wine64" "$copy/xunit.console.exe" "$copy/${2##*/}.dll" "${omitted[@]}" -nunit "Z:$report" "${@:3}"
   exit
 fi
 

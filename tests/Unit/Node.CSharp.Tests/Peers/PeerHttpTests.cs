@@ -10,6 +10,7 @@ namespace Kv.Node.Tests.Peers;
 public sealed class PeerHttpTests
 {
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task Connections_come_from_the_address_that_is_asked_for()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
