@@ -5,7 +5,7 @@ BeforeAll {
     $null = Connect-KvCluster (Connect-SpecCluster).Endpoint -Drive typed -OperationTimeoutSeconds 2m -ConnectionTimeoutSeconds 1m
 }
 
-Describe 'An unquoted argument' {
+Describe 'An unquoted argument' -Tag Extended {
     It '<typed> is stored and compared as <text>' -ForEach @(
         '1.10', '007', '30s', '7d', '1234e56', '0b10110', '1uy', '5n', '42', '-1.50', ('1234567890' * 4) | ForEach-Object { @{ typed = $_; text = $_ } }
         @{ typed = '512mb'; text = '536870912' }, @{ typed = '0x10'; text = '16' }, @{ typed = '(1.10)'; text = '1.1' }
@@ -57,7 +57,7 @@ Describe 'An unquoted argument' {
     }
 }
 
-Describe 'A variable that is not set' {
+Describe 'A variable that is not set' -Tag Extended {
     It 'campaigns with the name of this machine' {
         $leadership = Enter-KvElection primary $null
         (Get-KvElection primary).Value | Should -BeExactly ([Environment]::MachineName)

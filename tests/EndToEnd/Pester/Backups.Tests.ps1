@@ -2,7 +2,7 @@
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
-Describe 'A continuous backup' {
+Describe 'A continuous backup' -Tag Extended {
     BeforeAll {
         $page = Get-Content "$PSScriptRoot/../../../docs/backups.md" -Raw
         $create, $restore, $undo = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
@@ -43,7 +43,7 @@ Describe 'A continuous backup' {
     }
 }
 
-Describe 'A backup that has never worked' {
+Describe 'A backup that has never worked' -Tag Extended {
     AfterAll { Save-NodeLog failing; Remove-KvCluster failing -Force -Confirm:$false -ErrorAction Ignore }
 
     It 'is late, and tells only root why' {

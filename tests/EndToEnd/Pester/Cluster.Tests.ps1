@@ -2,7 +2,7 @@
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
-Describe 'A local cluster' {
+Describe 'A local cluster' -Tag Extended {
     It 'is not created with -WhatIf' {
         New-KvCluster -Count 3 -Path $TestDrive/plan -WhatIf
         "$TestDrive/plan" | Should -Not -Exist
@@ -58,7 +58,7 @@ Describe 'A local cluster' {
     }
 }
 
-Describe 'A cluster of hosts' {
+Describe 'A cluster of hosts' -Tag Extended {
     It 'is created as files to copy to the hosts' {
         $plans = New-KvCluster prod -HostName one, two, three -Path $TestDrive/prod
         $plans.HostName | Should -Be @('one', 'two', 'three')

@@ -51,7 +51,7 @@ Describe 'A connection' {
         { Connect-KvCluster $connection.Endpoint[0].Replace('http:', 'ftp:') } | Should -Throw -ErrorId 'KvEndpointInvalid*'
     }
 
-    It 'moves to another endpoint when one fails' {
+    It 'moves to another endpoint when one fails' -Tag Extended {
         Get-KvNode spec-* | Where-Object ClientUrl -EQ $connection.CurrentEndpoint | Stop-KvNode -Force
         Wait-Spec { try { Set-KvKey moved 1 -WarningAction SilentlyContinue; $true } catch { $false } }
         (Get-KvKey moved -WarningAction SilentlyContinue).Value | Should -Be '1'

@@ -2,7 +2,7 @@
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
-Describe 'The demo' {
+Describe 'The demo' -Tag Extended {
     It 'shows all steps, and removes its files' -Tag NotOnWine {
         function Out-Host { $input | Out-String }
         $folders = Join-Path ([System.IO.Path]::GetTempPath()) 'kv-demo-*'

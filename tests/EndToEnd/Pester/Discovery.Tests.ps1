@@ -5,7 +5,7 @@ BeforeAll {
     $connection = Connect-SpecCluster
 }
 
-Describe 'A discovery token' {
+Describe 'A discovery token' -Tag Extended {
     AfterAll { Save-NodeLog found; Remove-KvCluster found -Force -Confirm:$false }
 
     It 'connects new nodes to a cluster' {

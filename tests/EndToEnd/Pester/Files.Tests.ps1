@@ -26,7 +26,7 @@ BeforeAll {
     }
 }
 
-Describe 'Import-KvKey reads' {
+Describe 'Import-KvKey reads' -Tag Extended {
     It 'YAML, and keeps the exact text of values' {
         Import-Text a.yaml @'
 # settings
@@ -171,7 +171,7 @@ more = { a.b = 1.10, c = [1, 2] }
     }
 }
 
-Describe 'Import-KvKey reports with file and line' {
+Describe 'Import-KvKey reports with file and line' -Tag Extended {
     It '<why>' -ForEach @(
         @{ file = 'a.yaml'; text = "a: 1`nb: 2`na: 3"; why = "line 3: duplicate key 'a', first in line 1" }
         @{ file = 'a.yaml'; text = "a: *b"; why = "line 1: the anchor 'b' is not defined before this line" }
@@ -232,7 +232,7 @@ Describe 'Import-KvKey reports with file and line' {
     }
 }
 
-Describe 'A file from Export-KvKey' {
+Describe 'A file from Export-KvKey' -Tag Extended {
     BeforeAll {
         Remove-KvKey -From "`0" -Force
         $values = 'plain', '', ' spaces ', '01', 'yes', '~', '1.10', '2026-01-01', "two`nlines", "ends`n", "`r`n", "`r", "tab`t", 'a: b # c', '"quoted"', "it's", '{x}',
@@ -367,7 +367,7 @@ Describe 'A file from Export-KvKey' {
     }
 }
 
-Describe 'Export-KvKey -Force' {
+Describe 'Export-KvKey -Force' -Tag Extended {
     It 'keeps an existing file if there are no keys' -ForEach 'b.json', 'b.yaml', 'b.csv', 'b.jsonl' {
         Set-KvKey kept/a 1
         $null = Export-KvKey $TestDrive/$_ -Prefix kept/
@@ -378,7 +378,7 @@ Describe 'Export-KvKey -Force' {
     }
 }
 
-Describe 'The libraries that read files' {
+Describe 'The libraries that read files' -Tag Extended {
     It 'work with another version that is loaded <when>' -Tag NotOnWine -ForEach @(
         @{ when = 'first'; order = 'theirs', 'ours' }, @{ when = 'later'; order = 'ours', 'theirs' }
     ) {
@@ -392,7 +392,7 @@ Describe 'The libraries that read files' {
     }
 }
 
-Describe 'A CSV file for programs' {
+Describe 'A CSV file for programs' -Tag Extended {
     It 'has values without the protective apostrophe' {
         Set-KvKey java/heap '-Xmx2g'
         $null = Export-KvKey $TestDrive/java.csv -Prefix java/ -NoFormulaEscape

@@ -28,7 +28,7 @@ Describe 'History' {
         Compare-KvRevision $first $last -Prefix h/ | ForEach-Object { "$_" } | Should -Be @('Changed h/a', 'Added h/c')
     }
 
-    It 'can be read at a time' {
+    It 'can be read at a time' -Tag Extended {
         $then = Get-SampledTime
         Set-KvKey h/c newer
         (Get-KvKey h/c -AsOf $then).Value | Should -Be 'new'

@@ -2,7 +2,7 @@
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
-Describe 'A node started by another shell' {
+Describe 'A node started by another shell' -Tag Extended {
     BeforeAll {
         $folder = Join-Path $TestDrive 'R&D^%PATH%;(é日)'
         $node = New-KvCluster launch -Count 1 -Path $folder
@@ -39,14 +39,14 @@ Describe 'A node started by another shell' {
     }
 }
 
-Describe 'A command of kvnode' {
+Describe 'A command of kvnode' -Tag Extended {
     It 'reports names that are not ASCII' {
         Set-Content $TestDrive/é日.db 'not a snapshot'
         { Get-KvSnapshot $TestDrive/é日.db } | Should -Throw '*é日.db*' -ErrorId 'KvSnapshotInvalid*'
     }
 }
 
-Describe 'The PowerShell script for a host' {
+Describe 'The PowerShell script for a host' -Tag Extended {
     It 'has a byte order mark, and quotes typographic apostrophes' {
         $directory = "C:\Zoë`u{2019}s data"
         $plan = New-KvCluster planned -HostName a.invalid -DataDirectory $directory -Path $TestDrive/plan

@@ -15,7 +15,7 @@ BeforeAll {
     }
 }
 
-Describe 'A lease' {
+Describe 'A lease' -Tag Extended {
     It 'is granted, shown with its keys, renewed and revoked with them' {
         $lease = New-KvLease 60
         $lease.Id | Should -Be $lease.LeaseId

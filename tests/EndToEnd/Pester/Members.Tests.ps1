@@ -31,7 +31,7 @@ Describe 'Members' {
         (Get-KvMember $follower.Name).IsLeader | Should -BeTrue
     }
 
-    It 'join as learners, are promoted, and are removed' {
+    It 'join as learners, are promoted, and are removed' -Tag Extended {
         Get-KvNode spec-n1 | Add-KvClusterNode -Learner | Start-KvNode
         (Get-KvMember | Where-Object IsLearner).Name | Should -Be 'spec-n4'
         Wait-Spec { try { Set-KvMember spec-n4 -Promote; $true } catch { $false } }

@@ -12,7 +12,7 @@ BeforeAll {
     function Invoke-Pipeline([string] $Command) { Invoke-Shell "$begin; $Command" }
 }
 
-Describe 'A pipeline' {
+Describe 'A pipeline' -Tag Extended {
     It 'succeeds when it has shown the differences' {
         Set-KvKey app/db/host old
         Set-KvKey app/debug 1

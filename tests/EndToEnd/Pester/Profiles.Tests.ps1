@@ -13,7 +13,7 @@ AfterAll {
     Remove-Item "$env:KV_CLUSTER_HOME/_installed" -Recurse
 }
 
-Describe 'A cluster' {
+Describe 'A cluster' -Tag Extended {
     It 'is connected by the name of a local cluster or a profile, also in a new shell' {
         ($file | Import-KvProfile | Connect-KvCluster).ClusterId | Should -Be $named.ClusterId
         Invoke-Shell "Import-Module '$((Get-Module Kv).Path)'; 'named', 'Shared' | ForEach-Object { (Connect-KvCluster `$_ -WaitSec 120).HexClusterId }" |
@@ -70,7 +70,7 @@ Describe 'A cluster' {
     }
 }
 
-Describe 'The output of a cmdlet' {
+Describe 'The output of a cmdlet' -Tag Extended {
     BeforeAll { $null = $plain | Connect-KvCluster }
 
     It 'leads to its cluster: <_>' -ForEach { $named }, { $named | Get-KvClusterStatus }, { $named | Wait-KvCluster }, { Get-KvNode named-* } {

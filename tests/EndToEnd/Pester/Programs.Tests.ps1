@@ -2,7 +2,7 @@
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
-Describe 'A program in the current directory' -Tag Unix {
+Describe 'A program in the current directory' -Tag Extended, Unix {
     It 'does not replace the one in the PATH' {
         foreach ($name in 'bash', 'dotnet') {
             Set-Content $TestDrive/$name "#!/bin/sh`ntouch '$TestDrive/ran'"

@@ -33,7 +33,7 @@ Describe 'Restore-KvKey' {
         Restore-KvKey app/ -Revision $revision 6>&1 | Should -BeLike 'There is nothing to do: all 3 keys*'
     }
 
-    It 'restores a time' {
+    It 'restores a time' -Tag Extended {
         $time = Get-SampledTime
         Remove-KvKey app/ -Prefix -Force
         Restore-KvKey app/ -AsOf $time -Confirm:$false 6> $null

@@ -8,7 +8,7 @@ BeforeAll {
     $credential = [pscredential]::new('app', $secure)
 }
 
-Describe 'A vault' {
+Describe 'A vault' -Tag Extended {
     BeforeAll {
         # SecretManagement is not available from a package registry that the tests can rely on. This creates its class with the
         # constructor that vaults use, and the tests call the vault's commands like SecretManagement.
@@ -105,7 +105,7 @@ namespace Microsoft.PowerShell.SecretManagement
     }
 }
 
-Describe 'The output of commands' {
+Describe 'The output of commands' -Tag Extended {
     BeforeAll {
         # Returns all output of a command that others could read.
         function Get-Trace([scriptblock] $Command) {
@@ -144,7 +144,7 @@ Describe 'The output of commands' {
     }
 }
 
-Describe 'A table' {
+Describe 'A table' -Tag Extended {
     AfterAll { $PSStyle.OutputRendering = 'Host' }
 
     It 'has colors only if the shell supports them, and the same text' {

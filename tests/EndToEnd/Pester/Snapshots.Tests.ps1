@@ -7,7 +7,7 @@ BeforeAll {
 }
 
 Describe 'A snapshot' {
-    It 'is saved, inspected and restored to a new cluster' {
+    It 'is saved, inspected and restored to a new cluster' -Tag Extended {
         $revision = (Set-KvKey b/20 v20 -PassThru).ModRevision
         $saved = Save-KvSnapshot $TestDrive/b.db
         $saved.Name | Should -Be 'b.db'

@@ -15,9 +15,13 @@ Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 }
         'Get-KvConnection', 'Get-KvMember', 'Get-KvClusterStatus', 'Get-KvNode spec*', 'Get-KvHash', 'Get-KvMetric etcd_server_has_leader', 'Get-KvAuthentication'
         'Set-KvKey a 1; Get-KvKey', 'Get-KvKeyHistory a', 'New-KvLease 60', 'New-KvCompare a -Exists', 'New-KvOperation Put a 1'
         'Invoke-KvTransaction -Then (New-KvOperation Put a 1)', 'New-KvDiscoveryToken 3', 'New-KvDiscoveryToken 3 | Get-KvDiscovery'
-        'Measure-KvPerformance -DurationSeconds 1', 'New-KvRole tables; Get-KvRole; Remove-KvRole tables -Confirm:$false'
+        'New-KvRole tables; Get-KvRole; Remove-KvRole tables -Confirm:$false'
     ) {
         (Get-Table $Width ([scriptblock]::Create($_)))[1] | Should -Match '^[- ]+$'
+    }
+
+    It 'has the headings of a measurement on one line' -Tag Extended {
+        (Get-Table $Width { Measure-KvPerformance -DurationSeconds 1 })[1] | Should -Match '^[- ]+$'
     }
 
     It 'shows both values of a difference completely' {

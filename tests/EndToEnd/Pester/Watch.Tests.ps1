@@ -60,7 +60,7 @@ Describe 'Wait-KvKey' {
         Wait-KvKey absent -Absent | Should -BeNullOrEmpty
     }
 
-    It 'stops at its time limit' {
+    It 'stops at its time limit' -Tag Extended {
         { Wait-KvKey never -TimeoutSec 1 } | Should -Throw -ErrorId 'KvTimeout*'
     }
 }

@@ -1,6 +1,6 @@
 # Runs scripts/install-service.ps1 as on Windows, with stand-ins for the registry and the commands that only Windows has.
 
-Describe 'The installer on Windows' -Tag Unix {
+Describe 'The installer on Windows' -Tag Extended, Unix {
     BeforeAll {
         $saved = $env:OS, $env:ProgramFiles, $env:ProgramData
         $env:OS = 'Windows_NT'
