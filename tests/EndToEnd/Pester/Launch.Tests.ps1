@@ -6,8 +6,8 @@ Describe 'A node started by another shell' -Tag Extended {
     BeforeAll {
         $folder = Join-Path $TestDrive 'R&D^%PATH%;(é日)'
         $node = New-KvCluster launch -Count 1 -Path $folder
-        $command = "Import-Module '$((Get-Module Kv).ModuleBase)/Kv.psd1'; Get-KvNode -Path '$folder' | Start-KvNode -TimeoutSec 120; 'done'"
-        $step = Start-ThreadJob { . "$using:PSScriptRoot/common.ps1"; Invoke-Shell $using:command }
+        $command = "Import-Module '$((Get-Module Kv).ModuleBase)/Kv.psd1'; Get-KvNode -Path '$folder' | Start-KvNode; 'done'"
+        $step = Start-SpecJob { . "$using:PSScriptRoot/common.ps1"; Invoke-Shell $using:command }
         Wait-Spec { $step.Output.Count -gt 0 -or $step.State -in 'Completed', 'Failed' }
     }
 

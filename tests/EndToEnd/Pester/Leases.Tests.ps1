@@ -17,19 +17,19 @@ BeforeAll {
 
 Describe 'A lease' -Tag Extended {
     It 'is granted, shown with its keys, renewed and revoked with them' {
-        $lease = New-KvLease 60
+        $lease = New-KvLease 600
         $lease.Id | Should -Be $lease.LeaseId
         Set-KvKey l/a 1 -LeaseId $lease.LeaseId
         (Get-KvKey | Where-Object Lease -EQ $lease.HexId).Key | Should -Be 'l/a'
         ($lease | Get-KvLease -IncludeKey).AttachedKey | Should -Be 'l/a'
-        ($lease | Update-KvLease -PassThru).Remaining.TotalSeconds | Should -BeGreaterThan 50
+        ($lease | Update-KvLease -PassThru).Remaining.TotalSeconds | Should -BeGreaterThan 590
         $lease | Remove-KvLease -Confirm:$false
         Test-KvKey l/a | Should -BeFalse
         { Get-KvLease $lease.LeaseId } | Should -Throw -ErrorId 'KvLeaseNotFound*'
     }
 
     It 'can be piped as an object, or as a property of another object' {
-        $lease = New-KvLease 60
+        $lease = New-KvLease 600
         Set-KvKey l/object 1 -LeaseId $lease
         (Get-KvLease $lease -IncludeKey).AttachedKey | Should -Be 'l/object'
         (Get-KvLease (Get-KvKey l/object)).LeaseId | Should -Be $lease.LeaseId
@@ -43,13 +43,13 @@ Describe 'A lease' -Tag Extended {
     }
 
     It 'can have a negative id' {
-        $lease = New-KvLease 60 -LeaseId -5
+        $lease = New-KvLease 600 -LeaseId -5
         Get-KvLease | Where-Object LeaseId -EQ -5 | Remove-KvLease -Confirm:$false
         { Get-KvLease $lease.HexId } | Should -Throw -ErrorId 'KvLeaseNotFound*'
     }
 
     It 'does not prevent writing its keys again after it has expired' {
-        $rows = Set-KvKey l/again 1 -LeaseId ($lease = New-KvLease 60).LeaseId -PassThru
+        $rows = Set-KvKey l/again 1 -LeaseId ($lease = New-KvLease 600).LeaseId -PassThru
         $lease | Remove-KvLease -Confirm:$false
         $rows | Set-KvKey -WarningAction SilentlyContinue -WarningVariable warned
         (Get-KvKey l/again).LeaseId | Should -Be 0

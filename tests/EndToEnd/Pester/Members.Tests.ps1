@@ -33,6 +33,7 @@ Describe 'Members' {
 
     It 'join as learners, are promoted, and are removed' -Tag Extended {
         Get-KvNode spec-n1 | Add-KvClusterNode -Learner | Start-KvNode
+        Wait-SpecApplied
         (Get-KvMember | Where-Object IsLearner).Name | Should -Be 'spec-n4'
         Wait-Spec { try { Set-KvMember spec-n4 -Promote; $true } catch { $false } }
         (Get-KvMember spec-n4).IsLearner | Should -BeFalse

@@ -71,7 +71,10 @@ Describe 'A cluster' -Tag Extended {
 }
 
 Describe 'The output of a cmdlet' -Tag Extended {
-    BeforeAll { $null = $plain | Connect-KvCluster }
+    BeforeAll {
+        $null = $plain | Connect-KvCluster
+        Wait-SpecApplied
+    }
 
     It 'leads to its cluster: <_>' -ForEach { $named }, { $named | Get-KvClusterStatus }, { $named | Wait-KvCluster }, { Get-KvNode named-* } {
         (& $_ | Connect-KvCluster -NoDefault | Get-KvMember).Name | Should -Be named-n1

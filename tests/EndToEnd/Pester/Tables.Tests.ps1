@@ -11,6 +11,8 @@ BeforeAll {
 }
 
 Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 } {
+    BeforeAll { Wait-SpecApplied }
+
     It 'has its headings on one line: <_>' -ForEach @(
         'Get-KvConnection', 'Get-KvMember', 'Get-KvClusterStatus', 'Get-KvNode spec*', 'Get-KvHash', 'Get-KvMetric etcd_server_has_leader', 'Get-KvAuthentication'
         'Set-KvKey a 1; Get-KvKey', 'Get-KvKeyHistory a', 'New-KvLease 60', 'New-KvCompare a -Exists', 'New-KvOperation Put a 1'

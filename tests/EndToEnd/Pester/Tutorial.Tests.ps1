@@ -8,7 +8,6 @@ Describe 'The tutorial' {
         $promised = [regex]::Matches($code, '# returns (.*)').ForEach({ "result: $($_.Groups[1])" })
         Set-Content $TestDrive/tutorial.ps1 @(
             '$ErrorActionPreference = "Stop"'
-            '$PSDefaultParameterValues = @{ "*-KvNode:TimeoutSec" = 120; "Connect-KvCluster:OperationTimeoutSeconds" = 120 }'
             $code -replace '(?m)^(.*?) +# returns .*', '"result: $$($1)"'
             '"result: the end"'
         )

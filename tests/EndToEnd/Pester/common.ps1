@@ -23,12 +23,28 @@ function Save-NodeLog([string] $Cluster) {
     }
 }
 
+# Removes a cluster that a spec has created, but keeps its logs.
+function Remove-SpecCluster([string] $Name) {
+    if (-not (Get-KvNode "$Name-*")) { return }
+    Save-NodeLog $Name
+    Remove-KvCluster $Name -Force -Confirm:$false
+}
+
 # Waits until a condition holds.
 function Wait-Spec([scriptblock] $Condition) {
     $deadline = [datetime]::UtcNow.AddSeconds(120)
     while (-not (& $Condition)) {
         if ([datetime]::UtcNow -gt $deadline) { throw "Timeout while waiting for: $Condition" }
         Start-Sleep -Milliseconds 20
+    }
+}
+
+# Waits until all members of the shared cluster have applied every acknowledged write, as a linearizable read does.
+function Wait-SpecApplied {
+    foreach ($node in Get-KvNode spec-n[123]) {
+        $member = $node | Connect-KvCluster -NoDefault
+        $null = Test-KvKey applied -Connection $member
+        $member | Disconnect-KvCluster
     }
 }
 
@@ -52,12 +68,31 @@ function New-ClosedPort {
     $closed.LocalEndPoint.Port
 }
 
+# Returns code that gives another session the time limits of this one.
+function Get-TimeLimitScript {
+    -join @(foreach ($name in @($PSDefaultParameterValues.Keys) -like '*:*Timeout*') {
+        "`$PSDefaultParameterValues['$name'] = $($PSDefaultParameterValues[$name]); "
+    })
+}
+
+# Starts a script in another session of this process. That session has the module, but no default connection.
+function Start-SpecJob([scriptblock] $Script) {
+    $setup = "$(Get-TimeLimitScript)Import-Module '$((Get-Module Kv).ModuleBase)/Kv.psd1'"
+    Start-ThreadJob $Script -InitializationScript ([scriptblock]::Create($setup))
+}
+
+# Waits for a job to end, and returns its output.
+function Receive-SpecJob($Job) {
+    Wait-Spec { $Job.State -in 'Completed', 'Failed', 'Stopped' }
+    Receive-Job $Job
+}
+
 # Runs a command in a separate PowerShell process, and returns its output.
 function Invoke-Shell([string] $Command) {
     $shell = (Get-Process -Id $PID).Path
     # If PowerShell is installed as a .NET tool, its process is dotnet.
     $arguments = (Split-Path -Leaf $shell) -like 'dotnet*' ? @([Environment]::GetCommandLineArgs()[0]) : @()
-    & $shell @arguments -NoProfile -Command $Command
+    & $shell @arguments -NoProfile -Command "$(Get-TimeLimitScript)$Command"
 }
 
 # True if a program listens on this local port.
