@@ -139,3 +139,154 @@ Describe 'A relative path on the drive' {
         (Get-KvKey app/in/log).Value | Should -Be "one`ntwo`nthree`nfour"
     }
 }
+
+Describe 'A new drive' -Tag Extended {
+    BeforeAll {
+        $endpoints = (Get-KvConnection -Default).Endpoint
+
+        filter ConvertTo-Row([string] $Folder) { [pscustomobject]@{ Key = "root/$Folder/$_"; Value = $_ } }
+        function Get-Count([string] $Prefix) { Get-KvKey "root/$Prefix" -Prefix -CountOnly }
+        function Get-CurrentPath { (Get-Location).Path.Replace([IO.Path]::DirectorySeparatorChar, [char] '/') }
+    }
+
+    BeforeEach {
+        $connection = Connect-KvCluster $endpoints -Drive kv -Prefix root/
+        Remove-KvKey root -Prefix -Force
+        Push-Location
+    }
+
+    AfterEach {
+        Pop-Location
+        Get-KvConnection | Disconnect-KvCluster
+    }
+
+    It 'lists each key and folder once' {
+        1..250 | ConvertTo-Row big | Set-KvKey
+        'big', 'a', 'z/y/x' | ForEach-Object { Set-KvKey root/$_ 1 }
+        $items = Get-ChildItem kv:/
+        $items.PSChildName | Should -BeExactly a, big, big, z
+        $items.PSIsContainer | Should -Be $false, $false, $true, $true
+        $items[0].Value, $items[2].KeyPrefix, $items[2].Name | Should -BeExactly '1', root/big/, big
+        Get-ChildItem kv:\big | Should -HaveCount 250
+        Get-ChildItem kv:/z/y -Name | Should -BeExactly x
+        $all = Get-ChildItem kv:/ -Recurse
+        $all | Should -HaveCount 256
+        $all[-3..-1].PSChildName | Should -BeExactly z, y, x
+        (Get-Item kv:/big/1*)[0, 1].Key | Should -BeExactly root/big/1, root/big/10
+    }
+
+    It 'creates, sets, clears and removes an item' {
+        (New-Item kv:/made -ItemType Key -Value v1).Value | Should -BeExactly v1
+        { New-Item kv:/made -ItemType Key -Value v2 } | Should -Throw -ErrorId 'KvConflict,*'
+        { New-Item kv:/dir -ItemType Directory } | Should -Throw -ErrorId 'KvFolderNotStored,*'
+        (Get-KvKey root/made).Value | Should -BeExactly v1
+        Set-Item kv:/made v3
+        Get-Item kv:/made | ForEach-Object { $_.Value, $_.Version } | Should -BeExactly v3, 2
+        Clear-Item kv:/made
+        ${kv:made} | Should -BeExactly ''
+        ${kv:made} = 'by variable'
+        Get-Item kv:/made | ForEach-Object { $_.Value, $_.Version } | Should -BeExactly 'by variable', 4
+        Test-Path kv:/made | Should -BeTrue
+        Remove-Item kv:/made
+        Test-Path kv:/made | Should -BeFalse
+        { Get-Item kv:/made } | Should -Throw
+    }
+
+    It 'writes lines or bytes as one value' {
+        ('a', 'b'), 'c' | Set-Content kv:/c
+        ${kv:c} | Should -BeExactly "a`nb`nc"
+        (Get-KvKey root/c).Version | Should -Be 1
+        Add-Content kv:/c '!'
+        Get-Content kv:/c | Should -BeExactly "a`nb`nc`n!"
+        Set-Content kv:/c ([byte[]](0, 255, 7))
+        (Get-KvKey root/c).GetValueBytes() | Should -Be 0, 255, 7
+    }
+
+    It 'writes a key with the name of a folder' {
+        Set-KvKey root/only/below 1
+        "${kv:only}" | Should -BeExactly ''
+        ${kv:only} = 'now a key'
+        ${kv:only} | Should -BeExactly 'now a key'
+    }
+
+    It 'copies, moves, renames and removes whole folders' {
+        1..70 | ConvertTo-Row from/in | Set-KvKey
+        Set-KvKey root/from top
+        Set-KvKey root/box/x 1
+        Copy-Item kv:/from kv:/copy -Recurse
+        (Get-Count from), (Get-Count copy) | Should -Be 71, 71
+        Move-Item kv:/copy kv:/box
+        (Get-Count copy), (Get-Count box/) | Should -Be 0, 72
+        ${kv:box/copy/in/70} | Should -Be '70'
+        Rename-Item kv:/box/copy renamed
+        (Get-Count box/copy), (Get-Count box/renamed) | Should -Be 0, 71
+        Remove-Item kv:/from -Recurse
+        Get-Count from | Should -Be 0
+    }
+
+    It 'overwrites no key without -Force' {
+        Set-KvKey root/one 1
+        Set-KvKey root/two 2
+        { Rename-Item kv:/one two } | Should -Throw -ErrorId 'KvConflict,*'
+        ${kv:two} | Should -Be '2'
+    }
+
+    It 'does not include the key that equals its prefix without the slash' {
+        Set-KvKey root outside
+        Set-KvKey root/box/x inside
+        Remove-Item kv:/ -Recurse
+        Get-Count '' | Should -Be 0
+        (Get-KvKey root).Value | Should -BeExactly outside
+    }
+
+    It 'finds unusual keys under the paths that it shows' {
+        $names = 'star*and?[x]', 'co:lon', 'back\slash', 'per%41cent%', 'double//slash', 'ends/', '/begins', '..',
+            './.', "tab`tand space ", 'ünï✓', "bytes$([char] 0xdcff)$([char] 0xdc80)"
+        foreach ($name in $names) {
+            Set-KvKey "root/odd/$name" found -WarningAction Ignore
+            $item = Get-ChildItem kv:/odd -Recurse | Where-Object -Not PSIsContainer
+            $item.Key | Should -BeExactly "root/odd/$name"
+            (Get-Item $item.PSPath).Value | Should -BeExactly found
+            Get-Content -LiteralPath $item.PSPath | Should -BeExactly found
+            Remove-Item $item.PSPath
+            Get-ChildItem kv:/ -Recurse | Should -BeNullOrEmpty
+        }
+    }
+
+    It 'can be the current location' {
+        Set-KvKey root/a/b/c here
+        Set-Location kv:/a
+        (Get-Item b/c).Value | Should -BeExactly here
+        Set-Location b
+        (Get-CurrentPath), (Get-Item c).Value | Should -BeExactly kv:/a/b, here
+        Set-Location ..
+        Get-CurrentPath | Should -BeExactly kv:/a
+        { Set-Location nothing } | Should -Throw
+    }
+
+    It 'needs an unused name' {
+        { Connect-KvCluster $endpoints -Drive Variable } | Should -Throw -ErrorId 'DriveAlreadyExists,*'
+        { Connect-KvCluster $endpoints -Prefix a/ } | Should -Throw -ErrorId 'KvParameterConflict,*'
+    }
+
+    It 'is removed with its connection' {
+        $null = New-PSDrive all KvStore '' -Scope Global
+        Set-KvKey root/x 1
+        (Get-Item all:/root/x).Value | Should -Be '1'
+        Disconnect-KvCluster
+        Get-PSDrive -PSProvider KvStore | Should -BeNullOrEmpty
+        { Get-Item kv:/x } | Should -Throw
+    }
+
+    It 'is taken over by a second connection' {
+        Set-KvKey root/in/x 1
+        Set-Location kv:/in
+        $null = Connect-KvCluster $endpoints -Drive kv -Prefix root/
+        Disconnect-KvCluster $connection
+        (Get-Item x).Value | Should -Be '1'
+
+        # Another prefix creates a new drive, and the location becomes its root.
+        $null = Connect-KvCluster $endpoints -Drive kv -Prefix root/in/
+        (Get-CurrentPath), (Get-Item x).Value | Should -BeExactly kv:/, '1'
+    }
+}

@@ -49,14 +49,16 @@ Describe 'Set-KvKey' {
     }
 
     It 'writes only if the key is absent' {
-        Set-KvKey once 1 -IfAbsent
-        { Set-KvKey once 2 -IfAbsent } | Should -Throw -ErrorId 'KvConflict*'
+        $row = Set-KvKey once 1 -IfAbsent -PassThru
+        $failure = { Set-KvKey once 2 -IfAbsent } | Should -Throw -ErrorId 'KvConflict,*' -PassThru
+        $failure.TargetObject | Should -BeOfType Kv.PowerShell.Model.KvKey
+        $failure.TargetObject | Should -Be $row
         (Get-KvKey once).Value | Should -Be '1'
     }
 
     It 'writes only if the key has not changed since it was read' {
         $row = Set-KvKey guarded 1 -PassThru
-        Set-KvKey guarded 2
+        Set-KvKey guarded 2 -IfModRevision $row.ModRevision
         { Set-KvKey guarded 3 -IfModRevision $row.ModRevision } | Should -Throw -ErrorId 'KvConflict*'
         (Get-KvKey guarded).Value | Should -Be '2'
     }
@@ -70,6 +72,40 @@ Describe 'Set-KvKey' {
     It 'writes nothing with -WhatIf' {
         Set-KvKey imagined 1 -WhatIf
         Test-KvKey imagined | Should -BeFalse
+    }
+
+    It 'treats revision 0 as a missing key' {
+        { Set-KvKey unborn 3 -IfModRevision 1 } | Should -Throw -ErrorId 'KvConflict,*'
+        Set-KvKey unborn 3 -IfModRevision 0
+    }
+
+    It 'returns the same fields as a later read' {
+        $written = Set-KvKey fields 'grüße' -PassThru
+        $read = Get-KvKey fields
+        $read | Should -Be $written
+        $read.Key, $read.Value | Should -BeExactly fields, 'grüße'
+        $read.ValueSize, $read.Version, $read.LeaseId | Should -Be 7, 1, 0
+        $read.ModRevision | Should -BeGreaterThan 1
+        $read.CreateRevision | Should -Be $read.ModRevision
+    }
+
+    It 'writes a piped key under another name' {
+        Set-KvKey source x
+        Get-KvKey source | ForEach-Object { $_ | Set-KvKey -Key target }
+        (Get-KvKey target).Value | Should -BeExactly x
+    }
+
+    It 'reports a missing lease without ending the script' {
+        Set-KvKey leased x -LeaseId 0x1234abcd -ErrorAction SilentlyContinue -ErrorVariable failed
+        $failed | Should -HaveCount 1
+        $failed[0].FullyQualifiedErrorId | Should -BeLike 'KvLeaseNotFound,*'
+        (Set-KvKey after x -PassThru).Key | Should -BeExactly after
+    }
+
+    It 'shows its request with -Verbose' {
+        $requests = @(Set-KvKey verbose x -Verbose 4>&1) -like 'POST*'
+        $requests | Should -HaveCount 1
+        $requests[0] | Should -MatchExactly '^POST http://127\.0\.0\.1:\d+/v3/kv/put: revision \d+, \d+ ms$'
     }
 }
 
@@ -96,12 +132,17 @@ Describe 'Get-KvKey' {
 
     It 'omits values' {
         (Get-KvKey n/1 -KeysOnly).Value | Should -Be $null
+        (Get-KvKey n/1 -Prefix -KeysOnly -Serializable).Value | Should -Be $null, $null
     }
 
     It 'fails for a missing key, but not for a selection without a match' {
-        { Get-KvKey nothing } | Should -Throw -ErrorId 'KvKeyNotFound*'
+        $failure = { Get-KvKey nothing } | Should -Throw -ErrorId 'KvKeyNotFound,*' -PassThru
+        $failure.TargetObject | Should -BeExactly nothing
         Get-KvKey nothing* | Should -BeNullOrEmpty
         Get-KvKey nothing -Prefix | Should -BeNullOrEmpty
+        Get-KvKey -From nothing -To nothinh | Should -BeNullOrEmpty
+        { Remove-KvKey nothing } | Should -Throw -ErrorId 'KvKeyNotFound,*'
+        Remove-KvKey nothing* -Force | Should -BeNullOrEmpty
     }
 
     It 'suggests -Prefix for a key that looks like a prefix' {
@@ -121,6 +162,61 @@ Describe 'Get-KvKey' {
     It 'can be piped to other cmdlets' {
         Get-KvKey n/1 | Copy-KvKey -Destination copied
         (Get-KvKey copied).Value | Should -Be 'value of n/1'
+    }
+
+    It 'supports sets, escapes, counts and limits with wildcards' {
+        'a1', 'a2', 'A3', 'b1', 'a[1]' | ForEach-Object { Set-KvKey "w/$_" x }
+        (Get-KvKey w/a?).Key | Should -BeExactly w/a1, w/a2
+        (Get-KvKey w/[ab]1).Key | Should -BeExactly w/a1, w/b1
+        (Get-KvKey 'w/a`[1`]').Key | Should -BeExactly 'w/a[1]'
+        (Get-KvKey w/a* | Where-Object Key -Like '*`[*' | Get-KvKey).Key | Should -BeExactly 'w/a[1]'
+        Get-KvKey w/a*1* -CountOnly | Should -Be 2
+        (Get-KvKey w/a?* -First 1).Key | Should -BeExactly w/a1
+    }
+
+    It 'accepts piped keys by value and by property name' {
+        ('n/1', 'n/2' | Get-KvKey).Key | Should -BeExactly n/1, n/2
+        ([pscustomobject]@{ Key = 'n/2' } | Get-KvKey).Key | Should -BeExactly n/2
+        ([pscustomobject]@{ LiteralKey = 'n/1' } | Get-KvKey).Key | Should -BeExactly n/1
+    }
+
+    It 'includes the start of an interval, but not its end' {
+        (Get-KvKey -From n/1 -To n/2).Key | Should -BeExactly n/1, n/10
+        (Get-KvKey -From n/2 -First 1).Key | Should -BeExactly n/2
+    }
+
+    It 'sorts before it limits' {
+        Set-KvKey s/a 3
+        Set-KvKey s/b 1
+        Set-KvKey s/c 2
+        Set-KvKey s/a 3
+        (Get-KvKey s/ -Prefix -Descending -First 2).Key | Should -BeExactly s/c, s/b
+        (Get-KvKey s/ -Prefix -SortBy Value).Key | Should -BeExactly s/b, s/c, s/a
+        (Get-KvKey s/ -Prefix -SortBy Version -Descending -Limit 1).Key | Should -BeExactly s/a
+        (Get-KvKey s/ -Prefix -SortBy ModRevision -Descending).Key | Should -BeExactly s/a, s/c, s/b
+        (Get-KvKey s/ -Prefix -SortBy CreateRevision).Key | Should -BeExactly s/a, s/b, s/c
+    }
+
+    It 'reads several pages in order' {
+        $keys = 101..400 -replace '^', 'pages/'
+        $keys | ForEach-Object { [pscustomobject]@{ Key = $_; Value = 1 } } | Set-KvKey
+        $rows, $requests = (Get-KvKey pages/ -Prefix -Verbose 4>&1).Where({ $_.Key }, 'Split')
+        $rows.Key | Should -BeExactly $keys
+        $requests.Count | Should -BeGreaterThan 1
+        Get-KvKey pages/ -Prefix -First 280 | Should -HaveCount 280
+    }
+
+    It 'still works after a pipeline was ended early' {
+        $seen = foreach ($once in 1) { Get-KvKey n/ -Prefix | ForEach-Object { $_; if ($_.Key -eq 'n/2') { break } } }
+        $seen | Should -HaveCount 3
+        Get-KvKey n/ -Prefix -CountOnly | Should -Be 4
+    }
+
+    It 'returns binary keys that can be removed' {
+        Set-KvKey "binary/$([char] 0xdcff)$([char] 0xdc80)" x
+        (Get-KvKey binary/ -Prefix).GetKeyBytes()[-2, -1] | Should -Be 0xff, 0x80
+        Get-KvKey binary/ -Prefix | Remove-KvKey
+        Get-KvKey binary/ -Prefix -CountOnly | Should -Be 0
     }
 }
 
@@ -152,7 +248,67 @@ Describe 'Copy-, Rename- and Remove-KvKey' {
     }
 
     It 'return the removed keys' {
-        Set-KvKey last words
-        (Remove-KvKey last -PassThru).Value | Should -Be 'words'
+        1..3 | ForEach-Object { Set-KvKey last/$_ words }
+        $removed = Remove-KvKey last/1 -PassThru
+        $removed.Key, $removed.Value | Should -BeExactly last/1, words
+        (Remove-KvKey last/ -Prefix -Force -PassThru).Key | Should -BeExactly last/2, last/3
+        Get-KvKey last/ -Prefix -CountOnly | Should -Be 0
+    }
+
+    It 'remove nothing unless a key is named' {
+        { Remove-KvKey -Force } | Should -Throw -ErrorId 'KvRequestRefused,*'
+    }
+
+    It 'copy the bytes and the lease of a key' {
+        $null = New-KvLease 600 -LeaseId 77aa
+        Set-KvKey copy/a ([byte[]](0..255)) -LeaseId 77aa
+        $copy = Copy-KvKey copy/a copy/b -PassThru
+        $copy.GetValueBytes() | Should -Be (0..255)
+        $copy.LeaseId | Should -Be 0x77aa
+        Set-KvKey copy/a new
+        Copy-KvKey copy/a copy/b -Force
+        (Get-KvKey copy/b).Value | Should -BeExactly new
+        Remove-KvLease 77aa
+    }
+
+    It 'rename an existing key by creating a new one' {
+        'name/a', 'name/b' | ForEach-Object { Set-KvKey $_ 1 }
+        Rename-KvKey name/a name/c -WhatIf
+        Test-KvKey name/a | Should -BeTrue
+        $renamed = Rename-KvKey name/a name/c -PassThru
+        $renamed.Key, $renamed.CreateRevision | Should -Be name/c, $renamed.ModRevision
+        Test-KvKey name/a | Should -BeFalse
+        { Rename-KvKey name/c name/b } | Should -Throw -ErrorId 'KvConflict,*'
+        { Rename-KvKey name/a name/d } | Should -Throw -ErrorId 'KvKeyNotFound,*'
+        Rename-KvKey name/c name/c -Force
+    }
+
+    It 'copy a prefix into itself, and rename it' {
+        1..20 | ForEach-Object { Set-KvKey tree/$_ $_ }
+        Copy-KvKey tree/ tree/copy/ -Prefix
+        Get-KvKey tree/ -Prefix -CountOnly | Should -Be 40
+        Rename-KvKey tree/copy/ tree2/ -Prefix
+        Get-KvKey tree/ -Prefix -CountOnly | Should -Be 20
+        (Get-KvKey tree2/7).Value | Should -Be '7'
+    }
+
+    It 'lose no key if old and new names overlap, with -Force:<_>' -ForEach $false, $true {
+        $names = 'a', 'aa', 'aab', 'aaba'
+        $names | ForEach-Object { Set-KvKey over/$_ $_ }
+        Rename-KvKey over/a over/aa -Prefix -Force:$_
+        (Get-KvKey over/aa, over/aaa, over/aaab, over/aaaba).Value | Should -BeExactly $names
+        Rename-KvKey over/aa over/a -Prefix -Force:$_
+        (Get-KvKey over/ -Prefix).Value | Should -BeExactly $names
+    }
+}
+
+Describe 'Test-KvKey' {
+    It 'tests keys, patterns and prefixes' {
+        'test/one', 'test/[x]' | ForEach-Object { Set-KvKey $_ 1 }
+        (Test-KvKey test/one), (Test-KvKey test/two) | Should -Be $true, $false
+        (Test-KvKey test/*e), (Test-KvKey test/*q) | Should -Be $true, $false
+        Test-KvKey test/ -Prefix | Should -BeTrue
+        Test-KvKey -LiteralKey 'test/[x]' | Should -BeTrue
+        'test/one', 'test/two' | Test-KvKey | Should -Be $true, $false
     }
 }

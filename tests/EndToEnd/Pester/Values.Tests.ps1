@@ -81,8 +81,29 @@ Describe 'A value' {
         (Get-KvKey time).Value | Should -Be '2026-02-03T02:05:06.0070000Z'
     }
 
-    It 'causes an error with -AsJson if it is not JSON' {
-        Set-KvKey nojson '{'
-        { Get-KvKey nojson -AsJson } | Should -Throw -ErrorId 'KvValueNotJson*'
+    It 'is stored as compact JSON' {
+        Set-KvKey json ([pscustomobject]@{ Name = 'a'; Sizes = 1, 2.5; Inner = @{ On = $true } }) -AsJson
+        (Get-KvKey json).Value | Should -BeExactly '{"Name":"a","Sizes":[1,2.5],"Inner":{"On":true}}'
+        $value = (Get-KvKey json -AsJson).Value
+        $value.Sizes[1], $value.Inner.On | Should -Be 2.5, $true
+        $value.Sizes[1] | Should -BeOfType double
+        $value.Inner.On | Should -BeOfType bool
+    }
+
+    It 'cannot be null, or deeper than -Depth' {
+        { Set-KvKey refused $null } | Should -Throw -ErrorId 'KvValueNotText,*'
+        { Set-KvKey refused @{ a = @{ b = @{} } } -AsJson -Depth 2 } | Should -Throw -ErrorId 'KvValueTooDeep,*'
+        { Get-KvKey refused } | Should -Throw -ErrorId 'KvKeyNotFound,*'
+    }
+
+    It 'causes an error with -AsJson if it is not JSON, but only for its own key' {
+        Set-KvKey mixed/1 '{'
+        Set-KvKey mixed/2 7
+        { Get-KvKey mixed/1 -AsJson } | Should -Throw -ErrorId 'KvValueNotJson*'
+        $row = Get-KvKey mixed/ -Prefix -AsJson -ErrorAction SilentlyContinue -ErrorVariable failed
+        $failed.FullyQualifiedErrorId | Should -BeLike 'KvValueNotJson,*'
+        $failed.TargetObject | Should -BeExactly mixed/1
+        $row.Value | Should -Be 7
+        $row.Value | Should -BeOfType long
     }
 }

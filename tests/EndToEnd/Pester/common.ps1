@@ -39,6 +39,14 @@ function Wait-Spec([scriptblock] $Condition) {
     }
 }
 
+# Repeats a command that is expected to fail at first, and returns its output.
+function Wait-SpecSuccess([scriptblock] $Command) {
+    $attempt = @{}
+    try { Wait-Spec { try { $attempt.Output = & $Command; $true } catch { $attempt.Error = $_ } } }
+    catch { throw $attempt.Error }
+    $attempt.Output
+}
+
 # Waits until all members of the shared cluster have applied every acknowledged write, as a linearizable read does.
 function Wait-SpecApplied {
     foreach ($node in Get-KvNode spec-n[123]) {
@@ -50,14 +58,14 @@ function Wait-SpecApplied {
 
 # Returns a time between two samples of the current revision. A node answers for two seconds after its last sample, but withdraws
 # the answer if the next one is late and has another revision.
-function Get-SampledTime {
+function Get-SampledTime([switch] $KeepKey) {
     $value = "$(New-Guid)"
     Set-KvKey sampled $value
     $isSeen = { try { (Get-KvKey sampled -AsOf ([datetime]::Now)).Value -eq $value } catch { $false } }
     Wait-Spec $isSeen
     $time = [datetime]::Now
     Wait-Spec { [datetime]::Now -gt $time.AddSeconds(2) -and (& $isSeen) }
-    Remove-KvKey sampled
+    if (-not $KeepKey) { Remove-KvKey sampled }
     $time
 }
 

@@ -1,4 +1,4 @@
-// Tests the prompt of Restore-KvKey. tests/EndToEnd/Pester/Restore.Tests.ps1 covers the rest.
+// Tests the prompts of Remove-KvKey and Restore-KvKey, which need a scripted host. tests/EndToEnd/Pester covers the rest.
 
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;
@@ -6,8 +6,31 @@ using PSModule.Tests.Hosting;
 namespace PSModule.Tests.Keys;
 
 [Collection(NodeFixture.Name)]
-public sealed class RestoreKeyTests(NodeFixture cluster)
+public sealed class PromptTests(NodeFixture cluster)
 {
+    [Fact]
+    public void Removing_many_asks_unless_it_was_answered()
+    {
+        using var shell = cluster.Connect();
+        shell.Run("1..4 | ForEach-Object { Set-KvKey \"kc/ask/$_\" $_ }").WithoutErrors();
+        var asked = shell.Host.Console.Questions;
+        shell.Run("Remove-KvKey kc/ask/1").WithoutErrors();
+        Assert.Empty(asked);
+
+        shell.Run("Remove-KvKey kc/ask/ -Prefix").WithoutErrors();
+        Assert.Contains("3 keys", Assert.Single(asked));
+        Assert.Equal(3, shell.Run("Get-KvKey kc/ask/ -Prefix -CountOnly").Single<long>());
+
+        shell.Host.Console.Answer = "Yes";
+        shell.Run("Remove-KvKey kc/ask/?").WithoutErrors();
+        Assert.Equal(2, asked.Count);
+        Assert.Equal(0, shell.Run("Get-KvKey kc/ask/ -Prefix -CountOnly").Single<long>());
+
+        shell.Run("Set-KvKey kc/ask/5 x; Remove-KvKey kc/ask/ -Prefix -Confirm:$false").WithoutErrors();
+        Assert.Equal(2, asked.Count);
+        Assert.Equal(0, shell.Run("Get-KvKey kc/ask/ -Prefix -CountOnly").Single<long>());
+    }
+
     [Fact]
     public void The_prompt_shows_the_differences_and_a_change_during_it_is_not_overwritten()
     {
