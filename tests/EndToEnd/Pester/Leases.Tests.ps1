@@ -19,13 +19,60 @@ Describe 'A lease' -Tag Extended {
     It 'is granted, shown with its keys, renewed and revoked with them' {
         $lease = New-KvLease 600
         $lease.Id | Should -Be $lease.LeaseId
+        $lease.TimeToLive.TotalSeconds | Should -Be 600
         Set-KvKey l/a 1 -LeaseId $lease.LeaseId
-        (Get-KvKey | Where-Object Lease -EQ $lease.HexId).Key | Should -Be 'l/a'
-        ($lease | Get-KvLease -IncludeKey).AttachedKey | Should -Be 'l/a'
-        ($lease | Update-KvLease -PassThru).Remaining.TotalSeconds | Should -BeGreaterThan 590
-        $lease | Remove-KvLease -Confirm:$false
-        Test-KvKey l/a | Should -BeFalse
+        Set-KvKey l/b 2 -LeaseId $lease.HexId
+        (Get-KvKey | Where-Object Lease -EQ $lease.HexId).Key | Should -Be l/a, l/b
+        ($lease | Get-KvLease -IncludeKey).AttachedKey | Should -BeExactly l/a, l/b
+        $remaining = (Get-KvLease $lease.HexId).Remaining.TotalSeconds
+        $remaining | Should -BeGreaterOrEqual 500
+        $remaining | Should -BeLessOrEqual 600
+        Get-KvLease | Should -Contain $lease
+
+        $renewed = $lease | Update-KvLease -PassThru
+        $renewed | Should -Be $lease
+        $renewed.Remaining.TotalSeconds | Should -BeGreaterThan 590
+        $lease | Update-KvLease | Should -BeNullOrEmpty
+
+        $lease | Remove-KvLease -WhatIf
+        Get-KvKey l/ -Prefix -CountOnly | Should -Be 2
+        $lease | Remove-KvLease
+        Get-KvKey l/ -Prefix -CountOnly | Should -Be 0
         { Get-KvLease $lease.LeaseId } | Should -Throw -ErrorId 'KvLeaseNotFound*'
+        foreach ($command in 'Get-KvLease', 'Update-KvLease', 'Remove-KvLease') {
+            { Invoke-Expression "$command $($lease.HexId)" } | Should -Throw -ErrorId 'KvLeaseNotFound,*'
+        }
+    }
+
+    It 'can have any unused id' {
+        (New-KvLease 00:10:00 -LeaseId abc123).LeaseId | Should -Be 0xabc123
+        { New-KvLease 600 -LeaseId abc123 } | Should -Throw '*already exists*'
+        Remove-KvLease abc123
+    }
+
+    It 'is shared by the keys of a pipeline with -TimeToLive' {
+        1..3 | ForEach-Object { [pscustomobject]@{ Key = "ttl/$_"; Value = $_ } } | Set-KvKey -TimeToLive 600
+        $id = (Get-KvKey ttl/1).LeaseId
+        (Get-KvKey ttl/ -Prefix).LeaseId | Should -Be $id, $id, $id
+        (Get-KvLease $id).TimeToLive.TotalSeconds | Should -Be 600
+        { Set-KvKey ttl/x 1 -TimeToLive 5 -LeaseId 7 } | Should -Throw '*TimeToLive*'
+        Remove-KvLease $id
+    }
+
+    It 'is offered by tab completion' {
+        $lease = New-KvLease 600
+        # On a busy machine, the response may arrive too late for a single completion.
+        Wait-Spec { (TabExpansion2 'Get-KvLease ').CompletionMatches.CompletionText -ccontains $lease.HexId }
+        Remove-KvLease $lease
+    }
+
+    It 'is reported as lost if a renewal fails while a script runs' {
+        $script = {
+            param($lease)
+            Remove-KvLease $lease.LeaseId
+            Wait-KvKey never -TimeoutSec 2 -ErrorAction Ignore
+        }
+        { Use-KvLease 2 $script } | Should -Throw -ErrorId 'KvLeaseLost,*'
     }
 
     It 'can be piped as an object, or as a property of another object' {

@@ -2,7 +2,12 @@
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
-    $null = Connect-SpecCluster
+    $other = Connect-SpecCluster | Connect-KvCluster -NoDefault
+
+    # Waits until this many clients hold or await a lock or an election.
+    function Wait-Queue([string] $Name, [int] $Length) {
+        Wait-Spec { (Get-KvKey "$Name/" -Prefix -CountOnly) -eq $Length }
+    }
 }
 
 Describe 'A lock' {
@@ -13,13 +18,49 @@ Describe 'A lock' {
         Lock-KvResource deploy -TimeoutSec 60 | Unlock-KvResource
     }
 
+    It 'goes to the next client in line' -Tag Extended {
+        $held = Lock-KvResource line
+        $held.IsHeld | Should -BeTrue
+        $held.LockKey | Should -BeLikeExactly 'line/*'
+        { Lock-KvResource line -TimeoutSec 1 -Connection $other } | Should -Throw -ErrorId 'KvTimeout,*'
+        Get-KvKey line/ -Prefix -CountOnly | Should -Be 1
+
+        $waiter = Start-SpecJob { Lock-KvResource line -Connection $using:other }
+        Wait-Queue line 2
+        $waiter.State | Should -Be Running
+        $held | Unlock-KvResource
+        $held.IsHeld | Should -BeFalse
+        $next = Receive-SpecJob $waiter
+        $next.LockKey | Should -Not -Be $held.LockKey
+        Unlock-KvResource -LockKey $next.LockKey
+        Get-KvKey line/ -Prefix -CountOnly | Should -Be 0
+    }
+
+    It 'is given up by a waiter and a holder that are stopped' -Tag Extended {
+        $holder = Start-SpecJob {
+            $null = $using:other | Connect-KvCluster
+            Use-KvLock stopped { Wait-KvKey never }
+        }
+        Wait-Queue stopped 1
+        $waiter = Start-SpecJob { Lock-KvResource stopped -Connection $using:other }
+        Wait-Queue stopped 2
+        Stop-Job $waiter
+        Wait-Queue stopped 1
+        Stop-Job $holder
+        Wait-Queue stopped 0
+        Wait-Spec { $waiter.State -eq 'Stopped' -and $holder.State -eq 'Stopped' }
+    }
+
     It 'is held while a script runs' {
-        Use-KvLock deploy { Test-KvKey deploy/* } | Should -BeTrue
+        $key, $exists = Use-KvLock deploy { param($lock) $lock.LockKey; Test-KvKey $lock.LockKey }
+        $key | Should -BeLikeExactly 'deploy/*'
+        $exists | Should -BeTrue
         Test-KvKey deploy/* | Should -BeFalse
     }
 
     It 'is released when the script fails' {
-        { Use-KvLock deploy { throw 'broken' } } | Should -Throw -ExpectedMessage 'broken'
+        { Use-KvLock deploy { 'before'; throw 'broken' } } | Should -Throw -ExpectedMessage 'broken'
+        Test-KvKey deploy/ -Prefix | Should -BeFalse
         Lock-KvResource deploy -TimeoutSec 60 | Unlock-KvResource
     }
 
@@ -70,5 +111,21 @@ Describe 'An election' {
         (Watch-KvElection boss -First 1).Value | Should -Be 'anna'
         $candidacy | Exit-KvElection
         { Get-KvElection boss } | Should -Throw -ErrorId 'KvElectionNotFound*'
+    }
+
+    It 'goes to the next candidate, which a watch reports' -Tag Extended {
+        $watch = Start-SpecJob { Watch-KvElection primary -First 2 -Connection $using:other }
+        $first = Enter-KvElection primary host-1
+        $first.IsLeader | Should -BeTrue
+        Wait-Spec { $watch.Output.Count -eq 1 }
+        { Enter-KvElection primary host-2 -TimeoutSec 1 -Connection $other } | Should -Throw -ErrorId 'KvTimeout,*'
+
+        $waiter = Start-SpecJob { Enter-KvElection primary host-3 -Connection $using:other }
+        Wait-Queue primary 2
+        $first | Exit-KvElection
+        $first.IsLeader | Should -BeFalse
+        (Receive-SpecJob $watch).Value | Should -BeExactly host-1, host-3
+        Exit-KvElection (Receive-SpecJob $waiter)
+        Test-KvKey primary/ -Prefix | Should -BeFalse
     }
 }
