@@ -46,9 +46,45 @@ Describe 'A snapshot' {
         { Export-KvKey $TestDrive/link -Force } | Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*a pipe or a device*'
     }
 
-    It 'causes an error if it is damaged' {
+    It 'causes an error if it is damaged' -Tag Extended {
         Set-Content $TestDrive/bad.db 'no snapshot'
         { Get-KvSnapshot $TestDrive/bad.db } | Should -Throw -ErrorId 'KvSnapshotInvalid*'
+    }
+
+    It 'is not saved with -WhatIf' {
+        Save-KvSnapshot $TestDrive/never.db -WhatIf | Should -BeNullOrEmpty
+        "$TestDrive/never.db" | Should -Not -Exist
+    }
+
+    It 'can be read only by its owner, like an export' -Tag Unix {
+        $null = Save-KvSnapshot $TestDrive/private.db
+        $null = Export-KvKey $TestDrive/private.jsonl
+        (Get-Item $TestDrive/private.*).UnixMode | Should -Be '-rw-------', '-rw-------'
+    }
+
+    It 'replaces a file with -Force, and leaves no other file' -Tag Extended {
+        $folder = New-Item -ItemType Directory $TestDrive/replaced
+        $path = Join-Path $folder backup.db
+        $revision = (Set-KvKey saved then -PassThru).ModRevision
+        (Save-KvSnapshot $path).FullName | Should -BeExactly $path
+        Set-KvKey saved now
+        $snapshot = Save-KvSnapshot $path -Force | Get-KvSnapshot
+        $snapshot.Revision | Should -BeGreaterThan $revision
+        $snapshot.KeyCount, $snapshot.Size | Should -BeGreaterThan 0
+        $null = Save-KvSnapshot $path -Force
+        Get-ChildItem $folder -Name -Force | Should -BeExactly backup.db
+    }
+
+    It 'is restored to the data directory of one member' -Tag Extended {
+        $null = Save-KvSnapshot $TestDrive/one.db
+        $member = @{
+            Name = 'a'
+            PeerUrl = 'http://127.0.0.1:23800'
+            InitialCluster = 'a=http://127.0.0.1:23800', 'b=http://127.0.0.1:23801'
+            Token = 't'
+        }
+        Restore-KvSnapshot $TestDrive/one.db -DataDirectory $TestDrive/a.kv @member -Confirm:$false
+        Get-ChildItem $TestDrive/a.kv | Should -Not -BeNullOrEmpty
     }
 }
 
@@ -60,5 +96,79 @@ Describe 'An export' {
         Import-KvKey $TestDrive/b.jsonl | Out-Null
         (Get-KvKey b/7).Value | Should -Be 'v7'
         Get-KvKey b/ -Prefix -CountOnly | Should -Be 20
+    }
+
+    It 'is imported byte for byte in few transactions' -Tag Extended {
+        $path = "$TestDrive/exact.jsonl"
+        1..250 | ForEach-Object { [pscustomobject]@{ Key = "export/$_"; Value = "line`n$_" } } | Set-KvKey
+        Set-KvKey export/bytes ([byte[]](0..255))
+        Set-KvKey export/date 2026-11-26T10:00:00Z
+        Set-KvKey export/empty ''
+        Export-KvKey $path -Prefix export/ -WhatIf | Should -BeNullOrEmpty
+        $path | Should -Not -Exist
+        (Export-KvKey $path -Prefix export/).Count | Should -Be 253
+        { Export-KvKey $path } | Should -Throw -ErrorId 'KvFileFailed,*'
+
+        Import-KvKey $path -Prefix import/ -WhatIf | Should -BeNullOrEmpty
+        (Import-KvKey $path -Prefix import/).Count | Should -Be 253
+        $expected = Get-KvKey export/ -Prefix | ForEach-Object { "import/$($_.Key) $($_.GetValueBytes())" }
+        $imported = Get-KvKey import/export/ -Prefix
+        $imported | ForEach-Object { "$($_.Key) $($_.GetValueBytes())" } | Should -BeExactly $expected
+        ($imported.ModRevision | Sort-Object -Unique).Count | Should -BeIn 1, 2, 3
+
+        Remove-KvKey import/export/1
+        Set-KvKey import/export/2 mine
+        (Import-KvKey $path -Prefix import/ -IfAbsent).Count | Should -Be 1
+        (Get-KvKey import/export/2).Value | Should -BeExactly mine
+    }
+
+    It 'writes nothing if it is damaged: <Reason>' -ForEach @(
+        $header = '{"format":"kv-export","version":1,"revision":1}'
+        @{ Reason = 'line 1'; Lines = @() }
+        @{ Reason = 'newer version'; Lines = '{"format":"kv-export","version":2,"revision":1}', '{"count":0}' }
+        @{ Reason = 'truncated'; Lines = $header, '{"key":"damage/a","value":"1"}' }
+        @{ Reason = 'line 3'; Lines = $header, '{"key":"damage/a","value":"1"}', '{"count":2}' }
+        @{ Reason = 'value is missing'; Lines = $header, '{"key":"damage/a"}', '{"count":1}' }
+        @{ Reason = 'line 2'; Lines = $header, '{"key":"damage/a","valueBytes":"*"}', '{"count":1}' }
+    ) {
+        Set-Content $TestDrive/damaged.jsonl $Lines
+        { Import-KvKey $TestDrive/damaged.jsonl } | Should -Throw "*$Reason*" -ErrorId 'KvExportInvalid,*'
+        Test-KvKey damage/ -Prefix | Should -BeFalse
+    }
+}
+
+Describe 'A restore of three nodes' -Tag Extended {
+    BeforeAll {
+        $ConfirmPreference = 'None'
+        $revision = (Set-KvKey saved now -PassThru).ModRevision
+        $path = (Save-KvSnapshot $TestDrive/three.db).FullName
+        $nodes = New-KvCluster three -Count 3
+    }
+
+    AfterAll { Remove-SpecCluster three }
+
+    It 'writes nothing with -WhatIf' {
+        $nodes | Restore-KvSnapshot $path -WhatIf
+        $nodes[0].DataDirectory | Should -Not -Exist
+    }
+
+    It 'results in a healthy cluster with the saved keys' {
+        ($nodes | Restore-KvSnapshot $path -PassThru | Start-KvNode | Wait-KvCluster).Health | Should -Be Healthy
+        (Get-KvKey saved -Connection (Connect-KvCluster -NoDefault)).Value | Should -BeExactly now
+    }
+
+    It 'refuses each running node' {
+        $nodes | Restore-KvSnapshot $path -ErrorAction SilentlyContinue -ErrorVariable failed
+        $failed.FullyQualifiedErrorId -like 'KvNodeRunning,*' | Should -HaveCount 3
+    }
+
+    It 'moves existing data aside only with -Force, and can raise the revision' {
+        $nodes | Stop-KvNode
+        { $nodes[0] | Restore-KvSnapshot $path } | Should -Throw -ErrorId 'KvRestoreFailed,*'
+        $nodes | Restore-KvSnapshot $path -BumpRevision 1000 -Force
+        Get-ChildItem $nodes[0].ClusterPath -Directory -Filter *.kv.2* | Should -HaveCount 3
+        $nodes | Start-KvNode
+        $row = Set-KvKey saved later -PassThru -Connection (Connect-KvCluster -NoDefault)
+        $row.ModRevision | Should -BeGreaterThan ($revision + 1000)
     }
 }
