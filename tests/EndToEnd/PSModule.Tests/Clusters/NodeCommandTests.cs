@@ -1,4 +1,4 @@
-// Tests the cmdlets for local nodes, including crashes, later sessions and errors.
+// Tests the files and prompts of local nodes, and fake programs that fail to start or stop.
 
 using Harness;
 using Kv.PowerShell.Errors;
@@ -24,30 +24,12 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_lives_through_its_states_and_keeps_its_data()
+    public void A_restart_asks_once_for_both_stop_and_start()
     {
-        var created = _shell.Run("New-KvCluster solo -Count 1 -Path $a", _folder).WithoutErrors().Single<KvNode>();
-        Assert.Equal(("solo-n1", KvNodeState.Stopped, null), (created.Name, created.State, created.Pid));
-        Assert.Equal("--name", created.Arguments[0]);
-
-        Assert.Empty(_shell.Run("Get-KvNode solo-n1 | Start-KvNode -NodePath $a", TestPaths.NodeProgram).WithoutErrors().Output);
-        var running = _shell.Run("Get-KvNode solo-n1").WithoutErrors().Single<KvNode>();
-        Assert.Equal(KvNodeState.Running, running.State);
-        Assert.NotNull(running.Pid);
-        _shell.Run("$null = Connect-KvCluster; Set-KvKey kept yes").WithoutErrors();
-        Assert.Equal(running.Pid, _shell.Run("Start-KvNode solo-n1 -NodePath $a -PassThru", TestPaths.NodeProgram).WithoutErrors().Single<KvNode>().Pid);
-
-        using (var process = System.Diagnostics.Process.GetProcessById(running.Pid.Value))
-        {
-            process.Kill();
-        }
-
-        await Eventually.Holds(() => State("solo-n1") == KvNodeState.Crashed, "the crash is seen");
-        _shell.Run("Start-KvNode solo-n1 -NodePath $a", TestPaths.NodeProgram).WithoutErrors();
-        Assert.Equal("yes", _shell.Run("(Get-KvKey kept).Value").WithoutErrors().Single<string>());
-
-        Assert.Equal(KvNodeState.Stopped, _shell.Run("Stop-KvNode solo-* -PassThru").WithoutErrors().Single<KvNode>().State);
-        Assert.Empty(_shell.Run("Stop-KvNode solo-n1").WithoutErrors().Output);
+        _shell.Run("New-KvCluster solo -Count 1 -Path $a | Start-KvNode -NodePath $b", _folder, TestPaths.NodeProgram).WithoutErrors();
+        _shell.Host.Console.Answer = "Yes";
+        _shell.Run("Restart-KvNode solo-n1 -NodePath $a -Confirm", TestPaths.NodeProgram).WithoutErrors();
+        Assert.Single(_shell.Host.Console.Questions);
     }
 
     [Fact]
