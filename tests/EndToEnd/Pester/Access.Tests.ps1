@@ -4,9 +4,12 @@ BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $connection = Connect-SpecCluster
 
+    function New-Credential([string] $Name, [string] $Password) {
+        [pscredential]::new($Name, (ConvertTo-SecureString $Password -AsPlainText -Force))
+    }
+
     function Connect-Spec([string] $Name, [string] $Password) {
-        $credential = [pscredential]::new($Name, (ConvertTo-SecureString $Password -AsPlainText -Force))
-        Connect-KvCluster $connection.Endpoint -Credential $credential -NoDefault
+        Connect-KvCluster $connection.Endpoint -Credential (New-Credential $Name $Password) -NoDefault
     }
 }
 
@@ -66,5 +69,87 @@ Describe 'Authentication' {
         Revoke-KvRole reader anna -Connection $root
         Remove-KvUser anna -Connection $root -Confirm:$false
         { Get-KvUser anna -Connection $root } | Should -Throw -ErrorId 'KvUserNotFound*'
+    }
+}
+
+Describe 'A node with users' -Tag Extended {
+    BeforeAll {
+        $ConfirmPreference = 'None'
+        $url = (New-KvCluster login -Count 1 | Start-KvNode -PassThru).ClientUrl
+        $connection = Connect-KvCluster $url
+        New-KvUser -Credential (New-Credential root toor)
+        New-KvRole root
+        Grant-KvRole root root
+        New-KvUser -Credential (New-Credential anna secret)
+        New-KvRole writer
+        Set-KvKey config blue
+        Enable-KvAuthentication
+        $null = Connect-KvCluster $url -Credential (New-Credential root toor)
+    }
+
+    BeforeEach {
+        Grant-KvPermission writer app/ -Prefix -Access ReadWrite
+        Grant-KvPermission writer config Read
+        Get-KvUser anna | Grant-KvRole writer
+        $anna = Connect-Spec anna secret
+    }
+
+    AfterAll { Remove-SpecCluster login }
+
+    It 'lists users, roles and permissions' {
+        (Get-KvAuthentication).IsEnabled | Should -BeTrue
+        $anna.UserName | Should -BeExactly anna
+        [string[]] (Get-KvRole wr*).Permission | Sort-Object |
+            Should -BeExactly "Read key 'config'", "ReadWrite prefix 'app/'"
+        (Get-KvUser anna).Role | Should -BeExactly writer
+        (Get-KvUser).Name | Sort-Object | Should -BeExactly anna, root
+    }
+
+    It 'allows access until a permission or role is revoked' {
+        Set-KvKey app/a 1 -Connection $anna
+        (Get-KvKey app/ -Prefix -Connection $anna).Value | Should -Be '1'
+        (Get-KvKey config -Connection $anna).Value | Should -Be blue
+        { Set-KvKey config red -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+        { Get-KvUser -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+        Revoke-KvPermission writer app/ -Prefix
+        { Set-KvKey app/a 2 -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+        Revoke-KvRole writer anna
+        { Get-KvKey config -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+    }
+
+    It 'refuses a connection without a login' {
+        { Connect-KvCluster $url -NoDefault } | Should -Throw -ErrorId 'KvAuthFailed,*'
+    }
+
+    It 'reports unknown and duplicate names' {
+        { Get-KvUser nobody } | Should -Throw -ErrorId 'KvUserNotFound,*'
+        { Get-KvRole nothing } | Should -Throw -ErrorId 'KvRoleNotFound,*'
+        { New-KvRole writer } | Should -Throw '*already exists*'
+        ({ New-KvUser anna -NoPassword } | Should -Throw -PassThru).CategoryInfo.Category | Should -Be ResourceExists
+    }
+
+    It 'forgets its tokens in a crash, so calls and watches log in again' {
+        $revision = (Set-KvKey app/a 0 -Connection $anna -PassThru).ModRevision
+        $job = Start-SpecJob { Watch-KvKey app/ -Prefix -FromRevision $using:revision -First 2 -Connection $using:anna }
+        Wait-Spec { $job.Output.Count -eq 1 }
+        # The watch could renew the token of its own connection before the call does.
+        $caller = Connect-Spec anna secret
+        Stop-KvNode login-n1 -Force
+        Start-KvNode login-n1
+        "$(Set-KvKey app/b 2 -Connection $caller -Verbose 4>&1)" | Should -MatchExactly 'logging in again'
+        (Receive-SpecJob $job).Key | Should -BeExactly app/a, app/b
+    }
+
+    It 'changes a password, removes users and roles, and disables authentication' {
+        Set-KvUser -Credential (New-Credential anna changed)
+        (Connect-Spec anna changed).IsOpen | Should -BeTrue
+        Remove-KvUser anna -WhatIf
+        Remove-KvRole writer -WhatIf
+        (Get-KvUser anna).Role | Should -BeExactly writer
+        Get-KvRole writer | Remove-KvRole
+        Remove-KvUser anna
+        (Get-KvUser).Name | Should -BeExactly root
+        Disable-KvAuthentication
+        (Connect-KvCluster $url | Get-KvAuthentication).IsEnabled | Should -Be $false
     }
 }

@@ -10,6 +10,10 @@ Describe 'A connection' {
         $connection.Endpoint.Count | Should -Be 3
         $connection.HexClusterId | Should -Match '^[0-9a-f]+$'
         $connection.IsOpen | Should -BeTrue
+        $connection.Endpoint | Should -BeExactly (Get-KvNode spec-*).ClientUrl
+        $connection.ClusterId | Should -BeGreaterThan 0
+        $connection.ServerVersion | Should -Match '^\d+\.\d+\.\d+'
+        Get-KvConnection -Default | Should -Be $connection
     }
 
     It 'becomes the default, and others can be used at the same time' {
@@ -27,18 +31,61 @@ Describe 'A connection' {
         { Get-KvKey x -Connection $other } | Should -Throw -ErrorId 'KvNotConnected*'
     }
 
+    It 'is not replaced by another one as the default once it is closed' {
+        $closed = Connect-KvCluster $connection.Endpoint[0]
+        $closed | Disconnect-KvCluster
+        try {
+            { Get-KvMember } | Should -Throw -ErrorId 'KvNotConnected,*'
+            { Get-KvMember -Connection $closed } | Should -Throw -ErrorId 'KvNotConnected,*'
+            Get-KvMember -Connection $connection | Should -HaveCount 3
+            Get-KvConnection | Should -HaveCount 1
+        }
+        finally { $null = $connection | Connect-KvCluster }
+    }
+
+    It 'accepts endpoints with or without a scheme' {
+        $urls = $connection.Endpoint
+        (Connect-KvCluster $urls -NoDefault).Endpoint | Should -BeExactly $urls
+        (Connect-KvCluster ([uri] $urls[0]).Authority -NoDefault).CurrentEndpoint | Should -BeExactly $urls[0]
+    }
+
     It 'finds all members through one of them' {
-        $other = Connect-KvCluster $connection.Endpoint[0] -DiscoverMember -NoDefault
-        $other.Endpoint.Count | Should -Be 3
+        $other = Connect-KvCluster $connection.Endpoint[1] -DiscoverMember -NoDefault
+        $other.Endpoint[0] | Should -BeExactly $connection.Endpoint[1]
+        $other.Endpoint | Sort-Object | Should -BeExactly ($connection.Endpoint | Sort-Object)
         Disconnect-KvCluster $other
+    }
+
+    It 'completes <Line>' -ForEach @(
+        @{ Line = 'Get-KvKey tab/'; Expected = "'tab/a b'", 'tab/c', "'tab/d``*'" }
+        @{ Line = 'Get-KvKey -LiteralKey tab/'; Expected = "'tab/a b'", 'tab/c', "'tab/d*'" }
+        @{ Line = 'Wait-KvKey tab/'; Expected = "'tab/a b'", 'tab/c', "'tab/d*'" }
+        @{ Line = 'Get-KvMember spec'; Expected = 'spec-n1', 'spec-n2', 'spec-n3' }
+    ) {
+        'a b', 'c', 'd*' | ForEach-Object { Set-KvKey "tab/$_" 1 -WarningAction Ignore }
+        # On a busy machine, the response may arrive too late for a single completion.
+        Wait-SpecSuccess {
+            $found = (TabExpansion2 $Line).CompletionMatches | Where-Object ResultType -EQ ParameterValue
+            $found.CompletionText | Sort-Object | Should -BeExactly ($Expected | Sort-Object)
+        }
     }
 
     It 'can be tested without causing an error' {
         Test-KvConnection | Should -BeTrue
     }
 
+    It 'needs only one endpoint that responds, and warns about the others' {
+        $refusing = "http://127.0.0.1:$(New-ClosedPort)"
+        $other = Connect-KvCluster $refusing, $connection.Endpoint[0] -NoDefault -WarningVariable warned 3> $null
+        $other.CurrentEndpoint | Should -BeExactly $connection.Endpoint[0]
+        $warned | Should -HaveCount 1
+        $warned | Should -BeLike "*$refusing*"
+    }
+
     It 'fails if nothing listens' {
-        { Connect-KvCluster "127.0.0.1:$(New-ClosedPort)" } | Should -Throw -ErrorId 'KvEndpointUnavailable*'
+        $failure = { Connect-KvCluster "127.0.0.1:$(New-ClosedPort)" } |
+            Should -Throw '*connection refused*' -ErrorId 'KvEndpointUnavailable*' -PassThru
+        $failure.CategoryInfo.Category | Should -Be ConnectionError
     }
 
     It 'names the correct scheme of the server' {
@@ -52,8 +99,21 @@ Describe 'A connection' {
     }
 
     It 'moves to another endpoint when one fails' -Tag Extended {
-        Get-KvNode spec-* | Where-Object ClientUrl -EQ $connection.CurrentEndpoint | Stop-KvNode -Force
-        Wait-Spec { try { Set-KvKey moved 1 -WarningAction SilentlyContinue; $true } catch { $false } }
+        Get-KvNode spec-* | Where-Object ClientUrl -EQ (Get-KvConnection -Default).CurrentEndpoint | Stop-KvNode -Force
+        Wait-SpecSuccess { Set-KvKey moved 1 -WarningAction SilentlyContinue }
         (Get-KvKey moved -WarningAction SilentlyContinue).Value | Should -Be '1'
+    }
+}
+
+Describe 'Connect-KvCluster -WaitSec' -Tag Extended {
+    AfterAll { Remove-SpecCluster late }
+
+    It 'waits for a node that starts later on an IPv6 address' {
+        $node = New-KvCluster late -Count 1
+        $url = $node.ClientUrl.Replace('127.0.0.1', '[::1]')
+        $job = Start-SpecJob { (Connect-KvCluster $using:url -WaitSec 600 -Verbose).CurrentEndpoint }
+        Wait-Spec { $job.Verbose.Count -gt 0 }
+        $node | Start-KvNode -ArgumentList '--listen-client-urls', $url, '--advertise-client-urls', $url
+        Receive-SpecJob $job 4> $null | Should -BeExactly $url
     }
 }

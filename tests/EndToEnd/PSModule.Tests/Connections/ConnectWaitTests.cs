@@ -8,25 +8,6 @@ namespace PSModule.Tests.Connections;
 
 public sealed class ConnectWaitTests
 {
-    [Fact]
-    public async Task It_waits_for_a_node_that_starts_later_on_an_IPv6_address()
-    {
-        var url = $"http://[::1]:{Ports.FreeOne()}";
-        using var shell = new Shell();
-        using var pipeline = shell.Create("(Connect-KvCluster $a -WaitSec 86400 -Verbose).CurrentEndpoint", url);
-        var connecting = pipeline.InvokeAsync();
-        await Eventually.Holds(() => pipeline.Streams.Verbose.Count > 0, "the first attempt fails");
-
-        using var node = ServerProcess.Start(TestPaths.NodeProgram,
-        [
-            "--data-dir", TestPaths.NewFolder(), "--listen-client-urls", url, "--advertise-client-urls", url,
-            "--listen-peer-urls", $"http://127.0.0.1:{Ports.FreeOne()}",
-        ]);
-        await node.WhenReadyAsync();
-
-        Assert.Equal(url, Assert.Single(await connecting).ToString());
-    }
-
     [Theory]
     [InlineData("", 1)]
     [InlineData("-MaximumRetryCount 1 -OperationTimeoutSeconds 86400", 2)]
