@@ -19,6 +19,9 @@ internal static class FreePorts
 
     private static int _next = new Random(Guid.NewGuid().GetHashCode()).Next(Count);
 
+    /// <summary>Supplies the ports of new nodes. Tests replace it, so that concurrent suites share no port.</summary>
+    public static Func<int, int[]> Source { get; set; } = Choose;
+
     /// <summary>Returns this number of different ports that are free on the loopback address. This process returns none of them
     /// again until it has tried all others.</summary>
     /// <exception cref="KvNodeException">Too few free ports were found.</exception>

@@ -40,7 +40,7 @@ internal sealed class LocalCluster
     /// <summary>Creates the cluster file in an existing folder. The ports are currently free, but not reserved.</summary>
     public static LocalCluster Create(string folder, string name, int count, string? discovery, bool tls, string? backupTo)
     {
-        var ports = FreePorts.Choose(count * 2);
+        var ports = FreePorts.Source(count * 2);
         var file = new ClusterFile { Name = name, Token = NewToken(name), Discovery = discovery ?? string.Empty, Tls = tls, BackupTo = backupTo ?? string.Empty };
         for (var i = 0; i < count; i++)
         {
@@ -77,7 +77,7 @@ internal sealed class LocalCluster
     /// <summary>Adds a node to the cluster file that joins the existing members, given as name=peer-url.</summary>
     public KvNode AddJoining(IEnumerable<string> members)
     {
-        var ports = FreePorts.Choose(2);
+        var ports = FreePorts.Source(2);
         var node = NewNode(_file, ports[0], ports[1]);
         node.Joins = string.Join(",", members.Concat([$"{node.Name}={node.PeerUrl}"]));
         _file.Nodes.Add(node);

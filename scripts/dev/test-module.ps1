@@ -45,8 +45,10 @@ if ($ResultPath) {
 
 # Do not touch the user's own local clusters.
 $env:KV_CLUSTER_HOME = Join-Path ([System.IO.Path]::GetTempPath()) "kv-specs-$PID"
-# Use the lower half of the module's ports. PSModule.Tests may run at the same time, and has the upper half.
-[Kv.PowerShell.Model.KvNode].Assembly.GetType('Kv.PowerShell.Local.FreePorts').GetField('_next', 'NonPublic, Static').SetValue($null, [int](Get-Random 4000))
+# Other suites may run at the same time, so take the ports from their allocator.
+Add-Type -Path "$harness/Ports.cs"
+[Kv.PowerShell.Model.KvNode].Assembly.GetType('Kv.PowerShell.Local.FreePorts').GetProperty('Source').SetValue(
+    $null, [Harness.Ports].GetMethod('Free').CreateDelegate([Func[int, int[]]]))
 # A busy machine must not cause elections or timeouts, and backups need not wait.
 $env:ETCD_ELECTION_TIMEOUT = 10000
 $env:ETCD_BACKUP_UPLOAD_INTERVAL = '1s'

@@ -70,11 +70,7 @@ function Get-SampledTime([switch] $KeepKey) {
 }
 
 # Returns a local port that is reserved but not listening, so that connections are refused.
-function New-ClosedPort {
-    $script:closed = [System.Net.Sockets.Socket]::new('Stream', 'Tcp')
-    $closed.Bind([System.Net.IPEndPoint]::new([ipaddress]::Loopback, 0))
-    $closed.LocalEndPoint.Port
-}
+function New-ClosedPort { [Harness.Ports]::FreeOne() }
 
 # Returns code that gives another session the time limits of this one.
 function Get-TimeLimitScript {

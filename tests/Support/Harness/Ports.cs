@@ -1,3 +1,7 @@
+// scripts/dev/test-module.ps1 compiles this file on its own.
+using System;
+using System.Collections.Generic;
+using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 
@@ -5,7 +9,7 @@ namespace Harness;
 
 /// <summary>Free loopback ports for test servers. They are below the ranges of the module and of outgoing connections. A process
 /// reserves them in blocks, by listening on a block's first port until it exits, so no other suite gets the same ones.</summary>
-internal static class Ports
+public static class Ports
 {
     private const int First = 10_000;
     private const int End = 21_000;

@@ -2,7 +2,6 @@
 // contains all of its files.
 
 using System.Diagnostics;
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using Harness;
 using Kv.PowerShell.Local;
@@ -29,8 +28,7 @@ internal static class TestPaths
     [ModuleInitializer]
     internal static void Prepare()
     {
-        // Use the upper half of the module's ports. The Pester specs may run at the same time, and have the lower half.
-        typeof(FreePorts).GetField("_next", BindingFlags.NonPublic | BindingFlags.Static)!.SetValue(null, Random.Shared.Next(5500, 9500));
+        FreePorts.Source = Ports.Free;
         // Do not touch the user's own local clusters.
         Environment.SetEnvironmentVariable("KV_CLUSTER_HOME", Path.Combine(Scratch, "home"));
         Environment.SetEnvironmentVariable("ETCD_ELECTION_TIMEOUT", Elections.RareMs);

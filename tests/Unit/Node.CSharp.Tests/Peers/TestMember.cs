@@ -1,6 +1,5 @@
 // A member with a real peer port on loopback and a real transport, but without an engine.
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using Kv.Core.Apply;
 using Kv.Core.Raft;
@@ -29,9 +28,9 @@ internal sealed class TestMember : IAsyncDisposable
 {
     private const ulong TestCluster = 0xc1;
 
-    private WebApplication? _server;
+    private readonly int _port = Harness.Ports.FreeOne();
 
-    private int _port;
+    private WebApplication? _server;
 
     public TestMember(ulong id, Func<PeerOptions, PeerOptions>? adjust = null)
     {
@@ -102,12 +101,7 @@ internal sealed class TestMember : IAsyncDisposable
         new(new PeerOptions { MemberId = id, ClusterId = cluster, WriteTimeout = Eventually.Patience }, shared);
 
     /// <summary>Returns a loopback URL on which nothing listens.</summary>
-    public static Uri DeadUrl()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return new Uri($"http://127.0.0.1:{((IPEndPoint)listener.LocalEndpoint).Port}");
-    }
+    public static Uri DeadUrl() => new($"http://127.0.0.1:{Harness.Ports.FreeOne()}");
 
     public static async Task<TestMember> StartAsync(ulong id, Func<PeerOptions, PeerOptions>? adjust = null)
     {
@@ -133,7 +127,6 @@ internal sealed class TestMember : IAsyncDisposable
         _server.Use(Intercept);
         PeerEndpoints.Map(_server, Context());
         await _server.StartAsync();
-        _port = new Uri(_server.Urls.Single()).Port;
     }
 
     /// <summary>Notifies the peer port that the node is about to stop.</summary>
