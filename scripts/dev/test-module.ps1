@@ -51,6 +51,7 @@ Add-Type -Path "$harness/Ports.cs"
     $null, [Harness.Ports].GetMethod('Free').CreateDelegate([Func[int, int[]]]))
 # A busy machine must not cause elections or timeouts, and backups need not wait.
 $env:ETCD_ELECTION_TIMEOUT = 10000
+$env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = '2m'
 $env:ETCD_BACKUP_UPLOAD_INTERVAL = '1s'
 . "$harness/patience.ps1"
 try {

@@ -17,7 +17,7 @@ BeforeAll {
 
     # Loads a different version of the library than the module.
     function Get-OtherYaml {
-        $packages = dotnet msbuild "$PSScriptRoot/../PSModule.Tests" -getProperty:NuGetPackageRoot
+        $packages = dotnet msbuild "$PSScriptRoot/../../Support/Harness" -getProperty:NuGetPackageRoot
         (Get-Item "$packages/yamldotnet/18.*/lib/netstandard2.0/YamlDotNet.dll")[0].FullName
     }
 

@@ -26,7 +26,7 @@ Describe 'A cluster' -Tag Extended {
     It 'is connected by a profile in <_>, also by kvctl' -ForEach utf8NoBOM, utf8BOM, unicode {
         (Get-Content $file) -join "`r`n" | Set-Content "$TestDrive/saved.kvprofile" -Encoding $_
         (Connect-KvCluster "$TestDrive/saved.kvprofile").ClusterId | Should -Be $named.ClusterId
-        'shared', "$TestDrive/saved.kvprofile" | ForEach-Object { kvctl --profile $_ --dial-timeout 1m --command-timeout 1m get where --print-value-only } | Should -Be named, named
+        'shared', "$TestDrive/saved.kvprofile" | ForEach-Object { kvctl --profile $_ get where --print-value-only } | Should -Be named, named
     }
 
     It 'is refused if it has another id than its profile' {

@@ -72,12 +72,8 @@ function Get-SampledTime([switch] $KeepKey) {
 # Returns a local port that is reserved but not listening, so that connections are refused.
 function New-ClosedPort { [Harness.Ports]::FreeOne() }
 
-# Returns code that gives another session the time limits of this one.
-function Get-TimeLimitScript {
-    -join @(foreach ($name in @($PSDefaultParameterValues.Keys) -like '*:*Timeout*') {
-        "`$PSDefaultParameterValues['$name'] = $($PSDefaultParameterValues[$name]); "
-    })
-}
+# Returns the statement that gives another session long time limits.
+function Get-TimeLimitScript { ". '$PSScriptRoot/../../Support/Harness/patience.ps1'; " }
 
 # Starts a script in another session of this process. That session has the module, but no default connection.
 function Start-SpecJob([scriptblock] $Script) {

@@ -4,8 +4,7 @@ Describe 'kvctl on Windows' {
         Add-Type -Path "$PSScriptRoot/TestConsole.cs"
         $null = Connect-SpecCluster
         $kvctl = Convert-Path "$PSScriptRoot/../../../artifacts/kvnode/kvctl.exe"
-        $patience = '--dial-timeout=120s', '--command-timeout=120s'
-        $flags = $patience + "--endpoints=$((Get-KvNode spec-n1).ClientUrl)"
+        $flags = @("--endpoints=$((Get-KvNode spec-n1).ClientUrl)")
         $text = "gr`u{fc}n-`u{416}`u{20ac}"
         Set-KvKey text $text
 
@@ -74,7 +73,7 @@ Describe 'kvctl on Windows' {
             $node | Start-KvNode -NoWait -ArgumentList '--client-cert-auth', "--trusted-ca-file=$TestDrive/ca.crt"
             Wait-Spec { Test-Port ([uri] $node.ClientUrl).Port }
             $tls = "--endpoints=$($node.ClientUrl)", "--cacert=$($node.CACertificateFile)", "--cert=$TestDrive/client.crt", "--key=$TestDrive/client.key"
-            & $kvctl @patience @tls put k v | Should -Be OK
+            & $kvctl @tls put k v | Should -Be OK
             $null = & $kvnode snapshot save "$TestDrive/saved.db" @tls
             "$TestDrive/saved.db" | Should -Exist
         }

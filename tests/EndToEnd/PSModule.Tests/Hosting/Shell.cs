@@ -30,13 +30,7 @@ internal sealed class Shell : IDisposable
 
         _runspace = RunspaceFactory.CreateRunspace(Host, state);
         _runspace.Open();
-        // A busy machine must not cause timeouts. A test of a time limit sets its own.
-        _runspace.SessionStateProxy.SetVariable("PSDefaultParameterValues", new DefaultParameterDictionary
-        {
-            ["*-Kv*Node:TimeoutSec"] = 120,
-            ["Connect-KvCluster:ConnectionTimeoutSeconds"] = 60,
-            ["Connect-KvCluster:OperationTimeoutSeconds"] = 120,
-        });
+        Run(Harness.Pwsh.Patience).WithoutErrors();
     }
 
     public TestHost Host { get; } = new();
