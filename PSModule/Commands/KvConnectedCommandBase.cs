@@ -1,0 +1,172 @@
+using System;
+using System.Collections.Generic;
+using System.Management.Automation;
+using System.Threading.Tasks;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Base class of the cmdlets that use a connection. Selects the connection and the time limit, and writes messages about
+/// requests to the verbose and debug streams.</summary>
+public abstract class KvConnectedCommandBase : KvCommandBase
+{
+    private KvConnection? _used;
+    private KvConnection? _default;
+    private HashSet<string> _typed = [];
+
+    /// <summary>The connection to use. By default, that of the runspace.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    public virtual KvConnection? Connection { get; set; }
+
+    /// <summary>The time limit for one request, in seconds. By default, that of Connect-KvCluster.</summary>
+    [Parameter]
+    [DurationTransformation]
+    [ValidateRange(1, Duration.WaitSecondsMax)]
+    public int TimeoutSec { get; set; }
+
+    private protected KvConnection Used => _used ?? throw new InvalidOperationException("BeginProcessing has not run yet.");
+
+    private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
+
+    /// <summary>True if a connection may still arrive from the pipeline.</summary>
+    private protected virtual bool AwaitsConnection => false;
+
+    /// <inheritdoc/>
+    protected override void BeginProcessing()
+    {
+        _typed = [.. MyInvocation.BoundParameters.Keys];
+        _default = Session.Default;
+        if (!AwaitsConnection)
+        {
+            Use();
+        }
+    }
+
+    /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may contain any character, so
+    /// they are exact, except as in <see cref="IsPipedPattern"/>.</summary>
+    private protected bool IsPiped(string parameter) =>
+        !_typed.Contains(parameter) && MyInvocation.BoundParameters.TryGetValue(parameter, out var value) && value is not null;
+
+    /// <summary>The current pipeline item if it is a string.</summary>
+    private protected string? PipedText => PipedItem as string;
+
+    /// <summary>For cmdlets that only read: true if the name is a piped string with *, and nothing has exactly this name.</summary>
+    private protected bool IsPipedPattern(string name, Func<bool> exists) => name.Contains("*") && PipedText == name && !exists();
+
+    /// <summary>Replaces a piped key by a pattern if <see cref="IsPipedPattern"/> holds at a revision.</summary>
+    private protected KeyRange ExpandPiped(KeyRange range, long revision = 0, bool isSerializable = false) =>
+        range.IsSingle && KvText.Decode(range.Start) is var name && IsPipedPattern(name, () => Send((client, call) => client.RangeAsync(
+            new RangeRequest { Key = range.Start, Revision = revision, Serializable = isSerializable, CountOnly = true }, call)).Count > 0)
+            ? KeyRange.Pattern(name)
+            : range;
+
+    /// <summary>Selects the connection for the next requests. A command keeps its default, even if the pipeline connects elsewhere.</summary>
+    private protected void Use(KvConnection? piped = null)
+    {
+        var connection = Connection ?? piped ?? (_default ??= Session.Default);
+        if (connection is not { IsOpen: true })
+        {
+            End(NotConnected(connection), connection);
+        }
+
+        _used = connection;
+    }
+
+    /// <summary>Sends a request and waits for the response.</summary>
+    private protected T Send<T>(Func<KvClient, KvCall, Task<T>> request) =>
+        Send(request, GivenTimeout ?? Used.OperationTimeout);
+
+    /// <summary>Sends a request and waits for the response with this time limit.</summary>
+    private protected T Send<T>(Func<KvClient, KvCall, Task<T>> request, TimeSpan timeout)
+    {
+        Session.FlushWrites();
+        var call = new KvCall(timeout, Stop);
+        try
+        {
+            return Wait(request(Used.Client, call));
+        }
+        finally
+        {
+            WriteNotes(call);
+        }
+    }
+
+    /// <summary>Reads the keys of a range page by page, all at the same revision.</summary>
+    /// <param name="request">The range.</param>
+    /// <param name="limit">The maximum number of keys, or 0 for no limit.</param>
+    private protected IEnumerable<KeyValue> Rows(RangeRequest request, long limit = 0)
+    {
+        var pager = new RangePager(Used.Client, request, limit);
+        while (Send((_, call) => pager.NextAsync(call)) is { } page)
+        {
+            foreach (var row in page)
+            {
+                yield return row;
+            }
+        }
+    }
+
+    /// <summary>Gives up a lock or leadership, and returns whether it was still held. If the request fails, the renewals end all the
+    /// same.</summary>
+    private protected bool Release(Claim claim, Func<KvClient, KvCall, Task<PlainResponse>> removeKey)
+    {
+        try
+        {
+            var isLost = Send((_, call) => claim.IsLostAsync(call));
+            Send(removeKey);
+            return !isLost;
+        }
+        finally
+        {
+            claim.Release(WriteVerbose, Stop);
+        }
+    }
+
+    /// <summary>Writes the messages that requests have added since the last call.</summary>
+    private protected void WriteNotes(KvCall call)
+    {
+        while (call.TryTakeNote(out var note))
+        {
+            WriteNote(note);
+        }
+    }
+
+    private protected void WriteNote(KvNote note) => note.Write(WriteVerbose, WriteDebug, WriteWarning);
+
+    private static KvConnectionException NotConnected(KvConnection? closed) => new(
+        KvErrorId.NotConnected,
+        ErrorCategory.ConnectionError,
+        closed is null ? "There is no connection to a cluster." : "The connection has been closed by Disconnect-KvCluster.")
+    {
+        EndsCommand = true,
+        RecommendedAction = "Run Connect-KvCluster first, or pass a connection with -Connection.",
+    };
+}
+
+/// <summary>Base class of the cmdlets for a whole cluster. They accept connections from the pipeline.</summary>
+public abstract class KvClusterCommandBase : KvConnectedCommandBase
+{
+    /// <summary>The connection to use. By default, that of the runspace.</summary>
+    [Parameter(ValueFromPipeline = true)]
+    [ValidateNotNull]
+    [ConnectionTransformation]
+    public override KvConnection? Connection { get; set; }
+
+    /// <summary>Does nothing, since a piped connection is not bound yet.</summary>
+    protected override void BeginProcessing()
+    {
+    }
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord()
+    {
+        Use();
+        Try(Used, Act);
+    }
+
+    private protected abstract void Act();
+}
