@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client;
@@ -7,9 +8,6 @@ namespace Kv.Client;
 /// <summary>Renews a lease, reports its loss, and revokes it at the end.</summary>
 internal sealed class LeaseKeeper : IAsyncDisposable
 {
-    /// <summary>The share of the time to live that the client relies on. The rest covers clock drift and the time to stop.</summary>
-    private const double SafeShare = 0.9;
-
     private static readonly TimeSpan RevokePause = TimeSpan.FromSeconds(1);
 
     private readonly Connection _connection;
@@ -52,11 +50,11 @@ internal sealed class LeaseKeeper : IAsyncDisposable
 
     public bool HasEnded => _ended.IsCancellationRequested;
 
-    public bool IsDue => SinceRenewal >= _life / 3;
+    public bool IsDue => SinceRenewal >= ClientRules.RenewalInterval(_life);
 
     public bool IsOverdue => SinceRenewal >= _life / 2;
 
-    public TimeSpan Remaining => Background.Clamp((_life * SafeShare) - SinceRenewal);
+    public TimeSpan Remaining => Background.Clamp(ClientRules.SafeLife(_life) - SinceRenewal);
 
     private TimeSpan SinceRenewal => _connection.Time.GetElapsedTime(Volatile.Read(ref _renewed));
 
@@ -152,7 +150,8 @@ internal sealed class LeaseKeeper : IAsyncDisposable
         {
             while (true)
             {
-                await Task.Delay(Background.Clamp((_life / 3) - SinceRenewal), _connection.Time, Ended).ConfigureAwait(false);
+                var pause = Background.Clamp(ClientRules.RenewalInterval(_life) - SinceRenewal);
+                await Task.Delay(pause, _connection.Time, Ended).ConfigureAwait(false);
                 EndIfExpired();
                 try
                 {

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Grpc.Core;
+using Kv.Node.Net;
 
 namespace Kv.Client.Transport;
 
@@ -16,9 +17,6 @@ internal readonly record struct CallPolicy(
 /// effect.</summary>
 internal sealed class Connection : IDisposable
 {
-    /// <summary>Maximum logins for one call. A new token is refused as well if users or roles change right after the login.</summary>
-    private const int LoginsMax = 3;
-
     /// <summary>More than the responses to probes and renewals during one call.</summary>
     private const int DownloadBytesMin = 64 * 1024;
 
@@ -164,7 +162,7 @@ internal sealed class Connection : IDisposable
                 var status = (problem as RpcException)?.Status
                     ?? new Status(problem is TimeoutException ? StatusCode.DeadlineExceeded : StatusCode.Cancelled, "", problem);
                 var reason = member.Explain(status);
-                if (member.Login.CanRenew && (Failures.NeedsLogin(status.Detail) || reason == Login.Outdated) && logins++ < LoginsMax)
+                if (member.Login.CanRenew && (ClientRules.NeedsLogin(status.Detail) || reason == Login.Outdated) && logins++ < ClientRules.LoginsMax)
                 {
                     member.Login.Forget(headers);
                     continue;

@@ -1,16 +1,13 @@
 using Grpc.Core;
+using Kv.Node.Net;
 
 namespace Kv.Client.Transport;
 
 /// <summary>What a failed call implies. etcd's status codes vary between calls and releases, so often only the text counts.</summary>
 internal static class Failures
 {
-    /// <summary>The token has expired, the member has restarted, users or roles have changed, or authentication has been
-    /// enabled.</summary>
-    public static bool NeedsLogin(string error) => Has(error, "invalid auth token", "revision of auth store is old", "user name is empty");
-
-    /// <summary>The member rejects all such calls before it runs them, but another may serve them.</summary>
-    public static bool IsWrongMember(this Status status) => Has(status.Detail, "rpc not supported for learner", "etcdserver: corrupt cluster");
+    /// <inheritdoc cref="ClientRules.IsWrongMember"/>
+    public static bool IsWrongMember(this Status status) => ClientRules.IsWrongMember(status.Detail);
 
     public static bool IsLeaderless(this Status status) => status.Detail == "etcdserver: no leader";
 

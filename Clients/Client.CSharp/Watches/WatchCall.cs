@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client;
@@ -36,7 +37,7 @@ internal sealed class WatchCall : IDisposable
         catch (RpcException problem)
         {
             var status = problem.Status;
-            return status.IsTemporary() || status.IsWrongMember() || Failures.NeedsLogin(status.Detail)
+            return status.IsTemporary() || status.IsWrongMember() || ClientRules.NeedsLogin(status.Detail)
                 ? false
                 : throw new KvException(status.Describe(), status.StatusCode, problem);
         }
@@ -77,5 +78,5 @@ internal sealed class WatchCall : IDisposable
         }
     }
 
-    private bool IsLoginRefused() => Current.Canceled && Member.Login.CanRenew && Failures.NeedsLogin(Current.CancelReason);
+    private bool IsLoginRefused() => Current.Canceled && Member.Login.CanRenew && ClientRules.NeedsLogin(Current.CancelReason);
 }

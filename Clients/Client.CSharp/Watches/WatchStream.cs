@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client;
@@ -125,15 +126,9 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     {
         (_silentChecks, _lateChecks) = (0, 0);
         _newest = Continues(response.Header) ? response.Header : _newest;
-        if (response.Events.Count > 0)
-        {
-            request.StartRevision = response.Events[^1].Kv.ModRevision + 1;
-        }
-        else if (!response.Created || request.StartRevision == 0)
-        {
-            // A new watch starts after this revision, and a progress notification promises all events up to it.
-            request.StartRevision = Math.Max(request.StartRevision, response.Header.Revision + 1);
-        }
+        long? lastEvent = response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : null;
+        request.StartRevision = ClientRules.ResumeRevision(
+            request.StartRevision, lastEvent, response.Created, response.Header.Revision);
     }
 
     private void ReportIfCurrent()
