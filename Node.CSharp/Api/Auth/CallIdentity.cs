@@ -30,6 +30,9 @@ internal sealed class CallIdentity
     /// <summary>True for an identity token. Streams outlive other tokens, as in etcd.</summary>
     public bool EndsWithLogin => _gate is not null && IdentityLogins.IsLogin(_origin.Token);
 
+    /// <inheritdoc cref="CallOrigin.WantsFrequentProgress"/>
+    public bool WantsFrequentProgress => _gate is not null && _origin.WantsFrequentProgress;
+
     /// <summary>Returns the caller, which is anonymous while authentication is disabled.</summary>
     /// <exception cref="EtcdException">The credentials are invalid.</exception>
     public ValueTask<Caller> IdentifyAsync(CancellationToken token) =>

@@ -46,6 +46,10 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
     public bool RequiresLeader =>
         Metadata.Find(RequireLeaderKey) == "true" || (IsGateway && Metadata.Find(GatewayPrefix + RequireLeaderKey) == "true");
 
+    /// <summary>True if watches get a progress notification every second. A client cannot request one over
+    /// HTTP/1.1, because its request ends before it reads the response.</summary>
+    public bool WantsFrequentProgress => IsGateway && Metadata.Find("Kv-Frequent-Progress") == "true";
+
     /// <summary>The caller's timeout; null if there is none. In the JSON gateway 0 also means no timeout, as in etcd.</summary>
     public TimeSpan? Timeout => Metadata.Timeout.Value is { } timeout && !(IsGateway && timeout == TimeSpan.Zero) ? timeout : null;
 

@@ -8,6 +8,8 @@ namespace Kv.Node.Api.Watch;
 /// <summary>Handles the Watch service for gRPC and JSON.</summary>
 internal sealed class WatchCalls(WatchHub hub, WatchSettings settings, ResponseHeaders headers)
 {
+    private static readonly TimeSpan FrequentProgress = TimeSpan.FromSeconds(1);
+
     private readonly Func<long, ResponseHeader> _header = headers.At;
 
     /// <summary>Serves a stream until the token is cancelled.</summary>
@@ -17,7 +19,8 @@ internal sealed class WatchCalls(WatchHub hub, WatchSettings settings, ResponseH
         CallIdentity identity,
         CancellationToken token)
     {
-        using var stream = new WatchStream(hub, settings, _header, responses, identity);
+        var own = identity.WantsFrequentProgress ? settings with { ProgressInterval = FrequentProgress } : settings;
+        using var stream = new WatchStream(hub, own, _header, responses, identity);
         await stream.RunAsync(requests, token);
     }
 }
