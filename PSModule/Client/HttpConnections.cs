@@ -1,5 +1,5 @@
 // The HTTP connections to a cluster. Behind a load balancer, each stays with one member. A silent one is closed with its
-// request, and all are replaced when a member reports that it is unavailable.
+// request, and all are replaced when a member reports that it is unavailable, or when the client certificate is renewed.
 
 using System;
 using System.Collections.Generic;
@@ -15,12 +15,11 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 {
-    private const int ConnectionsPerServer = 64;
     private const int CopiesMax = 4;
 
     /// <summary>The number of running requests of each client. Disposing a client would cancel them.</summary>
-    private readonly Dictionary<HttpClient, int> _requests = [];
-    private HttpClient? _current;
+    private readonly Dictionary<HttpPool, int> _requests = [];
+    private HttpPool? _current;
     private bool _isDisposed;
 
     /// <summary>Sends a repeatable request again, on another connection, each time that no response has begun after a delay. The first
@@ -45,11 +44,16 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         return await winner.ConfigureAwait(false);
     }
 
-    public async Task<T> UseAsync<T>(Func<HttpClient, Task<T>> send)
+    public async Task<T> UseAsync<T>(Func<HttpPool, Task<T>> send)
     {
-        HttpClient client;
+        HttpPool client;
         lock (_requests)
         {
+            if (options.ClientIdentity?.Reload() == true)
+            {
+                Replace();
+            }
+
             client = _isDisposed ? throw new ObjectDisposedException(nameof(HttpConnections)) : _current ??= Create();
             _requests[client] = _requests.TryGetValue(client, out var count) ? count + 1 : 1;
         }
@@ -83,7 +87,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 
     public void Dispose()
     {
-        List<HttpClient> clients;
+        List<HttpPool> clients;
         lock (_requests)
         {
             (_isDisposed, clients) = (true, [.. _requests.Keys]);
@@ -96,7 +100,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 
     private static object Get(object target, string property) => target.GetType().GetProperty(property).GetValue(target);
 
-    private void DisposeIfUnused(HttpClient client)
+    private void DisposeIfUnused(HttpPool client)
     {
         if (client != _current && _requests[client] == 0)
         {
@@ -105,15 +109,19 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         }
     }
 
-    private HttpClient Create()
+    private HttpPool Create()
     {
-        var handler = (options.ClientIssuers.Count > 0 ? CreateHandlerWithChain() : null) ?? CreateHandler();
+        var handler = (options.ClientIdentity is { Issuers.Count: > 0 } chain ? CreateHandlerWithChain(chain) : null) ?? CreateHandler();
         Set(handler, nameof(HttpClientHandler.AllowAutoRedirect), false);
         Set(handler, nameof(HttpClientHandler.UseCookies), false);
         Set(handler, nameof(HttpClientHandler.UseProxy), options.Proxy is not null);
         Set(handler, nameof(HttpClientHandler.Proxy), options.Proxy is null ? null : new WebProxy(options.Proxy));
-        Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), ConnectionsPerServer);
-        var client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
+        // Each watch and each wait for a lock has a connection, so any limit would block the other requests.
+        Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), int.MaxValue);
+        var proof = options is { ClientIdentity: { } own, Credential: null, Token: null }
+            ? CertificateProof.Of(own.Certificate)
+            : null;
+        var client = new HttpPool(handler, proof) { Timeout = Timeout.InfiniteTimeSpan };
         client.DefaultRequestHeaders.ExpectContinue = false;
         client.DefaultRequestHeaders.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
         return client;
@@ -127,7 +135,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
             SslProtocols = options.SslProtocols,
             ServerCertificateCustomValidationCallback = (request, certificate, chain, errors) => trust(request.RequestUri.Host, certificate, chain, errors),
         };
-        if (options.ClientCertificate is { } own)
+        if (options.ClientIdentity?.Certificate is { } own)
         {
             handler.ClientCertificateOptions = ClientCertificateOption.Manual;
             handler.ClientCertificates.Add(own);
@@ -138,7 +146,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 
     /// <summary>Sending intermediate authorities needs types that .NET Standard lacks. Returns null before PowerShell 7.4, which sends
     /// only those in the system's store.</summary>
-    private HttpMessageHandler? CreateHandlerWithChain()
+    private HttpMessageHandler? CreateHandlerWithChain(ClientIdentity own)
     {
         if (typeof(SslStream).Assembly.GetType("System.Net.Security.SslClientAuthenticationOptions")?.GetProperty("ClientCertificateContext") is not { } context)
         {
@@ -148,10 +156,17 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         var handler = (HttpMessageHandler)Activator.CreateInstance(typeof(HttpClient).Assembly.GetType("System.Net.Http.SocketsHttpHandler"));
         var (tls, trust) = (Get(handler, "SslOptions"), ServerTrust.For(options));
         var create = context.PropertyType.GetMethod("Create", [typeof(X509Certificate2), typeof(X509Certificate2Collection), typeof(bool)]);
-        context.SetValue(tls, create.Invoke(null, [options.ClientCertificate, options.ClientIssuers, true]));
+        context.SetValue(tls, create.Invoke(null, [own.Certificate, own.Issuers, true]));
         Set(tls, "EnabledSslProtocols", options.SslProtocols);
         Set(tls, nameof(RemoteCertificateValidationCallback), new RemoteCertificateValidationCallback(
             (stream, certificate, chain, errors) => trust((string)Get(stream, "TargetHostName"), certificate as X509Certificate2, chain, errors)));
         return handler;
     }
+}
+
+/// <summary>Connections that have the same client certificate.</summary>
+internal sealed class HttpPool(HttpMessageHandler handler, string? proof) : HttpClient(handler)
+{
+    /// <summary>The <see cref="CertificateProof"/>; null unless the certificate is the login.</summary>
+    public string? Proof => proof;
 }

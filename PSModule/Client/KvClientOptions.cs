@@ -34,10 +34,7 @@ internal sealed class KvClientOptions
     public SslProtocols SslProtocols { get; init; } = SslProtocols.None;
 
     /// <summary>Sent to servers that request a client certificate.</summary>
-    public X509Certificate2? ClientCertificate { get; init; }
-
-    /// <summary>The intermediate authorities to send with the client certificate.</summary>
-    public X509Certificate2Collection ClientIssuers { get; init; } = [];
+    public ClientIdentity? ClientIdentity { get; init; }
 
     /// <summary>The only trusted certificate authorities; if empty, the system's.</summary>
     public X509Certificate2Collection Authorities { get; init; } = [];

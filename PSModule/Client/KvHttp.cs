@@ -25,14 +25,12 @@ internal sealed class KvHttp : IDisposable
     private const int ShownBodyLength = 200;
 
     private readonly KvClientOptions _options;
-    private readonly string? _certificateProof;
 
     public KvHttp(KvClientOptions options)
     {
         _options = options;
         Login = new KvLogin(options, this);
         Connections = new HttpConnections(options);
-        _certificateProof = options is { ClientCertificate: { } certificate, Credential: null, Token: null } ? CertificateProof.Of(certificate) : null;
     }
 
     public HttpConnections Connections { get; }
@@ -214,7 +212,7 @@ internal sealed class KvHttp : IDisposable
 
     /// <summary>Returns when the headers have arrived.</summary>
     private async Task<HttpResponseMessage> SendAsync(
-        HttpClient client,
+        HttpPool client,
         KvEndpoint endpoint,
         string path,
         byte[]? body,
@@ -228,9 +226,9 @@ internal sealed class KvHttp : IDisposable
             // The typed header requires a scheme and a parameter, but etcd's tokens have no scheme.
             request.Headers.TryAddWithoutValidation("Authorization", login);
         }
-        else if (_certificateProof is not null && endpoint.Uri.Scheme == "https")
+        else if (client.Proof is not null && endpoint.Uri.Scheme == "https")
         {
-            request.Headers.Add(CertificateProof.Header, _certificateProof);
+            request.Headers.Add(CertificateProof.Header, client.Proof);
         }
 
         var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token).ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal static class TransportError
             using var limit = new KvDeadline(options.ConnectTimeout, stop).Slice(1);
             if (endpoint.Uri.Scheme == "https" && await AsksForCertificateAsync(endpoint.Uri, options.SslProtocols, limit.Token).ConfigureAwait(false))
             {
-                return CertificateWanted(exception, endpoint, options.ClientCertificate);
+                return CertificateWanted(exception, endpoint, options.ClientIdentity?.Certificate);
             }
 
             if (await AnswersOtherSchemeAsync(endpoint.Uri, limit.Token).ConfigureAwait(false))

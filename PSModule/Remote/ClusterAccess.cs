@@ -116,7 +116,7 @@ internal sealed class ClusterAccess : IDisposable
         ConnectTimeout = RequestTimeout,
         OperationTimeout = RequestTimeout,
         Authorities = new X509Certificate2Collection(CertificateFiles.Authorities(Authorities)),
-        ClientCertificate = credential is null ? _certificate : null,
+        ClientIdentity = credential is null && _certificate is not null ? new(_certificate) : null,
         Credential = credential,
     });
 }

@@ -425,8 +425,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         RetryInterval = TimeSpan.FromSeconds(RetryIntervalSec),
         Proxy = Proxy,
         SslProtocols = SslProtocol,
-        ClientCertificate = ClientCertificate(out var issuers),
-        ClientIssuers = issuers,
+        ClientIdentity = ClientIdentity(),
         AuthorityFile = AuthorityFile(),
         Authorities = new X509Certificate2Collection(AuthorityFile() is { } file ? CertificateFiles.Authorities(file) : CACertificate ?? []),
         SkipCertificateCheck = SkipCertificateCheck
@@ -437,12 +436,11 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         AllowsUnencryptedLogin = AllowUnencryptedAuthentication,
     };
 
-    private X509Certificate2? ClientCertificate(out X509Certificate2Collection issuers)
+    private ClientIdentity? ClientIdentity()
     {
-        issuers = [];
         if (CertificateThumbprint is not null)
         {
-            return CertificateFiles.FromStore(CertificateThumbprint);
+            return new(CertificateFiles.FromStore(CertificateThumbprint));
         }
 
         var file = CertificateFile ?? (Certificate is null ? Variable("ETCDCTL_CERT") : null);
@@ -458,12 +456,10 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
         if (file is null)
         {
-            return Certificate;
+            return Certificate is null ? null : new(Certificate);
         }
 
-        var own = CertificateFiles.WithKey(FullPath(file), key is null ? null : FullPath(key));
-        issuers = CertificateFiles.Issuers(FullPath(file), own);
-        return own;
+        return new(FullPath(file), key is null ? null : FullPath(key));
     }
 
     private string? AuthorityFile()

@@ -46,7 +46,7 @@ public abstract class RegistryCommandBase : KvCommandBase
     {
         using var http = new KvHttp(new KvClientOptions
         {
-            ClientCertificate = Certificate,
+            ClientIdentity = Certificate is null ? null : new(Certificate),
             Authorities = new X509Certificate2Collection(CACertificate ?? []),
             SkipCertificateCheck = SkipCertificateCheck,
         });
