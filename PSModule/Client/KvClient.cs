@@ -11,6 +11,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
@@ -18,6 +19,8 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class KvClient(KvClientOptions options) : IDisposable
 {
+    public const string StatusPath = "/v3/maintenance/status";
+
     private const string SecretPaths = "/v3/auth/";
 
     private static readonly Regex ShownValue = new("\"value\":\"[^\"]+\"", RegexOptions.CultureInvariant);
@@ -27,6 +30,8 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     public KvHttp Http { get; } = new(options);
 
     public KvEndpoints Endpoints { get; } = new(options.Endpoints);
+
+    public Failover Failover => field ??= new(Options, Http, Endpoints);
 
     public bool IsClosed { get; private set; }
 
@@ -77,14 +82,38 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 
     /// <summary>Gets the status of this endpoint.</summary>
     public Task<StatusResponse> StatusAsync(KvEndpoint endpoint, KvCall call) =>
-        SendToAsync<StatusResponse>(endpoint, "/v3/maintenance/status", EmptyRequest.Instance, call);
+        SendToAsync<StatusResponse>(endpoint, StatusPath, EmptyRequest.Instance, call);
+
+    /// <summary>Gets the status of all these endpoints. After the first response, the others have only the
+    /// failover timeout left.</summary>
+    public async Task<(StatusResponse? Answer, KvException? Failure)[]> SurveyAsync(KvEndpoint[] endpoints, KvCall call)
+    {
+        using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
+        using var rest = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
+        var body = GatewayJson.Write(EmptyRequest.Instance);
+        return await Task.WhenAll(endpoints.Select(AskAsync)).ConfigureAwait(false);
+
+        async Task<(StatusResponse?, KvException?)> AskAsync(KvEndpoint endpoint)
+        {
+            try
+            {
+                var status = await AttemptAsync<StatusResponse>(endpoint, StatusPath, body, call, null, rest.Token).ConfigureAwait(false);
+                rest.CancelAfter(Options.FailoverTimeout);
+                return (status, null);
+            }
+            catch (KvException failure)
+            {
+                return (null, Complete(failure, EmptyRequest.Instance));
+            }
+        }
+    }
 
     /// <summary>Sends a request only to this endpoint.</summary>
     public async Task<T> SendToAsync<T>(KvEndpoint endpoint, string path, object request, KvCall call)
         where T : class, IResponse
     {
         using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
-        return await CompleteAsync(request, AttemptAsync<T>(endpoint, path, GatewayJson.Write(request), limit, call)).ConfigureAwait(false);
+        return await CompleteAsync(request, AttemptAsync<T>(endpoint, path, GatewayJson.Write(request), call, null, limit.Token)).ConfigureAwait(false);
     }
 
     /// <summary>Opens a streamed response from this endpoint, with the login if there is one. The caller disposes it.</summary>
@@ -93,7 +122,9 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     {
         var body = GatewayJson.Write(request);
         using var limit = new KvDeadline(timeout, stop).Slice(1);
-        return await CompleteAsync(request, Http.OpenStreamAsync(endpoint, path, body, note, limit.Token, stop)).ConfigureAwait(false);
+        var opening = Failover.MonitorAsync(
+            endpoint, end => Http.OpenStreamAsync(endpoint, path, body, note, end, stop), limit.Token);
+        return await CompleteAsync(request, opening).ConfigureAwait(false);
     }
 
     /// <summary>Sends a request. A read may try all endpoints, a write only as long as it has not been sent.</summary>
@@ -152,16 +183,31 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         string path, byte[] body, bool isRead, KvDeadline deadline, List<KvException> failures, KvCall call)
         where T : class, IResponse
     {
-        var order = Endpoints.InOrder();
         // A single endpoint may be a load balancer, where another connection reaches another member.
-        TimeSpan? resendAfter = isRead && order.Length == 1 ? TimeSpan.FromSeconds(Math.Max(1, call.Timeout.TotalSeconds / 5)) : null;
-        foreach (var endpoint in order)
+        TimeSpan? resendAfter = Endpoints.Count == 1 ? TimeSpan.FromSeconds(Math.Max(1, call.Timeout.TotalSeconds / 5)) : null;
+        var untried = Endpoints.InOrder().ToList();
+        while (untried.Count > 0)
         {
-            var left = order.Length - failures.Count;
-            using var limit = deadline.Slice(isRead ? left : 1);
+            var endpoint = untried[0];
+            using var limit = deadline.Slice(isRead ? untried.Count : 1);
+            untried.RemoveAt(0);
+            var (preferred, isRepeatable) = (Endpoints.Preferred, true);
             try
             {
-                var response = await AttemptAsync<T>(endpoint, path, body, limit, call, resendAfter).ConfigureAwait(false);
+                T response;
+                if (isRead)
+                {
+                    response = await Failover.MonitorAsync(
+                        endpoint, end => AttemptAsync<T>(endpoint, path, body, call, resendAfter, end), limit.Token).ConfigureAwait(false);
+                }
+                else
+                {
+                    await Failover.MonitorAsync(
+                        endpoint, end => Http.PrepareWriteAsync(endpoint, call.Verbose, end, call.Stop), limit.Token).ConfigureAwait(false);
+                    isRepeatable = false;
+                    response = await AttemptAsync<T>(endpoint, path, body, call, null, limit.Token).ConfigureAwait(false);
+                }
+
                 if (failures.Count > 0)
                 {
                     call.Warn($"{failures[failures.Count - 1].Message}; now using {endpoint.Text}.");
@@ -170,15 +216,27 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 
                 return response;
             }
-            catch (KvException failure) when (MayTryNext(failure, isRead))
+            catch (KvException failure) when (MayTryNext(failure, isRepeatable, untried.Count))
             {
                 failures.Add(failure);
+                // A health check has found a member, which may have recovered since it was tried.
+                if (Endpoints.Preferred is var healthy && healthy != preferred && healthy != endpoint)
+                {
+                    untried.Remove(healthy);
+                    untried.Insert(0, healthy);
+                }
             }
-            catch (KvException failure) when (!isRead && failure is KvTimeoutException or KvConnectionException)
+            catch (KvException failure) when (failure is KvTimeoutException or KvConnectionException)
             {
                 // A frozen member accepts connections, so it would also get the next write.
                 Endpoints.Avoid(endpoint);
                 throw OutcomeUnknown(failure);
+            }
+
+            if (deadline.Left <= TimeSpan.Zero)
+            {
+                Endpoints.Avoid(endpoint);
+                break;
             }
         }
 
@@ -186,13 +244,13 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     }
 
     private async Task<T> AttemptAsync<T>(
-        KvEndpoint endpoint, string path, byte[] body, CancellationTokenSource limit, KvCall call, TimeSpan? resendAfter = null)
+        KvEndpoint endpoint, string path, byte[] body, KvCall call, TimeSpan? resendAfter, CancellationToken limit)
         where T : class, IResponse
     {
         var elapsed = Stopwatch.StartNew();
         try
         {
-            var response = await Http.PostAsync<T>(endpoint, path, body, resendAfter, call.Verbose, limit.Token, call.Stop).ConfigureAwait(false);
+            var response = await Http.PostAsync<T>(endpoint, path, body, resendAfter, call.Verbose, limit, call.Stop).ConfigureAwait(false);
             call.Verbose(FormattableString.Invariant(
                 $"POST {endpoint.Text}{path}: revision {response.Header?.Revision ?? 0}, {elapsed.ElapsedMilliseconds} ms"));
             return response;
@@ -204,9 +262,10 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         }
     }
 
-    private static bool MayTryNext(KvException failure, bool isRead) =>
+    private static bool MayTryNext(KvException failure, bool isRepeatable, int untried) =>
         failure is KvConnectionException { NotSent: true }
-        || (isRead && failure is KvConnectionException or KvTimeoutException);
+        || (isRepeatable && failure is KvConnectionException or KvTimeoutException)
+        || (untried > 0 && ClientRules.IsWrongMember(failure.Message));
 
     private static KvException OutcomeUnknown(KvException failure)
     {

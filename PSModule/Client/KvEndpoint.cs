@@ -1,10 +1,12 @@
 // One URL of the cluster and the state of its connections.
 
 using System;
+using System.Diagnostics;
 using System.Management.Automation;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
+using System.Threading;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -14,6 +16,7 @@ internal sealed class KvEndpoint(Uri uri)
     private static readonly Regex HasPort = new(@":\d+$", RegexOptions.CultureInvariant);
 
     private volatile bool _proven;
+    private volatile Stopwatch? _sinceResponse;
 
     public Uri Uri { get; } = uri;
 
@@ -31,7 +34,18 @@ internal sealed class KvEndpoint(Uri uri)
     }
 
     /// <summary>True after the first response.</summary>
-    public bool HasAnswered { get; set; }
+    public bool HasAnswered => _sinceResponse is not null;
+
+    /// <summary>The time since the last response.</summary>
+    public TimeSpan Silence => _sinceResponse?.Elapsed ?? TimeSpan.MaxValue;
+
+    /// <summary>The cluster id that the endpoint must report before its first use; null once it has.</summary>
+    public ulong? ExpectedCluster { get; set; }
+
+    /// <summary>Lets concurrent requests share one login.</summary>
+    public SemaphoreSlim LoginGate { get; } = new(1, 1);
+
+    public void NoteResponse() => _sinceResponse = Stopwatch.StartNew();
 
     /// <summary>Parses "host", "host:port" or an http(s) URL. The default port is etcd's, 2379.</summary>
     /// <exception cref="KvConnectionException">The text has none of these forms.</exception>

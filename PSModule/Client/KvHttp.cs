@@ -62,6 +62,25 @@ internal sealed class KvHttp : IDisposable
             limit,
             stop);
 
+    /// <summary>Does everything before a write that cannot apply it: connects and logs in. If there is a choice,
+    /// also checks that a member still responds after a pause, because a frozen one accepts the write.</summary>
+    public Task<bool> PrepareWriteAsync(
+        KvEndpoint endpoint, Action<string> note, CancellationToken limit, CancellationToken stop)
+    {
+        var needsCheck = _options.Endpoints.Count > 1 && (!endpoint.Proven || endpoint.Silence > _options.FailoverTimeout);
+        return UseAsync(endpoint, _ => CheckAsync(), note, limit, stop);
+
+        async Task<bool> CheckAsync()
+        {
+            if (needsCheck)
+            {
+                await GetAsync(new Uri(endpoint.Uri, "/version"), limit).ConfigureAwait(false);
+            }
+
+            return true;
+        }
+    }
+
     /// <summary>Gets the parsed response for a path, with the login.</summary>
     public Task<T> GetWithLoginAsync<T>(KvEndpoint endpoint, string path, Action<string> note, CancellationToken limit, CancellationToken stop)
         where T : class =>
@@ -96,7 +115,7 @@ internal sealed class KvHttp : IDisposable
         try
         {
             var result = await act().ConfigureAwait(false);
-            endpoint.HasAnswered = true;
+            endpoint.NoteResponse();
             return result;
         }
         catch (Exception exception) when (!stop.IsCancellationRequested
@@ -149,9 +168,37 @@ internal sealed class KvHttp : IDisposable
             async () =>
             {
                 await ReachAsync(endpoint, limit).ConfigureAwait(false);
+                await CheckClusterAsync(endpoint, note, limit).ConfigureAwait(false);
                 return await Login.UseAsync(endpoint, send, note, limit).ConfigureAwait(false);
             },
             stop);
+
+    /// <summary>Checks an endpoint that did not respond when the connection was opened.</summary>
+    private async Task CheckClusterAsync(KvEndpoint endpoint, Action<string> note, CancellationToken limit)
+    {
+        if (endpoint.ExpectedCluster is not { } expected)
+        {
+            return;
+        }
+
+        var body = GatewayJson.Write(EmptyRequest.Instance);
+        var status = await Login.UseAsync(
+            endpoint,
+            login => RequestAsync<StatusResponse>(endpoint, KvClient.StatusPath, body, login, null, limit),
+            note,
+            limit).ConfigureAwait(false);
+        if (status.Header?.ClusterId != expected)
+        {
+            throw new KvConnectionException(
+                KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, $"{endpoint.Text} belongs to another cluster")
+            {
+                Endpoint = endpoint.Text,
+                NotSent = true,
+            };
+        }
+
+        endpoint.ExpectedCluster = null;
+    }
 
     /// <summary>Checks that the endpoint accepts connections, unless this is already known.</summary>
     private async Task ReachAsync(KvEndpoint endpoint, CancellationToken token)
@@ -229,6 +276,11 @@ internal sealed class KvHttp : IDisposable
         else if (client.Proof is not null && endpoint.Uri.Scheme == "https")
         {
             request.Headers.Add(CertificateProof.Header, client.Proof);
+        }
+
+        if (path == WatchSource.Path)
+        {
+            request.Headers.Add("Kv-Frequent-Progress", "true");
         }
 
         var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token).ConfigureAwait(false);

@@ -51,8 +51,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
 
     /// <summary>True if logging in again may resolve a refusal with this message.</summary>
     public bool MayHaveExpired(string? text) => options.Credential is not null && text is not null
-        && (text.Contains("invalid auth token") || text.Contains("revision of auth store is old") || text.Contains("user name is empty")
-            || text.Contains(ServerError.CertificateIsNoLogin));
+        && (ClientRules.NeedsLogin(text) || text.Contains(ServerError.CertificateIsNoLogin));
 
     /// <summary>True if a login was refused because authentication is disabled.</summary>
     public static bool SaysAuthIsDisabled(KvException refusal) => refusal.Message.Contains("authentication is not enabled");
@@ -64,7 +63,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         _isAuthOff = false;
     }
 
-    /// <summary>Sends a request with the token. If the server refuses the token, logs in and sends it once more.</summary>
+    /// <summary>Sends a request with the token. If the server refuses the token, logs in and sends it again.</summary>
     public async Task<T> UseAsync<T>(
         KvEndpoint endpoint, Func<string?, Task<T>> send, Action<string> note, CancellationToken stop)
     {
@@ -74,16 +73,22 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
             return await send(options.Token is null ? null : Plain(options.Token)).ConfigureAwait(false);
         }
 
-        var token = await TokenAsync(endpoint, credential, stop).ConfigureAwait(false);
-        try
+        for (var logins = 0; ; logins++)
         {
-            return await send(token).ConfigureAwait(false);
-        }
-        catch (KvException refusal) when (MayHaveExpired(refusal.Message))
-        {
-            note($"{endpoint.Text} no longer accepts the login ({refusal.Message}); logging in again.");
-            Forget();
-            return await send(await TokenAsync(endpoint, credential, stop).ConfigureAwait(false)).ConfigureAwait(false);
+            var token = await TokenAsync(endpoint, credential, stop).ConfigureAwait(false);
+            try
+            {
+                return await send(token).ConfigureAwait(false);
+            }
+            catch (KvException refusal) when (MayHaveExpired(refusal.Message) && logins < ClientRules.LoginsMax)
+            {
+                note($"{endpoint.Text} no longer accepts the login ({refusal.Message}); logging in again.");
+                // Another request may have replaced the token already.
+                if (token == _token)
+                {
+                    Forget();
+                }
+            }
         }
     }
 
@@ -100,9 +105,12 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
             return _token;
         }
 
-        await _gate.WaitAsync(stop).ConfigureAwait(false);
+        await endpoint.LoginGate.WaitAsync(stop).ConfigureAwait(false);
+        var isFirst = false;
         try
         {
+            // A token is valid at all members, but a login at a frozen one must not block the others.
+            isFirst = await _gate.WaitAsync(_token is null ? options.FailoverTimeout : TimeSpan.Zero, stop).ConfigureAwait(false);
             if (_token is null && !_isAuthOff)
             {
                 var body = GatewayJson.Write(new UserRequest
@@ -130,14 +138,18 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                 EndsCommand = true,
             };
         }
-        catch (KvConnectionException failure) when (options.Identity is not null)
+        catch (KvConnectionException failure)
         {
             // Only the login has failed, so even a write may try the next member.
             throw new KvConnectionException(failure.ErrorId, failure.Category, failure.Message, failure) { Code = failure.Code, Endpoint = failure.Endpoint, NotSent = true };
         }
         finally
         {
-            _gate.Release();
+            endpoint.LoginGate.Release();
+            if (isFirst)
+            {
+                _gate.Release();
+            }
         }
     }
 

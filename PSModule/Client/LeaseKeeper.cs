@@ -6,6 +6,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
@@ -13,7 +14,6 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class LeaseKeeper : IDisposable
 {
-    private const int RenewalsPerLife = 3;
     private const int NotesMax = 100;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan RevokePause = TimeSpan.FromSeconds(1);
@@ -42,7 +42,7 @@ internal sealed class LeaseKeeper : IDisposable
 
     /// <summary>True if the lease has ended or may have ended. The time counts from sending the last successful renewal, since
     /// its response may have been slow.</summary>
-    public bool IsLost => _hasEnded || _sinceRenewal.Elapsed >= _life;
+    public bool IsLost => _hasEnded || _sinceRenewal.Elapsed >= ClientRules.SafeLife(_life);
 
     public static async Task<LeaseKeeper> GrantAsync(KvClient client, TimeSpan life, KvCall call)
     {
@@ -107,7 +107,7 @@ internal sealed class LeaseKeeper : IDisposable
     }
 
     /// <summary>At most a day, because a timer cannot wait for months.</summary>
-    private TimeSpan Interval => TimeSpan.FromTicks(Math.Min(_life.Ticks / RenewalsPerLife, TimeSpan.TicksPerDay));
+    private TimeSpan Interval => TimeSpan.FromTicks(Math.Min(ClientRules.RenewalInterval(_life).Ticks, TimeSpan.TicksPerDay));
 
     private async Task RunAsync()
     {
@@ -119,7 +119,7 @@ internal sealed class LeaseKeeper : IDisposable
                 var sinceSent = Stopwatch.StartNew();
                 var isRenewed = await RenewAsync().ConfigureAwait(false);
                 _sinceRenewal = isRenewed ? sinceSent : _sinceRenewal;
-                pause = isRenewed ? Interval : RetryPause;
+                pause = isRenewed ? TimeSpan.FromTicks(Math.Max(0, (Interval - sinceSent.Elapsed).Ticks)) : RetryPause;
             }
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)

@@ -1,6 +1,6 @@
 // A watch that survives connection failures. When a stream is lost, it opens another, on another endpoint if possible, from the
 // revision after the last delivered one, so that no change is missed or repeated. During silence it requests the member's status,
-// to detect connections that were lost without notice.
+// to detect connections that were lost without notice. kvnode also reports the watch's progress every second.
 
 using System;
 using System.Collections.Generic;
@@ -12,6 +12,7 @@ using System.Net.Http;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
@@ -20,12 +21,20 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class WatchSource(KvClient client, WatchCreateRequest request, TimeSpan? reconnectLimit)
 {
-    private const string Path = "/v3/watch";
+    public const string Path = "/v3/watch";
+
     private const string ReadAgain = "Read the keys again and watch from the revision of that read (-IncludeSnapshot does both).";
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
 
+    /// <summary>kvnode omits the progress notification that follows an event, so two can be this far apart.</summary>
+    private static readonly TimeSpan ProgressGapMax = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>The time since the watch advanced or was checked. A member without a leader still reports progress.</summary>
+    private readonly Stopwatch _idle = new();
+    private readonly Stopwatch _sinceMessage = new();
+    private bool _reportsProgress;
     private bool _wasOpen;
     private ResponseHeader? _newest;
     private ulong? _member;
@@ -45,7 +54,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
             string reason;
             using (stream)
             {
-                reason = await ReadAsync(endpoint, stream, sink, stop).ConfigureAwait(false);
+                reason = await client.Failover.MonitorAsync(
+                    endpoint, end => ReadAsync(endpoint, stream, sink, end), stop).ConfigureAwait(false);
             }
 
             stop.ThrowIfCancellationRequested();
@@ -89,7 +99,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                 sink.Warn($"The watch is waiting for an available endpoint: {string.Join("; ", failures)}.");
             }
 
-            if (!_wasOpen || elapsed.Elapsed > reconnectLimit)
+            if (!_wasOpen || client.IsClosed || elapsed.Elapsed > reconnectLimit)
             {
                 throw Unreachable(failures);
             }
@@ -106,12 +116,14 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
             endpoint, Path, new WatchRequest { Create = request }, client.Options.OperationTimeout, sink.Verbose, stop);
     }
 
-    /// <summary>Reads until the stream is lost, and returns the reason.</summary>
+    /// <summary>Reads until the stream is lost or canceled, and returns the reason.</summary>
     private async Task<string> ReadAsync(
         KvEndpoint endpoint, HttpResponseMessage stream, IWatchSink sink, CancellationToken stop)
     {
         // On .NET Standard 2.0 a read cannot be canceled, so the stream is closed instead.
         using var closing = stop.Register(static s => ((HttpResponseMessage)s!).Dispose(), stream);
+        _reportsProgress = false;
+        _idle.Restart();
         try
         {
             using var content = await stream.Content.ReadAsStreamAsync().ConfigureAwait(false);
@@ -141,28 +153,27 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         catch (Exception exception) when (TransportError.Is(exception) || stop.IsCancellationRequested)
         {
             // With TLS, reading from a closed stream throws various exceptions.
-            stop.ThrowIfCancellationRequested();
-            return TransportError.ToException(exception, endpoint).Message;
+            return stop.IsCancellationRequested ? "the member fails its health check" : TransportError.ToException(exception, endpoint).Message;
         }
     }
 
     /// <summary>Waits for data. Returns null when it arrives, or the reason why the silent stream is considered lost.</summary>
     private async Task<string?> SilenceReasonAsync(Task reading, KvEndpoint endpoint, CancellationToken stop)
     {
-        while (!reading.IsCompleted)
+        _sinceMessage.Restart();
+        while (!await client.Failover.EndsInTimeAsync(reading, stop).ConfigureAwait(false) || _idle.Elapsed > SilenceLimit)
         {
-            using (var timer = CancellationTokenSource.CreateLinkedTokenSource(stop))
+            stop.ThrowIfCancellationRequested();
+            if (_reportsProgress && !reading.IsCompleted && _sinceMessage.Elapsed > ProgressGapMax + client.Options.FailoverTimeout)
             {
-                var silent = Task.Delay(SilenceLimit, timer.Token);
-                var first = await Task.WhenAny(reading, silent).ConfigureAwait(false);
-                timer.Cancel();
-                if (first == reading)
-                {
-                    return null;
-                }
+                return "the member no longer reports progress";
             }
 
-            stop.ThrowIfCancellationRequested();
+            if (_idle.Elapsed <= SilenceLimit)
+            {
+                continue;
+            }
+
             try
             {
                 var call = new KvCall(client.Options.OperationTimeout, stop);
@@ -178,7 +189,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                     client.Http.Connections.Replace();
                 }
                 else if (status.Header?.MemberId != _member && await HasChangedAsync(call).ConfigureAwait(false)
-                    && await Task.WhenAny(reading, Task.Delay(PauseMax, stop)).ConfigureAwait(false) != reading)
+                    && (_reportsProgress || await Task.WhenAny(reading, Task.Delay(PauseMax, stop)).ConfigureAwait(false) != reading))
                 {
                     return "the member does not report changes";
                 }
@@ -187,6 +198,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
             {
                 return failure.Message;
             }
+
+            _idle.Restart();
         }
 
         return null;
@@ -233,8 +246,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         var revision = response.Header?.Revision ?? 0;
         if (response.Canceled)
         {
-            // The server reports an expired token inside the stream. Log in again and retry once.
-            if (client.Http.Login.MayHaveExpired(response.CancelReason) && _refusals++ == 0)
+            // The server reports an expired token inside the stream. Log in again and retry.
+            if (client.Http.Login.MayHaveExpired(response.CancelReason) && _refusals++ < ClientRules.LoginsMax)
             {
                 client.Http.Login.Forget();
                 return "the login has expired";
@@ -254,9 +267,16 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
             return unverified;
         }
 
+        Array.ForEach(response.Events, sink.Change);
+        var next = ClientRules.ResumeRevision(_next, response.Events.LastOrDefault()?.Kv.ModRevision, response.Created, revision);
+        if (next != _next)
+        {
+            _next = next;
+            _idle.Restart();
+        }
+
         if (response.Created)
         {
-            _next = _next > 0 ? _next : revision + 1;
             _wasOpen = true;
             _member = response.Header?.MemberId;
             _refusals = 0;
@@ -264,13 +284,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         }
         else if (response.Events.Length == 0)
         {
-            _next = Math.Max(_next, revision + 1);
-        }
-
-        foreach (var change in response.Events)
-        {
-            sink.Change(change);
-            _next = change.Kv.ModRevision + 1;
+            // etcd and older releases do this only every ten minutes by default.
+            _reportsProgress = _sinceMessage.Elapsed < ProgressGapMax;
         }
 
         return null;

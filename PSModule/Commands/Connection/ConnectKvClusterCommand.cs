@@ -380,7 +380,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     {
         using var client = new KvClient(new KvClientOptions { Proxy = Proxy, ConnectTimeout = TimeSpan.FromSeconds(ConnectionTimeoutSeconds) });
         var call = new KvCall(TimeSpan.FromSeconds(OperationTimeoutSeconds), Stop);
-        return Wait(Task.WhenAll(hosts.Select(host => AskAsync(client, KvEndpoint.Parse(host), call)))).Any(static r => r.Failure is null or KvAuthorizationException);
+        return Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call)).Any(static r => r.Failure is null or KvAuthorizationException);
     }
 
     /// <summary>Finds the local cluster to connect to if no endpoint is specified. A cluster started by another session is used
@@ -499,21 +499,18 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             return null;
         }
 
-        var answers = new List<StatusResponse>();
-        for (var i = 0; i < order.Length; i++)
+        var responding = order.Zip(results, static (endpoint, result) => (Endpoint: endpoint, result.Answer))
+            .Where(static one => one.Answer is not null)
+            .OrderBy(static one => one.Answer is { Leader: 0 } or { IsLearner: true })
+            .ToList();
+        var answers = responding.ConvertAll(static one => one.Answer!);
+        Check(results.Select(static r => r.Failure).OfType<KvException>().ToList(), answers);
+        client.Endpoints.Prefer(responding[0].Endpoint);
+        foreach (var silent in order.Except(responding.Select(static one => one.Endpoint)))
         {
-            if (results[i].Answer is { } answer)
-            {
-                if (answers.Count == 0)
-                {
-                    client.Endpoints.Prefer(order[i]);
-                }
-
-                answers.Add(answer);
-            }
+            silent.ExpectedCluster = answers[0].Header?.ClusterId;
         }
 
-        Check(results.Select(static r => r.Failure).OfType<KvException>().ToList(), answers);
         return answers;
     }
 
@@ -524,7 +521,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         for (var retry = 0; ; retry++)
         {
             var call = new KvCall(client.Options.OperationTimeout, Stop);
-            var results = Wait(Task.WhenAll(order.Select(e => AskAsync(client, e, call))));
+            var results = Wait(client.SurveyAsync(order, call));
             while (call.TryTakeNote(out var note))
             {
                 WriteVerbose(note.Text);
@@ -593,19 +590,6 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         foreach (var failure in failures)
         {
             WriteWarning($"{failure.Message}; it will be tried again when needed.");
-        }
-    }
-
-    private static async Task<(StatusResponse? Answer, KvException? Failure)> AskAsync(
-        KvClient client, KvEndpoint endpoint, KvCall call)
-    {
-        try
-        {
-            return (await client.StatusAsync(endpoint, call).ConfigureAwait(false), null);
-        }
-        catch (KvException failure)
-        {
-            return (null, failure);
         }
     }
 
