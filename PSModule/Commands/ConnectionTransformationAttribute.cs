@@ -12,6 +12,9 @@ namespace Kv.PowerShell.Commands;
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ConnectionTransformationAttribute : ArgumentTransformationAttribute
 {
+    /// <summary>The statement that opens a connection. Connect-KvCluster recognizes it.</summary>
+    internal const string ImplicitConnect = "$args[0] | & $args[1] -NoDefault";
+
     private static readonly ConditionalWeakTable<object, KvConnection> Opened = new();
 
     /// <inheritdoc/>
@@ -30,7 +33,7 @@ public sealed class ConnectionTransformationAttribute : ArgumentTransformationAt
             Opened.Remove(cluster);
         }
 
-        return Opened.GetValue(cluster, static item => (KvConnection)ScriptBlock.Create("$args[0] | & $args[1] -NoDefault")
+        return Opened.GetValue(cluster, static item => (KvConnection)ScriptBlock.Create(ImplicitConnect)
             .Invoke(item, new CmdletInfo("Connect-KvCluster", typeof(ConnectKvClusterCommand)))[0].BaseObject);
     }
 }

@@ -4,7 +4,6 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Management.Automation;
-using System.Reflection;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -27,9 +26,15 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private protected static KvSession Session => KvSession.Current
         ?? throw new InvalidOperationException("The cmdlet is not running in a runspace.");
 
-    /// <summary>The current pipeline item. PowerShell has no public way to distinguish that from one of its properties.</summary>
-    private protected object? PipedItem =>
-        (typeof(Cmdlet).GetProperty("CurrentPipelineObject", BindingFlags.Instance | BindingFlags.NonPublic)?.GetValue(this) as PSObject)?.BaseObject;
+    /// <summary>The current pipeline item.</summary>
+    private protected object? PipedItem => Engine.PipedItem(this);
+
+    /// <summary>True if the statements after this command are unsafe unless it succeeds.</summary>
+    private protected virtual bool IsPrecondition => false;
+
+    /// <summary>True if the caller has chosen with -ErrorAction to continue after an error.</summary>
+    private protected bool ToleratesErrors =>
+        MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var action) && action is not ActionPreference.Stop;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -193,7 +198,20 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     [DoesNotReturn]
     private protected void End(KvException failure, object? target)
     {
-        ThrowTerminatingError(failure.ToErrorRecord(target));
+        End(failure.ToErrorRecord(target));
         throw failure;
+    }
+
+    /// <summary>Ends the command. A terminating error ends only its statement, so a failed precondition is
+    /// reported as with -ErrorAction Stop, which also ends the script unless it catches the error.</summary>
+    private protected void End(ErrorRecord error)
+    {
+        if (IsPrecondition && !ToleratesErrors)
+        {
+            Engine.StopAtErrors(this);
+            WriteError(error);
+        }
+
+        ThrowTerminatingError(error);
     }
 }

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -17,9 +18,10 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private KvConnection? _default;
     private HashSet<string> _typed = [];
 
-    /// <summary>The connection to use. By default, that of the runspace.</summary>
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
     [Parameter]
     [ValidateNotNull]
+    [ConnectionName]
     public virtual KvConnection? Connection { get; set; }
 
     /// <summary>The time limit for one request, in seconds. By default, that of Connect-KvCluster.</summary>
@@ -150,10 +152,11 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 /// <summary>Base class of the cmdlets for a whole cluster. They accept connections from the pipeline.</summary>
 public abstract class KvClusterCommandBase : KvConnectedCommandBase
 {
-    /// <summary>The connection to use. By default, that of the runspace.</summary>
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]
+    [ConnectionName]
     public override KvConnection? Connection { get; set; }
 
     /// <summary>Does nothing, since a piped connection is not bound yet.</summary>

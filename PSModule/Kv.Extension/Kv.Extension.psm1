@@ -145,6 +145,13 @@ function Connect-Vault([string] $VaultName, [hashtable] $AdditionalParameters) {
     $settings = $AdditionalParameters.Clone()
     'Verbose', 'Prefix', 'UserName' | ForEach-Object { $settings.Remove($_) }
     $user = $AdditionalParameters['UserName']
+    # A vault that names no cluster uses that of the current connection.
+    $isNamed = $settings.Keys -match '^(Endpoints?|ClientUrl|Name)$'
+    if (-not $isNamed -and ($current = [Kv.PowerShell.Local.VaultConnection]::OfCaller())) {
+        if (-not $user -and $settings.Count -eq 0) { return $current }
+        $settings['Endpoint'] = $current.Endpoint -join ','
+        if (-not $settings['CACertificateFile']) { $settings['CACertificateFile'] = "$($current.CACertificateFile)" }
+    }
     $text = "$user " + (($settings.GetEnumerator() | Sort-Object Key | ForEach-Object { "$($_.Key)=$($_.Value)" }) -join ' ')
     $known = $connections[$VaultName]
     if ($known -and $known.Parameters -ceq $text -and $known.Connection.IsOpen) { return $known.Connection }

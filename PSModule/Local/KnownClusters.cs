@@ -7,19 +7,14 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.Node.Options;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Local;
 
 internal static class KnownClusters
 {
     public static string[] Names(KvSession session) => Guard(() =>
-    {
-        var folder = Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName);
-        var stored = (Directory.Exists(folder) ? Directory.GetDirectories(folder) : [])
-            .Where(static one => File.Exists(Path.Combine(one, ClusterProfile.FileName)) || File.Exists(Path.Combine(one, ClusterProfile.MembersName)))
-            .Select(Path.GetFileName);
-        return stored.Union(Local(session).Select(static cluster => cluster.Name)).OrderBy(static name => name, StringComparer.OrdinalIgnoreCase).ToArray();
-    });
+        Stored().Union(Local(session).Select(static cluster => cluster.Name)).OrderBy(static name => name, StringComparer.OrdinalIgnoreCase).ToArray());
 
     /// <exception cref="KvException">Several clusters have this name, or the profile is unreadable.</exception>
     public static ClusterProfile? Find(KvSession session, string name) => Guard(() =>
@@ -40,8 +35,40 @@ internal static class KnownClusters
             + $"Pipe the nodes of a local one from Get-KvNode, or specify the file of a profile in {Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName)}.");
     });
 
+    /// <summary>Returns the name of the local cluster or the profile to which a connection leads, or
+    /// null.</summary>
+    public static string? NameOf(KvSession session, KvConnection connection)
+    {
+        return Attempt(() => Local(session).FirstOrDefault(cluster => cluster.IsReachedBy(connection))?.Name)
+            ?? Attempt(Stored)?.FirstOrDefault(name => Attempt(() => ClusterProfile.Find(name)) is { } profile
+                && (profile.ClusterId ?? connection.ClusterId) == connection.ClusterId
+                && profile.Endpoints.Intersect(connection.Endpoint).Any());
+
+        static T? Attempt<T>(Func<T?> read)
+            where T : class
+        {
+            try
+            {
+                return Guard(read);
+            }
+            catch (KvException)
+            {
+                // The damaged files of another cluster must not prevent a connection.
+                return null;
+            }
+        }
+    }
+
     /// <exception cref="KvException">The file is unreadable or invalid.</exception>
     public static ClusterProfile Read(string path) => Guard(() => ClusterProfile.Read(path));
+
+    private static string[] Stored()
+    {
+        var folder = Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName);
+        return [.. (Directory.Exists(folder) ? Directory.GetDirectories(folder) : [])
+            .Where(static one => File.Exists(Path.Combine(one, ClusterProfile.FileName)) || File.Exists(Path.Combine(one, ClusterProfile.MembersName)))
+            .Select(Path.GetFileName)];
+    }
 
     private static IEnumerable<LocalCluster> Local(KvSession session) => ClusterProfile.Home is null ? [] : ClusterStore.Clusters(session, null);
 

@@ -1,6 +1,7 @@
 // The state of the module in one runspace: the default connection, the open connections, and the local clusters used. Each
 // runspace has its own, so that parallel runspaces do not change each other's default; it is removed with the runspace.
 
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation.Runspaces;
@@ -13,9 +14,13 @@ namespace Kv.PowerShell.Local;
 internal sealed class KvSession
 {
     private static readonly ConditionalWeakTable<Runspace, KvSession> Sessions = new();
+    private static readonly List<WeakReference<Runspace>> Runspaces = [];
 
     private readonly object _gate = new();
     private readonly List<KvConnection> _connections = [];
+
+    /// <summary>Connections that last only as long as something refers to them.</summary>
+    private readonly List<WeakReference<KvConnection>> _transient = [];
     private readonly List<string> _clusterFolders = [];
     private readonly List<PutQueue> _queues = [];
     private KvConnection? _default;
@@ -23,7 +28,7 @@ internal sealed class KvSession
 
     /// <summary>The session of this thread's runspace, or null without one.</summary>
     public static KvSession? Current => Runspace.DefaultRunspace is { } runspace
-        ? Sessions.GetValue(runspace, static _ => new KvSession())
+        ? Sessions.GetValue(runspace, Create)
         : null;
 
     /// <summary>The connection for cmdlets without -Connection, or null if not connected.</summary>
@@ -50,13 +55,40 @@ internal sealed class KvSession
         }
     }
 
-    public void Add(KvConnection connection, bool asDefault)
+    /// <summary>The default connections of all runspaces that are running a command.</summary>
+    public static KvConnection[] BusyDefaults()
+    {
+        lock (Runspaces)
+        {
+            return [.. Alive(Runspaces)
+                .Where(static runspace => runspace.RunspaceAvailability is not (RunspaceAvailability.Available or RunspaceAvailability.None))
+                .Select(static runspace => Sessions.TryGetValue(runspace, out var session) ? session.Default : null)
+                .OfType<KvConnection>()];
+        }
+    }
+
+    /// <summary>Adds a connection. Earlier ones that it repeats become transient, and close their idle sockets.
+    /// They cannot be closed, because a variable, a drive or a lock may still use them.</summary>
+    public void Add(KvConnection connection, bool asDefault, bool isTransient)
     {
         lock (_gate)
         {
-            _connections.RemoveAll(static c => !c.IsOpen);
-            _connections.Add(connection);
             _default = asDefault ? connection : _default;
+            _transient.RemoveAll(static one => !one.TryGetTarget(out _));
+            if (isTransient)
+            {
+                _transient.Add(new(connection));
+                return;
+            }
+
+            foreach (var earlier in _connections.FindAll(connection.Repeats))
+            {
+                earlier.Client.Http.Connections.Replace();
+                _transient.Add(new(earlier));
+            }
+
+            _connections.RemoveAll(earlier => !earlier.IsOpen || connection.Repeats(earlier));
+            _connections.Add(connection);
         }
     }
 
@@ -103,11 +135,21 @@ internal sealed class KvSession
         }
     }
 
+    /// <summary>Removes the transient connections that are no longer in use.</summary>
+    public void DropUnused()
+    {
+        if (_transient.Count > 0)
+        {
+            GC.Collect();
+        }
+    }
+
+    /// <summary>Returns the open connections, oldest first.</summary>
     public KvConnection[] Connections()
     {
         lock (_gate)
         {
-            return [.. _connections.Where(static c => c.IsOpen)];
+            return [.. _connections.Concat(Alive(_transient)).Where(static c => c.IsOpen).OrderBy(static c => c.Id)];
         }
     }
 
@@ -146,4 +188,18 @@ internal sealed class KvSession
             return [.. _clusterFolders];
         }
     }
+
+    private static KvSession Create(Runspace runspace)
+    {
+        lock (Runspaces)
+        {
+            Runspaces.RemoveAll(static one => !one.TryGetTarget(out _));
+            Runspaces.Add(new(runspace));
+        }
+
+        return new();
+    }
+
+    private static List<T> Alive<T>(List<WeakReference<T>> references)
+        where T : class => [.. references.Select(static one => one.TryGetTarget(out var target) ? target : null).OfType<T>()];
 }

@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Threading;
 using Kv.PowerShell.Client;
 
@@ -34,6 +36,9 @@ public sealed class KvConnection : IDisposable
     /// <summary>The preferred endpoint: the last one that worked.</summary>
     public string CurrentEndpoint => _client.Endpoints.Preferred.Text;
 
+    /// <summary>The name of the local cluster or of the profile, or null. -Connection accepts it.</summary>
+    public string? ClusterName { get; internal set; }
+
     /// <summary>The id of the cluster.</summary>
     public ulong ClusterId { get; internal set; }
 
@@ -57,6 +62,8 @@ public sealed class KvConnection : IDisposable
 
     internal KvClient Client => _client;
 
+    private string? Login => UserName ?? _client.Options.ClientIdentity?.Certificate.Subject;
+
     /// <summary>Closes the connection. Requests in progress fail.</summary>
     public void Dispose()
     {
@@ -67,6 +74,16 @@ public sealed class KvConnection : IDisposable
         }
     }
 
-    /// <summary>The endpoint in use and the cluster's id.</summary>
-    public override string ToString() => $"{CurrentEndpoint} (cluster {HexClusterId})";
+    /// <summary>The cluster's name if it has one, the endpoint in use, and the cluster's id.</summary>
+    public override string ToString() =>
+        $"{(ClusterName is null ? null : ClusterName + " at ")}{CurrentEndpoint} (cluster {HexClusterId})";
+
+    /// <summary>The id alone proves nothing: all single nodes with default settings have the same.</summary>
+    internal bool HasSameCluster(KvConnection other) =>
+        other == this || (other.ClusterId == ClusterId && other.Endpoint.Intersect(Endpoint).Any());
+
+    /// <summary>True if both connect the same user to the same endpoints.</summary>
+    internal bool Repeats(KvConnection other) =>
+        (other.ClusterId, other.ClusterName, other.Login) == (ClusterId, ClusterName, Login)
+        && new HashSet<string>(Endpoint).SetEquals(other.Endpoint);
 }

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
@@ -19,5 +20,6 @@ public sealed class NewDriveParameters
     /// <summary>The connection of the drive. By default, the current default connection of the runspace.</summary>
     [Parameter]
     [ValidateNotNull]
+    [ConnectionName]
     public KvConnection? Connection { get; set; }
 }

@@ -24,6 +24,7 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     /// a temporary one.</summary>
     [Parameter]
     [ValidateNotNull]
+    [ConnectionName]
     public KvConnection? Connection { get; set; }
 
     /// <summary>The seconds to wait until the cluster accepts a new member. It accepts none until all its members have been

@@ -18,6 +18,7 @@ public sealed class RemoveKvNodeCommand : NodeSelectionCommandBase
     /// otherwise a temporary one.</summary>
     [Parameter]
     [ValidateNotNull]
+    [ConnectionName]
     public KvConnection? Connection { get; set; }
 
     /// <summary>The seconds to wait until the cluster accepts the removal, and then until the node stops.</summary>

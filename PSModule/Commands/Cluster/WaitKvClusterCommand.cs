@@ -33,6 +33,7 @@ public sealed class WaitKvClusterCommand : KvCommandBase
     [Parameter(ParameterSetName = nameof(Connection), Mandatory = true, ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]
+    [ConnectionName]
     public KvConnection? Connection { get; set; }
 
     /// <summary>The seconds to wait.</summary>

@@ -33,18 +33,18 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private static readonly Regex UserInfo = new("(?<=//)[^/]*@", RegexOptions.CultureInvariant);
 
     private readonly List<string> _given = [];
-    private ClusterProfile? _known;
+    private ClusterTarget _target = new([], null);
     private IdentitySource? _identity;
+    private string? _pipedName;
 
     /// <summary>The scheme of endpoints that have none.</summary>
     private string _scheme = "http";
 
     /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
-    /// ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local cluster most recently started in another
+    /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local cluster most recently started in another
     /// session.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Endpoints", "ClientUrl")]
-    [ValidateNotNull]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvClusterCompleter))]
     public string[]? Endpoint { get; set; }
@@ -191,6 +191,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [ValidateNotNullOrEmpty]
     public string? Prefix { get; set; }
 
+    /// <summary>The next statement would use an earlier connection, as the default or from a variable.</summary>
+    private protected override bool IsPrecondition => Session.Connections().Length > 0;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
@@ -205,6 +208,23 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             (RootCredential, _identity) = (status.Source.Client.Options.Credential, status.Source.Client.Options.Identity);
         }
 
+        if (Endpoint is null ? MyInvocation.BoundParameters.ContainsKey(nameof(Endpoint)) : Endpoint.Contains(null))
+        {
+            // A validation attribute would let the script continue with its previous connection.
+            var failure = new KvConnectionException(KvErrorId.EndpointInvalid, ErrorCategory.InvalidArgument, "The endpoint is null.")
+            {
+                EndsCommand = PipedItem is null,
+            };
+            Report(failure, PipedItem);
+            return;
+        }
+
+        _pipedName = PipedItem switch
+        {
+            KvCluster cluster when cluster.Endpoint == Endpoint => cluster.Name,
+            KvConnection other when other.Endpoint == Endpoint => other.ClusterName,
+            _ => null,
+        };
         _given.AddRange(Endpoint ?? []);
     }
 
@@ -214,9 +234,10 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         KvClient? client = null;
         try
         {
+            _target = new(Name is null ? _given : [Name], null);
             CheckParameters();
             SelectIdentity();
-            _known = FindKnown();
+            _target = FindTarget();
             _scheme = CACertificate is null && AuthorityFile() is null ? "http" : "https";
             List<StatusResponse>? answers;
             do
@@ -235,8 +256,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
             var connection = new KvConnection(client, answers[0].Header?.ClusterId ?? 0, answers[0].Version);
             client = null;
+            connection.ClusterName = _target.Name ?? _pipedName ?? KnownClusters.NameOf(Session, connection);
             MakeDrive(connection);
-            Session.Add(connection, !NoDefault);
+            Session.Add(connection, !NoDefault, MyInvocation.Line == ConnectionTransformationAttribute.ImplicitConnect);
             WriteObject(connection);
         }
         catch (KvException failure)
@@ -327,41 +349,31 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         catch (SessionStateException exception)
         {
             connection.Dispose();
-            ThrowTerminatingError(exception.ErrorRecord);
+            End(exception.ErrorRecord);
         }
     }
 
-    /// <summary>Returns null if the endpoints are hosts or URLs.</summary>
-    private ClusterProfile? FindKnown()
+    private ClusterTarget FindTarget()
     {
-        if ((Name ?? (_given.Count == 1 ? _given[0] : null)) is not { } name)
+        var resolver = new ClusterResolver(
+            Variable,
+            text => ClusterProfile.IsPath(text) ? KnownClusters.Read(FullPath(text)) : KnownClusters.Find(Session, text));
+        if (resolver.Resolve(Name, _given, Session.LastStarted) is not { } target)
         {
-            return _given.Count == 0 && FindLocal() is { } local ? new([.. local.ClientUrls], null, local.AuthorityFile) : null;
+            return FindRunning() is { } running ? ClusterTarget.Of(running) : resolver.Hosts([EndpointDefault]);
         }
 
-        if (ClusterProfile.IsPath(name))
-        {
-            return KnownClusters.Read(FullPath(name));
-        }
-
-        var known = ClusterProfile.IsName(name) ? KnownClusters.Find(Session, name) : null;
-        if (Name is not null)
-        {
-            return known ?? throw new KvConnectionException(
-                KvErrorId.EndpointInvalid, ErrorCategory.ObjectNotFound, $"Cluster '{name}' was not found on this computer. Add its profile with Import-KvProfile.");
-        }
-
-        if (known is not null && (IsAwaitedHost(name, known) || ServesPlainHttp([name])))
+        if (target is { Host: { } host, Name: { } name } && (IsAwaitedHost(name, target) || ServesPlainHttp([name])))
         {
             WriteWarning($"Connecting to the host '{name}'. For the cluster of that name, use -Name.");
-            return null;
+            return host;
         }
 
-        return known;
+        return target;
     }
 
     /// <summary>A host that is still booting cannot show that it serves plain HTTP.</summary>
-    private bool IsAwaitedHost(string name, ClusterProfile known)
+    private bool IsAwaitedHost(string name, ClusterTarget known)
     {
         if ((WaitSec == 0 && MaximumRetryCount == 0)
             || known.Endpoints.Any(url => $"{KvEndpoint.Parse(url).Uri.Host}.".StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase)))
@@ -375,7 +387,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             : throw new KvTimeoutException($"DNS did not report in time whether '{name}' is a host. For the cluster of that name, use -Name.");
     }
 
-    /// <summary>Scripts for earlier releases rely on a bare host meaning http, whatever profiles and authorities exist. The request has no secret.</summary>
+    /// <summary>Scripts for earlier releases rely on a bare host meaning http. The request has no secret.</summary>
     private bool ServesPlainHttp(string[] hosts)
     {
         using var client = new KvClient(new KvClientOptions { Proxy = Proxy, ConnectTimeout = TimeSpan.FromSeconds(ConnectionTimeoutSeconds) });
@@ -383,16 +395,10 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         return Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call)).Any(static r => r.Failure is null or KvAuthorizationException);
     }
 
-    /// <summary>Finds the local cluster to connect to if no endpoint is specified. A cluster started by another session is used
-    /// only if nothing listens at the default endpoint.</summary>
-    private LocalAccess? FindLocal()
+    /// <summary>Returns a local cluster that another session has started, if nothing listens at the default endpoint.</summary>
+    private LocalAccess? FindRunning()
     {
-        if (Session.LastStarted is { } started)
-        {
-            return started;
-        }
-
-        if (Variable("ETCDCTL_ENDPOINTS") is not null || ClusterStore.LastRunning(Session) is not { } running)
+        if (ClusterStore.LastRunning(Session) is not { } running)
         {
             return null;
         }
@@ -409,12 +415,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
     }
 
-    private IEnumerable<string> Wanted()
-    {
-        var texts = _known?.Endpoints ?? (_given.Count > 0 ? [.. _given] : [Name ?? Variable("ETCDCTL_ENDPOINTS") ?? EndpointDefault]);
-        return texts.SelectMany(static t => t.Split(',')).Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
+    private IEnumerable<string> Wanted() =>
+        _target.Endpoints.SelectMany(static t => t.Split(',')).Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
             .Where(static t => t.Length > 0).Distinct(StringComparer.OrdinalIgnoreCase);
-    }
 
     private KvClientOptions Options(IEnumerable<KvEndpoint> endpoints) => new()
     {
@@ -466,8 +469,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     {
         var file = CACertificateFile is { Length: > 0 } given ? given
             : CACertificate is not null ? null
-            : _known is { } known ? known.AuthorityFile
-            : Variable("ETCDCTL_CACERT");
+            : _target.AuthorityFile;
         return file is null ? null : FullPath(file);
     }
 
@@ -528,7 +530,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             }
 
             var bare = Wanted().Where(static text => !text.Contains("://")).ToArray();
-            if (_scheme == "https" && bare.Length > 0 && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length && ServesPlainHttp(bare))
+            if (_scheme == "https" && _target.Profile is null && bare.Length > 0 && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length && ServesPlainHttp(bare))
             {
                 WriteWarning($"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority has no effect. Add https:// to require TLS, or http:// to accept this.");
                 _scheme = "http";
@@ -581,7 +583,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             };
         }
 
-        if (_known?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
+        if (_target.Profile?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
         {
             throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, FormattableString.Invariant(
                 $"The profile is for cluster {id:x}, but its endpoints belong to {answers[0].Header?.ClusterId:x}. If the cluster was restored, import a new profile."));

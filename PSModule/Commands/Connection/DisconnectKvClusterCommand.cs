@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Provider;
 
@@ -14,6 +15,7 @@ public sealed class DisconnectKvClusterCommand : KvCommandBase
     /// <summary>The connections to close. By default, the default connection.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
+    [ConnectionName]
     public KvConnection[]? Connection { get; set; }
 
     /// <inheritdoc/>

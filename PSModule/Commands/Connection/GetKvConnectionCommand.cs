@@ -20,6 +20,11 @@ public sealed class GetKvConnectionCommand : KvCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        if (!Default && Id is null)
+        {
+            Session.DropUnused();
+        }
+
         foreach (var connection in Session.Connections())
         {
             if ((Id is null || System.Array.IndexOf(Id, connection.Id) >= 0)

@@ -6,6 +6,7 @@ using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -63,10 +64,11 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>The connection to use. By default, that of the runspace.</summary>
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]
+    [ConnectionName]
     public override KvConnection? Connection { get; set; }
 
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput;

@@ -1,0 +1,46 @@
+using System;
+using System.Management.Automation;
+using System.Management.Automation.Runspaces;
+using System.Reflection;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>The parts of PowerShell's engine that have no public interface.</summary>
+internal static class Engine
+{
+    private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    private static readonly PropertyInfo? CurrentItem = typeof(Cmdlet).GetProperty("CurrentPipelineObject", Members);
+
+    /// <summary>The invocation to which the current thread belongs.</summary>
+    public static Pipeline RunningPipeline => (Pipeline)Call(Runspace.DefaultRunspace, "GetCurrentlyRunningPipeline")!;
+
+    /// <summary>Returns the item itself, whereas parameters may have only its properties.</summary>
+    public static object? PipedItem(Cmdlet command) => (CurrentItem?.GetValue(command) as PSObject)?.BaseObject;
+
+    public static void StopAtErrors(Cmdlet command) => Set(command.CommandRuntime, "ErrorAction", ActionPreference.Stop);
+
+    /// <summary>Reads a property or a field. Some fields have no underscore in Windows PowerShell.</summary>
+    /// <exception cref="MissingMemberException">This version of PowerShell lacks it.</exception>
+    public static object? Get(object target, string name)
+    {
+        var type = target.GetType();
+        if (type.GetProperty(name, Members) is { } property)
+        {
+            return property.GetValue(target);
+        }
+
+        if ((type.GetField(name, Members) ?? type.GetField(name.TrimStart('_'), Members)) is { } field)
+        {
+            return field.GetValue(target);
+        }
+
+        throw new MissingMemberException(type.Name, name);
+    }
+
+    public static void Set(object target, string property, object value) =>
+        target.GetType().GetProperty(property, Members).SetValue(target, value);
+
+    public static object? Call(object target, string method) =>
+        target.GetType().GetMethod(method, Members, null, [], null).Invoke(target, null);
+}

@@ -1,0 +1,96 @@
+using System;
+using System.Collections.Generic;
+using System.Management.Automation;
+using Kv.Node.Options;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Local;
+
+/// <summary>The cluster that the arguments of Connect-KvCluster mean.</summary>
+/// <param name="Endpoints">Hosts or URLs, which may be lists with commas.</param>
+/// <param name="AuthorityFile">The authorities, unless an argument names others.</param>
+internal sealed record ClusterTarget(IReadOnlyList<string> Endpoints, string? AuthorityFile)
+{
+    /// <summary>Null if the endpoints were given directly.</summary>
+    public ClusterProfile? Profile { get; init; }
+
+    public string? Name { get; init; }
+
+    /// <summary>The target instead if a host of that name serves plain HTTP. Scripts for releases without
+    /// profiles rely on that. A cluster with an authority never has one.</summary>
+    public ClusterTarget? Host { get; init; }
+
+    public static ClusterTarget Of(LocalAccess local) => new(local.ClientUrls, local.AuthorityFile);
+}
+
+/// <summary>Decides which cluster is meant, without using the network.</summary>
+/// <param name="variable">Reads an environment variable; null if it is unset or blank.</param>
+/// <param name="find">Returns the cluster for a name or the path of a profile, or null.</param>
+internal sealed class ClusterResolver(Func<string, string?> variable, Func<string, ClusterProfile?> find)
+{
+    /// <summary>Returns null if nothing names a cluster.</summary>
+    /// <param name="name">The value of -Name.</param>
+    /// <param name="given">The values of -Endpoint.</param>
+    /// <param name="started">The local cluster that this session started last.</param>
+    /// <exception cref="KvException">The name is unknown or ambiguous, or its profile is unreadable.</exception>
+    public ClusterTarget? Resolve(string? name, IReadOnlyList<string> given, LocalAccess? started)
+    {
+        if (name is not null)
+        {
+            return Require(name, $"Cluster '{name}'");
+        }
+
+        if (given.Count == 1 && Known(given[0]) is { } known)
+        {
+            var isCertain = known.AuthorityFile is not null || ClusterProfile.IsPath(given[0]);
+            return isCertain ? known : known with { Host = Hosts(given) };
+        }
+
+        if (given.Count > 0)
+        {
+            return Hosts(given);
+        }
+
+        if (started is not null)
+        {
+            return ClusterTarget.Of(started);
+        }
+
+        if (variable("ETCDCTL_PROFILE") is { } profile)
+        {
+            return Require(profile, $"Cluster '{profile}' of ETCDCTL_PROFILE");
+        }
+
+        return variable("ETCDCTL_ENDPOINTS") is { } endpoints ? Hosts([endpoints]) : null;
+    }
+
+    public ClusterTarget Hosts(IReadOnlyList<string> endpoints) => new(endpoints, variable("ETCDCTL_CACERT"));
+
+    private ClusterTarget? Known(string text)
+    {
+        var isPath = ClusterProfile.IsPath(text);
+        if (!(isPath || ClusterProfile.IsName(text)) || find(text) is not { } profile)
+        {
+            return null;
+        }
+
+        return new(profile.Endpoints, profile.AuthorityFile)
+        {
+            Profile = profile,
+            Name = isPath ? System.IO.Path.GetFileNameWithoutExtension(text) : text,
+        };
+    }
+
+    private ClusterTarget Require(string name, string subject)
+    {
+        if (Known(name) is { } known)
+        {
+            return known;
+        }
+
+        throw new KvConnectionException(
+            KvErrorId.EndpointInvalid,
+            ErrorCategory.ObjectNotFound,
+            $"{subject} was not found on this computer. Add its profile with Import-KvProfile.");
+    }
+}
