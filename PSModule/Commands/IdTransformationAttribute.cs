@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
@@ -22,8 +23,20 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
     /// <summary>The property that contains an object's id.</summary>
     public string Property { get; } = property;
 
+    /// <summary>True for a parameter that takes an array. Its value then keeps the cluster of the objects.</summary>
+    public bool IsList { get; set; }
+
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData)
+    {
+        var ids = IdsOf(inputData);
+        var type = Property == OfLease ? typeof(long[]) : typeof(ulong[]);
+        return IsList && KvClusterItem.OriginsOf(inputData).Any() && LanguagePrimitives.TryConvertTo(ids, type, out var list)
+            ? KvClusterItem.Converted(inputData, list)
+            : ids;
+    }
+
+    private object? IdsOf(object? inputData)
     {
         // PowerShell parses some hexadecimal ids, such as 1234e56 and 1234567d, as other numbers.
         var value = NumberLiteral.Typed(inputData) is { } typed && typed.All(Uri.IsHexDigit) ? typed : KvValue.Plain(inputData);
@@ -35,8 +48,8 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
             long number => Id(unchecked((ulong)number)),
             ulong number => Id(number),
             null or ValueType => value,
-            IEnumerable items => items.Cast<object?>().Select(item => Transform(engineIntrinsics, item)).ToArray(),
-            _ => PSObject.AsPSObject(inputData).Properties[Property] is { } id ? Transform(engineIntrinsics, id.Value) : value,
+            IEnumerable items => items.Cast<object?>().Select(IdsOf).ToArray(),
+            _ => PSObject.AsPSObject(inputData).Properties[Property] is { } id ? IdsOf(id.Value) : value,
         };
     }
 

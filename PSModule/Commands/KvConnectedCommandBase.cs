@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Management.Automation;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
@@ -16,6 +17,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 {
     private KvConnection? _used;
     private KvConnection? _default;
+    private object? _usedFor;
     private HashSet<string> _typed = [];
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
@@ -30,7 +32,22 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     [ValidateRange(1, Duration.WaitSecondsMax)]
     public int TimeoutSec { get; set; }
 
-    private protected KvConnection Used => _used ?? throw new InvalidOperationException("BeginProcessing has not run yet.");
+    /// <summary>The connection for the current pipeline item.</summary>
+    private protected KvConnection Used
+    {
+        get
+        {
+            if (FollowsInput && (_used is null || !ReferenceEquals(_usedFor, PipedItem)))
+            {
+                UseOriginOf([PipedItem, .. MyInvocation.BoundParameters.Values]);
+            }
+
+            return _used ?? throw new InvalidOperationException("BeginProcessing has not run yet.");
+        }
+    }
+
+    /// <summary>True if the cmdlet acts on the objects that it receives, and therefore in their cluster.</summary>
+    private protected virtual bool FollowsInput => false;
 
     private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
 
@@ -42,7 +59,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     {
         _typed = [.. MyInvocation.BoundParameters.Keys];
         _default = Session.Default;
-        if (!AwaitsConnection)
+        if (!AwaitsConnection && !FollowsInput)
         {
             Use();
         }
@@ -75,7 +92,66 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             End(NotConnected(connection), connection);
         }
 
-        _used = connection;
+        (_used, _usedFor) = (connection, PipedItem);
+    }
+
+    /// <summary>Selects a connection to the cluster from which objects were read, unless -Connection is given.
+    /// Within that cluster, the default connection comes first, because it may have another user.</summary>
+    private protected void UseOriginOf(object?[] objects)
+    {
+        var origins = KvClusterItem.OriginsOf(objects).Distinct().ToList();
+        if (Connection is not null || origins.Count == 0)
+        {
+            Use();
+            return;
+        }
+
+        if (origins.Find(other => !other.HasSameCluster(origins[0])) is { } foreign)
+        {
+            End(Ambiguous($"The objects come from {origins[0]} and from {foreign}."), null);
+        }
+
+        KvConnection?[] candidates = [_default, .. origins, .. Enumerable.Reverse(Session.Connections())];
+        var open = Array.Find(candidates, one => one is { IsOpen: true } && one.HasSameCluster(origins[0]));
+        if (open is null)
+        {
+            var message = $"The object comes from {origins[0]}, which is no longer connected. Connect again, or specify -Connection.";
+            End(new KvConnectionException(KvErrorId.NotConnected, ErrorCategory.ConnectionError, message), origins[0]);
+        }
+
+        Use(open);
+    }
+
+    /// <summary>Selects the connection that acquired a lock or a leadership, which has the right to release it.</summary>
+    private protected void UseHolderOf(KvClusterItem held)
+    {
+        if (held.Origin is { IsOpen: true } holder)
+        {
+            Use(holder);
+        }
+        else
+        {
+            UseOriginOf([held]);
+        }
+    }
+
+    private protected static KvConnectionException Ambiguous(string reason) => new(
+        KvErrorId.ClusterMismatch, ErrorCategory.InvalidArgument, $"{reason} Specify the cluster to change with -Connection.");
+
+    /// <summary>Writes an object, which remembers its cluster.</summary>
+    private protected new void WriteObject(object? item) => base.WriteObject(WithOrigin(item));
+
+    private protected T WithOrigin<T>(T item)
+    {
+        (item as KvClusterItem)?.SetOrigin(_used);
+        return item;
+    }
+
+    /// <summary>Asks for confirmation, and names the cluster unless the texts do.</summary>
+    private protected new bool ShouldProcess(string target, string action)
+    {
+        var cluster = Used.ToString();
+        return base.ShouldProcess(target == cluster || action.Contains(cluster) ? target : $"{target} in {cluster}", action);
     }
 
     /// <summary>Sends a request and waits for the response.</summary>

@@ -20,7 +20,11 @@ public abstract class KvReadCommandBase : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        Use(GivenConnection);
+        if (!FollowsInput)
+        {
+            Use(GivenConnection);
+        }
+
         Read();
     }
 

@@ -6,7 +6,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>An alarm. The cluster refuses some requests while it is active.</summary>
-public sealed class KvAlarm : IEquatable<KvAlarm>
+public sealed class KvAlarm : KvClusterItem, IEquatable<KvAlarm>
 {
     internal KvAlarm(AlarmMember alarm, string memberName)
     {

@@ -6,7 +6,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>The leadership of this session in an election. No other candidate is elected while its key exists.</summary>
-public sealed class KvCandidacy
+public sealed class KvCandidacy : KvClusterItem
 {
     internal KvCandidacy(KvClient client, string name, string value, LeaderKey leader, LeaseKeeper keeper)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 
@@ -37,6 +38,8 @@ public sealed class KvChange : KvRow
 
     /// <summary>True if this write created the key.</summary>
     public bool IsCreate => Type == KvChangeType.Put && CreateRevision == ModRevision;
+
+    private protected override IEnumerable<KvClusterItem?> Parts => [Previous];
 
     /// <summary>For example "Put job/1 @12".</summary>
     public override string ToString() => System.FormattableString.Invariant($"{Type} {Key} @{ModRevision}");

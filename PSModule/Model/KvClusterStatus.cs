@@ -1,9 +1,10 @@
+using System.Collections.Generic;
 using System.Linq;
 
 namespace Kv.PowerShell.Model;
 
 /// <summary>The health of a cluster.</summary>
-public sealed class KvClusterStatus
+public sealed class KvClusterStatus : KvClusterItem
 {
     internal KvClusterStatus(KvConnection connection, KvMember[] members, KvAlarm[] alarms)
     {
@@ -20,6 +21,7 @@ public sealed class KvClusterStatus
             : Online < members.Length ? KvHealth.Degraded
             : KvHealth.Healthy;
         FailuresTolerated = isQuorate ? voters.Count(static m => m.Status == KvMemberStatus.Online) - ((voters.Length / 2) + 1) : 0;
+        SetOrigin(connection);
     }
 
     /// <summary>The id of the cluster in hexadecimal.</summary>
@@ -53,6 +55,8 @@ public sealed class KvClusterStatus
     public KvAlarm[] Alarm { get; }
 
     internal KvConnection Source { get; }
+
+    private protected override IEnumerable<KvClusterItem?> Parts => [.. Member, .. Alarm];
 
     /// <summary>The health.</summary>
     public override string ToString() => Health.ToString();

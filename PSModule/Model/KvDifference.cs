@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -5,7 +6,7 @@ using Kv.PowerShell.Errors;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A key that differs between two revisions.</summary>
-public class KvDifference
+public class KvDifference : KvClusterItem
 {
     // Of the common beginning of long values, at most this many characters are shown before the first difference.
     private const int CommonMax = 60;
@@ -39,6 +40,8 @@ public class KvDifference
 
     /// <summary>The value at the second revision, for tables. Long values are shortened to the part that differs.</summary>
     public string AfterText => Shown(After);
+
+    private protected override IEnumerable<KvClusterItem?> Parts => [Before, After];
 
     /// <summary>The change and the key.</summary>
     public override string ToString() => $"{Change} {Key}";

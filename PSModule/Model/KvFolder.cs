@@ -3,7 +3,7 @@ using Kv.PowerShell.Client;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A folder of a drive. It is not stored, but exists as long as there are keys with its prefix.</summary>
-public sealed class KvFolder
+public sealed class KvFolder : KvClusterItem
 {
     internal KvFolder(byte[] start)
     {
@@ -19,5 +19,5 @@ public sealed class KvFolder
     public string KeyPrefix { get; }
 
     /// <summary>The common prefix of its keys.</summary>
-    public override string ToString() => KeyPrefix;
+    public override string ToString() => AsName(KeyPrefix);
 }

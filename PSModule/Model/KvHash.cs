@@ -5,7 +5,7 @@ namespace Kv.PowerShell.Model;
 
 /// <summary>The hash of a member's keys and their history up to a revision. Members with the same data have the same hash for the
 /// same revisions.</summary>
-public sealed class KvHash
+public sealed class KvHash : KvClusterItem
 {
     internal KvHash(KvMember member, HashKvResponse answer, long revision)
     {

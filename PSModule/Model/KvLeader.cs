@@ -5,7 +5,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>The leader of an election.</summary>
-public sealed class KvLeader
+public sealed class KvLeader : KvClusterItem
 {
     internal KvLeader(string name, KeyValue row)
     {

@@ -7,7 +7,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A lease, in its state when it was read. The attached keys are deleted when it ends.</summary>
-public sealed class KvLease : IEquatable<KvLease>
+public sealed class KvLease : KvClusterItem, IEquatable<KvLease>
 {
     internal KvLease(LeaseResponse answer)
     {

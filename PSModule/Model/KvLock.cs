@@ -6,7 +6,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A lock. No other client can acquire it while its key exists.</summary>
-public sealed class KvLock
+public sealed class KvLock : KvClusterItem
 {
     internal KvLock(KvClient client, string name, LockKey key, long leaseId, LeaseKeeper? keeper)
     {

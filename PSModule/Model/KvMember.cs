@@ -5,7 +5,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A member of a cluster, with its status.</summary>
-public sealed class KvMember : IEquatable<KvMember>
+public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
 {
     internal KvMember(Member member)
     {
@@ -94,7 +94,7 @@ public sealed class KvMember : IEquatable<KvMember>
     public override int GetHashCode() => Id.GetHashCode();
 
     /// <summary>The name, or the id if there is no name.</summary>
-    public override string ToString() => Name.Length > 0 ? Name : HexId;
+    public override string ToString() => AsName(Name.Length > 0 ? Name : HexId);
 }
 
 /// <summary>The availability of a member.</summary>

@@ -4,7 +4,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>An operation of a transaction.</summary>
-public sealed class KvOperation
+public sealed class KvOperation : KvClusterItem
 {
     internal KvOperation(KvOperationType type, KeyRange keys, byte[]? value, long lease)
     {

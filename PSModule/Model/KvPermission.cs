@@ -4,7 +4,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A permission of a role for one key or a range of keys.</summary>
-public sealed class KvPermission
+public sealed class KvPermission : KvClusterItem
 {
     internal KvPermission(string role, Permission permission)
     {

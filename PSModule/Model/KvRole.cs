@@ -1,11 +1,12 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 
 /// <summary>A role and its permissions.</summary>
-public sealed class KvRole : IEquatable<KvRole>
+public sealed class KvRole : KvClusterItem, IEquatable<KvRole>
 {
     internal KvRole(string name, Permission[] permissions)
     {
@@ -19,6 +20,8 @@ public sealed class KvRole : IEquatable<KvRole>
     /// <summary>The permissions. The role root has all permissions, which are not listed.</summary>
     public KvPermission[] Permission { get; }
 
+    private protected override IEnumerable<KvClusterItem?> Parts => Permission;
+
     /// <inheritdoc/>
     public bool Equals(KvRole? other) => other is not null && Name == other.Name;
 
@@ -29,5 +32,5 @@ public sealed class KvRole : IEquatable<KvRole>
     public override int GetHashCode() => Name.GetHashCode();
 
     /// <summary>The name.</summary>
-    public override string ToString() => Name;
+    public override string ToString() => AsName(Name);
 }

@@ -7,7 +7,7 @@ namespace Kv.PowerShell.Model;
 
 /// <summary>Common properties of keys and changes. Both can be piped to cmdlets that accept keys, which then use the exact
 /// bytes.</summary>
-public abstract class KvRow
+public abstract class KvRow : KvClusterItem
 {
     private const int ShownLength = 256;
 
@@ -76,5 +76,5 @@ public abstract class KvRow
     public byte[] GetValueBytes() => (byte[])_value.Clone();
 
     /// <summary>The key.</summary>
-    public override string ToString() => Key;
+    public override string ToString() => AsName(Key);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
@@ -5,7 +6,7 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Model;
 
 /// <summary>The result of a transaction.</summary>
-public sealed class KvTransactionResult
+public sealed class KvTransactionResult : KvClusterItem
 {
     internal KvTransactionResult(bool succeeded, long revision, KvOperationResult[] results)
     {
@@ -22,6 +23,8 @@ public sealed class KvTransactionResult
 
     /// <summary>The results of the operations, in order.</summary>
     public KvOperationResult[] Result { get; }
+
+    private protected override IEnumerable<KvClusterItem?> Parts => Result.SelectMany(static one => one.Row);
 
     /// <summary>The branch taken and the revision.</summary>
     public override string ToString() =>

@@ -3,7 +3,7 @@ using System;
 namespace Kv.PowerShell.Model;
 
 /// <summary>A user and its roles.</summary>
-public sealed class KvUser : IEquatable<KvUser>
+public sealed class KvUser : KvClusterItem, IEquatable<KvUser>
 {
     internal KvUser(string name, string[] roles)
     {
@@ -27,5 +27,5 @@ public sealed class KvUser : IEquatable<KvUser>
     public override int GetHashCode() => Name.GetHashCode();
 
     /// <summary>The name.</summary>
-    public override string ToString() => Name;
+    public override string ToString() => AsName(Name);
 }

@@ -195,11 +195,18 @@ public sealed partial class KvStoreProvider
 
     /// <summary>Adds a common type name to keys and folders, so that the shell shows them in one table, and the name for
     /// Rename-Item and relative paths. In other cmdlets, the Name of a key is the whole key.</summary>
-    private void Emit(object item, string path, bool isFolder)
+    private void Emit(KvClusterItem item, string path, bool isFolder)
     {
+        item.SetOrigin(Connection);
         var shown = new PSObject(item);
         shown.TypeNames.Insert(0, ItemTypeName);
         shown.Properties.Add(new PSNoteProperty("Name", GetChildName(path)), true);
+        if (PSDriveInfo is KvDrive drive)
+        {
+            var drivePath = $"{drive.Name}:/{NormalizeRelativePath(path, drive.Root)}";
+            shown.Properties.Add(new ItemPath(drive, drive.Connection, drivePath), true);
+        }
+
         WriteItemObject(shown, path, isFolder);
     }
 

@@ -148,6 +148,13 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
+    /// <summary>Asks for confirmation, and names the cluster.</summary>
+    private new bool ShouldProcess(string target, string action)
+    {
+        var connection = (PSDriveInfo as KvDrive)?.Connection ?? KvSession.Current?.Default;
+        return base.ShouldProcess(Printable.Text($"{target} in {connection}"), Printable.Text(action));
+    }
+
     private bool IsRoot(string path) =>
         KvPath.Names(path).SequenceEqual(KvPath.Names(PSDriveInfo?.Root ?? string.Empty));
 

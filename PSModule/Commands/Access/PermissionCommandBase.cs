@@ -34,6 +34,8 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     [AllowNull]
     public string? To { get; set; }
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

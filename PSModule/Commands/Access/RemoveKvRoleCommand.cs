@@ -16,6 +16,8 @@ public sealed class RemoveKvRoleCommand : KvConnectedCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {

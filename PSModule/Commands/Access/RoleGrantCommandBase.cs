@@ -19,6 +19,8 @@ public abstract class RoleGrantCommandBase : KvConnectedCommandBase
     [NameTransformation]
     public string[] UserName { get; set; } = [];
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() =>
         ForEach(UserName, user => ForEach(Role, role => Change(user, role)));

@@ -30,6 +30,8 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public PSCredential? Credential { get; set; }
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

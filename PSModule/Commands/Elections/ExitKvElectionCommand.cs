@@ -14,9 +14,12 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public KvCandidacy[] InputObject { get; set; } = [];
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(InputObject, candidacy =>
     {
+        UseHolderOf(candidacy);
         if (ShouldProcess($"election '{candidacy.Name}'", "Resign"))
         {
             if (!Release(candidacy.Claim, (client, call) => client.ResignAsync(candidacy.Message, call)))

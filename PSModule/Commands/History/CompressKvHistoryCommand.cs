@@ -26,6 +26,8 @@ public sealed class CompressKvHistoryCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter Physical { get; set; }
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Revision, () =>
     {

@@ -75,6 +75,8 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
         ? $"{Key} as of {AsOf.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)}"
         : FormattableString.Invariant($"{Key} at revision {Revision}");
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Key, () =>
     {
@@ -98,7 +100,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
         new KeyReview(
             this,
             request => Send((client, call) => client.TxnAsync(request, call)),
-            static (before, after) => new KvDifference(before, after, ValueForm.Text))
+            (before, after) => WithOrigin(new KvDifference(before, after, ValueForm.Text)))
             .Apply(differences, Used.ToString(), _point is null ? Target : $"{Target} ({_point})", wanted.Length, PassThru);
     });
 

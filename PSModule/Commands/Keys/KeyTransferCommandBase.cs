@@ -46,6 +46,8 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {

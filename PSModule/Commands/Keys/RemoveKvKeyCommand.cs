@@ -28,6 +28,8 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
@@ -127,7 +129,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
 
         var isAnswered = Force || MyInvocation.BoundParameters.ContainsKey("Confirm")
             || SessionState.PSVariable.GetValue("ConfirmPreference") is not ConfirmImpact.High;
-        return isAnswered || ShouldContinue($"Remove {target}?", "Remove many keys", ref _yesToAll, ref _noToAll);
+        return isAnswered || ShouldContinue(Printable.Text($"Remove {target} in {Used}?"), "Remove many keys", ref _yesToAll, ref _noToAll);
     }
 
     private long Delete(byte[] key, byte[]? end)

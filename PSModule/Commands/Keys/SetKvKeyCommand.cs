@@ -134,6 +134,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     {
         try
         {
+            RefuseNamesake();
             var value = GivenValue();
             _form = AsJson ? ValueForm.Json : KvValue.Plain(value) is byte[]? ValueForm.Bytes : ValueForm.Text;
             var put = new PutRequest
@@ -191,6 +192,19 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
         }
 
         base.Dispose(disposing);
+    }
+
+    /// <summary>A key that is piped with its value is a copy. With another value, the caller may mean either
+    /// cluster.</summary>
+    private void RefuseNamesake()
+    {
+        if (Connection is null
+            && !(_isKeyPiped && _isValuePiped)
+            && KvClusterItem.OriginsOf(_isKeyPiped ? PipedItem : Key).FirstOrDefault() is { } origin
+            && !origin.HasSameCluster(Used))
+        {
+            throw Ambiguous($"The key '{Key}' comes from {origin}, but the default connection is {Used}.");
+        }
     }
 
     /// <summary>The typed or piped value.</summary>
@@ -325,7 +339,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
             return;
         }
 
-        var current = Row(response, 0, ValueForm.Text);
+        var current = WithOrigin(Row(response, 0, ValueForm.Text));
         throw new KvConflictException(ConflictText(current), current);
     }
 

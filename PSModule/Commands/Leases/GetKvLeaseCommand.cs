@@ -14,13 +14,15 @@ public sealed class GetKvLeaseCommand : KvReadCommandBase
     /// <summary>The ids of the leases. By default, all leases.</summary>
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [IdTransformation(IdTransformationAttribute.OfLease)]
+    [IdTransformation(IdTransformationAttribute.OfLease, IsList = true)]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long[]? LeaseId { get; set; }
 
     /// <summary>Includes the keys attached to each lease.</summary>
     [Parameter]
     public SwitchParameter IncludeKey { get; set; }
+
+    private protected override bool FollowsInput => GivenConnection is null;
 
     private protected override void Read()
     {

@@ -7,9 +7,11 @@ public abstract class LeaseSelectionCommandBase : KvConnectedCommandBase
 {
     /// <summary>The ids of the leases, as numbers or as printed by etcdctl.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
-    [IdTransformation(IdTransformationAttribute.OfLease)]
+    [IdTransformation(IdTransformationAttribute.OfLease, IsList = true)]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long[] LeaseId { get; set; } = [];
+
+    private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(LeaseId, Change);

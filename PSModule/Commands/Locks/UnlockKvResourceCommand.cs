@@ -21,11 +21,14 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string[] LockKey { get; set; } = [];
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
         ForEach(InputObject, held =>
         {
+            UseHolderOf(held);
             if (ShouldProcess($"lock '{held.Name}'", "Release"))
             {
                 if (!Release(held.Claim, (client, call) => client.UnlockAsync(held.RawKey, call)))
@@ -36,7 +39,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         });
         ForEach(LockKey, key =>
         {
-            if (ShouldProcess($"lock '{key}'", "Give back"))
+            if (ShouldProcess($"lock '{key}'", "Release"))
             {
                 Send((client, call) => client.UnlockAsync(KvText.Encode(key), call));
             }

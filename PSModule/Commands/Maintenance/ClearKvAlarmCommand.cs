@@ -15,6 +15,8 @@ public sealed class ClearKvAlarmCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public KvAlarm[]? InputObject { get; set; }
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(InputObject ?? All(), alarm =>
     {

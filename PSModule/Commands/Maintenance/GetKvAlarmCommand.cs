@@ -1,3 +1,4 @@
+using System;
 using System.Management.Automation;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
@@ -10,7 +11,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvAlarm))]
 public sealed class GetKvAlarmCommand : KvClusterCommandBase
 {
-    private protected override void Act() => WriteObject(Send(ReadAsync), true);
+    private protected override void Act() => Array.ForEach(Send(ReadAsync), WriteObject);
 
     internal static async Task<KvAlarm[]> ReadAsync(KvClient client, KvCall call)
     {

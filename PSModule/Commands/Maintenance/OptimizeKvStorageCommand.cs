@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
@@ -11,21 +12,25 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvMember))]
 public sealed class OptimizeKvStorageCommand : MemberSelectionCommandBase
 {
-    private readonly System.Collections.Generic.List<KvMember> _chosen = [];
+    private readonly List<(KvMember Member, KvConnection Connection)> _chosen = [];
 
-    private protected override void Change(KvMember member) => _chosen.Add(member);
+    private protected override void Change(KvMember member) => _chosen.Add((member, Used));
 
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
-        if (_chosen.Count == 0)
+        foreach (var cluster in _chosen.GroupBy(static one => one.Connection, static one => one.Member))
         {
-            return;
+            Use(cluster.Key);
+            Defragment(cluster);
         }
+    }
 
+    private void Defragment(IEnumerable<KvMember> members)
+    {
         KvMember[] known = [];
         ForEach([Used], _ => known = Send(MemberSurvey.AskAsync));
-        var order = _chosen.Distinct().OrderBy(m => known.Any(k => k.Id == m.Id && k.IsLeader)).ToList();
+        var order = members.Distinct().OrderBy(m => known.Any(k => k.Id == m.Id && k.IsLeader)).ToList();
         using var progress = new ProgressBar(this, "Defragmenting members", order.Count);
         ForEach(order, member =>
         {

@@ -1,5 +1,5 @@
+using System;
 using System.Collections.Generic;
-using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -9,7 +9,8 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Base class of the cmdlets that change members, selected by name or id, or from the pipeline.</summary>
 public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
 {
-    private KvMember[]? _known;
+    private KvMember[] _known = [];
+    private KvConnection? _knownFrom;
 
     /// <summary>The names of the members, with wildcards unless they are piped.</summary>
     [Parameter(ParameterSetName = "Name", Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
@@ -20,7 +21,7 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>The ids of the members, as numbers or in hexadecimal.</summary>
     [Parameter(ParameterSetName = "Id", Mandatory = true, ValueFromPipelineByPropertyName = true)]
-    [IdTransformation(IdTransformationAttribute.OfMember)]
+    [IdTransformation(IdTransformationAttribute.OfMember, IsList = true)]
     public ulong[]? Id { get; set; }
 
     /// <summary>Members from Get-KvMember.</summary>
@@ -31,6 +32,8 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
     /// <summary>Returns the members after the change; removed members as they were before.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
+
+    private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Selected(), Change);
@@ -46,7 +49,11 @@ public abstract class MemberSelectionCommandBase : KvConnectedCommandBase
 
         try
         {
-            _known ??= [.. Send(static (client, call) => client.MemberListAsync(call)).Members.Select(static m => new KvMember(m))];
+            if (_knownFrom != Used)
+            {
+                var members = Send(static (client, call) => client.MemberListAsync(call)).Members;
+                (_known, _knownFrom) = (Array.ConvertAll(members, m => WithOrigin(new KvMember(m))), Used);
+            }
         }
         catch (KvException failure)
         {

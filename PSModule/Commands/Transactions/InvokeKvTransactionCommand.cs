@@ -46,6 +46,8 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
 
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
 
+    private protected override bool FollowsInput => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
@@ -80,6 +82,7 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
 
     private void Invoke(KvCompare[] guards, KvOperation[] then, KvOperation[] otherwise)
     {
+        UseOriginOf([then, otherwise]);
         var isWriting = then.Concat(otherwise).Any(static o => o.Type != KvOperationType.Get);
         if (isWriting && !ShouldProcess(Used.ToString(), Description(guards, then, otherwise)))
         {

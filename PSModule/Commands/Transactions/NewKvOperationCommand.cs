@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
@@ -53,11 +54,18 @@ public sealed class NewKvOperationCommand : KvCommandBase
                     ErrorCategory.InvalidArgument, Prefix ? "Put writes one key; -Prefix is for Get and Remove." : "Put needs -Value.");
             }
 
-            WriteObject(new KvOperation(
+            var operation = new KvOperation(
                 Type,
                 Prefix ? KeyRange.Prefix(Key) : KeyRange.Single(Key),
                 isPut ? KvValue.Write(Value, AsJson, KvValue.DepthDefault) : null,
-                LeaseId));
+                LeaseId);
+            // A put is a copy, as with Set-KvKey.
+            if (Type == KvOperationType.Remove)
+            {
+                operation.SetOrigin(KvClusterItem.OriginsOf(new[] { Key, PipedItem }).FirstOrDefault());
+            }
+
+            WriteObject(operation);
         });
     }
 }

@@ -79,7 +79,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         Use();
         var path = FullPath(Path);
         var range = ParameterSetName == "Prefix" ? KeyRange.Prefix(Prefix) : KeyRange.Pattern(Key);
-        if (!ShouldProcess(path, $"Export {range.Description}"))
+        if (!ShouldProcess(path, $"Export {range.Description} of {Used}"))
         {
             return;
         }

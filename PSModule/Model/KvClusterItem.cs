@@ -1,0 +1,57 @@
+using System.Collections;
+using System.Collections.Generic;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using Kv.PowerShell.Client;
+
+namespace Kv.PowerShell.Model;
+
+/// <summary>An object that was read from a cluster. Cmdlets that change it do so in that cluster.</summary>
+public abstract class KvClusterItem
+{
+    /// <summary>PowerShell converts an argument to the names or ids that its parameter takes, and the cmdlet
+    /// sees only the result. This table leads from that instance back to the connections.</summary>
+    private static readonly ConditionalWeakTable<object, KvConnection[]> Conversions = new();
+
+    private protected KvClusterItem()
+    {
+    }
+
+    /// <summary>The connection through which the object was read.</summary>
+    internal KvConnection? Origin { get; private set; }
+
+    /// <summary>The objects in this one's properties.</summary>
+    private protected virtual IEnumerable<KvClusterItem?> Parts => [];
+
+    /// <summary>Returns the origins of an object, an array of objects, or the result of their conversion.</summary>
+    internal static IEnumerable<KvConnection> OriginsOf(object? argument) => KvValue.Plain(argument) switch
+    {
+        KvClusterItem { Origin: { } origin } => [origin],
+        IReadOnlyCollection<object> items => items.SelectMany(OriginsOf),
+        ArrayList items => items.Cast<object>().SelectMany(OriginsOf),
+        { } other when Conversions.TryGetValue(other, out var origins) => origins,
+        _ => [],
+    };
+
+    /// <summary>Records that a new instance stands for an argument.</summary>
+    internal static T Converted<T>(object? argument, T result)
+        where T : class
+    {
+        Conversions.Add(result, [.. OriginsOf(argument).Distinct()]);
+        return result;
+    }
+
+    /// <summary>Sets the origin, unless the object has one.</summary>
+    internal void SetOrigin(KvConnection? origin)
+    {
+        Origin ??= origin;
+        foreach (var part in Parts)
+        {
+            part?.SetOrigin(origin);
+        }
+    }
+
+    /// <summary>Returns the result for ToString, by which PowerShell converts the object to a name.</summary>
+    private protected string AsName(string name) =>
+        Origin is null || name.Length == 0 ? name : Converted(this, new string(name.ToCharArray()));
+}
