@@ -1,5 +1,5 @@
 // The key by which a session holds a lock or leads an election. Any client can delete it, so each check reads it. A watch would
-// report a loss later, and would occupy one of the connections that renewals need.
+// report a loss later.
 
 using System;
 using System.Linq;
@@ -18,6 +18,8 @@ internal sealed class Claim(KvClient client, byte[] key, long revision, LeaseKee
 {
     private volatile bool _isReleased;
     private volatile bool _isLost;
+
+    public LeaseKeeper? Keeper => keeper;
 
     /// <summary>Checks the claim for a property, which cannot be asynchronous. The lease's end also ends the wait, even if the host
     /// has blocked the thread pool.</summary>

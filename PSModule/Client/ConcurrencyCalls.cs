@@ -1,6 +1,7 @@
 // The calls of etcd's lock and election services. A waiting call must not be retried at another endpoint while the first
 // attempt may still run: both use the lease's place in the queue, and canceling the first attempt removes it.
 
+using System.Linq;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -27,18 +28,38 @@ internal static class ConcurrencyCalls
     public static Task<PlainResponse> ResignAsync(this KvClient client, LeaderKey leader, KvCall call) =>
         client.SendAsync<PlainResponse>("/v3/election/resign", new ElectionRequest { Leader = leader }, true, call);
 
+    /// <summary>Joins the queue of a lock or election only if it is empty. Returns whether the lease is first in
+    /// the queue, so that the waiting call returns at once.</summary>
+    public static async Task<bool> TryEnterAsync(this KvClient client, string name, byte[] value, long lease, KvCall call)
+    {
+        var oldest = Oldest(name);
+        var own = new PutRequest { Key = KvText.Encode($"{name}/{lease:x}"), Value = value, Lease = lease };
+        var request = new TxnRequest
+        {
+            Compare = [new Compare { Target = "CREATE", Key = oldest.Key, RangeEnd = oldest.RangeEnd, CreateRevision = 0 }],
+            Success = [new RequestOp { Put = own }],
+            Failure = [new RequestOp { Range = oldest }],
+        };
+        var response = await client.TxnAsync(request, call).ConfigureAwait(false);
+        return response.Succeeded || response.Responses[0].Range!.Kvs[0].Key.SequenceEqual(own.Key);
+    }
+
     /// <summary>Reads the oldest key of a lock or election, if there is one; null if it cannot be read.</summary>
     public static async Task<KeyValue[]?> FirstInQueueAsync(this KvClient client, string name, KvCall call)
     {
-        var queue = KeyRange.Prefix(name + "/");
         try
         {
-            var oldest = new RangeRequest { Key = queue.Start, RangeEnd = queue.End, SortTarget = "CREATE", SortOrder = "ASCEND", Limit = 1 };
-            return (await client.RangeAsync(oldest, call).ConfigureAwait(false)).Kvs;
+            return (await client.RangeAsync(Oldest(name), call).ConfigureAwait(false)).Kvs;
         }
         catch (KvException)
         {
             return null;
         }
+    }
+
+    private static RangeRequest Oldest(string name)
+    {
+        var queue = KeyRange.Prefix(name + "/");
+        return new() { Key = queue.Start, RangeEnd = queue.End, SortTarget = "CREATE", SortOrder = "ASCEND", Limit = 1 };
     }
 }

@@ -258,7 +258,7 @@ internal sealed class KvHttp : IDisposable
     }
 
     /// <summary>Returns when the headers have arrived.</summary>
-    private async Task<HttpResponseMessage> SendAsync(
+    private static async Task<HttpResponseMessage> SendAsync(
         HttpPool client,
         KvEndpoint endpoint,
         string path,

@@ -60,7 +60,12 @@ internal sealed class LeaseKeeper : IDisposable
         }
         catch (Exception failure) when (failure is KvException or ObjectDisposedException)
         {
-            return failure is not KvNotFoundException && !IsLost;
+            if (failure is KvNotFoundException)
+            {
+                _hasEnded = true;
+            }
+
+            return !IsLost;
         }
     }
 
@@ -82,6 +87,14 @@ internal sealed class LeaseKeeper : IDisposable
 
         var limit = isLate ? TimeSpan.FromTicks(Math.Min(_client.Options.OperationTimeout.Ticks / 10, EndLimit.Ticks)) : EndLimit;
         RevokeAsync().Wait(stop.IsCancellationRequested ? StoppedWait : limit);
+    }
+
+    /// <summary>Revokes a lease whose holder is gone. It counts as lost.</summary>
+    public Task AbandonAsync()
+    {
+        _hasEnded = true;
+        Dispose();
+        return RevokeAsync();
     }
 
     /// <summary>Continues past the time to live, because a new leader starts that time again.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Reflection;
@@ -12,11 +13,21 @@ internal static class Engine
 
     private static readonly PropertyInfo? CurrentItem = typeof(Cmdlet).GetProperty("CurrentPipelineObject", Members);
 
-    /// <summary>The invocation to which the current thread belongs.</summary>
-    public static Pipeline RunningPipeline => (Pipeline)Call(Runspace.DefaultRunspace, "GetCurrentlyRunningPipeline")!;
+    /// <summary>The invocation to which the current thread belongs. PowerShell Standard lacks its type.</summary>
+    public static object RunningPipeline => Call(Runspace.DefaultRunspace, "GetCurrentlyRunningPipeline")!;
+
+    /// <summary>Returns the state of a <see cref="RunningPipeline"/>, whose enumeration has the same values.</summary>
+    public static PSInvocationState StateOf(object pipeline) => (PSInvocationState)Get(Get(pipeline, "PipelineStateInfo")!, "State")!;
 
     /// <summary>Returns the item itself, whereas parameters may have only its properties.</summary>
     public static object? PipedItem(Cmdlet command) => (CurrentItem?.GetValue(command) as PSObject)?.BaseObject;
+
+    /// <summary>Returns the table of a runspace's global variables, which outlives the runspace.</summary>
+    public static IDictionary<string, PSVariable> Globals(Runspace runspace)
+    {
+        var state = Get(Get(runspace, "ExecutionContext")!, "TopLevelSessionState")!;
+        return (IDictionary<string, PSVariable>)Get(Get(state, "GlobalScope")!, "Variables")!;
+    }
 
     public static void StopAtErrors(Cmdlet command) => Set(command.CommandRuntime, "ErrorAction", ActionPreference.Stop);
 

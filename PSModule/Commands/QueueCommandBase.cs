@@ -24,6 +24,32 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     [ValidateTimeToLive]
     public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(60);
 
+    /// <summary>Fails with KvBusyException instead of waiting for another client.</summary>
+    [Parameter]
+    public SwitchParameter NoWait { get; set; }
+
+    private protected override bool IsPrecondition => true;
+
+    /// <summary>The value of this client's key in the queue.</summary>
+    private protected virtual byte[] QueuedValue => [];
+
+    /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says otherwise.</summary>
+    private protected void Require(string name, Action acquire)
+    {
+        try
+        {
+            acquire();
+        }
+        catch (KvException failure) when (ToleratesErrors || (!IsPrecondition && MyInvocation.ExpectingInput))
+        {
+            Report(failure, name);
+        }
+        catch (KvException failure)
+        {
+            End(failure, name);
+        }
+    }
+
     /// <summary>Waits with a new lease, which the caller must keep alive. After a failure, it joins the queue again with another lease,
     /// because the abandoned request may still delete its key.</summary>
     private protected (T Won, LeaseKeeper Keeper) Acquire<T>(string name, Func<KvClient, long, KvCall, Task<T>> request, string late)
@@ -37,12 +63,12 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
             {
                 var limit = deadline.Left < Used.OperationTimeout ? deadline.Left : Used.OperationTimeout;
                 var keeper = unused = Send((client, call) => LeaseKeeper.GrantAsync(client, TimeToLive, call), limit);
-                mayRetry = true;
+                mayRetry |= !NoWait;
                 var won = Acquire(name, keeper.Lease.Id, request, late, deadline.Left, keeper);
                 unused = null;
                 return (won, keeper);
             }
-            catch (KvException failure) when (mayRetry && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
+            catch (KvException failure) when (mayRetry && failure is not KvBusyException && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
                 && (failure is KvConnectionException or KvTimeoutException || unused is { IsLost: true }))
             {
                 WriteVerbose($"The wait for '{Printable.Line(name)}' was interrupted; retrying: {(failure.InnerException as KvException ?? failure).Message}");
@@ -59,12 +85,19 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         string name, long lease, Func<KvClient, long, KvCall, Task<T>> request, string late, TimeSpan? limit = null, LeaseKeeper? keeper = null)
     {
         Session.FlushWrites();
+        if (NoWait && !Send((client, call) => client.TryEnterAsync(name, QueuedValue, lease, call)))
+        {
+            throw new KvBusyException($"'{name}' is held by another client.") { Endpoint = Used.CurrentEndpoint };
+        }
+
+        var time = NoWait ? GivenTimeout ?? Used.OperationTimeout : limit ?? GivenTimeout ?? Patience;
+        var deadline = new KvDeadline(time, Stop);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        var call = new KvCall(limit ?? GivenTimeout ?? Patience, end.Token);
+        var call = new KvCall(time, end.Token);
         var waiting = request(Used.Client, lease, call);
+        KeyValue? previous = null;
         try
         {
-            KeyValue? previous = null;
             var turns = 0;
             for (var pause = RetryPause; Task.WaitAny([waiting], pause) < 0; pause = CheckInterval)
             {
@@ -90,12 +123,26 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         }
         catch (KvTimeoutException failure)
         {
-            throw new KvTimeoutException(late, failure) { Code = failure.Code, Endpoint = failure.Endpoint };
+            if (deadline.Left < RetryPause && IsBusy(name, lease, previous))
+            {
+                throw new KvBusyException($"{late} Another client holds it.") { Endpoint = failure.Endpoint };
+            }
+
+            throw new KvTimeoutException($"{late} The cluster did not respond.", failure) { Code = failure.Code, Endpoint = failure.Endpoint };
         }
         finally
         {
             end.Cancel();
             WriteNotes(call);
         }
+    }
+
+    /// <summary>Returns whether the cluster responds, and another client is first in the queue or was at the
+    /// last check. The caller's time is up, so this gets only a part of a request's limit.</summary>
+    private bool IsBusy(string name, long lease, KeyValue? previous)
+    {
+        var limit = TimeSpan.FromTicks(Used.OperationTimeout.Ticks / 5);
+        return Send((client, call) => client.FirstInQueueAsync(name, call), limit) is { } queue
+            && queue.Append(previous).Any(first => first is not null && first.Lease != lease);
     }
 }

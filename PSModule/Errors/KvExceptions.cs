@@ -90,11 +90,21 @@ public sealed class KvRevisionException : KvException
 }
 
 /// <summary>The time limit was exceeded. For a write, the message says that the outcome is unknown.</summary>
-public sealed class KvTimeoutException : KvException
+public class KvTimeoutException : KvException
 {
     internal KvTimeoutException(string message, Exception? inner = null)
         : base(KvErrorId.Timeout, ErrorCategory.OperationTimeout, message, inner)
     {
+    }
+}
+
+/// <summary>The cluster is available, but another client has the lock or the leadership.</summary>
+public sealed class KvBusyException : KvTimeoutException
+{
+    internal KvBusyException(string message)
+        : base(message)
+    {
+        Code = KvStatusCode.DeadlineExceeded;
     }
 }
 

@@ -12,6 +12,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
 {
     /// <summary>The name of the election.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
+    [Alias("N")]
     [ValidateNotNullOrEmpty]
     public string Name { get; set; } = string.Empty;
 
@@ -23,6 +24,8 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     [AllowNull]
     public string Value { get; set => field = value ?? Environment.MachineName; } = Environment.MachineName;
 
+    private protected override byte[] QueuedValue => KvText.Encode(Value);
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
@@ -31,13 +34,15 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
             return;
         }
 
-        Try(Name, () =>
+        Require(Name, () =>
         {
             var (answer, keeper) = Acquire(
                 Name,
-                (client, lease, call) => client.CampaignAsync(Name, KvText.Encode(Value), lease, call),
+                (client, lease, call) => client.CampaignAsync(Name, QueuedValue, lease, call),
                 $"The election '{Name}' was not won in time.");
-            WriteObject(new KvCandidacy(Used.Client, Name, Value, answer.Leader, keeper));
+            var candidacy = new KvCandidacy(Used.Client, Name, Value, answer.Leader, keeper);
+            ClaimOwner.Monitor(candidacy.Claim);
+            WriteObject(candidacy);
         });
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Management.Automation;
+using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
@@ -19,8 +20,15 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
 
     /// <summary>The script to run. It receives the lease as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1)]
+    [Alias("S")]
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
+
+    /// <summary>Stops the script and its programs as soon as the lease is lost. Its finally blocks run.</summary>
+    [Parameter]
+    public SwitchParameter StopOnLoss { get; set; }
+
+    private protected override bool IsPrecondition => StopOnLoss;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -36,11 +44,12 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
             return;
         }
 
-        var lease = new KvLease(keeper.Lease);
+        var lease = WithOrigin(new KvLease(keeper.Lease));
         var wasKept = false;
         try
         {
-            ScriptScope.Run(this, ScriptBlock!, lease);
+            new LeasedScript(this, () => keeper.IsLost, CheckAsync)
+                .Run(ScriptBlock!, lease, StopOnLoss, $"The lease {lease}");
             wasKept = !keeper.IsLost && Send((_, call) => keeper.IsKeptAsync(call));
         }
         finally
@@ -52,8 +61,14 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         {
             Report(
                 new KvConnectionException(
-                    KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, $"The lease {lease} ended while the script was running, and its keys were deleted."),
+                    KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, $"The lease {lease} ended while the script was running, and its keys were deleted.")
+                {
+                    EndsCommand = StopOnLoss && !ToleratesErrors,
+                },
                 lease);
         }
+
+        // For a warning, the next renewal is early enough.
+        Task CheckAsync() => StopOnLoss ? keeper.IsKeptAsync(new KvCall(Used.OperationTimeout, Stop)) : Task.CompletedTask;
     }
 }

@@ -11,6 +11,7 @@ public abstract class LockCommandBase : QueueCommandBase
 {
     /// <summary>The name of the lock.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
+    [Alias("N")]
     [ValidateNotNullOrEmpty]
     public string Name { get; set; } = string.Empty;
 

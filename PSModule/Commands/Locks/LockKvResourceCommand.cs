@@ -23,6 +23,11 @@ public sealed class LockKvResourceCommand : LockCommandBase
             return;
         }
 
-        Try(Name, () => WriteObject(Take(LeaseId)));
+        Require(Name, () =>
+        {
+            var held = Take(LeaseId);
+            ClaimOwner.Monitor(held.Claim);
+            WriteObject(held);
+        });
     }
 }

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -11,27 +12,32 @@ public sealed class UseKvLockCommand : LockCommandBase
 {
     /// <summary>The script to run. It receives the lock as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1)]
+    [Alias("S")]
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
+
+    /// <summary>Stops the script and its programs as soon as the lock is lost. Its finally blocks run.</summary>
+    [Parameter]
+    public SwitchParameter StopOnLoss { get; set; }
+
+    private protected override bool IsPrecondition => StopOnLoss;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        KvLock held;
-        try
+        KvLock? held = null;
+        Require(Name, () => held = WithOrigin(Take(0)));
+        if (held is null)
         {
-            held = Take(0);
-        }
-        catch (KvException failure)
-        {
-            Report(failure, Name);
             return;
         }
 
         var wasHeld = false;
         try
         {
-            ScriptScope.Run(this, ScriptBlock!, held);
+            var (claim, timeout) = (held.Claim, Used.OperationTimeout);
+            new LeasedScript(this, () => claim.HasEnded, () => claim.IsHeldAsync(new KvCall(timeout, Stop)))
+                .Run(ScriptBlock!, held, StopOnLoss, $"The lock '{Name}'");
             wasHeld = Send((_, call) => held.Claim.IsHeldAsync(call));
         }
         finally
@@ -45,6 +51,7 @@ public sealed class UseKvLockCommand : LockCommandBase
                 new KvConnectionException(
                     KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, $"The lock '{Name}' was lost while the script was running.")
                 {
+                    EndsCommand = StopOnLoss && !ToleratesErrors,
                     RecommendedAction = "Guard the script's writes with the lock's key (New-KvCompare -Exists), so that they fail if the lock is lost.",
                 },
                 held);

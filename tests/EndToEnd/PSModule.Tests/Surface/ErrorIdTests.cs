@@ -17,5 +17,8 @@ public sealed class ErrorIdTests
     [Fact]
     public void Exceptions_have_one_root_and_are_sealed() => Assert.All(
         typeof(KvException).Assembly.GetExportedTypes().Where(static t => typeof(Exception).IsAssignableFrom(t) && t != typeof(KvException)),
-        static t => Assert.True(t.IsSealed && t.BaseType == typeof(KvException)));
+        // Scripts that catch a timeout must also catch a busy lock.
+        static type => Assert.Equal(
+            (type != typeof(KvTimeoutException), type == typeof(KvBusyException) ? typeof(KvTimeoutException) : typeof(KvException)),
+            (type.IsSealed, type.BaseType)));
 }

@@ -1,0 +1,120 @@
+using System;
+using System.Diagnostics;
+using System.Management.Automation;
+using System.Threading;
+using System.Threading.Tasks;
+using Kv.PowerShell.Errors;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Runs a user's script that depends on a lock or a lease, and reacts to the loss while the script runs.
+/// Its output is passed on immediately, and its errors become errors of the cmdlet.</summary>
+/// <param name="owner">The cmdlet.</param>
+/// <param name="isLost">Returns what is known without a request.</param>
+/// <param name="check">Updates that with a request.</param>
+internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<Task> check)
+{
+    private const string Call =
+        "param($Script, $Argument, $KvOutput, $KvStopper) & { $_ = $args[1]; & $args[0] $args[1] } $Script $Argument";
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    /// <param name="script">The script.</param>
+    /// <param name="argument">Available as $_ and as the first parameter.</param>
+    /// <param name="stopsOnLoss">Whether a loss stops the script, instead of causing a warning.</param>
+    /// <param name="subject">The lock or lease in that warning.</param>
+    public void Run(ScriptBlock script, object argument, bool stopsOnLoss, string subject)
+    {
+        if (stopsOnLoss)
+        {
+            RunUntilLost(script, argument);
+            return;
+        }
+
+        var warning = $"{subject} was lost, but the script is still running. Use -StopOnLoss to stop it.";
+        var preference = owner.MyInvocation.BoundParameters.TryGetValue("WarningAction", out var given)
+            ? given
+            : owner.GetVariableValue("WarningPreference");
+        var isSilent = LanguagePrimitives.TryConvertTo<ActionPreference>(preference, out var action)
+            && action is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
+        // Only the pipeline thread can write to the cmdlet's warning stream.
+        var console = isSilent ? null : owner.Host.UI;
+        Run(Call, [script, argument], () => console?.WriteWarningLine(Printable.Text(warning)));
+    }
+
+    private void RunUntilLost(ScriptBlock script, object argument)
+    {
+        var stopper = new BlockStopper();
+        var output = new CmdletInfo("Write-KvOutput", typeof(OutputCommand));
+        try
+        {
+            Run(Call + " | & $KvOutput -Stopper $KvStopper", [script, argument, output, stopper], stopper.Stop);
+        }
+        catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
+        {
+            // The cmdlet reports the loss.
+        }
+        finally
+        {
+            // An enclosing Use-KvLock may have stopped this one.
+            if (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
+            {
+                stopper.Resume();
+            }
+        }
+    }
+
+    private void Run(string call, object[] arguments, Action onLoss)
+    {
+        using var pipeline = ScriptBlock.Create(call).GetSteppablePipeline(CommandOrigin.Internal, arguments);
+        using var ended = new ManualResetEventSlim();
+        // The script may block the thread pool.
+        var monitor = Task.Factory.StartNew(
+            () => Monitor(ended, onLoss), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            pipeline.Begin(owner);
+            pipeline.Process();
+            pipeline.End();
+        }
+        finally
+        {
+            ended.Set();
+            monitor.GetAwaiter().GetResult();
+        }
+    }
+
+    private void Monitor(ManualResetEventSlim ended, Action onLoss)
+    {
+        var (checking, sinceCheck) = (Task.CompletedTask, Stopwatch.StartNew());
+        while (!ended.Wait(PollInterval) && !owner.Stop.IsCancellationRequested)
+        {
+            if (isLost())
+            {
+                onLoss();
+                return;
+            }
+
+            if (checking.IsCompleted && sinceCheck.Elapsed >= CheckInterval)
+            {
+                checking = Task.Run(check);
+                sinceCheck.Restart();
+            }
+        }
+    }
+
+    /// <summary>The last command of a script that may be stopped.</summary>
+    [Cmdlet(VerbsCommunications.Write, "KvOutput")]
+    private sealed class OutputCommand : Cmdlet
+    {
+        [Parameter(ValueFromPipeline = true)]
+        public PSObject? InputObject { get; set; }
+
+        [Parameter]
+        public object? Stopper { get; set; }
+
+        protected override void ProcessRecord() =>
+            ((BlockStopper)PSObject.AsPSObject(Stopper).BaseObject).Write(() => WriteObject(InputObject));
+    }
+}
