@@ -51,9 +51,15 @@ Describe 'A cluster' -Tag Extended {
         (TabExpansion2 'Connect-KvCluster sha').CompletionMatches.CompletionText | Should -Be shared
     }
 
-    It 'does not replace a host that may still be booting' {
-        $null = Import-KvProfile $file 127.0.0.87
+    It 'does not replace a host that may still be booting, if it has no authority' {
+        $null = $plain | Export-KvProfile "$TestDrive/plain" | Import-KvProfile -Name 127.0.0.87
         { Connect-KvCluster 127.0.0.87 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop 3>$null } | Should -Throw '*Connecting to the host*'
+    }
+
+    It 'is not replaced by a host if it has an authority' -Tag Unix {
+        $null = Import-KvProfile $file 127.0.0.88
+        { Connect-KvCluster 127.0.0.88 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop } |
+            Should -Throw "No endpoint responded*$($named.Endpoint)*"
     }
 
     It 'is awaited by the full name of one of its hosts' -Tag Unix {

@@ -180,3 +180,11 @@ Describe 'A watch whose node is killed' -Tag Extended {
         $job.Verbose.ReadAll() -match 'resuming at revision' | Should -Not -BeNullOrEmpty
     }
 }
+
+Describe 'A watch of many keys' {
+    It 'reports each, and does not block other requests' {
+        $keys = 1..70 | ForEach-Object { "many/$_" }
+        $from = (Invoke-KvTransaction $keys.ForEach{ New-KvOperation Put $_ 1 }).Revision
+        (Watch-KvKey $keys -FromRevision $from -First 70 | Get-KvKey).Key | Sort-Object | Should -Be ($keys | Sort-Object)
+    }
+}

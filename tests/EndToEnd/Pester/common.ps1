@@ -99,3 +99,15 @@ function Invoke-Shell([string] $Command) {
 function Test-Port([int] $Port) {
     try { [System.Net.Sockets.TcpClient]::new('127.0.0.1', $Port).Dispose(); $true } catch [System.Net.Sockets.SocketException] { $false }
 }
+
+# Runs a script in a new runspace, where no try block of Pester changes how errors are handled. Returns its output, and
+# then the ids of its errors.
+function Invoke-Script([string] $Script) {
+    $setup = "$(Get-TimeLimitScript)Import-Module '$((Get-Module Kv).ModuleBase)/Kv.psd1'"
+    $shell = [powershell]::Create([initialsessionstate]::CreateDefault2()).AddScript("$setup; $Script")
+    $output = [Management.Automation.PSDataCollection[psobject]]::new()
+    $ending = try { $shell.Invoke($null, $output) } catch { $_.Exception.InnerException.ErrorRecord }
+    $output
+    @($shell.Streams.Error) + $ending | Where-Object { $_ } | ForEach-Object { $_.FullyQualifiedErrorId.Split(',')[0] }
+    $shell.Dispose()
+}

@@ -1,11 +1,11 @@
 namespace Kv.Client.Tests.Faults;
 
-/// <summary>Three members with authentication, whose peer connections can be cut.</summary>
+/// <summary>Three members with TLS and authentication, whose peer connections can be cut.</summary>
 /// <param name="isCompany">Whether clients know only the address of HAProxy, and an intermediate authority has issued all certificates.
 /// Members trust only the root, and clients only the intermediate.</param>
 public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyncLifetime
 {
-    private readonly TestCluster _cluster = isCompany ? TestCluster.PlanSecure(3, Elections.AsShipped) : TestCluster.Plan(3, Elections.AsShipped);
+    private readonly TestCluster _cluster = TestCluster.PlanSecure(3, Elections.AsShipped);
     private readonly Dictionary<Server, (Relay Relay, int Port)> _peers = [];
     private readonly Dictionary<string, int> _healthPorts = [];
     private Access _direct = null!;
@@ -22,15 +22,12 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
 
     public async Task InitializeAsync()
     {
-        _direct = new(Endpoints.Split(','));
-        if (isCompany)
-        {
-            using var root = new TestCertificates(_cluster.Directory);
-            using var issuer = new TestCertificates(_cluster.Directory, "issuer", root);
-            var node = issuer.IssueNode("node");
-            _tls = TestCertificates.Flags(node.Certificate, node.Key, root.AuthorityFile);
-            _direct = _direct with { Authority = issuer.AuthorityFile, Identity = issuer.Issue("user", "root", []) };
-        }
+        using var root = new TestCertificates(_cluster.Directory);
+        using var intermediate = new TestCertificates(_cluster.Directory, "issuer", root);
+        var issuer = isCompany ? intermediate : root;
+        var node = issuer.IssueNode("node");
+        _tls = TestCertificates.Flags(node.Certificate, node.Key, root.AuthorityFile);
+        _direct = new(Endpoints.Split(','), issuer.AuthorityFile, issuer.Issue("user", "root", []));
 
         foreach (var member in Members)
         {

@@ -34,6 +34,27 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
     [Fact]
     public Task Tokens_expire() => SurviveAsync(_ => cluster.RunWithInputAsync("pw\n", "user", "passwd", "root", "--interactive=false"));
 
+    [Fact]
+    public async Task An_idle_watch_outlives_a_compaction_and_its_member()
+    {
+        var leader = await cluster.LeaderAsync();
+        var members = cluster.Members.OrderBy(member => member == leader).ToList();
+        using var clients = cluster.Connect(members.Select(member => member.ClientUrl));
+        var from = await cluster.CreateAsync("idle/first");
+        clients.ForEach(client => client.Watch("idle/", from));
+        await clients.EachAsync(client => client.WhenSeenAsync("idle/first"));
+
+        await cluster.CreateAsync("unwatched/1");
+        await cluster.RunAsync("compaction", $"{await cluster.CreateAsync("unwatched/2")}");
+        // Each client advances its watch several times before a lock expires.
+        await cluster.OutlastLocksAsync();
+        members[0].Kill();
+
+        await cluster.CreateAsync("idle/last");
+        await clients.EachAsync(client => client.WhenSeenAsync("idle/last"));
+        Assert.All(clients, client => Assert.Equal(["idle/first", "idle/last"], client.Seen));
+    }
+
     /// <param name="fault">Gets the member that the clients use.</param>
     private async Task SurviveAsync(Func<Server, Task> fault, bool isLeader = true)
     {
@@ -76,6 +97,11 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
             }
         });
         await failing;
+
+        using var late = cluster.Connect(members.Select(member => member.ClientUrl));
+        await late.EachAsync(client => Eventually.Holds(
+            async () => await client.PutAsync($"late/{client.Name}") == Outcome.Applied,
+            $"{client.Name} connects while the fault lasts"));
 
         var last = await cluster.CreateAsync(prefix + "last");
         var stored = (await cluster.Admin.GetAllAsync(prefix)).Entries;

@@ -118,6 +118,39 @@ public sealed class NetworkTests
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
+    [Trait("Runs", "alone")]
+    public async Task Running_clients_use_their_renewed_certificate_files()
+    {
+        using var cluster = TestCluster.PlanSecure(1, "--bcrypt-cost=4");
+        using var first = new TestCertificates(cluster.Directory);
+        using var second = new TestCertificates(cluster.Directory, "second");
+        var (member, node) = (cluster.Nodes[0], first.IssueNode("node"));
+        var access = new Access([cluster.Endpoints], first.AuthorityFile, first.Issue("user", "user", []));
+        await member.Start(TestCertificates.Flags(node.Certificate, node.Key, first.AuthorityFile)).WhenReadyAsync();
+        foreach (var command in new[] { "user add root:pw", "auth enable", "put renewed/before x" })
+        {
+            await KvCtl.RunAsync([.. access.Flags, .. command.Split(' ')]);
+        }
+
+        using var clients = new Drivers(null) { new LibraryDriver(access), new KvctlDriver(access), new ModuleDriver(access) };
+        clients.ForEach(client => client.Watch("renewed/", 1));
+        await clients.EachAsync(client => client.WhenSeenAsync("renewed/before"));
+        await clients.EachAsync(client => client.LockAsync($"lock/{client.Name}"));
+
+        second.Issue("user", "user", []);
+        member.Kill();
+        await member.Start(TestCertificates.Flags(node.Certificate, node.Key, second.AuthorityFile)).WhenReadyAsync();
+
+        await clients.EachAsync(async client =>
+        {
+            Assert.Equal((client.Name, Outcome.Applied), (client.Name, await client.PutAsync($"renewed/{client.Name}")));
+            await client.WhenSeenAsync($"renewed/{client.Name}");
+            Assert.True(await client.IsHeldAsync(), $"{client.Name} lost its lock");
+        });
+    }
+
+    [Fact]
     public async Task Kvnode_gives_up_a_snapshot_of_a_frozen_member()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -1,0 +1,43 @@
+using Kv.Node.Options;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+
+namespace PSModule.Tests.Connections;
+
+public sealed class ClusterResolverTests
+{
+    [Theory]
+    [InlineData(null, "prod", "", "https://p:1 prod.crt")]
+    [InlineData(null, "http://prod", "", "http://prod")]
+    [InlineData(null, "prod:2379", "ETCDCTL_CACERT=ca.crt", "prod:2379 ca.crt")]
+    [InlineData(null, "prod dev", "", "prod dev")]
+    [InlineData(null, "dev", "ETCDCTL_CACERT=ca.crt", "http://d:1, or dev ca.crt")]
+    [InlineData(null, "dev.kvprofile", "", "http://d:1")]
+    [InlineData("dev", "", "ETCDCTL_PROFILE=prod", "http://d:1")]
+    [InlineData(null, "other", "ETCDCTL_PROFILE=prod", "other")]
+    [InlineData(null, "", "ETCDCTL_PROFILE=prod ETCDCTL_ENDPOINTS=other ETCDCTL_CACERT=ca.crt", "https://p:1 prod.crt")]
+    [InlineData(null, "", "ETCDCTL_ENDPOINTS=prod", "prod")]
+    [InlineData(null, "", "", null)]
+    public void Arguments_and_variables_select_one_cluster(string? name, string given, string variables, string? expected)
+    {
+        var target = Resolver(variables).Resolve(name, given.Split(' ', StringSplitOptions.RemoveEmptyEntries), null);
+        Assert.Equal(expected, target is null ? null : Describe(target));
+    }
+
+    [Fact]
+    public void An_unknown_profile_is_not_replaced_by_other_endpoints() => Assert.Throws<KvConnectionException>(
+        () => Resolver("ETCDCTL_PROFILE=typo ETCDCTL_ENDPOINTS=other").Resolve(null, [], null));
+
+    private static string Describe(ClusterTarget target) =>
+        $"{string.Join(' ', target.Endpoints)} {target.AuthorityFile}".Trim()
+        + (target.Host is { } host ? $", or {Describe(host)}" : "");
+
+    private static ClusterResolver Resolver(string variables) => new(
+        name => variables.Split(' ').Select(static pair => pair.Split('=')).FirstOrDefault(pair => pair[0] == name)?[1],
+        static name => name switch
+        {
+            "prod" => new ClusterProfile(["https://p:1"], 1, "prod.crt"),
+            "dev" or "dev.kvprofile" => new ClusterProfile(["http://d:1"], 2, null),
+            _ => null,
+        });
+}

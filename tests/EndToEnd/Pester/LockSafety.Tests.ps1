@@ -1,0 +1,125 @@
+# Tests that a script does not run without its lock, and that no lock outlives its script.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $connection = Connect-SpecCluster
+    $module = (Get-Module Kv).Path
+}
+
+Describe 'A lock that another client holds' {
+    BeforeAll { $rival = Lock-KvResource busy -NoWait }
+
+    AfterAll { $rival | Unlock-KvResource }
+
+    It 'leads to catch: <_>' -ForEach @(
+        { Lock-KvResource busy -NoWait }
+        { Enter-KvElection busy -NoWait }
+        { Use-KvLock busy { 'deployed' } -NoWait }
+    ) {
+        $ErrorActionPreference = 'Continue'
+        $output = try { & $_; 'deployed' } catch [Kv.PowerShell.Errors.KvBusyException] { $_.FullyQualifiedErrorId }
+        $output | Should -BeLike 'KvTimeout,*'
+        (Get-KvKey busy/*).Key | Should -Be $rival.LockKey
+    }
+
+    It 'is reported as busy after a wait' -Tag Extended {
+        $lease = New-KvLease 600
+        $failure = { Lock-KvResource busy -TimeoutSec 1 -LeaseId $lease } | Should -Throw -PassThru
+        $failure.Exception | Should -BeOfType Kv.PowerShell.Errors.KvBusyException
+    }
+
+    It 'ends a script that has no error handling' {
+        Invoke-Script { $null = Connect-KvCluster spec; Lock-KvResource busy -NoWait; 'deployed' } | Should -Be KvTimeout
+    }
+
+    It 'returns nothing with -ErrorAction <_>' -ForEach SilentlyContinue, Ignore, Continue {
+        Lock-KvResource busy -NoWait -ErrorAction $_ 2>$null | Should -BeNullOrEmpty
+    }
+}
+
+Describe 'With -StopOnLoss, a script block' -Tag Extended {
+    It 'has the variables, streams and errors of any other' {
+        $outer = 'visible'
+        Use-KvLock same { $outer; $null; , (1, 2); Write-Warning $_.Name } -StopOnLoss 3>&1 | ForEach-Object { "$_" } |
+            Should -Be visible, '', '1 2', same
+        Use-KvLock same { 1; 2 } -StopOnLoss | Select-Object -First 1 | Should -Be 1
+        { Use-KvLock same { throw 'broken' } -StopOnLoss } | Should -Throw broken
+        Test-KvKey same/* | Should -BeFalse
+    }
+
+    It 'stops, and runs its finally block: <_>' -ForEach @(
+        { Start-Sleep 600 }
+        { while ($true) { } }
+        { while ($true) { 'output' } }
+        { Use-KvLock inner { Wait-KvKey never } -StopOnLoss }
+    ) {
+        $work, $steps = $_, [Collections.Generic.List[string]]::new()
+        {
+            Use-KvLock lost -StopOnLoss {
+                try { Remove-KvKey $_.LockKey; & $work; $steps.Add('continued') }
+                catch { $steps.Add('caught') }
+                finally { 'output'; $steps.Add((Set-KvKey cleaned up -PassThru).Key) }
+            } | ForEach-Object { Start-Sleep -Milliseconds 5 }
+        } | Should -Throw -ErrorId 'KvLeaseLost,*'
+        $steps | Should -Be cleaned
+    }
+
+    It 'ends its program and the children of that' -Tag Linux {
+        $ids = [Collections.Generic.List[int]]::new()
+        {
+            Use-KvLock program -StopOnLoss { sh -c 'sleep 600 & echo $$ $!; wait' } |
+                ForEach-Object { $ids.AddRange([int[]] -split $_); Remove-KvKey program/* -Force }
+        } | Should -Throw -ErrorId 'KvLeaseLost,*'
+        $ids | Should -HaveCount 2
+        Wait-Spec { -not (Get-Process -Id $ids -ErrorAction Ignore | Where-Object Path) }
+    }
+
+    It 'also stops with a lease' {
+        { Use-KvLease 600 { $_ | Remove-KvLease; Start-Sleep 600 } -StopOnLoss } | Should -Throw -ErrorId 'KvLeaseLost,*'
+    }
+}
+
+Describe 'The lock of a job' -Tag Extended {
+    BeforeAll {
+        function Start-LockJob([string] $Script) {
+            $setup = "Import-Module '$module'; `$PSDefaultParameterValues['*-Kv*:Connection'] = `$args[0]"
+            Start-ThreadJob ([scriptblock]::Create("$setup; $Script")) -ArgumentList $connection
+        }
+    }
+
+    It 'causes a warning while the block still runs, if it is lost' {
+        $job = Start-LockJob { Use-KvLock warned { Remove-KvKey $_.LockKey; Wait-KvKey never } }
+        try { Wait-Spec { $job.Warning.Count -gt 0 } } finally { $job | Stop-Job }
+        $job.Warning[0].Message | Should -BeLike "The lock 'warned' was lost*"
+        $job | Remove-Job
+    }
+
+    It 'is released after: <_>' -ForEach @(
+        { $lock = Lock-KvResource left -TimeToLive 600; $lock.IsHeld; throw 'broken' }
+        { $leader = Enter-KvElection left -TimeToLive 600; $leader.IsLeader; throw 'broken' }
+        { $lock = Lock-KvResource left -TimeToLive 600; $lock.IsHeld }
+        { $lock = Lock-KvResource left -TimeToLive 600; $lock.IsHeld; Write-Error broken }
+    ) {
+        $job = Start-LockJob $_ | Wait-Job
+        $job.Output | Should -BeTrue
+        $job | Remove-Job
+        Wait-Spec { -not (Test-KvKey left/*) }
+    }
+
+    It 'stays with the caller to which the job returns it' {
+        $job = Start-LockJob { Lock-KvResource returned; $null = Lock-KvResource dropped }
+        $lock = $job | Receive-Job -Wait -AutoRemoveJob
+        Wait-Spec { -not (Test-KvKey dropped/*) }
+        $lock.IsHeld | Should -BeTrue
+        $lock | Unlock-KvResource
+    }
+
+    It 'goes to the next parallel iteration after one has failed' {
+        $ErrorActionPreference = 'Continue'
+        1, 2 | ForEach-Object -ThrottleLimit 1 -Parallel {
+            Import-Module $using:module
+            (Lock-KvResource turns -TimeoutSec 120 -Connection $using:connection).IsHeld
+            throw 'broken'
+        } 2>$null | Should -Be $true, $true
+    }
+}

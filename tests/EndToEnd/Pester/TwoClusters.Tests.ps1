@@ -1,0 +1,173 @@
+# Tests scripts that use two clusters. The shared one is the default connection, and must not change.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $prod = Connect-SpecCluster
+    $dev = New-KvCluster dev -Count 1 | Start-KvNode | Connect-KvCluster -NoDefault
+    $ConfirmPreference = 'None'
+
+    function Get-State($Connection) {
+        @(
+            Get-KvKey -Connection $Connection | ForEach-Object { "$($_.Key)=$($_.Value)" }
+            Get-KvUser -Connection $Connection | ForEach-Object { "$($_.Name):$($_.Role)" }
+            Get-KvRole -Connection $Connection | ForEach-Object { "$($_.Name):$($_.Permission)" }
+            (Get-KvLease -Connection $Connection).LeaseId -contains 42
+        ) -join ' '
+    }
+}
+
+AfterAll {
+    Get-KvConnection | Disconnect-KvCluster
+    Remove-SpecCluster dev
+}
+
+Describe 'An object from another cluster' -Tag Extended {
+    BeforeAll { $null = New-PSDrive dev KvStore '' -Connection $dev -Scope Global }
+
+    BeforeEach {
+        foreach ($one in $prod, $dev) {
+            $there = @{ Connection = $one; ErrorAction = 'Ignore' }
+            Remove-KvKey * -Force @there
+            Set-KvKey tmp/a $one.ClusterName @there
+            $null = New-KvUser anna -NoPassword @there
+            $null = New-KvRole app @there
+            $null = New-KvLease 600 -LeaseId 42 @there
+        }
+        $key = Get-KvKey tmp/a -Connection $dev
+    }
+
+    It 'is changed in its own cluster: <_>' -ForEach @(
+        { Get-KvKey tmp/ -Prefix -Connection $dev | Remove-KvKey }
+        { Remove-KvKey $key }
+        { Remove-KvKey -LiteralKey $key }
+        { $key | Rename-KvKey -Destination tmp/b }
+        { Copy-KvKey $key tmp/b }
+        { $key | New-KvOperation Remove | Invoke-KvTransaction }
+        { (Invoke-KvTransaction (New-KvOperation Get tmp/a) -Connection $dev).Result.Row | Remove-KvKey }
+        { Watch-KvKey tmp/a -IncludeSnapshot -First 1 -Connection $dev | Remove-KvKey }
+        { Get-ChildItem dev:/tmp | Remove-KvKey }
+        { Get-ChildItem dev:/tmp | Remove-Item }
+        { Get-Item dev:/tmp/a | Set-Content -Value new }
+        { Get-KvLease 42 -Connection $dev | Remove-KvLease }
+        { Remove-KvLease (Get-KvLease 42 -Connection $dev) }
+        { Get-KvUser -Connection $dev | Grant-KvRole app }
+        { Get-KvUser -Connection $dev | Remove-KvUser }
+        { Remove-KvUser (Get-KvUser -Connection $dev) }
+        { Get-KvRole -Connection $dev | Grant-KvPermission -Key a -Access Read }
+        { Get-KvRole -Connection $dev | Remove-KvRole }
+    ) {
+        $inProd, $inDev = (Get-State $prod), (Get-State $dev)
+        $null = & $_
+        Get-State $prod | Should -Be $inProd
+        Get-State $dev | Should -Not -Be $inDev
+    }
+
+    It 'is changed in its own cluster if it is a member' {
+        $learner = Add-KvMember "http://127.0.0.1:$(New-ClosedPort)" -Learner -Connection $dev
+        $learner | Remove-KvMember
+        Get-KvMember -NoStatus -Connection $dev | Should -HaveCount 1
+    }
+
+    It 'can share a pipeline with objects of the default cluster' {
+        $key, (Get-KvKey tmp/a) | Remove-KvKey
+        (Test-KvKey tmp/a), (Test-KvKey tmp/a -Connection $dev) | Should -Be $false, $false
+    }
+
+    It 'stands for its namesake with -Connection' {
+        $key | Remove-KvKey -Connection $prod
+        (Test-KvKey tmp/a), (Test-KvKey tmp/a -Connection $dev) | Should -Be $false, $true
+    }
+
+    It 'is copied by Set-KvKey' {
+        $key | Set-KvKey
+        (Get-KvKey tmp/a).Value | Should -Be dev
+    }
+
+    It 'is refused if the cluster is unclear: <_>' -ForEach @(
+        { $key | Set-KvKey -Value new }
+        { Set-KvKey $key new }
+        { Remove-KvKey $key, (Get-KvKey tmp/a) }
+    ) {
+        $_ | Should -Throw -ErrorId 'KvClusterMismatch,*'
+        (Get-KvKey tmp/a).Value | Should -Be spec
+    }
+
+    It 'is refused once its cluster is disconnected' {
+        $output = Invoke-Script {
+            $null = Connect-KvCluster spec
+            $key = Get-KvKey tmp/a -Connection (Connect-KvCluster dev -NoDefault)
+            Disconnect-KvCluster dev
+            $key | Remove-KvKey
+        }
+        $output | Should -Be 'KvNotConnected'
+    }
+
+    It 'is released in its own cluster, also from another runspace' {
+        $lock, $leader = (Lock-KvResource held -Connection $dev), (Enter-KvElection held2 -Connection $dev)
+        $lease, $module = (Get-KvLease 42 -Connection $dev), (Get-Module Kv).Path
+        $output = 1 | ForEach-Object -Parallel {
+            Import-Module $using:module
+            $using:lock | Unlock-KvResource
+            $using:leader | Exit-KvElection
+            $using:lease | Remove-KvLease
+        } *>&1
+        $output | Should -BeNullOrEmpty
+        Get-KvLease -Connection $dev | Should -BeNullOrEmpty
+    }
+
+    It 'has its cluster named in a confirmation' {
+        $key | Remove-KvKey -Verbose 4>&1 | Out-String -Width 500 | Should -BeLike "*key 'tmp/a' in dev at $($dev.Endpoint)*"
+    }
+}
+
+Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
+    It '<Result>: <Statement>' -ForEach @(
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster $down' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster $down -ErrorAction Stop' }
+        @{ Result = 'ends'; Statement = '$c = Connect-KvCluster $down -NoDefault' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name unknown' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster $unset' }
+        @{ Result = 'ends'; Statement = '$ErrorActionPreference = "SilentlyContinue"; & { Connect-KvCluster $down }' }
+        @{ Result = 'continues'; Statement = 'try { Connect-KvCluster $down } catch [Kv.PowerShell.Errors.KvException] { }' }
+        @{ Result = 'continues'; Statement = 'Connect-KvCluster $down -ErrorAction SilentlyContinue' }
+    ) {
+        $setup = "`$down = '127.0.0.1:$(New-ClosedPort)'; `$c = Connect-KvCluster spec; 'connected'"
+        $output = Invoke-Script "$setup; $Statement; (Get-KvConnection -Default).ClusterName"
+        $output | Should -Contain connected
+        $output -contains 'spec' | Should -Be ($Result -eq 'continues')
+    }
+}
+
+Describe 'The name of a cluster' -Tag Extended {
+    It 'is in the table of connections, and selects one' {
+        $dev | Out-String -Width 80 | Should -Match 'ClusterName(?s:.*) dev '
+        (Get-KvMember -Connection dev).Name | Should -Be dev-n1
+        (Get-KvClusterStatus -Connection DEV).HexClusterId | Should -Be $dev.HexClusterId
+        { Set-KvKey a b -Connection test } | Should -Throw "*no open connection*'test'*"
+    }
+
+    It 'comes from ETCDCTL_PROFILE' {
+        $env:ETCDCTL_PROFILE = $prod | Export-KvProfile "$TestDrive/live"
+        try { Invoke-Script { (Connect-KvCluster).ClusterName } | Should -Be live }
+        finally { $env:ETCDCTL_PROFILE = $null }
+    }
+
+    It 'is not needed by a vault, which uses the current connection from its own runspace' {
+        Invoke-Script {
+            & (Get-Module Kv) 'Kv.Extension\Set-Secret' -Name a -Secret b -VaultName kv -AdditionalParameters @{}
+        } | Should -BeNullOrEmpty
+        (Test-KvKey secrets/value/a), (Test-KvKey secrets/value/a -Connection dev) | Should -Be $true, $false
+    }
+}
+
+Describe 'Repeated connections' -Tag Extended {
+    It 'stay open only while they are in use' {
+        $output = Invoke-Script {
+            $kept = Connect-KvCluster dev
+            1..50 | ForEach-Object { $null = Connect-KvCluster dev }
+            (Get-KvConnection).Count
+            Test-KvConnection -Connection $kept
+        }
+        $output | Should -Be 2, $true
+    }
+}
