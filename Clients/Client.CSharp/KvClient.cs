@@ -95,8 +95,12 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <inheritdoc/>
-    public async Task<bool> TryUpdateAsync(string key, KvValue value, long modRevision, CancellationToken cancellationToken = default) =>
-        (await Transaction().If(KvCondition.Unchanged(key, modRevision)).Put(key, value).CommitAsync(cancellationToken).ConfigureAwait(false)).Succeeded;
+    public async Task<bool> TryUpdateAsync(string key, KvValue value, long modRevision, CancellationToken cancellationToken = default)
+    {
+        var unchanged = Transaction().If(KvCondition.Unchanged(key, modRevision));
+        var write = modRevision == 0 ? unchanged.Put(key, value) : unchanged.Update(key, value);
+        return (await write.CommitAsync(cancellationToken).ConfigureAwait(false)).Succeeded;
+    }
 
     /// <inheritdoc/>
     public async Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default) =>

@@ -50,6 +50,10 @@ public sealed class KvTransaction
     /// <exception cref="KvOutcomeUnknownException">The transaction may have been applied.</exception>
     public Task<KvTransactionResult> CommitAsync(CancellationToken cancellationToken = default) => _commit(this, cancellationToken);
 
+    /// <summary>Writes a key that must exist, and keeps its lease.</summary>
+    internal KvTransaction Update(string key, KvValue value) =>
+        Add(new() { RequestPut = new() { Key = Ranges.Key(key), Value = value.Wire, IgnoreLease = true } });
+
     private async Task<KvTransactionResult> RunAsync(Connection connection, CancellationToken stop)
     {
         var request = _request.Clone();
