@@ -26,6 +26,8 @@ public interface IKvClient
 
     /// <summary>Writes a key that expires after a time, even if this program ends, and returns the revision of the write. The time is
     /// rounded up to whole seconds, and a new leader may extend it.</summary>
+    /// <remarks>A repeated call with the same time first renews the key's lease, so even a failed one may
+    /// postpone the expiry.</remarks>
     Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
 
     /// <summary>Writes a key unless it exists, and returns whether it was written.</summary>

@@ -76,7 +76,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public async Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
-        await PutAsync(key, value, await GrantFixedAsync(timeToLive, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+        await Expiry(key, timeToLive).PutAsync(value.Wire, cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public Task<bool> TryCreateAsync(string key, KvValue value, CancellationToken cancellationToken = default) => TryUpdateAsync(key, value, 0, cancellationToken);
@@ -90,7 +90,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
             return false;
         }
 
-        var lease = await GrantFixedAsync(timeToLive, cancellationToken).ConfigureAwait(false);
+        var id = await Expiry(key, timeToLive).GrantAsync(cancellationToken).ConfigureAwait(false);
+        var lease = new KvLease(id, timeToLive, () => CancellationToken.None, () => ValueTask.CompletedTask);
         return (await Transaction().If(KvCondition.Missing(key)).Put(key, value, lease).CommitAsync(cancellationToken).ConfigureAwait(false)).Succeeded;
     }
 
@@ -168,12 +169,10 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     private static long Seconds(TimeSpan time) => (long)Math.Ceiling(time.TotalSeconds);
 
-    /// <summary>Grants a lease that is never renewed.</summary>
-    private async Task<KvLease> GrantFixedAsync(TimeSpan timeToLive, CancellationToken stop)
+    private KeyExpiry Expiry(string key, TimeSpan timeToLive)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
-        var (lease, _) = await LeaseCalls.GrantAsync(_connection, Seconds(timeToLive), stop).ConfigureAwait(false);
-        return new(lease.ID, timeToLive, static () => CancellationToken.None, static () => ValueTask.CompletedTask);
+        return new(_connection, Ranges.Key(key), Seconds(timeToLive));
     }
 
     private async Task<KvEntry?> FirstAsync(RangeRequest request, CancellationToken stop) =>

@@ -12,8 +12,15 @@ internal static class LeaseCalls
 
     /// <summary>A repeated grant leaves at most a lease without keys, which expires.</summary>
     public static Task<(LeaseGrantResponse Response, long Sent)> GrantAsync(Connection connection, long seconds, CancellationToken stop) =>
-        connection.RunAsync(new LeaseGrantRequest { TTL = seconds }, async (request, member, options) =>
+        GrantAsync(connection, seconds, static () => 0, stop);
+
+    /// <param name="newId">Called for each attempt, since a failed one may have taken its id. With 0, the
+    /// server chooses.</param>
+    public static Task<(LeaseGrantResponse Response, long Sent)> GrantAsync(
+        Connection connection, long seconds, Func<long> newId, CancellationToken stop) =>
+        connection.RunAsync(seconds, async (ttl, member, options) =>
         {
+            var request = new LeaseGrantRequest { TTL = ttl, ID = newId() };
             var sent = connection.Time.GetTimestamp();
             return (await member.CallAsync(Rpc.LeaseGrant, request, options).ConfigureAwait(false), sent);
         }, new(IsRepeatable: true, NeedsLeader: true), stop);
