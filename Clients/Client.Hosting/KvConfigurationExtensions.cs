@@ -10,7 +10,8 @@ public static class KvConfigurationExtensions
     /// <summary>Loads the keys with a prefix. With the prefix app/, the key app/Mail/Host is the setting Mail:Host.</summary>
     /// <param name="optional">Whether the configuration is built without these settings if they cannot be loaded. They then arrive
     /// later.</param>
-    /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds.</param>
+    /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds,
+    /// or 5 for optional settings.</param>
     /// <param name="configure">Changes the options from the connection string. Set a logger factory here to see warnings.</param>
     public static IConfigurationBuilder AddKv(
         this IConfigurationBuilder builder, string connectionString, string prefix, bool optional = false, TimeSpan? startupTimeout = null,

@@ -42,7 +42,8 @@ public static class KvHostingExtensions
     /// <param name="connectionName">The name under ConnectionStrings in the configuration so far.</param>
     /// <param name="optional">Whether the application starts without these settings if they cannot be loaded. They then arrive
     /// later.</param>
-    /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds.</param>
+    /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds,
+    /// or 5 for optional settings.</param>
     /// <param name="configure">Changes the options from the connection string. The source has its own client.</param>
     /// <exception cref="KvException">Required settings cannot be loaded.</exception>
     public static IHostApplicationBuilder AddKvConfiguration(

@@ -27,4 +27,7 @@ internal static partial class Log
 
     [LoggerMessage(108, LogLevel.Error, "Ignoring the settings under {Prefix} until they are corrected: {Reason}")]
     public static partial void SettingsInvalid(this ILogger logger, string prefix, string reason);
+
+    [LoggerMessage(109, LogLevel.Warning, "Starting without the settings under {Prefix} after {Seconds} s")]
+    public static partial void StartingWithoutSettings(this ILogger logger, string prefix, double seconds);
 }

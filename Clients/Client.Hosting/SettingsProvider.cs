@@ -12,7 +12,6 @@ internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout l
     /// <summary>Three missed checks of the view.</summary>
     private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
 
-    private static readonly TimeSpan StartupTimeoutDefault = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
 
     private readonly KvClient _client = new(options);
@@ -21,7 +20,13 @@ internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout l
     private volatile KvException? _failure;
     private volatile InvalidDataException? _invalid;
     private HashSet<string> _warnings = [];
+    private volatile bool _isDisposed;
     private Task? _following;
+
+    /// <summary>The providers whose wait optional settings do not repeat. Empty after loading.</summary>
+    public List<SettingsProvider> Earlier { get; } = [];
+
+    private TimeSpan StartupTimeout => startupTimeout ?? TimeSpan.FromSeconds(isOptional ? 5 : 30);
 
     private string NotLoaded =>
         $"cannot load the settings under {layout.Name}: {_invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time"}";
@@ -34,7 +39,14 @@ internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout l
         }
 
         _following = Task.Run(FollowAsync);
-        Task.WhenAny(_settled.Task, _following).Wait(startupTimeout ?? StartupTimeoutDefault);
+        var hasWaited = isOptional && Earlier.Exists(one => one.HasWaitedInVain(options, StartupTimeout));
+        Earlier.Clear();
+        var wait = hasWaited ? TimeSpan.Zero : StartupTimeout;
+        if (!Task.WhenAny(_settled.Task, _following).Wait(wait) && isOptional)
+        {
+            logger.StartingWithoutSettings(layout.Name, wait.TotalSeconds);
+        }
+
         if (_invalid is { } invalid)
         {
             Dispose();
@@ -56,7 +68,16 @@ internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout l
             data: new Dictionary<string, object> { ["age"] = age, ["revision"] = revision })
         : HealthCheckResult.Degraded(NotLoaded);
 
-    public void Dispose() => _client.Dispose();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _client.Dispose();
+    }
+
+    private bool HasWaitedInVain(KvClientOptions cluster, TimeSpan time) =>
+        _following is not null && !_settled.Task.IsCompleted && !_isDisposed
+        && time != Timeout.InfiniteTimeSpan && time <= StartupTimeout
+        && cluster.Endpoints.SequenceEqual(options.Endpoints);
 
     private async Task FollowAsync()
     {

@@ -9,7 +9,13 @@ internal sealed class SettingsSource(Func<SettingsProvider> create) : IConfigura
 {
     private volatile SettingsProvider? _latest;
 
-    public IConfigurationProvider Build(IConfigurationBuilder builder) => _latest = create();
+    public IConfigurationProvider Build(IConfigurationBuilder builder)
+    {
+        var provider = create();
+        var sources = builder.Sources.OfType<SettingsSource>();
+        provider.Earlier.AddRange(sources.Select(source => source._latest).OfType<SettingsProvider>());
+        return _latest = provider;
+    }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(_latest!.CheckHealth());

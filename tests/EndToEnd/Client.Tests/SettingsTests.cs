@@ -85,4 +85,30 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
         using var plain = (ConfigurationRoot)new ConfigurationBuilder().AddKv(server.ConnectionString, "store/").Build();
         Assert.Equal("old", plain["Mail:Host"]);
     }
+
+    [Fact]
+    public Task Optional_settings_wait_once() => StartDuringOutageAsync(TimeSpan.FromSeconds(0.1), "0.1");
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    public Task Optional_settings_wait_briefly_by_default() => StartDuringOutageAsync(null, "5");
+
+    private async Task StartDuringOutageAsync(TimeSpan? timeout, string seconds)
+    {
+        await _kv.PutAsync("late/Color", "blue");
+        using var relay = Relay.To(server.Server.Endpoint);
+        relay.IsCut = true;
+        var cut = Patient.Settings($"Endpoints={relay.Url}");
+        using var log = new TestLog();
+        using var settings = new ConfigurationManager();
+        settings.AddKv(cut, "late/", optional: true, timeout, options => options.LoggerFactory = log);
+        settings.AddKvJson(cut, "late.json", optional: true, timeout, options => options.LoggerFactory = log);
+        // This replaces all providers.
+        settings.SetBasePath(AppContext.BaseDirectory);
+
+        var waits = log.Text.Split('\n').Where(line => line.Contains("Starting without"));
+        Assert.Equal([seconds, "0", "0", "0"], waits.Select(line => line.Split(' ')[^2]));
+        relay.IsCut = false;
+        await Eventually.Holds(() => settings["Color"] == "blue", "the settings arrive");
+    }
 }
