@@ -2,7 +2,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Kv.Client.Hosting;
 
-internal sealed class ClusterHealthCheck(KvClient client) : IHealthCheck
+internal sealed class ClusterHealthCheck(IKvClient client) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {

@@ -29,10 +29,10 @@ public static class KvHostingExtensions
             return new KvClient(options);
         });
         builder.Services.TryAddSingleton(services => services.GetRequiredKeyedService<KvClient>(connectionName));
-        builder.Services.TryAddKeyedSingleton<IKvClient>(connectionName, (services, name) => services.GetRequiredKeyedService<KvClient>(name));
-        builder.Services.TryAddSingleton<IKvClient>(services => services.GetRequiredService<KvClient>());
+        var client = new ClientRegistration(builder.Services, connectionName);
+        client.Add();
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
-            connectionName, services => new ClusterHealthCheck(services.GetRequiredKeyedService<KvClient>(connectionName)), null, Tags));
+            connectionName, services => new ClusterHealthCheck(client.Resolve(services)), null, Tags));
         return builder;
     }
 

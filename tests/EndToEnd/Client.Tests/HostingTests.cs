@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using NSubstitute;
 
 namespace Kv.Client.Tests;
 
@@ -87,6 +88,47 @@ public sealed class HostingTests(SharedServer server)
         second.End.SetResult();
         await stopping;
         Assert.Null(await _kv.GetLeaderAsync("work"));
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData(null, false)]
+    [InlineData("kv", true)]
+    [InlineData("kv", false)]
+    public async Task The_health_check_calls_the_substitute_of_its_connection(string? key, bool isEarlier)
+    {
+        var substitute = Substitute.For<IKvClient>();
+        var builder = CreateBuilder("");
+        builder.Configuration["ConnectionStrings:real"] = server.ConnectionString;
+        if (isEarlier)
+        {
+            builder.Services.AddKeyedSingleton(key, substitute);
+        }
+
+        builder.AddKvClient("kv").AddKvClient("real");
+        if (!isEarlier)
+        {
+            builder.Services.AddKeyedSingleton(key, substitute);
+        }
+
+        using var host = builder.Build();
+        var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(HealthStatus.Healthy, report.Status);
+        Assert.Single(substitute.ReceivedCalls());
+    }
+
+    [Fact]
+    public async Task Another_default_client_does_not_hide_an_outage()
+    {
+        using var relay = Relay.To(server.Server.Endpoint);
+        relay.IsCut = true;
+        var builder = CreateBuilder($"Endpoints={relay.Url};Timeout=0.05");
+        builder.Configuration["ConnectionStrings:other"] = server.ConnectionString;
+        builder.AddKvClient("kv").AddKvClient("other");
+        builder.Services.AddSingleton(services => services.GetRequiredKeyedService<IKvClient>("other"));
+        using var host = builder.Build();
+        var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(HealthStatus.Unhealthy, report.Entries["kv"].Status);
     }
 
     internal static HostApplicationBuilder CreateBuilder(string connection) => Host.CreateEmptyApplicationBuilder(new() { Args = [$"--ConnectionStrings:kv={connection}"] });
