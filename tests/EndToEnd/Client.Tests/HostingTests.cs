@@ -4,6 +4,7 @@ using Kv.Client.Tests.Faults;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using NSubstitute;
 
@@ -35,6 +36,37 @@ public sealed class HostingTests(SharedServer server)
         await _kv.Transaction().DeletePrefix("pair/").CommitAsync();
         await Eventually.Holds(() => seen.Last().Left == 0, "the settings are removed");
         Assert.All(seen, pair => Assert.Equal(pair.Left, pair.Right));
+    }
+
+    [Fact]
+    public async Task Valid_json_that_does_not_bind_fails_only_its_options()
+    {
+        await _kv.PutAsync("pair.json", """{"Left": 1}""");
+        using var log = new TestLog();
+        using var host = Build();
+        await host.StartAsync();
+        var options = host.Services.GetRequiredService<IOptionsMonitor<Pair>>();
+        var last = options.CurrentValue;
+        options.OnChange(pair => last = pair);
+
+        await _kv.PutAsync("pair.json", """{"Left": "no number"}""");
+        await log.WhenLoggedAsync("failed to apply the settings");
+        Assert.Throws<InvalidOperationException>(() => options.CurrentValue);
+        var report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal((1, HealthStatus.Healthy), (last.Left, report.Status));
+        using var second = Build();
+        await Assert.ThrowsAsync<InvalidOperationException>(() => second.StartAsync());
+
+        await _kv.PutAsync("pair.json", """{"Left": 2}""");
+        await Eventually.Holds(() => last.Left == 2, "the correction arrives");
+
+        IHost Build()
+        {
+            var builder = CreateBuilder(server.ConnectionString);
+            builder.AddKvJsonConfiguration("kv", "pair.json").Services.AddSingleton<ILoggerFactory>(log);
+            builder.Services.AddOptions<Pair>().Bind(builder.Configuration).ValidateOnStart();
+            return builder.Build();
+        }
     }
 
     [Fact]
