@@ -17,6 +17,9 @@ internal sealed record ClientSettings
 {
     public required IReadOnlyList<string> Endpoints { get; init; }
 
+    /// <summary>The cluster that a member must belong to before it gets a call; null for any.</summary>
+    public ulong? ClusterId { get; init; }
+
     public string AuthorityFile { get; init; } = "";
 
     public string CertificateFile { get; init; } = "";

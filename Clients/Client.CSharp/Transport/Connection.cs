@@ -162,7 +162,8 @@ internal sealed class Connection : IDisposable
                 var status = (problem as RpcException)?.Status
                     ?? new Status(problem is TimeoutException ? StatusCode.DeadlineExceeded : StatusCode.Cancelled, "", problem);
                 var reason = member.Explain(status);
-                if (member.Login.CanRenew && (ClientRules.NeedsLogin(status.Detail) || reason == Login.Outdated) && logins++ < ClientRules.LoginsMax)
+                var needsLogin = member.Login.CanRenew && ClientRules.NeedsLogin(status.Detail);
+                if ((needsLogin || reason == Login.Outdated) && logins++ < ClientRules.LoginsMax)
                 {
                     member.Login.Forget(headers);
                     continue;

@@ -67,7 +67,7 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
         lock (_gate)
         {
             return _headers is { IsFaulted: false, IsCanceled: false } running ? running
-                : _headers = CanRenew ? AuthenticateAsync().Observed() : Task.FromResult(Headers.Of(settings.Token));
+                : _headers = OpenAsync().Observed();
         }
     }
 
@@ -82,6 +82,14 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
                 _headers = null;
             }
         }
+    }
+
+    private async Task<Headers> OpenAsync()
+    {
+        var headers = CanRenew ? await AuthenticateAsync().ConfigureAwait(false) : Headers.Of(settings.Token);
+        return settings.ClusterId is null
+            ? headers
+            : await ClusterCheck.RunAsync(settings, member, headers).ConfigureAwait(false);
     }
 
     private async Task<Headers> AuthenticateAsync()

@@ -139,7 +139,8 @@ internal sealed class MemberChannel : IDisposable
         // A token does not outlive its connection: a restored etcd would not reject it, but wait until its log is as long as at
         // that login.
         Login.Forget();
-        if (Login.CanRenew && context.InitialRequestMessage.Headers.Contains("token"))
+        var headers = context.InitialRequestMessage.Headers;
+        if ((Login.CanRenew && headers.Contains("token")) || headers.Contains(ClusterCheck.Header))
         {
             throw new DialException(Login.Outdated);
         }

@@ -101,6 +101,7 @@ internal sealed class GlobalFlags
         return new ClientSettings
         {
             Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],
+            ClusterId = found.Count > 0 || _endpoints.IsGiven(parsed) ? null : profile?.ClusterId,
             AuthorityFile = profile is null || _cacert.IsGiven(parsed) ? Value(parsed, _cacert) : profile.AuthorityFile ?? "",
             CertificateFile = Value(parsed, _cert),
             KeyFile = Value(parsed, _key),

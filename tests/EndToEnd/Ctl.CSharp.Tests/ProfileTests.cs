@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Harness;
+using Kv.Ctl.Tests.Comparison;
+using Xunit;
+
+namespace Kv.Ctl.Tests;
+
+[Collection(OneByOne.Name)]
+public sealed class ProfileTests(TwoStores servers) : IDisposable
+{
+    private const string WayOut = "import a new profile";
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("kv-profile-").FullName;
+
+    private string Profile => Path.Combine(_folder, "test.kvprofile");
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Theory]
+    [InlineData("put profile/a 1")]
+    [InlineData("put profile/a 1 --user=anna:secret")]
+    [InlineData("get profile/a --as-of=0s")]
+    [InlineData("watch profile/a")]
+    [InlineData("lock profile/lock")]
+    [InlineData("elect profile/election --listen")]
+    [InlineData("lease keep-alive 1")]
+    [InlineData("endpoint health")]
+    [InlineData("endpoint status --cluster")]
+    [InlineData("defrag")]
+    [InlineData("check perf")]
+    [InlineData("snapshot save FILE")]
+    public async Task Another_cluster_is_refused(string command)
+    {
+        await SaveAsync(servers.KvUrl, servers.OtherUrl);
+        var (exitCode, _, error) = await TryAsync(command);
+        Assert.NotEqual(0, exitCode);
+        Assert.Contains(WayOut, error, StringComparison.Ordinal);
+        Assert.Empty(await new Cli(servers.OtherUrl).RunAsync("get", "profile/", "--prefix"));
+    }
+
+    [Fact]
+    public async Task The_id_applies_to_each_endpoint_of_the_profile_and_to_no_other()
+    {
+        await SaveAsync(servers.KvUrl, $"{servers.KvUrl}, {servers.OtherUrl}");
+        Assert.Contains(WayOut, (await TryAsync("endpoint status")).Error, StringComparison.Ordinal);
+
+        await SaveAsync(servers.KvUrl, servers.KvUrl);
+        Assert.Equal(0, (await TryAsync("put profiled 1")).ExitCode);
+        using var mirror = Open("make-mirror", "--prefix=profiled", servers.OtherUrl);
+        await Eventually.Holds(
+            async () => (await TryAsync($"get profiled --endpoints={servers.OtherUrl}")).Output.Length > 0,
+            "the key is mirrored");
+    }
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    public async Task The_check_needs_no_permission_and_is_repeated_for_a_new_connection()
+    {
+        using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
+        await cluster.StartAllAsync();
+        var id = await SaveAsync(cluster.Endpoints, cluster.Endpoints);
+        using var connection = new Kv.Client.Transport.Connection(
+            new() { Endpoints = [cluster.Endpoints], ClusterId = id, CommandTimeout = Eventually.Patience });
+        await connection.ConnectAsync();
+        string[] commands =
+        [
+            "user add root:pw", "user grant-role root root", "user add anna:pw", "auth enable",
+            "auth status", "member list --user=anna:pw",
+        ];
+        foreach (var command in commands)
+        {
+            Assert.Equal(0, (await TryAsync(command)).ExitCode);
+        }
+
+        var node = cluster.Nodes[0];
+        node.Kill();
+        node.Wipe();
+        await node.Start("--initial-cluster-token=another").WhenReadyAsync();
+        var refusal = await Assert.ThrowsAsync<Kv.Client.KvException>(
+            () => connection.ReadAsync(Kv.Client.Transport.Rpc.MemberList, new()));
+        Assert.Contains(WayOut, refusal.Message, StringComparison.Ordinal);
+    }
+
+    private async Task<ulong> SaveAsync(string cluster, string endpoints)
+    {
+        var members = await new Cli(cluster).RunAsync("member", "list", "-w", "json");
+        var id = (ulong)JsonNode.Parse(members)!["header"]!["cluster_id"]!;
+        await File.WriteAllTextAsync(Profile, $"endpoints: {endpoints}\ncluster-id: {id:x}\n");
+        return id;
+    }
+
+    private RunningCommand Open(params string[] words) =>
+        new([.. KvCtl.Words, $"--profile={Profile}", .. words]);
+
+    private Task<(int ExitCode, byte[] Output, string Error)> TryAsync(string command)
+    {
+        var words = command.Split(' ').Select(word => word == "FILE" ? Path.Combine(_folder, word) : word);
+        return InProcess.RunAsync("", KvCtl.WithLimits([$"--profile={Profile}", .. words]));
+    }
+}
