@@ -28,6 +28,12 @@ internal static class JsonObjects
     /// <exception cref="JsonException">The text is not a single JSON value.</exception>
     public static object? Parse(string text)
     {
+        // Without -AsJson, a boolean is stored as True or False, and scripts compare with that text.
+        if (bool.TryParse(text, out var flag))
+        {
+            return flag;
+        }
+
         using var reader = new JsonTextReader(new StringReader(text))
         {
             DateParseHandling = DateParseHandling.None,
