@@ -17,6 +17,9 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvExport))]
 public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 {
+    /// <summary>A format may read the keys twice.</summary>
+    private bool _hasReportedLeases;
+
     /// <summary>The file to write. If the path ends in a slash or is an existing folder, writes one file per key.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
@@ -77,6 +80,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         Use();
+        _hasReportedLeases = false;
         var path = FullPath(Path);
         var range = ParameterSetName == "Prefix" ? KeyRange.Prefix(Prefix) : KeyRange.Pattern(Key);
         if (!ShouldProcess(path, $"Export {range.Description} of {Used}"))
@@ -182,14 +186,35 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var total = Send((client, call) => client.RangeAsync(
             new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = Revision, CountOnly = true }, call)).Count;
         using var progress = new ProgressBar(this, $"Exporting to {path}", total);
+        long locks = 0;
+        long leased = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
             foreach (var row in page.Where(row => range.Matches(row.Key)))
             {
+                if (LockKeys.IsOne(row))
+                {
+                    locks++;
+                    continue;
+                }
+
+                leased += row.Lease == 0 ? 0 : 1;
                 yield return row;
             }
 
             progress.Add(page.Length);
+        }
+
+        Report(locks, "keys skipped because they belong to locks or elections");
+        Report(leased, "keys exported without their leases, so imported copies never expire");
+        _hasReportedLeases = true;
+
+        void Report(long count, string keys)
+        {
+            if (count > 0 && !_hasReportedLeases)
+            {
+                WriteWarning(FormattableString.Invariant($"{path}: {keys}: {count}."));
+            }
         }
     }
 

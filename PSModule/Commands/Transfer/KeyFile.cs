@@ -53,7 +53,23 @@ internal sealed class KeyFile
     /// <summary>Reads all keys.</summary>
     /// <param name="warn">Called with the file and line of everything that is ambiguous or skipped.</param>
     /// <exception cref="KvValueException">The file is damaged or contains a duplicate key.</exception>
-    public IEnumerable<KeyValue> Read(Action<string> warn) => Format switch
+    public IEnumerable<KeyValue> Read(Action<string> warn)
+    {
+        var hasWarned = false;
+        foreach (var row in ReadFormat(warn))
+        {
+            if (!hasWarned && LockKeys.LooksLikeOne(row))
+            {
+                hasWarned = true;
+                warn($"{_path}: '{Printable.Line(KvText.Decode(row.Key))}' looks like the key of a lock. "
+                    + "Without a lease, such keys block their locks until you remove them.");
+            }
+
+            yield return row;
+        }
+    }
+
+    private IEnumerable<KeyValue> ReadFormat(Action<string> warn) => Format switch
     {
         KvFileFormat.Exact => ReadExact(),
         KvFileFormat.Folder => ReadPlain(_ => KeyFolder.Read(_path, _separator, warn), warn),

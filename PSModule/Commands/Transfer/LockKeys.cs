@@ -1,0 +1,21 @@
+using System;
+using System.Text.RegularExpressions;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Recognizes the keys of locks and elections, which all clients name after their lease. A copy
+/// without the lease blocks the queue forever.</summary>
+internal static class LockKeys
+{
+    /// <summary>An id from etcd may lack its leading zero.</summary>
+    private static readonly Regex LeaseName = new(@"(^|/)[1-7]?[0-9a-f]{15}\z");
+
+    public static bool IsOne(KeyValue row) => row.Lease != 0 && KvText.Decode(row.Key).EndsWith(
+        FormattableString.Invariant($"/{row.Lease:x}"), StringComparison.Ordinal);
+
+    /// <summary>A guess for files, which have no leases.</summary>
+    public static bool LooksLikeOne(KeyValue row) =>
+        row.Value.Length == 0 && LeaseName.IsMatch(KvText.Decode(row.Key));
+}
