@@ -68,7 +68,7 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
         {
             foreach (var rows in _sources.Where(static row => row.Lease != 0).GroupBy(static row => row.Lease).ToList())
             {
-                if (await IsGoneAsync(rows.Key, call).ConfigureAwait(false))
+                if (!await client.LeaseExistsAsync(rows.Key, call).ConfigureAwait(false))
                 {
                     call.Warn(PutQueue.GoneLease(rows.Key));
                     rows.ToList().ForEach(static row => row.Lease = 0);
@@ -76,19 +76,6 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
             }
 
             return null;
-        }
-    }
-
-    private async Task<bool> IsGoneAsync(long lease, KvCall call)
-    {
-        try
-        {
-            await client.LeaseTimeToLiveAsync(lease, false, call).ConfigureAwait(false);
-            return false;
-        }
-        catch (KvNotFoundException)
-        {
-            return true;
         }
     }
 

@@ -86,6 +86,9 @@ internal sealed class PutRequest
 
     [JsonProperty("lease")]
     public long Lease { get; set; }
+
+    [JsonProperty("ignore_lease")]
+    public bool IgnoreLease { get; set; }
 }
 
 internal sealed class PutResponse : Response;

@@ -111,9 +111,10 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     /// key that a client has created since then must stay.</summary>
     private void RemoveTemporary(List<(KeyValue? Before, KeyValue? After)> differences)
     {
-        HashSet<long> leases = differences.Exists(static d => d.After is { Lease: not 0 })
-            ? [.. Send((client, call) => client.LeaseListAsync(call)).Leases.Select(static lease => lease.Id)]
-            : [];
+        // A list of all leases would need permission for all their keys.
+        var wanted = differences.Select(static d => d.After?.Lease ?? 0).Where(static id => id != 0);
+        HashSet<long> leases =
+            [.. wanted.Distinct().Where(id => Send((client, call) => client.LeaseExistsAsync(id, call)))];
         var count = differences.RemoveAll(d => d.After is null ? d.Before!.Lease != 0 : d.After.Lease != 0 && !leases.Contains(d.After.Lease));
         if (count > 0)
         {

@@ -65,7 +65,7 @@ internal sealed class KeySync(Func<TxnRequest, TxnResponse> send, Action<KeyValu
             {
                 Compare = [.. part.Select(static d => new Compare { Target = "MOD", Key = KeyOf(d), ModRevision = d.Before?.ModRevision ?? 0 })],
                 Success = [.. part.Select(static d => d.After is { } row
-                    ? new RequestOp { Put = new PutRequest { Key = row.Key, Value = row.Value, Lease = row.Lease } }
+                    ? new RequestOp { Put = Put(d.Before, row) }
                     : new RequestOp { DeleteRange = new DeleteRangeRequest { Key = KeyOf(d) } })],
                 Failure = [.. part.Select(static d => new RequestOp { Range = new RangeRequest { Key = KeyOf(d), KeysOnly = true } })],
             });
@@ -81,6 +81,12 @@ internal sealed class KeySync(Func<TxnRequest, TxnResponse> send, Action<KeyValu
             return null;
         }
     }
+
+    /// <summary>Naming a lease needs permission for all its keys, but keeping it does not.</summary>
+    private static PutRequest Put(KeyValue? before, KeyValue after) =>
+        after.Lease != 0 && after.Lease == before?.Lease
+            ? new PutRequest { Key = after.Key, Value = after.Value, IgnoreLease = true }
+            : new PutRequest { Key = after.Key, Value = after.Value, Lease = after.Lease };
 
     private static KvConflictException Conflict(List<(KeyValue? Before, KeyValue? After)> part, TxnResponse answer, int done, int total)
     {

@@ -1,0 +1,39 @@
+# Tests that cmdlets need permission only for the keys that they change.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $null = Connect-SpecCluster
+}
+
+Describe 'The user of a prefix' {
+    BeforeAll {
+        $password = ConvertTo-SecureString secret -AsPlainText -Force
+        'root', 'anna' | ForEach-Object { New-KvUser $_ $password }
+        New-KvRole app
+        'app/', 'web/' | ForEach-Object { Grant-KvPermission app $_ ReadWrite -Prefix }
+        Grant-KvRole root root
+        Grant-KvRole app anna
+        $endpoints = (Get-KvConnection).Endpoint
+        Enable-KvAuthentication -Confirm:$false
+        $root = Connect-KvCluster $endpoints -Credential ([pscredential]::new('root', $password)) -NoDefault
+        $null = Connect-KvCluster $endpoints -Credential ([pscredential]::new('anna', $password))
+    }
+
+    AfterAll { Disable-KvAuthentication -Connection $root -Confirm:$false }
+
+    It 'restores keys with a lease' {
+        $ended, $own, $shared = 1..3 | ForEach-Object { New-KvLease 600 }
+        Set-KvKey app/ended old -LeaseId $ended.LeaseId
+        Set-KvKey app/own old -LeaseId $own.LeaseId
+        $revision = (Set-KvKey app/shared old -LeaseId $shared.LeaseId -PassThru).ModRevision
+        $ended | Remove-KvLease
+        Remove-KvKey app/own
+        Set-KvKey app/shared new -LeaseId $shared.LeaseId
+        Set-KvKey other x -LeaseId $shared.LeaseId -Connection $root
+
+        Restore-KvKey app/ -Revision $revision -Confirm:$false 3> $null 6> $null
+        $rows = Get-KvKey app/ -Prefix
+        $rows.Value | Should -Be old, old
+        $rows.LeaseId | Should -Be $own.LeaseId, $shared.LeaseId
+    }
+}
