@@ -81,17 +81,31 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             };
         }
 
-        List<(KeyValue? Before, KeyValue? After)> differences =
-        [
-            .. RowPairs.Of(Stored(wanted), wanted)
-                .Where(pair => pair.After is null ? Delete : pair.Before is null || !pair.Before.Value.SequenceEqual(pair.After.Value)),
-        ];
+        var differences = Differences(wanted);
         var skipped = IncludeLeased ? 0 : SpareLeased(differences);
         new KeyReview(
             this,
             request => Send((client, call) => client.TxnAsync(request, call)),
             (before, after) => WithOrigin(new KvFileDifference(before, after, after is null ? null : _sources[KvText.Decode(after.Key)])))
             .Apply(differences, Used.ToString(), target, wanted.Length - skipped, PassThru);
+    }
+
+    private List<(KeyValue? Before, KeyValue? After)> Differences(KeyValue[] wanted)
+    {
+        try
+        {
+            return [.. RowPairs.Of(Stored(wanted), wanted).Where(IsDifferent)];
+        }
+        catch (KvException denied) when (denied.ErrorId == KvErrorId.PermissionDenied && !Delete)
+        {
+            // The range also covers the keys between those of the files.
+            var stored = wanted.SelectMany(row => Rows(new RangeRequest { Key = row.Key }));
+            return [.. RowPairs.Of(stored, wanted).Where(IsDifferent)];
+        }
+
+        bool IsDifferent((KeyValue? Before, KeyValue? After) pair) => pair.After is null
+            ? Delete
+            : pair.Before is null || !pair.Before.Value.SequenceEqual(pair.After.Value);
     }
 
     /// <summary>Drops the differences of keys with a lease, which belong to running programs. Returns how many of these keys are in

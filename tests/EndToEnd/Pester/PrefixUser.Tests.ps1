@@ -36,4 +36,11 @@ Describe 'The user of a prefix' {
         $rows.Value | Should -Be old, old
         $rows.LeaseId | Should -Be $own.LeaseId, $shared.LeaseId
     }
+
+    It 'syncs a file that spans two prefixes' {
+        Set-KvKey web/a 1
+        Set-Content $TestDrive/two.json '{ "app": { "a": 1 }, "web": { "a": 1 } }'
+        "$(Sync-KvKey $TestDrive/two.json -PassThru 6> $null)" | Should -Be 'Added app/a'
+        { Sync-KvKey $TestDrive/two.json other/ } | Should -Throw -ErrorId 'KvPermissionDenied*'
+    }
 }
