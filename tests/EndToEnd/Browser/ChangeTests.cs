@@ -7,6 +7,7 @@ using static Microsoft.Playwright.Assertions;
 namespace Browser;
 
 /// <summary>Tests changes in the console, and the pages for leases, members and events.</summary>
+[Trait("Tier", "ci")]
 public sealed class ChangeTests(Store store) : IClassFixture<Store>
 {
     [Fact]

@@ -5,6 +5,7 @@ using Xunit;
 namespace Browser;
 
 /// <summary>Tests the rules that apply to every page of the console.</summary>
+[Trait("Tier", "ci")]
 public sealed class EveryPageTests(Cluster cluster) : IClassFixture<Cluster>
 {
     /// <summary>Runs the accessibility checks of axe. The page must also fit in the window, since a wider one cannot be read on a

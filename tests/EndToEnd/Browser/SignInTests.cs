@@ -6,6 +6,7 @@ using Xunit;
 namespace Browser;
 
 /// <summary>Tests the console of a cluster with authentication and TLS.</summary>
+[Trait("Tier", "ci")]
 public sealed class SignInTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("kv-browser-");

@@ -11,6 +11,7 @@ public sealed class DifferentialTests
     private static readonly TimeSpan ShrinkLimit = TimeSpan.FromSeconds(90);
 
     [Fact]
+    [Trait("Tier", "ci")]
     public Task The_fixed_seed_is_answered_alike() => AnswersAreEqual(1);
 
     [Fact]

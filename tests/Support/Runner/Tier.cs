@@ -23,8 +23,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
             "conda etcd compiler clients", "Tier=interop&Tier!=system"),
         new("system", 15, "tests that need root: networks, disks and services",
             "etcd compiler system", "Tier=system&Tier!=chart"),
-        new("long", 3, "long variants, and the properties with a random seed",
-            Filter: $"Tier=long&Runs!=alone&Tier!=faults&{SdkOnly}"),
+        new("long", 3, "long variants, and the properties with a random seed", Filter: "Tier=long"),
         new("remoting", 20, "clusters that the module installs over SSH", "etcd compiler system machines"),
         new("chart", 10, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
         new("packages", 10, "the release for this machine", "etcd system release", "Tier=packages"),
@@ -44,13 +43,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     {
         "all" => All,
         "quick" => Named("standard"),
-        "ci" =>
-        [
-            .. Named("extended"),
-            PartOf("faults", "Tier!=long"),
-            PartOf("interop", "Tier!=long"),
-            PartOf("system", "Tier=ci"),
-        ],
+        "ci" => [.. Named("extended"), MainCasesOf("faults"), MainCasesOf("interop"), MainCasesOf("system")],
         _ => Array.FindAll(All, tier => tier.Name == name),
     };
 
@@ -58,9 +51,9 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     public static int MinutesOf(IEnumerable<string> names) =>
         BuildMinutes + names.Sum(name => name == "ci" ? CiMinutes : Named(name).Sum(tier => tier.Minutes));
 
-    private static Tier PartOf(string name, string filter)
+    private static Tier MainCasesOf(string name)
     {
         var tier = Named(name).Single();
-        return tier with { Filter = $"{tier.Filter}&{filter}" };
+        return tier with { Filter = $"{tier.Filter}&Tier=ci" };
     }
 }

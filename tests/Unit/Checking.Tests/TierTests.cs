@@ -25,10 +25,10 @@ public sealed class TierTests
             from file in Directory.GetFiles("tests", "*.cs", SearchOption.AllDirectories)
             from trait in Regex.Matches(File.ReadAllText(file), """Trait\("Tier", "(\w+)"\)""")
             let folders = file.Split(Path.DirectorySeparatorChar)
-            select (Group: folders[1], Project: folders[2], Tier: trait.Groups[1].Value)).Distinct().ToList();
+            select (Project: folders[2], Tier: trait.Groups[1].Value)).Distinct().ToList();
 
-        // Planted bugs are copied into other projects. A long end-to-end test stays in its other tier.
-        marks.RemoveAll(mark => mark is { Tier: "mutants" } or { Group: "EndToEnd", Tier: "long" });
+        // Planted bugs are copied into other projects.
+        marks.RemoveAll(mark => mark.Tier == "mutants");
         Assert.NotEmpty(marks);
         Assert.All(marks, mark => Assert.Contains(mark.Project, ProjectsOf(mark.Tier)));
     }

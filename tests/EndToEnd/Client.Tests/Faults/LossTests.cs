@@ -110,15 +110,14 @@ public abstract class LossTests(FaultyCluster cluster) : IAsyncLifetime
     }
 
     [Trait("Runs", "alone")]
+    [Trait("Tier", "ci")]
     public sealed class WithKv(FaultyCluster.OfKv cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfKv>;
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
-    [Trait("Tier", "long")]
     public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
-    [Trait("Tier", "long")]
     public sealed class InCompany(FaultyCluster.OfCompany cluster) : LossTests(cluster), IClassFixture<FaultyCluster.OfCompany>;
 }

@@ -118,15 +118,14 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
     }
 
     [Trait("Runs", "alone")]
+    [Trait("Tier", "ci")]
     public sealed class WithKv(FaultyCluster.OfKv cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfKv>;
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
-    [Trait("Tier", "long")]
     public sealed class WithEtcd(FaultyCluster.OfEtcd cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfEtcd>;
 
     [Trait("Tier", "interop")]
     [Trait("Runs", "alone")]
-    [Trait("Tier", "long")]
     public sealed class InCompany(FaultyCluster.OfCompany cluster) : MajorityTests(cluster), IClassFixture<FaultyCluster.OfCompany>;
 }

@@ -120,6 +120,7 @@ public sealed class NetworkTests
     [Fact]
     [Trait("Needs", "linux")]
     [Trait("Runs", "alone")]
+    [Trait("Tier", "ci")]
     public async Task Running_clients_use_their_renewed_certificate_files()
     {
         using var cluster = TestCluster.PlanSecure(1, "--bcrypt-cost=4");

@@ -9,6 +9,7 @@ namespace Compat;
 
 [Trait("Runs", "alone")]
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class GivingUpTests(FailoverNodes three) : IClassFixture<FailoverNodes>
 {
     private static readonly ByteString Old = ByteString.CopyFromUtf8("old");

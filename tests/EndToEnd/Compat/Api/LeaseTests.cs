@@ -59,6 +59,7 @@ public sealed class LeaseTests(ThreeNodes shared) : IClassFixture<ThreeNodes>
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Leases_end_though_the_leader_dies_in_the_middle_of_it_and_those_kept_alive_stay()
     {
         const int Count = 1_000;

@@ -7,6 +7,7 @@ namespace Compat;
 /// <summary>Locks and elections on a cluster, during failures, and together with clients that implement the queue
 /// themselves.</summary>
 [Trait("Tier", "faults")]
+[Trait("Tier", "ci")]
 public sealed class LockTests(ThreeNodes three) : IClassFixture<ThreeNodes>, IAsyncLifetime, IDisposable
 {
     private readonly JsonClient[] _members = [.. three.Cluster.Nodes.Select(node => new JsonClient(node.ClientUrl))];

@@ -13,6 +13,7 @@ public sealed class WatchTests
 {
     [Fact]
     [Trait("Runs", "alone")]
+    [Trait("Tier", "ci")]
     public async Task A_stream_that_requires_a_leader_ends_with_it_and_others_go_on()
     {
         using var cluster = await TestCluster.StartAsync(3, Elections.AsShipped);

@@ -142,6 +142,7 @@ public sealed class BackupHistoryTests : BackupTestBase
     /// <summary>Kv 0.2.0 wrote the archive: k1 and k2 with the first key, k3 to k5 with the second, and k6 during an outage. The file with
     /// the owner still has the first key.</summary>
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_backup_of_the_first_layout_restores_and_continues()
     {
         await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, "tests/testdata/backups/layout-1.tar.gz"), "-C", Folder);
@@ -176,6 +177,7 @@ public sealed class BackupHistoryTests : BackupTestBase
     [InlineData("layout-2")]
     [InlineData("layout-3")]
     [InlineData("0.4.0")]
+    [Trait("Tier", "ci")]
     public async Task A_backup_with_shared_parts_restores_and_continues_with_two_copies(string archive)
     {
         await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, $"tests/testdata/backups/{archive}.tar.gz"), "-C", Folder);

@@ -11,6 +11,7 @@ namespace Compat.Backups;
 public sealed class BackupTests : BackupTestBase
 {
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task An_encrypted_backup_in_a_bucket_has_everything_and_survives_an_outage_of_the_store()
     {
         using var store = await ObjectStore.StartAsync(Path.Combine(Folder, "store"));

@@ -7,6 +7,7 @@ namespace Compat;
 /// <summary>Compares the Auth service of kvnode and etcd over JSON and with etcdctl: the same calls by the same users must have
 /// the same responses, including revisions.</summary>
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class AuthReferenceTests
 {
     /// <summary>User (- for none, ! for an invalid token), path under /v3, and body. Keys in angle brackets are replaced by their

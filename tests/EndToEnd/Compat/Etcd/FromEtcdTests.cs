@@ -52,6 +52,7 @@ public sealed class FromEtcdTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_follower_has_a_leader_of_etcd_promote_a_learner_for_a_user()
     {
         var etcd = await StartEtcdAsync();

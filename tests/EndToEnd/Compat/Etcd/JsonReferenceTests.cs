@@ -7,6 +7,7 @@ namespace Compat;
 /// <summary>Compares the JSON gateways of kvnode and etcd with a list of valid and invalid requests. Bodies must be equal except
 /// for ids. For malformed requests, only status and code are compared, because Go's messages change between versions.</summary>
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class JsonReferenceTests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     private static readonly HashSet<string> Different =

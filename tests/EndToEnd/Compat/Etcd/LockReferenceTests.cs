@@ -8,6 +8,7 @@ namespace Compat;
 /// <summary>Compares the Lock and Election services of kvnode and etcd over JSON: the same calls in the same order must have the
 /// same responses, including revisions. The test chooses the lease ids, so that keys are also equal.</summary>
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class LockReferenceTests(ReferencePair pair) : IClassFixture<ReferencePair>, IDisposable
 {
     private readonly JsonClient _kv = new(pair.KvUrl);

@@ -10,6 +10,7 @@ namespace Compat.Joining;
 public sealed class JoinTests
 {
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_static_cluster_with_its_own_certificates_adopts_joining_and_reports_the_progress()
     {
         using var hosts = new JoiningHosts(2);

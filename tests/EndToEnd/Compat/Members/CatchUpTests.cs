@@ -14,6 +14,7 @@ public sealed class CatchUpTests
     private static readonly ParallelOptions Parallelism = new() { MaxDegreeOfParallelism = 128 };
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_follower_behind_the_log_comes_back_through_a_snapshot_while_writes_go_on()
     {
         using var cluster = await TestCluster.StartAsync(3, "--snapshot-count", "1000");

@@ -148,6 +148,7 @@ public sealed class DiscoveryTests(OneNode shared) : IClassFixture<OneNode>, IDi
 
     [Fact]
     [Trait("Tier", "interop")]
+    [Trait("Tier", "ci")]
     public async Task A_v3_registry_is_reached_over_tls_as_a_user_would()
     {
         using var ca = new TestCertificates(_directory.FullName);

@@ -16,6 +16,7 @@ public sealed class LeaderLossTests
     /// <summary>A member that loses its leader immediately looks for another. It must not refuse clients during that
     /// time.</summary>
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task New_watches_are_refused_only_when_an_election_timeout_has_passed_without_a_leader()
     {
         using var cluster = await TestCluster.StartAsync(

@@ -90,6 +90,7 @@ public sealed class MemberChangeTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Kill_9_in_the_middle_of_changes_leaves_all_members_in_agreement()
     {
         using var cluster = await TestCluster.StartAsync(3, "--strict-reconfig-check=false", "--max-learners=9");

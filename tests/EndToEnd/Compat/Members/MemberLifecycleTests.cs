@@ -11,6 +11,7 @@ public sealed class MemberLifecycleTests
     private readonly Random _random = new(TestSeed.Value);
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Kubeadms_procedure_from_learner_to_removal()
     {
         using var cluster = await TestCluster.StartAsync(1, Elections.Rare);
@@ -158,6 +159,7 @@ public sealed class MemberLifecycleTests
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_member_that_lost_its_data_is_not_let_in_under_its_old_id()
     {
         using var cluster = await TestCluster.StartAsync(3, "--strict-reconfig-check=false");

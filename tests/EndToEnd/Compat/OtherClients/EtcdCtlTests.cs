@@ -6,6 +6,7 @@ namespace Compat;
 /// <summary>Common commands of Debian's etcdctl, whose output must be the same for kvnode and etcd. This is a single test,
 /// because revisions only match if both servers have the same history.</summary>
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class EtcdCtlTests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Compat;
 
 /// <summary>Uses npm's etcd3 package like a Node.js program.</summary>
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class NpmEtcd3Tests(ReferencePair pair) : IClassFixture<ReferencePair>
 {
     [Fact]

@@ -47,6 +47,7 @@ public sealed class ForceNewClusterTests
 
     [Fact]
     [Trait("Tier", "interop")]
+    [Trait("Tier", "ci")]
     public async Task One_survivor_goes_on_alone_and_grows_again()
     {
         using var cluster = await TestCluster.StartAsync(3, "--snapshot-count", "100");

@@ -20,6 +20,7 @@ public sealed partial class LargeValueTests
     private static readonly string[] NothingInMemory = ["--value-memory-bytes=0", "--value-batch-bytes=16K"];
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Clients_do_not_notice_damaged_values_because_other_members_have_them()
     {
         using var cluster = await TestCluster.StartAsync(3, Flags);

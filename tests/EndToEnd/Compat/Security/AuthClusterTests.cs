@@ -21,6 +21,7 @@ public sealed class AuthClusterTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_token_is_good_on_every_member_until_the_password_changes()
     {
         using var cluster = await TestCluster.StartAsync(3);

@@ -145,6 +145,7 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
 
     [Fact]
     [Trait("Tier", "interop")]
+    [Trait("Tier", "ci")]
     public async Task Every_caller_gets_what_the_table_says_and_no_more()
     {
         using var cluster = await TestCluster.StartAsync(1);

@@ -24,6 +24,7 @@ public sealed class ClusterKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Users_log_in_by_password_or_certificate_and_stay_out_of_the_peer_port()
     {
         using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key --cluster-key-hosts *.kv.example --bcrypt-cost 4"));

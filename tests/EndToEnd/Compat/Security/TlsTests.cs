@@ -22,6 +22,7 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task Certificates_are_replaced_twice_and_no_write_fails()
     {
         var node = _ca.IssueNode("node");

@@ -6,6 +6,7 @@ namespace Compat;
 /// <summary>Configuration mistakes and disk failures on the real process must lead to one clear line and exit code 1, or to a
 /// repair that is logged.</summary>
 [Trait("Tier", "faults")]
+[Trait("Tier", "ci")]
 public sealed class StartTests
 {
     [Theory]

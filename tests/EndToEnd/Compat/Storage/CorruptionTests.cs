@@ -82,6 +82,7 @@ public sealed class CorruptionTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_damaged_member_does_not_start()
     {
         using var cluster = TestCluster.Plan(3);

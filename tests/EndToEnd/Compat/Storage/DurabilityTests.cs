@@ -8,6 +8,7 @@ namespace Compat;
 
 /// <summary>Members are killed without warning, and no acknowledged write is lost on any of them.</summary>
 [Trait("Tier", "faults")]
+[Trait("Tier", "ci")]
 public sealed class DurabilityTests
 {
     [Fact]

@@ -20,6 +20,7 @@ public sealed class QuotaTests : IDisposable
 
     [Fact]
     [Trait("Tier", "interop")]
+    [Trait("Tier", "ci")]
     public async Task A_full_store_refuses_what_adds_to_it_on_every_member_until_there_is_room_and_the_alarm_is_disarmed()
     {
         using var cluster = await TestCluster.StartAsync(3, "--quota-backend-bytes", "1000000");

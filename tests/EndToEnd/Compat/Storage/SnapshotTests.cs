@@ -18,6 +18,7 @@ public sealed class SnapshotTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task What_kvnode_saves_etcds_tools_read_and_etcd_serves_and_goes_on_with()
     {
         using var ours = await SingleServer.StartAsync(Tools.KvNode, In("kv"));
@@ -52,6 +53,7 @@ public sealed class SnapshotTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task What_etcd_saves_a_cluster_of_kvnodes_serves_and_goes_on_with()
     {
         using var theirs = await SingleServer.StartAsync(Tools.Etcd, In("etcd"));

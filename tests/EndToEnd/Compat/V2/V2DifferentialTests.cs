@@ -8,6 +8,7 @@ namespace Compat.V2;
 /// <summary>Compares the responses of kvnode and etcd to random v2 requests. KV_V2_SEED and KV_V2_REQUESTS select another run:
 /// <c>KV_V2_REQUESTS=50000 dotnet test tests/EndToEnd/Compat --filter V2Differential</c>.</summary>
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class V2DifferentialTests(V2ReferencePair servers, ITestOutputHelper output)
     : IClassFixture<V2ReferencePair>
 {

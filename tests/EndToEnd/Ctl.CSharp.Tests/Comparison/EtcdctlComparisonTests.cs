@@ -10,6 +10,7 @@ namespace Kv.Ctl.Tests.Comparison;
 /// then the other way around.</summary>
 [Collection(OneByOne.Name)]
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixture<Servers>
 {
     private const int UnsupportedFormat = 4;

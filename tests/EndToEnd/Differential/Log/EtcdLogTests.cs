@@ -6,6 +6,7 @@ using Xunit;
 namespace Differential.Log;
 
 /// <summary>Applies the log of a real etcd to the core, and compares the state at every mark with that of etcd.</summary>
+[Trait("Tier", "ci")]
 public sealed class EtcdLogTests
 {
     private const int Steps = 600;

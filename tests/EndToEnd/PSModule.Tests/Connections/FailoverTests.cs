@@ -9,6 +9,7 @@ using PSModule.Tests.Hosting;
 namespace PSModule.Tests.Connections;
 
 [Trait("Tier", "faults")]
+[Trait("Tier", "ci")]
 public sealed class FailoverTests
 {
     private const string Row = "\"kvs\":[{\"key\":\"YQ==\",\"mod_revision\":\"4\",\"version\":\"1\",\"value\":\"eA==\"}],\"count\":\"1\"";

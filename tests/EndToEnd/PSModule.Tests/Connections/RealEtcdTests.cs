@@ -138,6 +138,7 @@ public abstract class RealEtcdTests : IAsyncLifetime, IDisposable
 }
 
 [Trait("Tier", "interop")]
+[Trait("Tier", "ci")]
 public sealed class RealEtcd35Tests() : RealEtcdTests(Tools.Etcd);
 
 [Trait("Tier", "interop")]

@@ -11,6 +11,7 @@ using PSModule.Tests.Hosting;
 namespace PSModule.Tests.Keys;
 
 [Trait("Tier", "faults")]
+[Trait("Tier", "ci")]
 public sealed class WatchResumeTests
 {
     private const string Created = $"{{\"result\":{{{FakeGateway.Header},\"created\":true}}}}";
