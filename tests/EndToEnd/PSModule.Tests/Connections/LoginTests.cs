@@ -9,6 +9,7 @@ namespace PSModule.Tests.Connections;
 public sealed class LoginTests
 {
     [Fact]
+    [Trait("Needs", "linux")]
     public void A_password_does_not_leave_the_machine_in_the_clear()
     {
         using var shell = new Shell();
