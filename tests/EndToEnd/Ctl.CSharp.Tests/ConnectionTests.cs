@@ -14,6 +14,7 @@ public sealed class ConnectionTests : IDisposable
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public async Task The_cause_of_a_failure_is_told()
     {
         using var authority = new TestCertificates(_directory);

@@ -39,6 +39,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
     public async Task The_id_applies_to_each_endpoint_of_the_profile_and_to_no_other()
     {
         await SaveAsync(servers.KvUrl, $"{servers.KvUrl}, {servers.OtherUrl}");

@@ -6,8 +6,8 @@ using Xunit;
 namespace Kv.Ctl.Tests;
 
 /// <summary>The output of etcdctl 3.6 where it differs from that of 3.5, which <see cref="EtcdctlComparisonTests"/> runs.</summary>
-[Collection(OneByOne.Name)]
-public sealed class ReleaseTests(TwoStores servers) : IAsyncLifetime
+/// <remarks>It has its own stores, because other tests would change the size in the status.</remarks>
+public sealed class ReleaseTests(TwoStores servers) : IClassFixture<TwoStores>, IAsyncLifetime
 {
     private readonly Cli _ctl = new(servers.KvUrl);
 

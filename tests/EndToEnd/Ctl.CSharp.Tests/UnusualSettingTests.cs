@@ -115,6 +115,7 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public async Task A_revoked_certificate_certainly_changes_nothing()
     {
         using var cluster = TestCluster.PlanSecure(1);

@@ -4,10 +4,9 @@ BeforeAll {
     . "$PSScriptRoot/common.ps1"
     $null = Connect-SpecCluster
     $env:ETCDCTL_ENDPOINTS = (Get-KvNode spec-n1).ClientUrl
-    $env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = '1m'
 }
 
-AfterAll { $env:ETCDCTL_ENDPOINTS = $env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = $null }
+AfterAll { $env:ETCDCTL_ENDPOINTS = $null }
 
 Describe 'kvctl' {
     It 'gets its arguments as they were typed' {

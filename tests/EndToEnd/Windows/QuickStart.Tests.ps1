@@ -6,7 +6,7 @@ BeforeAll {
     $ports = 2379, 22379, 32379
     # Never write to the user's own cluster.
     if ($used = $ports | Where-Object { Test-Port $_ }) { throw "These tests need port $used. Stop the program that uses it." }
-    if ($set = Get-Item env:ETCDCTL_*) { throw "These tests need the default settings. Remove $($set.Name)." }
+    if ($set = Get-Item env:ETCDCTL_* | Where-Object Name -NotLike *_TIMEOUT) { throw "These tests need the default settings. Remove $($set.Name)." }
 
     function Get-Documented([string] $Text) {
         [regex]::Matches((Get-Content $root/README.md -Raw), '(?s)```\w*\n(.*?)```') | ForEach-Object { $_.Groups[1].Value } |
@@ -26,9 +26,9 @@ BeforeAll {
 }
 
 Describe 'The quick start' {
-    BeforeAll { $env:ETCD_LOG_LEVEL, $env:ETCDCTL_DIAL_TIMEOUT, $env:ETCDCTL_COMMAND_TIMEOUT = 'error', '1m', '1m' }
+    BeforeAll { $env:ETCD_LOG_LEVEL = 'error' }
 
-    AfterAll { $env:ETCD_LOG_LEVEL = $env:ETCDCTL_DIAL_TIMEOUT = $env:ETCDCTL_COMMAND_TIMEOUT = $null }
+    AfterAll { $env:ETCD_LOG_LEVEL = $null }
 
     BeforeEach { Push-Location $root }
 

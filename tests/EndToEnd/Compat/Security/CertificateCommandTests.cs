@@ -50,6 +50,7 @@ public sealed class CertificateCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Wine", "unsupported")]
     public async Task What_cannot_be_made_is_said_and_nothing_is_replaced()
     {
         await MakeAsync("a.crt");

@@ -125,6 +125,7 @@ public sealed class CheckTests : IDisposable
     [InlineData("--initial-cluster=other=http://127.0.0.1:1")]
     [InlineData("--log-outputs=/nonexistent/kv.log")]
     [InlineData("--peer-auto-tls", "--peer-crl-file=/nonexistent/crl.pem")]
+    [Trait("Wine", "unsupported")]
     public async Task What_check_refuses_the_start_refuses_for_the_same_reason(params string[] flags)
     {
         var ports = Ports.Free(2);

@@ -10,6 +10,7 @@ namespace Compat.DotnetPage;
 
 /// <summary>Uses dotnet-etcd on a node with TLS and users, with the connection from docs/dotnet.md.</summary>
 [Trait("Tier", "extended")]
+[Trait("Wine", "unsupported")]
 public sealed class DotnetDocsTests(DotnetDocsTests.SecureNode node) : IClassFixture<DotnetDocsTests.SecureNode>
 {
     [Fact]
