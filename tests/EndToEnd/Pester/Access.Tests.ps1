@@ -109,21 +109,21 @@ Describe 'A node with users' -Tag Extended {
         Set-KvKey app/a 1 -Connection $anna
         (Get-KvKey app/ -Prefix -Connection $anna).Value | Should -Be '1'
         (Get-KvKey config -Connection $anna).Value | Should -Be blue
-        { Set-KvKey config red -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
-        { Get-KvUser -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+        { Set-KvKey config red -Connection $anna } | Should-FailOnce KvPermissionDenied
+        { Get-KvUser -Connection $anna } | Should-FailOnce KvPermissionDenied
         Revoke-KvPermission writer app/ -Prefix
-        { Set-KvKey app/a 2 -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+        { Set-KvKey app/a 2 -Connection $anna } | Should-FailOnce KvPermissionDenied
         Revoke-KvRole writer anna
-        { Get-KvKey config -Connection $anna } | Should -Throw -ErrorId 'KvPermissionDenied,*'
+        { Get-KvKey config -Connection $anna } | Should-FailOnce KvPermissionDenied
     }
 
     It 'refuses a connection without a login' {
-        { Connect-KvCluster $url -NoDefault } | Should -Throw -ErrorId 'KvAuthFailed,*'
+        { Connect-KvCluster $url -NoDefault } | Should-FailOnce KvAuthFailed
     }
 
     It 'reports unknown and duplicate names' {
-        { Get-KvUser nobody } | Should -Throw -ErrorId 'KvUserNotFound,*'
-        { Get-KvRole nothing } | Should -Throw -ErrorId 'KvRoleNotFound,*'
+        { Get-KvUser nobody } | Should-FailOnce KvUserNotFound
+        { Get-KvRole nothing } | Should-FailOnce KvRoleNotFound
         { New-KvRole writer } | Should -Throw '*already exists*'
         ({ New-KvUser anna -NoPassword } | Should -Throw -PassThru).CategoryInfo.Category | Should -Be ResourceExists
     }

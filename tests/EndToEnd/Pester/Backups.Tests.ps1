@@ -22,8 +22,9 @@ Describe 'A continuous backup' -Tag Extended {
     AfterAll { 'prod', 'again' | ForEach-Object { Save-NodeLog $_; Remove-KvCluster $_ -Force -ErrorAction Ignore } }
 
     It 'reports the age of its latest restore point' {
+        Wait-Spec { (Get-KvBackup).Age -lt [timespan]'00:01:00' }
         $backup = Get-KvBackup
-        $backup.Age | Should -BeLessThan ([timespan]'00:01:00')
+        $backup.Age | Should -BeOfType timespan
         $backup.Uploader | Should -BeLike 'prod-n?'
         $backup.Destination | Should -Be (Join-Path $TestDrive backup)
         $backup.Problem | Should -BeNullOrEmpty

@@ -25,11 +25,11 @@ Describe 'A pipeline into Set-KvKey' -Tag Extended {
 
     It 'writes nothing with -WhatIf' {
         1, 2 | ConvertTo-Row | Set-KvKey -WhatIf
-        Test-KvKey batch/ -Prefix | Should -BeFalse
+        Test-KvKey batch/ -Prefix | Should -BeExactly $false
     }
 
     It 'cannot combine -Batch with -PassThru' {
-        { Set-KvKey batch/a 1 -Batch 10 -PassThru } | Should -Throw -ErrorId 'KvRequestRefused,*'
+        { Set-KvKey batch/a 1 -Batch 10 -PassThru } | Should-FailOnce KvRequestRefused
     }
 
     It 'skips a failed key, or stops there, with <Case>' -ForEach @(
@@ -46,7 +46,7 @@ Describe 'A pipeline into Set-KvKey' -Tag Extended {
         Get-KvKey batch/ -Prefix -CountOnly | Should -Be 19
 
         Remove-KvKey batch/ -Prefix -Force
-        { $rows | Set-KvKey @Arguments -ErrorAction Stop } | Should -Throw -ErrorId 'KvRequestTooLarge,*'
+        { $rows | Set-KvKey @Arguments -ErrorAction Stop } | Should-FailOnce KvRequestTooLarge
         Get-KvKey batch/ -Prefix -CountOnly | Should -Be 6
     }
 
@@ -73,6 +73,6 @@ Describe 'A pipeline into Set-KvKey' -Tag Extended {
         1..20 | ForEach-Object { [pscustomobject]@{ Key = "batch/$_"; Value = 1; LeaseId = 12345 + $_ % 2 } } |
             Set-KvKey 3>&1 | Should -HaveCount 2
         (Get-KvKey batch/ -Prefix).LeaseId | Should -Be (@(0) * 20)
-        { 1 | ConvertTo-Row | Set-KvKey -LeaseId 12345 } | Should -Throw -ErrorId 'KvLeaseNotFound,*'
+        { 1 | ConvertTo-Row | Set-KvKey -LeaseId 12345 } | Should-FailOnce KvLeaseNotFound
     }
 }

@@ -35,8 +35,8 @@ Describe 'A connection' {
         $closed = Connect-KvCluster $connection.Endpoint[0]
         $closed | Disconnect-KvCluster
         try {
-            { Get-KvMember } | Should -Throw -ErrorId 'KvNotConnected,*'
-            { Get-KvMember -Connection $closed } | Should -Throw -ErrorId 'KvNotConnected,*'
+            { Get-KvMember } | Should-FailOnce KvNotConnected
+            { Get-KvMember -Connection $closed } | Should-FailOnce KvNotConnected
             Get-KvMember -Connection $connection | Should -HaveCount 3
             Get-KvConnection | Should -HaveCount 1
         }

@@ -7,9 +7,12 @@ BeforeAll {
 }
 
 Describe 'A discovery token' -Tag Extended {
-    AfterAll { Remove-SpecCluster found }
+    AfterEach { Remove-SpecCluster found }
 
-    It 'connects new nodes to a cluster, and lists them' {
+    It 'connects new nodes to a cluster, and lists them: <_>' -ForEach @(
+        { $token | New-KvCluster found -Count 2 -WarningAction SilentlyContinue }
+        { New-KvCluster found -Count 2 -Discovery $token.Url -WarningAction SilentlyContinue }
+    ) {
         $token = New-KvDiscoveryToken 2 -Registry $registry
         $token.Url | Should -BeLikeExactly "$registry*/$($token.Token)"
         $token.Size | Should -Be 2
@@ -17,7 +20,7 @@ Describe 'A discovery token' -Tag Extended {
         $before.Size, $before.Registered, $before.Missing, $before.IsComplete | Should -Be 2, 0, 2, $false
         $before.MissingName | Should -BeExactly found-n1, found-n2
 
-        $nodes = $token | New-KvCluster found -Count 2 -WarningAction SilentlyContinue
+        $nodes = & $_
         $nodes | Start-KvNode
         ($nodes | Wait-KvCluster).Online | Should -Be 2
         $after = $token | Get-KvDiscovery -Name found-n1, other
@@ -37,15 +40,15 @@ Describe 'A discovery token' -Tag Extended {
     }
 
     It 'needs a valid registry that responds' {
-        { Get-KvDiscovery nowhere } | Should -Throw -ErrorId 'KvEndpointInvalid,*'
-        { New-KvDiscoveryToken -Registry $registry/x } | Should -Throw -ErrorId 'KvEndpointInvalid,*'
+        { Get-KvDiscovery nowhere } | Should-FailOnce KvEndpointInvalid
+        { New-KvDiscoveryToken -Registry $registry/x } | Should-FailOnce KvEndpointInvalid
         { New-KvDiscoveryToken -Registry "127.0.0.1:$(New-ClosedPort)" } |
-            Should -Throw -ErrorId 'KvEndpointUnavailable,*'
+            Should-FailOnce KvEndpointUnavailable
     }
 
     It 'causes an error if it does not exist' {
         { Get-KvDiscovery "$($connection.Endpoint[0])/nothing" } | Should -Throw -ErrorId 'KvDiscoveryTokenNotFound*'
-        { Get-KvDiscovery $registry/v2/keys/_etcd/registry/none } | Should -Throw -ErrorId 'KvDiscoveryTokenNotFound,*'
+        { Get-KvDiscovery $registry/v2/keys/_etcd/registry/none } | Should-FailOnce KvDiscoveryTokenNotFound
     }
 }
 

@@ -177,8 +177,8 @@ Describe 'A new drive' -Tag Extended {
 
     It 'creates, sets, clears and removes an item' {
         (New-Item kv:/made -ItemType Key -Value v1).Value | Should -BeExactly v1
-        { New-Item kv:/made -ItemType Key -Value v2 } | Should -Throw -ErrorId 'KvConflict,*'
-        { New-Item kv:/dir -ItemType Directory } | Should -Throw -ErrorId 'KvFolderNotStored,*'
+        { New-Item kv:/made -ItemType Key -Value v2 } | Should-FailOnce KvConflict
+        { New-Item kv:/dir -ItemType Directory } | Should-FailOnce KvFolderNotStored
         (Get-KvKey root/made).Value | Should -BeExactly v1
         Set-Item kv:/made v3
         Get-Item kv:/made | ForEach-Object { $_.Value, $_.Version } | Should -BeExactly v3, 2
@@ -188,7 +188,7 @@ Describe 'A new drive' -Tag Extended {
         Get-Item kv:/made | ForEach-Object { $_.Value, $_.Version } | Should -BeExactly 'by variable', 4
         Test-Path kv:/made | Should -BeTrue
         Remove-Item kv:/made
-        Test-Path kv:/made | Should -BeFalse
+        Test-Path kv:/made | Should -BeExactly $false
         { Get-Item kv:/made } | Should -Throw
     }
 
@@ -227,7 +227,7 @@ Describe 'A new drive' -Tag Extended {
     It 'overwrites no key without -Force' {
         Set-KvKey root/one 1
         Set-KvKey root/two 2
-        { Rename-Item kv:/one two } | Should -Throw -ErrorId 'KvConflict,*'
+        { Rename-Item kv:/one two } | Should-FailOnce KvConflict
         ${kv:two} | Should -Be '2'
     }
 
@@ -266,7 +266,7 @@ Describe 'A new drive' -Tag Extended {
 
     It 'needs an unused name' {
         { Connect-KvCluster $endpoints -Drive Variable } | Should -Throw -ErrorId 'DriveAlreadyExists,*'
-        { Connect-KvCluster $endpoints -Prefix a/ } | Should -Throw -ErrorId 'KvParameterConflict,*'
+        { Connect-KvCluster $endpoints -Prefix a/ } | Should-FailOnce KvParameterConflict
     }
 
     It 'is removed with its connection' {

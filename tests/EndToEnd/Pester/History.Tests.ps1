@@ -41,7 +41,7 @@ Describe 'History' {
         $between[0].Before.Value, $between[0].After.Value | Should -Be '1', '2'
         Compare-KvRevision $from -Prefix diff/ | Should -HaveCount 4
         Compare-KvRevision $to $to -Prefix diff/ | Should -BeNullOrEmpty
-        { Compare-KvRevision 1000000000 } | Should -Throw -ErrorId 'KvRevisionFuture,*'
+        { Compare-KvRevision 1000000000 } | Should-FailOnce KvRevisionFuture
     }
 
     It 'can be read at a time' -Tag Extended {
@@ -112,8 +112,8 @@ Describe 'The history of a new cluster' -Tag Extended {
         Start-KvNode history-n1
         (Get-KvKey t -AsOf $first).Value | Should -BeExactly one
         (Get-KvKey t -AsOf $second).Value | Should -BeExactly two
-        { Get-KvKey t -AsOf $first.AddDays(-1) } | Should -Throw -ErrorId 'KvTimeUnknown,*'
-        { Get-KvKey t -AsOf $first.AddDays(1) } | Should -Throw -ErrorId 'KvTimeUnknown,*'
-        { Get-KvKey t -AsOf $first -Revision 2 } | Should -Throw -ErrorId 'KvParameterConflict,*'
+        { Get-KvKey t -AsOf $first.AddDays(-1) } | Should-FailOnce KvTimeUnknown
+        { Get-KvKey t -AsOf $first.AddDays(1) } | Should-FailOnce KvTimeUnknown
+        { Get-KvKey t -AsOf $first -Revision 2 } | Should-FailOnce KvParameterConflict
     }
 }

@@ -75,7 +75,7 @@ Describe 'Set-KvKey' {
     }
 
     It 'treats revision 0 as a missing key' {
-        { Set-KvKey unborn 3 -IfModRevision 1 } | Should -Throw -ErrorId 'KvConflict,*'
+        { Set-KvKey unborn 3 -IfModRevision 1 } | Should-FailOnce KvConflict
         Set-KvKey unborn 3 -IfModRevision 0
     }
 
@@ -141,7 +141,7 @@ Describe 'Get-KvKey' {
         Get-KvKey nothing* | Should -BeNullOrEmpty
         Get-KvKey nothing -Prefix | Should -BeNullOrEmpty
         Get-KvKey -From nothing -To nothinh | Should -BeNullOrEmpty
-        { Remove-KvKey nothing } | Should -Throw -ErrorId 'KvKeyNotFound,*'
+        { Remove-KvKey nothing } | Should-FailOnce KvKeyNotFound
         Remove-KvKey nothing* -Force | Should -BeNullOrEmpty
     }
 
@@ -256,7 +256,7 @@ Describe 'Copy-, Rename- and Remove-KvKey' {
     }
 
     It 'remove nothing unless a key is named' {
-        { Remove-KvKey -Force } | Should -Throw -ErrorId 'KvRequestRefused,*'
+        { Remove-KvKey -Force } | Should-FailOnce KvRequestRefused
     }
 
     It 'copy the bytes and the lease of a key' {
@@ -277,9 +277,9 @@ Describe 'Copy-, Rename- and Remove-KvKey' {
         Test-KvKey name/a | Should -BeTrue
         $renamed = Rename-KvKey name/a name/c -PassThru
         $renamed.Key, $renamed.CreateRevision | Should -Be name/c, $renamed.ModRevision
-        Test-KvKey name/a | Should -BeFalse
-        { Rename-KvKey name/c name/b } | Should -Throw -ErrorId 'KvConflict,*'
-        { Rename-KvKey name/a name/d } | Should -Throw -ErrorId 'KvKeyNotFound,*'
+        Test-KvKey name/a | Should -BeExactly $false
+        { Rename-KvKey name/c name/b } | Should-FailOnce KvConflict
+        { Rename-KvKey name/a name/d } | Should-FailOnce KvKeyNotFound
         Rename-KvKey name/c name/c -Force
     }
 

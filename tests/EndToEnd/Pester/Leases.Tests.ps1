@@ -40,7 +40,7 @@ Describe 'A lease' -Tag Extended {
         Get-KvKey l/ -Prefix -CountOnly | Should -Be 0
         { Get-KvLease $lease.LeaseId } | Should -Throw -ErrorId 'KvLeaseNotFound*'
         foreach ($command in 'Get-KvLease', 'Update-KvLease', 'Remove-KvLease') {
-            { Invoke-Expression "$command $($lease.HexId)" } | Should -Throw -ErrorId 'KvLeaseNotFound,*'
+            { Invoke-Expression "$command $($lease.HexId)" } | Should-FailOnce KvLeaseNotFound
         }
     }
 
@@ -72,7 +72,7 @@ Describe 'A lease' -Tag Extended {
             Remove-KvLease $lease.LeaseId
             Wait-KvKey never -TimeoutSec 2 -ErrorAction Ignore
         }
-        { Use-KvLease 2 $script } | Should -Throw -ErrorId 'KvLeaseLost,*'
+        { Use-KvLease 2 $script } | Should-FailOnce KvLeaseLost
     }
 
     It 'can be piped as an object, or as a property of another object' {

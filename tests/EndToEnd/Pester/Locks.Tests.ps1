@@ -22,14 +22,14 @@ Describe 'A lock' {
         $held = Lock-KvResource line
         $held.IsHeld | Should -BeTrue
         $held.LockKey | Should -BeLikeExactly 'line/*'
-        { Lock-KvResource line -TimeoutSec 1 -Connection $other } | Should -Throw -ErrorId 'KvTimeout,*'
+        { Lock-KvResource line -TimeoutSec 1 -Connection $other } | Should-FailOnce KvTimeout
         Get-KvKey line/ -Prefix -CountOnly | Should -Be 1
 
         $waiter = Start-SpecJob { Lock-KvResource line -Connection $using:other }
         Wait-Queue line 2
         $waiter.State | Should -Be Running
         $held | Unlock-KvResource
-        $held.IsHeld | Should -BeFalse
+        $held.IsHeld | Should -BeExactly $false
         $next = Receive-SpecJob $waiter
         $next.LockKey | Should -Not -Be $held.LockKey
         Unlock-KvResource -LockKey $next.LockKey
@@ -60,7 +60,7 @@ Describe 'A lock' {
 
     It 'is released when the script fails' {
         { Use-KvLock deploy { 'before'; throw 'broken' } } | Should -Throw -ExpectedMessage 'broken'
-        Test-KvKey deploy/ -Prefix | Should -BeFalse
+        Test-KvKey deploy/ -Prefix | Should -BeExactly $false
         Lock-KvResource deploy -TimeoutSec 60 | Unlock-KvResource
     }
 
@@ -118,14 +118,14 @@ Describe 'An election' {
         $first = Enter-KvElection primary host-1
         $first.IsLeader | Should -BeTrue
         Wait-Spec { $watch.Output.Count -eq 1 }
-        { Enter-KvElection primary host-2 -TimeoutSec 1 -Connection $other } | Should -Throw -ErrorId 'KvTimeout,*'
+        { Enter-KvElection primary host-2 -TimeoutSec 1 -Connection $other } | Should-FailOnce KvTimeout
 
         $waiter = Start-SpecJob { Enter-KvElection primary host-3 -Connection $using:other }
         Wait-Queue primary 2
         $first | Exit-KvElection
-        $first.IsLeader | Should -BeFalse
+        $first.IsLeader | Should -BeExactly $false
         (Receive-SpecJob $watch).Value | Should -BeExactly host-1, host-3
         Exit-KvElection (Receive-SpecJob $waiter)
-        Test-KvKey primary/ -Prefix | Should -BeFalse
+        Test-KvKey primary/ -Prefix | Should -BeExactly $false
     }
 }

@@ -23,7 +23,8 @@ Describe 'A cluster' {
             $hashes.IsDifferent | Should -Be $false, $false, $false
             $hashes | Group-Object Hash, Revision | ForEach-Object Count | Should -Be 3
         }
-        { Get-KvHash -Revision 1000000 } | Should -Throw -ErrorId 'KvRevisionFuture,*'
+        Get-KvHash -Revision 1000000 -ErrorAction SilentlyContinue -ErrorVariable failures
+        $failures.FullyQualifiedErrorId -replace ',.*' | Should -Be (@('KvRevisionFuture') * 3)
     }
 
     It 'provides metrics' {
@@ -45,9 +46,9 @@ Describe 'A cluster' {
         Compress-KvHistory -Keep 2 -WhatIf
         (Get-KvKey compacted -Revision ($newest - 5)).Value | Should -Be '5'
         Compress-KvHistory -Keep 2 -Physical -Confirm:$false
-        { Get-KvKey compacted -Revision ($newest - 5) } | Should -Throw -ErrorId 'KvRevisionCompacted,*'
+        { Get-KvKey compacted -Revision ($newest - 5) } | Should-FailOnce KvRevisionCompacted
         (Get-KvKey compacted -Revision ($newest - 2)).Value | Should -Be '8'
-        { Compress-KvHistory ($newest - 4) -Confirm:$false } | Should -Throw -ErrorId 'KvRevisionCompacted,*'
+        { Compress-KvHistory ($newest - 4) -Confirm:$false } | Should-FailOnce KvRevisionCompacted
     }
 
     It 'is defragmented, the leader last' {

@@ -32,7 +32,7 @@ Describe 'Members' {
         Get-KvMember -Id "0x$($all[0].HexId)" | Should -Be $all[0]
         $all[0] | Get-KvMember | Should -Be $all[0]
         Get-KvMember spec-* -NoStatus | Should -HaveCount 3
-        { Get-KvMember -Id 0x1 } | Should -Throw -ErrorId 'KvMemberNotFound,*'
+        { Get-KvMember -Id 0x1 } | Should-FailOnce KvMemberNotFound
     }
 
     It 'transfer leadership' {
@@ -45,7 +45,7 @@ Describe 'Members' {
         Wait-SpecApplied
         Move-KvLeader $leader
         Wait-Spec { (Get-KvClusterStatus).Leader -eq $leader }
-        { Move-KvLeader nobody } | Should -Throw -ErrorId 'KvMemberNotFound,*'
+        { Move-KvLeader nobody } | Should-FailOnce KvMemberNotFound
     }
 
     It 'join as learners, are promoted, and are removed' -Tag Extended {
@@ -92,7 +92,7 @@ Describe 'A cluster of one member' -Tag Extended {
             $promoted = Wait-SpecSuccess { Get-KvMember second | Set-KvMember -Promote -PassThru }
             $promoted.Id, $promoted.IsLearner | Should -Be $added.Id, $false
             Set-KvMember second -PeerUrl $spare.PeerUrl
-            { Set-KvMember nobody -Promote } | Should -Throw -ErrorId 'KvMemberNotFound,*'
+            { Set-KvMember nobody -Promote } | Should-FailOnce KvMemberNotFound
             { Set-KvMember second } | Should -Throw '*-Promote or -PeerUrl*'
             Remove-KvMember second -WhatIf
             Get-KvMember -NoStatus | Should -HaveCount 2
@@ -104,7 +104,7 @@ Describe 'A cluster of one member' -Tag Extended {
         }
         finally { $process.Kill() }
         (Get-KvMember).Id | Should -Be $first.Id
-        { Remove-KvMember -Id $added.HexId -Confirm:$false } | Should -Throw -ErrorId 'KvMemberNotFound,*'
+        { Remove-KvMember -Id $added.HexId -Confirm:$false } | Should-FailOnce KvMemberNotFound
     }
 
     It 'accepts one local learner, and keeps no trace of a refused one' {
@@ -114,6 +114,6 @@ Describe 'A cluster of one member' -Tag Extended {
         Get-KvNode grow-* | Should -HaveCount 2
         Add-KvClusterNode grow -WhatIf | Should -BeNullOrEmpty
         Get-KvMember | Should -HaveCount 2
-        { Add-KvClusterNode nothing } | Should -Throw -ErrorId 'KvNodeNotFound,*'
+        { Add-KvClusterNode nothing } | Should-FailOnce KvNodeNotFound
     }
 }

@@ -119,7 +119,7 @@ Describe 'A cluster that replaces a member' -Tag Extended {
     }
 
     It 'removes a running node, but not through a connection to another cluster' {
-        { Remove-KvNode swap-n2 -Connection $shared } | Should -Throw -ErrorId 'KvClusterMismatch,*'
+        { Remove-KvNode swap-n2 -Connection $shared } | Should-FailOnce KvClusterMismatch
         Remove-KvNode swap-n2
         (Get-KvKey kept -WarningAction Ignore).Value | Should -BeExactly yes
         (Get-KvMember).Name | Sort-Object | Should -BeExactly swap-n3, swap-n4
@@ -128,7 +128,7 @@ Describe 'A cluster that replaces a member' -Tag Extended {
 
     It 'removes no member while it is down' {
         Stop-KvNode swap-* -Force
-        { Remove-KvNode swap-n3 } | Should -Throw -ErrorId 'KvEndpointUnavailable,*'
+        { Remove-KvNode swap-n3 } | Should-FailOnce KvEndpointUnavailable
         Get-State | Should -BeExactly 'swap-n3 Stopped', 'swap-n4 Stopped'
         "$folder/swap-n3.kv" | Should -Exist
     }
@@ -146,6 +146,6 @@ Describe 'A cluster that has never started' {
         $left = Get-KvNode unused-*
         $left | Should -HaveCount 1
         $left.Arguments | Should -Contain "unused-n3=$($left.PeerUrl)"
-        { $nodes[0] | Start-KvNode } | Should -Throw -ErrorId 'KvNodeNotFound,*'
+        { $nodes[0] | Start-KvNode } | Should-FailOnce KvNodeNotFound
     }
 }

@@ -107,7 +107,7 @@ Describe 'An export' {
         Export-KvKey $path -Prefix export/ -WhatIf | Should -BeNullOrEmpty
         $path | Should -Not -Exist
         (Export-KvKey $path -Prefix export/).Count | Should -Be 253
-        { Export-KvKey $path } | Should -Throw -ErrorId 'KvFileFailed,*'
+        { Export-KvKey $path } | Should-FailOnce KvFileFailed
 
         Import-KvKey $path -Prefix import/ -WhatIf | Should -BeNullOrEmpty
         (Import-KvKey $path -Prefix import/).Count | Should -Be 253
@@ -133,7 +133,7 @@ Describe 'An export' {
     ) {
         Set-Content $TestDrive/damaged.jsonl $Lines
         { Import-KvKey $TestDrive/damaged.jsonl } | Should -Throw "*$Reason*" -ErrorId 'KvExportInvalid,*'
-        Test-KvKey damage/ -Prefix | Should -BeFalse
+        Test-KvKey damage/ -Prefix | Should -BeExactly $false
     }
 }
 
@@ -164,7 +164,7 @@ Describe 'A restore of three nodes' -Tag Extended {
 
     It 'moves existing data aside only with -Force, and can raise the revision' {
         $nodes | Stop-KvNode
-        { $nodes[0] | Restore-KvSnapshot $path } | Should -Throw -ErrorId 'KvRestoreFailed,*'
+        { $nodes[0] | Restore-KvSnapshot $path } | Should-FailOnce KvRestoreFailed
         $nodes | Restore-KvSnapshot $path -BumpRevision 1000 -Force
         Get-ChildItem $nodes[0].ClusterPath -Directory -Filter *.kv.2* | Should -HaveCount 3
         $nodes | Start-KvNode

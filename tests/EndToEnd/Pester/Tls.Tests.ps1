@@ -68,7 +68,7 @@ Describe 'A certificate' -Tag Extended, NotOnWine {
         $issued.Subject, $issued.Issuer | Should -BeExactly 'CN=node', 'CN=our own'
         [Math]::Round(($issued.NotAfter - (Get-Date)).TotalDays) | Should -Be 30
         $issued.KeyFile, $issued.PfxFile | Should -Exist
-        { New-KvCertificate $TestDrive/node.crt } | Should -Throw -ErrorId 'KvCertificateNotMade,*'
+        { New-KvCertificate $TestDrive/node.crt } | Should-FailOnce KvCertificateNotMade
         $replaced = New-KvCertificate $TestDrive/node.crt -Force
         $replaced.Thumbprint | Should -Not -BeIn $null, $issued.Thumbprint
     }
@@ -88,7 +88,7 @@ Describe 'A certificate' -Tag Extended, NotOnWine {
         )
         $action = 'a name or address that the certificate contains'
         Assert-Refused { Connect-KvCluster $url -CACertificateFile $ca } "is not valid for '127.0.0.1'" $action
-        { Connect-KvCluster $url } | Should -Throw -ErrorId 'KvEndpointUnavailable,*'
+        { Connect-KvCluster $url } | Should-FailOnce KvEndpointUnavailable
         (Connect-KvCluster $url -SkipCertificateCheck).IsOpen | Should -BeTrue
     }
 }

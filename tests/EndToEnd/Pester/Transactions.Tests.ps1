@@ -83,8 +83,8 @@ get text/a
     }
 
     It 'refuses invalid operations' {
-        { New-KvOperation Put a } | Should -Throw -ErrorId 'KvRequestRefused,*'
-        { New-KvOperation Put a 1 -Prefix } | Should -Throw -ErrorId 'KvRequestRefused,*'
+        { New-KvOperation Put a } | Should-FailOnce KvRequestRefused
+        { New-KvOperation Put a 1 -Prefix } | Should-FailOnce KvRequestRefused
         { Invoke-KvTransaction (New-KvOperation Put a 1), (New-KvOperation Put a 2) } | Should -Throw '*duplicate key*'
     }
 }

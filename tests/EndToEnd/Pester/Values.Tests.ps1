@@ -91,15 +91,15 @@ Describe 'A value' {
     }
 
     It 'cannot be null, or deeper than -Depth' {
-        { Set-KvKey refused $null } | Should -Throw -ErrorId 'KvValueNotText,*'
-        { Set-KvKey refused @{ a = @{ b = @{} } } -AsJson -Depth 2 } | Should -Throw -ErrorId 'KvValueTooDeep,*'
-        { Get-KvKey refused } | Should -Throw -ErrorId 'KvKeyNotFound,*'
+        { Set-KvKey refused $null } | Should-FailOnce KvValueNotText
+        { Set-KvKey refused @{ a = @{ b = @{} } } -AsJson -Depth 2 } | Should-FailOnce KvValueTooDeep
+        { Get-KvKey refused } | Should-FailOnce KvKeyNotFound
     }
 
     It 'causes an error with -AsJson if it is not JSON, but only for its own key' {
         Set-KvKey mixed/1 '{'
         Set-KvKey mixed/2 7
-        { Get-KvKey mixed/1 -AsJson } | Should -Throw -ErrorId 'KvValueNotJson*'
+        { Get-KvKey mixed/1 -AsJson } | Should-FailOnce KvValueNotJson
         $row = Get-KvKey mixed/ -Prefix -AsJson -ErrorAction SilentlyContinue -ErrorVariable failed
         $failed.FullyQualifiedErrorId | Should -BeLike 'KvValueNotJson,*'
         $failed.TargetObject | Should -BeExactly mixed/1

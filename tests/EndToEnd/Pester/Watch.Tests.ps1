@@ -34,6 +34,8 @@ Describe 'Watch-KvKey' {
     It 'emits values as objects or bytes' {
         $watch = @{ FromRevision = (Set-KvKey json '{"n":1}' -PassThru).ModRevision; First = 1 }
         (Watch-KvKey json -AsJson @watch).Value.n | Should -Be 1
+        (Watch-KvKey json -AsJson @watch).Value.n | Should -BeOfType long
+        (Watch-KvKey json -AsByteStream @watch).Value.GetType() | Should -Be ([byte[]])
         (Watch-KvKey json -AsByteStream @watch).Value | Should -Be ([Text.Encoding]::UTF8.GetBytes('{"n":1}'))
     }
 
@@ -73,7 +75,7 @@ Describe 'Watch-KvKey' {
         (Get-Job watcher).Name | Should -BeExactly watcher
         (Wait-Job $job | Receive-Job).Value | Should -Be @('1', '2', '3')
         $job.State | Should -Be Completed
-        $job.HasMoreData | Should -BeFalse
+        $job.HasMoreData | Should -BeExactly $false
         Remove-Job $job
     }
 
@@ -139,7 +141,7 @@ Describe 'Wait-KvKey' {
         $job = Wait-KvKey never -TimeoutSec 1 -AsJob
         { Wait-KvKey never -TimeoutSec 1 } | Should -Throw -ErrorId 'KvTimeout*'
         Wait-KvKey never -TimeoutSec 1 -ErrorAction SilentlyContinue | Should -BeNullOrEmpty
-        { Receive-SpecJob $job } | Should -Throw -ErrorId 'KvTimeout*'
+        { Receive-SpecJob $job } | Should-FailOnce KvTimeout
     }
 }
 

@@ -39,6 +39,15 @@ function Wait-Spec([scriptblock] $Condition) {
     }
 }
 
+# Asserts that a script reports exactly one error, which has this id. Should -Throw would see only the first.
+function Should-FailOnce([string] $ErrorId, [Parameter(ValueFromPipeline)] [scriptblock] $Failing) {
+    $ErrorActionPreference = 'Continue'
+    $reported = [Collections.Generic.List[object]]::new()
+    try { & $Failing 2>&1 | ForEach-Object { if ($_ -is [Management.Automation.ErrorRecord]) { $reported.Add($_) } } }
+    catch { $reported.Add($_) }
+    "$($reported.FullyQualifiedErrorId -replace ',.*')" | Should -BeExactly $ErrorId -ErrorAction Stop
+}
+
 # Repeats a command that is expected to fail at first, and returns its output.
 function Wait-SpecSuccess([scriptblock] $Command) {
     $attempt = @{}
