@@ -11,6 +11,7 @@ public sealed class ScriptTests
     [Theory]
     [InlineData("scripts/run-node.sh")]
     [InlineData("dotnet pwsh scripts/run-node.ps1")]
+    [Trait("Tier", "ci")]
     public Task The_quick_start_works(string start) => RunAsync($"""
         {start} &
         healthy 2379
