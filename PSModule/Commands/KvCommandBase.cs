@@ -4,6 +4,7 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Management.Automation;
+using System.Runtime.ExceptionServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -18,6 +19,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private static readonly TimeSpan ProgramInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stop = new();
+    private readonly int _thread = Environment.CurrentManagedThreadId;
+    private ParameterBindingException? _bindingError;
     private bool _isDisposed;
 
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
@@ -27,14 +30,18 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         ?? throw new InvalidOperationException("The cmdlet is not running in a runspace.");
 
     /// <summary>The current pipeline item.</summary>
-    private protected object? PipedItem => Engine.PipedItem(this);
+    private protected object? PipedItem => Engine.PipedItem(this)?.BaseObject;
 
     /// <summary>True if the statements after this command are unsafe unless it succeeds.</summary>
     private protected virtual bool IsPrecondition => false;
 
-    /// <summary>True if the caller has chosen with -ErrorAction to continue after an error.</summary>
+    /// <summary>True if the caller has chosen to continue after an error, with -ErrorAction for this command or for
+    /// the function around it.</summary>
     private protected bool ToleratesErrors =>
-        MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var action) && action is not ActionPreference.Stop;
+        (MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var action)
+            || (GetVariableValue("PSCmdlet") is PSCmdlet function
+                && function.MyInvocation.BoundParameters.TryGetValue("ErrorAction", out action)))
+        && action is not ActionPreference.Stop;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -52,6 +59,26 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         {
             _isDisposed = true;
             _stop.Cancel();
+            AppDomain.CurrentDomain.FirstChanceException -= OnException;
+            if (_bindingError is not null && IsPrecondition && !ToleratesErrors)
+            {
+                Engine.EndScriptAt(_bindingError);
+            }
+        }
+    }
+
+    /// <summary>Lets an invalid argument count as a failed precondition. PowerShell then calls only the constructor
+    /// and Dispose, and passes the error to neither.</summary>
+    private protected void ObserveBindingErrors() => AppDomain.CurrentDomain.FirstChanceException += OnException;
+
+    private void OnException(object sender, FirstChanceExceptionEventArgs thrown)
+    {
+        if (thrown.Exception is ParameterBindingException error
+            && error.CommandInvocation?.MyCommand is CmdletInfo command
+            && command.ImplementingType == GetType()
+            && Environment.CurrentManagedThreadId == _thread)
+        {
+            _bindingError = error;
         }
     }
 

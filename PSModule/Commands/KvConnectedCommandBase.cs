@@ -37,7 +37,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     {
         get
         {
-            if (FollowsInput && (_used is null || !ReferenceEquals(_usedFor, PipedItem)))
+            if (FollowsInput && (_used is null || !ReferenceEquals(_usedFor, Engine.PipedItem(this))))
             {
                 UseOriginOf([PipedItem, .. MyInvocation.BoundParameters.Values]);
             }
@@ -92,7 +92,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             End(NotConnected(connection), connection);
         }
 
-        (_used, _usedFor) = (connection, PipedItem);
+        (_used, _usedFor) = (connection, Engine.PipedItem(this));
     }
 
     /// <summary>Selects a connection to the cluster from which objects were read, unless -Connection is given.

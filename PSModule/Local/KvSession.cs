@@ -61,7 +61,7 @@ internal sealed class KvSession
         lock (Runspaces)
         {
             return [.. Alive(Runspaces)
-                .Where(static runspace => runspace.RunspaceAvailability is not (RunspaceAvailability.Available or RunspaceAvailability.None))
+                .Where(static runspace => Engine.PipelineOf(runspace) is not null)
                 .Select(static runspace => Sessions.TryGetValue(runspace, out var session) ? session.Default : null)
                 .OfType<KvConnection>()];
         }

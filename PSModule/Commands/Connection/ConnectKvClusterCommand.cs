@@ -40,11 +40,15 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     /// <summary>The scheme of endpoints that have none.</summary>
     private string _scheme = "http";
 
+    /// <summary>Creates the cmdlet.</summary>
+    public ConnectKvClusterCommand() => ObserveBindingErrors();
+
     /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
     /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local cluster most recently started in another
     /// session.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Endpoints", "ClientUrl")]
+    [ValidateNotNull]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvClusterCompleter))]
     public string[]? Endpoint { get; set; }
@@ -192,7 +196,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     public string? Prefix { get; set; }
 
     /// <summary>The next statement would use an earlier connection, as the default or from a variable.</summary>
-    private protected override bool IsPrecondition => Session.Connections().Length > 0;
+    private protected override bool IsPrecondition => KvSession.Current?.Connections().Length > 0;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -206,17 +210,6 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         if (PipedItem is KvClusterStatus status && Endpoint?.SequenceEqual(status.Endpoint) == true && (RootCredential, Credential, Token) is (null, null, null))
         {
             (RootCredential, _identity) = (status.Source.Client.Options.Credential, status.Source.Client.Options.Identity);
-        }
-
-        if (Endpoint is null ? MyInvocation.BoundParameters.ContainsKey(nameof(Endpoint)) : Endpoint.Contains(null))
-        {
-            // A validation attribute would let the script continue with its previous connection.
-            var failure = new KvConnectionException(KvErrorId.EndpointInvalid, ErrorCategory.InvalidArgument, "The endpoint is null.")
-            {
-                EndsCommand = PipedItem is null,
-            };
-            Report(failure, PipedItem);
-            return;
         }
 
         _pipedName = PipedItem switch

@@ -4,6 +4,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;
 

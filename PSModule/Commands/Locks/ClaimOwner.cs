@@ -4,6 +4,7 @@ using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;

@@ -30,6 +30,12 @@ Describe 'A lock that another client holds' {
 
     It 'ends a script that has no error handling' {
         Invoke-Script { $null = Connect-KvCluster spec; Lock-KvResource busy -NoWait; 'deployed' } | Should -Be KvTimeout
+        Invoke-Script { Lock-KvResource busy -Connection unknown; 'deployed' } | Should -Be ParameterArgumentTransformationError
+    }
+
+    It 'returns nothing to a function that is called with -ErrorAction' {
+        function Get-Lock { [CmdletBinding()] param() Lock-KvResource busy -NoWait }
+        Get-Lock -ErrorAction SilentlyContinue | Should -BeNullOrEmpty
     }
 
     It 'returns nothing with -ErrorAction <_>' -ForEach SilentlyContinue, Ignore, Continue {

@@ -128,12 +128,15 @@ Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
         @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name unknown' }
         @{ Result = 'ends'; Statement = 'Connect-KvCluster $unset' }
         @{ Result = 'ends'; Statement = '$ErrorActionPreference = "SilentlyContinue"; & { Connect-KvCluster $down }' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name $unset' }
+        @{ Result = 'continues'; Statement = 'try { Connect-KvCluster $unset } catch { }' }
         @{ Result = 'continues'; Statement = 'try { Connect-KvCluster $down } catch [Kv.PowerShell.Errors.KvException] { }' }
         @{ Result = 'continues'; Statement = 'Connect-KvCluster $down -ErrorAction SilentlyContinue' }
     ) {
         $setup = "`$down = '127.0.0.1:$(New-ClosedPort)'; `$c = Connect-KvCluster spec; 'connected'"
-        $output = Invoke-Script "$setup; $Statement; (Get-KvConnection -Default).ClusterName"
+        $output = Invoke-Script "$setup; $Statement; 'continued'; (Get-KvConnection -Default).ClusterName"
         $output | Should -Contain connected
+        $output -contains 'continued' | Should -Be ($Result -eq 'continues')
         $output -contains 'spec' | Should -Be ($Result -eq 'continues')
     }
 }

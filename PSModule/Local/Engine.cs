@@ -4,7 +4,7 @@ using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Reflection;
 
-namespace Kv.PowerShell.Commands;
+namespace Kv.PowerShell.Local;
 
 /// <summary>The parts of PowerShell's engine that have no public interface.</summary>
 internal static class Engine
@@ -14,13 +14,16 @@ internal static class Engine
     private static readonly PropertyInfo? CurrentItem = typeof(Cmdlet).GetProperty("CurrentPipelineObject", Members);
 
     /// <summary>The invocation to which the current thread belongs. PowerShell Standard lacks its type.</summary>
-    public static object RunningPipeline => Call(Runspace.DefaultRunspace, "GetCurrentlyRunningPipeline")!;
+    public static object RunningPipeline => PipelineOf(Runspace.DefaultRunspace)!;
+
+    /// <summary>Returns null for an idle runspace. Its RunspaceAvailability is wrong after a nested invocation.</summary>
+    public static object? PipelineOf(Runspace runspace) => Call(runspace, "GetCurrentlyRunningPipeline");
 
     /// <summary>Returns the state of a <see cref="RunningPipeline"/>, whose enumeration has the same values.</summary>
     public static PSInvocationState StateOf(object pipeline) => (PSInvocationState)Get(Get(pipeline, "PipelineStateInfo")!, "State")!;
 
     /// <summary>Returns the item itself, whereas parameters may have only its properties.</summary>
-    public static object? PipedItem(Cmdlet command) => (CurrentItem?.GetValue(command) as PSObject)?.BaseObject;
+    public static PSObject? PipedItem(Cmdlet command) => CurrentItem?.GetValue(command) as PSObject;
 
     /// <summary>Returns the table of a runspace's global variables, which outlives the runspace.</summary>
     public static IDictionary<string, PSVariable> Globals(Runspace runspace)
@@ -30,6 +33,9 @@ internal static class Engine
     }
 
     public static void StopAtErrors(Cmdlet command) => Set(command.CommandRuntime, "ErrorAction", ActionPreference.Stop);
+
+    /// <summary>Makes an error end the script instead of only its statement, as with -ErrorAction Stop.</summary>
+    public static void EndScriptAt(RuntimeException error) => Set(error, "SuppressPromptInInterpreter", true);
 
     /// <summary>Reads a property or a field. Some fields have no underscore in Windows PowerShell.</summary>
     /// <exception cref="MissingMemberException">This version of PowerShell lacks it.</exception>
