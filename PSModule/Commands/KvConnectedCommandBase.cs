@@ -111,6 +111,11 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             End(Ambiguous($"The objects come from {origins[0]} and from {foreign}."), null);
         }
 
+        if (_default is not null && !_default.HasSameCluster(origins[0]) && !KvClusterItem.IsDefinite(objects))
+        {
+            End(Ambiguous($"The object comes from {origins[0]}, but the default connection is {_default}."), null);
+        }
+
         KvConnection?[] candidates = [_default, .. origins, .. Enumerable.Reverse(Session.Connections())];
         var open = Array.Find(candidates, one => one is { IsOpen: true } && one.HasSameCluster(origins[0]));
         if (open is null)

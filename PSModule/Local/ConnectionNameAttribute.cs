@@ -12,16 +12,20 @@ namespace Kv.PowerShell.Local;
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
 {
+    /// <summary>True for a parameter that takes an array. A name then stands for all its connections.</summary>
+    public bool IsList { get; set; }
+
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
         KvValue.Plain(inputData) switch
         {
-            string name => Find(name),
-            object[] items => Array.ConvertAll(items, item => Transform(engineIntrinsics, item)),
+            string name when IsList => Find(name),
+            string name => Find(name).OrderBy(static open => open == KvSession.Current?.Default).Last(),
+            object[] items => items.SelectMany(static item => KvValue.Plain(item) is string name ? Find(name) : new[] { item }).ToArray(),
             _ => inputData,
         };
 
-    private static KvConnection Find(string name)
+    private static KvConnection[] Find(string name)
     {
         var found = (KvSession.Current?.Connections() ?? [])
             .Where(open => name.Equals(open.ClusterName, StringComparison.OrdinalIgnoreCase))
@@ -36,7 +40,7 @@ public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
             throw Refusal($"Several connected clusters are named '{name}'. Pass a connection from Get-KvConnection.");
         }
 
-        return found.Find(static open => open == KvSession.Current?.Default) ?? found[found.Count - 1];
+        return [.. found];
     }
 
     /// <summary>With this inner exception, PowerShell offers piped text to the other parameters.</summary>

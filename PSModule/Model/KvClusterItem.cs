@@ -33,6 +33,15 @@ public abstract class KvClusterItem
         _ => [],
     };
 
+    /// <summary>True if an argument stands for things in its own cluster. A script that mirrors a cluster uses the
+    /// changes, differences and names of the source for the destination, so these may mean either.</summary>
+    internal static bool IsDefinite(object? argument) => KvValue.Plain(argument) switch
+    {
+        null or string or KvChange or KvDifference or KvOperation => false,
+        IReadOnlyCollection<object> items => items.Any(IsDefinite),
+        var other => OriginsOf(other).Any(),
+    };
+
     /// <summary>Records that a new instance stands for an argument.</summary>
     internal static T Converted<T>(object? argument, T result)
         where T : class

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;
 
@@ -13,6 +14,7 @@ public sealed class KvConnection : IDisposable
     private static int _lastId;
     private readonly KvClient _client;
     private volatile bool _isClosed;
+    private volatile string[]? _memberUrls;
 
     internal KvConnection(KvClient client, ulong clusterId, string? serverVersion)
     {
@@ -80,10 +82,39 @@ public sealed class KvConnection : IDisposable
 
     /// <summary>The id alone proves nothing: all single nodes with default settings have the same.</summary>
     internal bool HasSameCluster(KvConnection other) =>
-        other == this || (other.ClusterId == ClusterId && other.Endpoint.Intersect(Endpoint).Any());
+        other == this
+        || (other.ClusterId == ClusterId && (Overlap(Endpoint, other.Endpoint) || Lists(other) || other.Lists(this)));
 
     /// <summary>True if both connect the same user to the same endpoints.</summary>
     internal bool Repeats(KvConnection other) =>
         (other.ClusterId, other.ClusterName, other.Login) == (ClusterId, ClusterName, Login)
         && new HashSet<string>(Endpoint).SetEquals(other.Endpoint);
+
+    private static bool Overlap(string[] urls, string[] others)
+    {
+        return urls.Select(Address).Intersect(others.Select(Address)).Any();
+
+        static string Address(string url) => url.Replace("//localhost:", "//127.0.0.1:");
+    }
+
+    /// <summary>True if the cluster's members have endpoints of both connections. False if it cannot be
+    /// determined.</summary>
+    private bool Lists(KvConnection other)
+    {
+        try
+        {
+            if (_memberUrls is null && IsOpen)
+            {
+                var call = new KvCall(OperationTimeout, CancellationToken.None);
+                var members = _client.MemberListAsync(call).GetAwaiter().GetResult().Members;
+                _memberUrls = [.. members.SelectMany(static member => member.ClientUrls ?? [])];
+            }
+
+            return _memberUrls is { } urls && Overlap(urls, Endpoint) && Overlap(urls, other.Endpoint);
+        }
+        catch (KvException)
+        {
+            return false;
+        }
+    }
 }

@@ -4,10 +4,11 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
 
-/// <summary>The property PSPath, by which Remove-Item and others find a piped item. PowerShell sets it to a path
+/// <summary>PSPath or PSParentPath, by which Remove-Item and others find an item. PowerShell sets it to a path
 /// without a drive, which leads to the default connection. For another cluster, it is the path on the drive, or
 /// null if the drive no longer leads there.</summary>
-internal sealed class ItemPath(KvDrive drive, KvConnection origin, string drivePath) : PSNoteProperty("PSPath", null)
+internal sealed class ItemPath(string name, KvDrive drive, KvConnection origin, string drivePath)
+    : PSNoteProperty(name, null)
 {
     public override object? Value
     {
@@ -24,5 +25,5 @@ internal sealed class ItemPath(KvDrive drive, KvConnection origin, string driveP
         set => base.Value = value;
     }
 
-    public override PSMemberInfo Copy() => new ItemPath(drive, origin, drivePath) { Value = base.Value };
+    public override PSMemberInfo Copy() => new ItemPath(Name, drive, origin, drivePath) { Value = base.Value };
 }

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
@@ -204,7 +205,9 @@ public sealed partial class KvStoreProvider
         if (PSDriveInfo is KvDrive drive)
         {
             var drivePath = $"{drive.Name}:/{NormalizeRelativePath(path, drive.Root)}";
-            shown.Properties.Add(new ItemPath(drive, drive.Connection, drivePath), true);
+            var parent = drivePath.Substring(0, drivePath.LastIndexOf('/') + 1);
+            shown.Properties.Add(new ItemPath("PSPath", drive, drive.Connection, drivePath), true);
+            shown.Properties.Add(new ItemPath("PSParentPath", drive, drive.Connection, parent), true);
         }
 
         WriteItemObject(shown, path, isFolder);
@@ -280,8 +283,32 @@ public sealed partial class KvStoreProvider
     }
 
     /// <summary>The target path of a copy or move: if the destination is a folder, the item goes into it.</summary>
-    private string Into(string destination, string path) =>
-        Probe(destination).IsFolder ? MakePath(destination, GetChildName(path)) : destination;
+    private string Into(string destination, string path)
+    {
+        RequireOneCluster();
+        return Probe(destination).IsFolder ? MakePath(destination, GetChildName(path)) : destination;
+    }
+
+    /// <summary>PowerShell passes both paths without their drives, and only one of the drives. So this reads the
+    /// command's arguments.</summary>
+    private void RequireOneCluster()
+    {
+        var command = (InvocationInfo?)Engine.Get(Engine.Get(this, "Context")!, "MyInvocation");
+        var paths = (command?.BoundParameters ?? [])
+            .Where(static argument => argument.Key is "Path" or "LiteralPath" or "Destination")
+            .SelectMany(static argument => LanguagePrimitives.ConvertTo<string[]>(argument.Value) ?? []);
+        foreach (var path in command?.BoundParameters.ContainsKey("Destination") == false ? paths.Append(".") : paths)
+        {
+            SessionState.Path.GetUnresolvedProviderPathFromPSPath(path, out _, out var drive);
+            if (((drive as KvDrive)?.Connection ?? KvSession.Current?.Default) is { } other && !other.HasSameCluster(Connection))
+            {
+                throw new KvConnectionException(
+                    KvErrorId.ClusterMismatch,
+                    ErrorCategory.InvalidArgument,
+                    "The source and the destination are in different clusters. To copy keys, pipe them to Set-KvKey -Connection.");
+            }
+        }
+    }
 
     /// <summary>Copies or moves a key and everything under it, in as few transactions as the server allows.</summary>
     private void Transfer(string path, string target, bool recurse, bool isMove)

@@ -59,10 +59,10 @@ public sealed class NewKvOperationCommand : KvCommandBase
                 Prefix ? KeyRange.Prefix(Key) : KeyRange.Single(Key),
                 isPut ? KvValue.Write(Value, AsJson, KvValue.DepthDefault) : null,
                 LeaseId);
-            // A put is a copy, as with Set-KvKey.
-            if (Type == KvOperationType.Remove)
+            if (Type != KvOperationType.Get)
             {
-                operation.SetOrigin(KvClusterItem.OriginsOf(new[] { Key, PipedItem }).FirstOrDefault());
+                // The put of a piped key is a copy, as with Set-KvKey.
+                operation.SetOrigin(KvClusterItem.OriginsOf(new[] { Key, isPut ? null : PipedItem }).FirstOrDefault());
             }
 
             WriteObject(operation);

@@ -22,7 +22,10 @@ AfterAll {
 }
 
 Describe 'An object from another cluster' -Tag Extended {
-    BeforeAll { $null = New-PSDrive dev KvStore '' -Connection $dev -Scope Global }
+    BeforeAll {
+        $null = New-PSDrive dev KvStore '' -Connection dev -Scope Global
+        $null = New-PSDrive prod KvStore '' -Scope Global
+    }
 
     BeforeEach {
         foreach ($one in $prod, $dev) {
@@ -39,20 +42,17 @@ Describe 'An object from another cluster' -Tag Extended {
     It 'is changed in its own cluster: <_>' -ForEach @(
         { Get-KvKey tmp/ -Prefix -Connection $dev | Remove-KvKey }
         { Remove-KvKey $key }
-        { Remove-KvKey -LiteralKey $key }
         { $key | Rename-KvKey -Destination tmp/b }
-        { Copy-KvKey $key tmp/b }
-        { $key | New-KvOperation Remove | Invoke-KvTransaction }
         { (Invoke-KvTransaction (New-KvOperation Get tmp/a) -Connection $dev).Result.Row | Remove-KvKey }
-        { Watch-KvKey tmp/a -IncludeSnapshot -First 1 -Connection $dev | Remove-KvKey }
         { Get-ChildItem dev:/tmp | Remove-KvKey }
         { Get-ChildItem dev:/tmp | Remove-Item }
+        { Get-Item dev:/tmp/a | Copy-Item -Destination dev:/tmp/b }
+        { Remove-Item (Get-Item dev:/tmp/a).PSParentPath -Recurse }
         { Get-Item dev:/tmp/a | Set-Content -Value new }
         { Get-KvLease 42 -Connection $dev | Remove-KvLease }
         { Remove-KvLease (Get-KvLease 42 -Connection $dev) }
         { Get-KvUser -Connection $dev | Grant-KvRole app }
         { Get-KvUser -Connection $dev | Remove-KvUser }
-        { Remove-KvUser (Get-KvUser -Connection $dev) }
         { Get-KvRole -Connection $dev | Grant-KvPermission -Key a -Access Read }
         { Get-KvRole -Connection $dev | Remove-KvRole }
     ) {
@@ -86,10 +86,31 @@ Describe 'An object from another cluster' -Tag Extended {
     It 'is refused if the cluster is unclear: <_>' -ForEach @(
         { $key | Set-KvKey -Value new }
         { Set-KvKey $key new }
+        { New-KvOperation Put $key new | Invoke-KvTransaction }
+        { Remove-KvKey -LiteralKey $key }
+        { Copy-KvKey $key tmp/b }
+        { $key | New-KvOperation Remove | Invoke-KvTransaction }
+        { Watch-KvKey tmp/a -IncludeSnapshot -First 1 -Connection $dev | Remove-KvKey }
+        { Remove-KvUser (Get-KvUser -Connection $dev) }
+        { Copy-Item prod:/tmp/a dev:/tmp/b }
+        { Move-Item dev:/tmp/a prod:/tmp/b }
+        { Get-Item prod:/tmp/a | Move-Item -Destination dev:/tmp/b }
         { Remove-KvKey $key, (Get-KvKey tmp/a) }
     ) {
+        $before = (Get-State $prod), (Get-State $dev)
         $_ | Should -Throw -ErrorId 'KvClusterMismatch,*'
-        (Get-KvKey tmp/a).Value | Should -Be spec
+        (Get-State $prod), (Get-State $dev) | Should -Be $before
+    }
+
+    It 'is not one from another member of the same cluster' {
+        $output = Invoke-Script {
+            $null = Get-KvNode spec-n1 | Connect-KvCluster
+            $key = Get-KvKey tmp/a
+            Disconnect-KvCluster
+            $null = Get-KvNode spec-n2 | Connect-KvCluster
+            ($key | Set-KvKey -Value new -PassThru).Value
+        }
+        $output | Should -Be new
     }
 
     It 'is refused once its cluster is disconnected' {
