@@ -1,10 +1,12 @@
 using System;
 using System.Collections;
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
+using System.Management.Automation.Language;
+using System.Management.Automation.Runspaces;
 using Kv.PowerShell.Local;
+using Process = System.Diagnostics.Process;
 
 namespace Kv.PowerShell.Commands;
 
@@ -12,7 +14,7 @@ namespace Kv.PowerShell.Commands;
 /// pipelines, and a flag that makes statements fail outside of finally blocks. This class sets the flag, and stops
 /// only the pipelines above the caller's. A nested PowerShell instance could be stopped directly, but would lose
 /// the caller's redirections and error handling.</summary>
-internal sealed class BlockStopper
+internal sealed class BlockStopper : IDisposable
 {
     private const string Flag = "IsStopping";
 
@@ -22,12 +24,17 @@ internal sealed class BlockStopper
     private readonly object _stackLock;
     private readonly ICollection _stack;
     private readonly int _callerDepth;
+    private readonly Debugger _debugger = Runspace.DefaultRunspace.Debugger;
+    private readonly int _callerFrames;
+    private readonly CommandInvocationIntrinsics _commands;
     private int? _outputDepth;
     private bool _isRequested;
 
     /// <summary>Create it on the pipeline thread, before the block starts.</summary>
-    public BlockStopper()
+    public BlockStopper(CommandInvocationIntrinsics commands)
     {
+        _commands = commands;
+        _callerFrames = _debugger.GetCallStack().Count();
         _stopper = Engine.Get(_invocation, "Stopper")!;
         _stackLock = Engine.Get(_stopper, "_syncRoot")!;
         _stack = (ICollection)Engine.Get(_stopper, "_stack")!;
@@ -36,13 +43,26 @@ internal sealed class BlockStopper
 
     public bool HasStopped { get; private set; }
 
-    /// <summary>Stops the block, from any thread. While the caller's commands process its output, the block is
-    /// suspended, so only its programs end at once.</summary>
-    public void Stop()
+    public void Dispose() => _commands.PreCommandLookupAction -= OnCommand;
+
+    /// <summary>Stops the block, from any thread, and returns false if that has to wait. A finally block completes
+    /// first, because its end resets the flag. While the caller's commands process output, the block is suspended,
+    /// so only its programs end at once.</summary>
+    public bool TryStop()
     {
         lock (_gate)
         {
-            _isRequested = true;
+            if (!_isRequested)
+            {
+                _isRequested = true;
+                _commands.PreCommandLookupAction += OnCommand;
+            }
+
+            if (Engine.Get(_stopper, Flag) is true || _debugger.GetCallStack().Reverse().Skip(_callerFrames).Any(IsCleaningUp))
+            {
+                return HasStopped;
+            }
+
             object[] pipelines;
             lock (_stackLock)
             {
@@ -55,10 +75,12 @@ internal sealed class BlockStopper
             }
 
             Array.ForEach(pipelines, KillPrograms);
-            if (HasStopped)
+            if (_outputDepth is null)
             {
                 Array.ForEach(pipelines, static pipeline => Engine.Call(pipeline, "Stop"));
             }
+
+            return HasStopped;
         }
     }
 
@@ -86,7 +108,7 @@ internal sealed class BlockStopper
                 _outputDepth = null;
                 if (_isRequested && !HasStopped)
                 {
-                    Stop();
+                    TryStop();
                 }
             }
         }
@@ -109,6 +131,28 @@ internal sealed class BlockStopper
                 Engine.Call(_stack, "Pop");
             }
         }
+    }
+
+    /// <summary>Keeps the first command after a finally block from starting.</summary>
+    private void OnCommand(object sender, CommandLookupEventArgs lookup)
+    {
+        if (_outputDepth is null)
+        {
+            TryStop();
+        }
+    }
+
+    private static bool IsCleaningUp(CallStackFrame frame)
+    {
+        var script = (Engine.Get(Engine.Get(frame, "FunctionContext")!, "_scriptBlock") as ScriptBlock)?.Ast;
+        return script?.Find(part => IsCleanUp(part) && Contains(part.Extent, frame.Position), true) is not null;
+
+        // Only PowerShell 7.3 and later have clean blocks.
+        static bool IsCleanUp(Ast part) => (part.Parent is TryStatementAst statement && statement.Finally == part)
+            || (part is NamedBlockAst block && block.BlockKind.ToString() == "Clean");
+
+        static bool Contains(IScriptExtent outer, IScriptExtent inner) =>
+            outer.StartOffset <= inner.StartOffset && inner.EndOffset <= outer.EndOffset;
     }
 
     /// <summary>PowerShell would leave the children of a program running, because Ctrl-C reaches them

@@ -40,16 +40,20 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             && action is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
         // Only the pipeline thread can write to the cmdlet's warning stream.
         var console = isSilent ? null : owner.Host.UI;
-        Run(Call, [script, argument], () => console?.WriteWarningLine(Printable.Text(warning)));
+        Run(Call, [script, argument], () =>
+        {
+            console?.WriteWarningLine(Printable.Text(warning));
+            return true;
+        });
     }
 
     private void RunUntilLost(ScriptBlock script, object argument)
     {
-        var stopper = new BlockStopper();
+        using var stopper = new BlockStopper(owner.SessionState.InvokeCommand);
         var output = new CmdletInfo("Write-KvOutput", typeof(OutputCommand));
         try
         {
-            Run(Call + " | & $KvOutput -Stopper $KvStopper", [script, argument, output, stopper], stopper.Stop);
+            Run(Call + " | & $KvOutput -Stopper $KvStopper", [script, argument, output, stopper], stopper.TryStop);
         }
         catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
         {
@@ -65,13 +69,13 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
     }
 
-    private void Run(string call, object[] arguments, Action onLoss)
+    private void Run(string call, object[] arguments, Func<bool> handleLoss)
     {
         using var pipeline = ScriptBlock.Create(call).GetSteppablePipeline(CommandOrigin.Internal, arguments);
         using var ended = new ManualResetEventSlim();
         // The script may block the thread pool.
         var monitor = Task.Factory.StartNew(
-            () => Monitor(ended, onLoss), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            () => Monitor(ended, handleLoss), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         try
         {
             pipeline.Begin(owner);
@@ -85,14 +89,13 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
     }
 
-    private void Monitor(ManualResetEventSlim ended, Action onLoss)
+    private void Monitor(ManualResetEventSlim ended, Func<bool> handleLoss)
     {
         var (checking, sinceCheck) = (Task.CompletedTask, Stopwatch.StartNew());
         while (!ended.Wait(PollInterval) && !owner.Stop.IsCancellationRequested)
         {
-            if (isLost())
+            if (isLost() && handleLoss())
             {
-                onLoss();
                 return;
             }
 

@@ -70,6 +70,24 @@ Describe 'With -StopOnLoss, a script block' -Tag Extended {
         $steps | Should -Be cleaned
     }
 
+    It 'completes a finally block that is running, and stops after it' {
+        $steps = [Collections.Generic.List[string]]::new()
+        {
+            Use-KvLock late -StopOnLoss {
+                try { }
+                finally {
+                    Remove-KvKey $_.LockKey
+                    # The cmdlet installs this handler when it notices the loss.
+                    Wait-Spec { $ExecutionContext.InvokeCommand.PreCommandLookupAction }
+                    $steps.Add('cleaned')
+                }
+                Set-KvKey deployed late
+            }
+        } | Should -Throw -ErrorId 'KvLeaseLost,*'
+        $steps | Should -Be cleaned
+        Test-KvKey deployed | Should -BeFalse
+    }
+
     It 'ends its program and the children of that' -Tag Linux {
         $ids = [Collections.Generic.List[int]]::new()
         {
