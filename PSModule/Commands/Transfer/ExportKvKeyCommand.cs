@@ -205,7 +205,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             progress.Add(page.Length);
         }
 
-        Report(locks, "keys skipped because they belong to locks or elections");
+        Report(locks, "keys skipped because they belong to locks");
         Report(leased, "keys exported without their leases, so imported copies never expire");
         _hasReportedLeases = true;
 

@@ -5,15 +5,15 @@ using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Recognizes the keys of locks and elections, which all clients name after their lease. A copy
-/// without the lease blocks the queue forever.</summary>
+/// <summary>Recognizes the keys of locks, which all clients name after their lease. A copy without the lease
+/// blocks the queue forever. Such a key with a value may also be the registration of a service.</summary>
 internal static class LockKeys
 {
     /// <summary>An id from etcd may lack its leading zero.</summary>
     private static readonly Regex LeaseName = new(@"(^|/)[1-7]?[0-9a-f]{15}\z");
 
-    public static bool IsOne(KeyValue row) => row.Lease != 0 && KvText.Decode(row.Key).EndsWith(
-        FormattableString.Invariant($"/{row.Lease:x}"), StringComparison.Ordinal);
+    public static bool IsOne(KeyValue row) => row is { Lease: not 0, Value.Length: 0 }
+        && KvText.Decode(row.Key).EndsWith(FormattableString.Invariant($"/{row.Lease:x}"), StringComparison.Ordinal);
 
     /// <summary>A guess for files, which have no leases.</summary>
     public static bool LooksLikeOne(KeyValue row) =>

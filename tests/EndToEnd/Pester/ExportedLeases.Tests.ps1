@@ -8,7 +8,7 @@ BeforeAll {
 Describe 'Keys with a lease' {
     BeforeAll {
         $lock = Lock-KvResource dev/deploy
-        $leader = Enter-KvElection dev/primary
+        $leader = Enter-KvElection dev/primary host
         Set-KvKey dev/color blue
         Set-KvKey dev/session anna -LeaseId $lock.LeaseId
     }
@@ -20,12 +20,12 @@ Describe 'Keys with a lease' {
 
     BeforeEach { Remove-KvKey prod/ -Prefix -Force }
 
-    It 'are exported to <_> without locks and elections' -ForEach 'a.jsonl', 'a.json', 'a.csv', 'folder/' {
-        (Export-KvKey $TestDrive/$_ -Prefix dev/ -WarningVariable warned 3> $null).Count | Should -Be 2
+    It 'are exported to <_> without locks, and with a warning' -ForEach 'a.jsonl', 'a.json', 'a.csv', 'folder/' {
+        (Export-KvKey $TestDrive/$_ -Prefix dev/ -WarningVariable warned 3> $null).Count | Should -Be 3
         $warned | Should -HaveCount 2
-        "$warned" | Should -BeLike '*locks or elections: 2.*never expire: 1.'
+        "$warned" | Should -BeLike '*locks: 1.*never expire: 2.'
         $null = Import-KvKey $TestDrive/$_ -Prefix prod/ -WarningAction Stop
-        (Get-KvKey prod/ -Prefix).Value | Should -Be blue, anna
+        (Get-KvKey prod/ -Prefix).Value | Should -Be blue, host, anna
     }
 
     It 'cause a warning when <_> finds a lock in an old file' -ForEach 'Import-KvKey', 'Sync-KvKey' {
