@@ -36,8 +36,8 @@ public interface IKvClient
     /// <summary>Writes a key that expires after a time, unless it exists, and returns whether it was written.</summary>
     Task<bool> TryCreateAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default);
 
-    /// <summary>Writes a key if it still has this <see cref="KvEntry.ModRevision"/>, and returns whether it was written. The key
-    /// keeps its lease, and so its expiry.</summary>
+    /// <summary>Writes a key if it still has this <see cref="KvEntry.ModRevision"/>, and returns whether it
+    /// was written. The key keeps its lease, and so its expiry.</summary>
     Task<bool> TryUpdateAsync(string key, KvValue value, long modRevision, CancellationToken cancellationToken = default);
 
     /// <summary>Deletes a key, and returns whether it existed.</summary>

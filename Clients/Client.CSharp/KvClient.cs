@@ -96,7 +96,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <inheritdoc/>
-    public async Task<bool> TryUpdateAsync(string key, KvValue value, long modRevision, CancellationToken cancellationToken = default)
+    public async Task<bool> TryUpdateAsync(
+        string key, KvValue value, long modRevision, CancellationToken cancellationToken = default)
     {
         var unchanged = Transaction().If(KvCondition.Unchanged(key, modRevision));
         var write = modRevision == 0 ? unchanged.Put(key, value) : unchanged.Update(key, value);

@@ -57,7 +57,8 @@ public static class KvHostingExtensions
     /// <summary>Loads one key whose value is a JSON file, such as appsettings.json, and reloads it when it changes. It binds exactly
     /// like the file. The other parameters and the health check are as for <see cref="AddKvConfiguration"/>.</summary>
     /// <exception cref="KvException">Required settings cannot be loaded.</exception>
-    /// <exception cref="InvalidDataException">The value is not valid JSON, or a required key does not exist.</exception>
+    /// <exception cref="InvalidDataException">The value is not valid JSON, or a required key does not
+    /// exist.</exception>
     public static IHostApplicationBuilder AddKvJsonConfiguration(
         this IHostApplicationBuilder builder, string connectionName, string key, bool optional = false, TimeSpan? startupTimeout = null,
         Action<KvClientOptions>? configure = null)

@@ -28,15 +28,17 @@ internal static class ConcurrencyCalls
     public static Task<PlainResponse> ResignAsync(this KvClient client, LeaderKey leader, KvCall call) =>
         client.SendAsync<PlainResponse>("/v3/election/resign", new ElectionRequest { Leader = leader }, true, call);
 
-    /// <summary>Joins the queue of a lock or election only if it is empty. Returns whether the lease is first in
-    /// the queue, so that the waiting call returns at once.</summary>
-    public static async Task<bool> TryEnterAsync(this KvClient client, string name, byte[] value, long lease, KvCall call)
+    /// <summary>Joins the queue of a lock or election only if it is empty. Returns whether the lease is first
+    /// in the queue, so that the waiting call returns at once.</summary>
+    public static async Task<bool> TryEnterAsync(
+        this KvClient client, string name, byte[] value, long lease, KvCall call)
     {
         var oldest = Oldest(name);
         var own = new PutRequest { Key = KvText.Encode($"{name}/{lease:x}"), Value = value, Lease = lease };
         var request = new TxnRequest
         {
-            Compare = [new Compare { Target = "CREATE", Key = oldest.Key, RangeEnd = oldest.RangeEnd, CreateRevision = 0 }],
+            Compare =
+                [new() { Target = "CREATE", Key = oldest.Key, RangeEnd = oldest.RangeEnd, CreateRevision = 0 }],
             Success = [new RequestOp { Put = own }],
             Failure = [new RequestOp { Range = oldest }],
         };
@@ -60,6 +62,13 @@ internal static class ConcurrencyCalls
     private static RangeRequest Oldest(string name)
     {
         var queue = KeyRange.Prefix(name + "/");
-        return new() { Key = queue.Start, RangeEnd = queue.End, SortTarget = "CREATE", SortOrder = "ASCEND", Limit = 1 };
+        return new()
+        {
+            Key = queue.Start,
+            RangeEnd = queue.End,
+            SortTarget = "CREATE",
+            SortOrder = "ASCEND",
+            Limit = 1,
+        };
     }
 }

@@ -7,8 +7,8 @@ using System.Threading.Tasks;
 
 namespace Kv.PowerShell.Client;
 
-/// <summary>Distinguishes a slow request from a failed member. While a request or a watch waits, its member must
-/// pass health checks. The client leaves it only for a member that does.</summary>
+/// <summary>Distinguishes a slow request from a failed member. While a request or a watch waits, its member
+/// must pass health checks. The client leaves it only for a member that does.</summary>
 internal sealed class Failover(KvClientOptions options, KvHttp http, KvEndpoints endpoints)
 {
     /// <summary>Makes a linearizable read, and needs no login. A full store is no reason to move.</summary>
@@ -71,7 +71,8 @@ internal sealed class Failover(KvClientOptions options, KvHttp http, KvEndpoints
             .Select(other => (Endpoint: other, Check: CheckAsync(other)))
             .ToList();
         while (others.Count > 0
-            && await EndsInTimeAsync(Task.WhenAny([acting, .. others.Select(static other => other.Check)])).ConfigureAwait(false)
+            && await EndsInTimeAsync(Task.WhenAny([acting, .. others.Select(static other => other.Check)]))
+                .ConfigureAwait(false)
             && !acting.IsCompleted
             && !HasPassed(own))
         {
@@ -108,7 +109,8 @@ internal sealed class Failover(KvClientOptions options, KvHttp http, KvEndpoints
         try
         {
             // A proxy may lack the path, which is no reason to avoid it.
-            var (status, _) = await http.GetAsync(new Uri(endpoint.Uri, HealthPath), limit.Token).ConfigureAwait(false);
+            var (status, _) = await http.GetAsync(new Uri(endpoint.Uri, HealthPath), limit.Token)
+                .ConfigureAwait(false);
             return status < 500;
         }
         catch (Exception problem) when (problem is OperationCanceledException || TransportError.Is(problem))

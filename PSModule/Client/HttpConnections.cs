@@ -1,5 +1,6 @@
 // The HTTP connections to a cluster. Behind a load balancer, each stays with one member. A silent one is closed with its
-// request, and all are replaced when a member reports that it is unavailable, or when the client certificate is renewed.
+// request, and all are replaced when a member reports that it is unavailable, or when the client certificate
+// is renewed.
 
 using System;
 using System.Collections.Generic;
@@ -111,7 +112,9 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 
     private HttpPool Create()
     {
-        var handler = (options.ClientIdentity is { Issuers.Count: > 0 } chain ? CreateHandlerWithChain(chain) : null) ?? CreateHandler();
+        var handler =
+            (options.ClientIdentity is { Issuers.Count: > 0 } chain ? CreateHandlerWithChain(chain) : null)
+            ?? CreateHandler();
         Set(handler, nameof(HttpClientHandler.AllowAutoRedirect), false);
         Set(handler, nameof(HttpClientHandler.UseCookies), false);
         Set(handler, nameof(HttpClientHandler.UseProxy), options.Proxy is not null);

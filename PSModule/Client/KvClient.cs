@@ -86,7 +86,8 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 
     /// <summary>Gets the status of all these endpoints. After the first response, the others have only the
     /// failover timeout left.</summary>
-    public async Task<(StatusResponse? Answer, KvException? Failure)[]> SurveyAsync(KvEndpoint[] endpoints, KvCall call)
+    public async Task<(StatusResponse? Answer, KvException? Failure)[]> SurveyAsync(
+        KvEndpoint[] endpoints, KvCall call)
     {
         using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
         using var rest = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
@@ -97,7 +98,8 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         {
             try
             {
-                var status = await AttemptAsync<StatusResponse>(endpoint, StatusPath, body, call, null, rest.Token).ConfigureAwait(false);
+                var status = await AttemptAsync<StatusResponse>(
+                    endpoint, StatusPath, body, call, null, rest.Token).ConfigureAwait(false);
                 rest.CancelAfter(Options.FailoverTimeout);
                 return (status, null);
             }
@@ -113,7 +115,8 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         where T : class, IResponse
     {
         using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
-        return await CompleteAsync(request, AttemptAsync<T>(endpoint, path, GatewayJson.Write(request), call, null, limit.Token)).ConfigureAwait(false);
+        var attempt = AttemptAsync<T>(endpoint, path, GatewayJson.Write(request), call, null, limit.Token);
+        return await CompleteAsync(request, attempt).ConfigureAwait(false);
     }
 
     /// <summary>Opens a streamed response from this endpoint, with the login if there is one. The caller disposes it.</summary>
@@ -184,7 +187,9 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         where T : class, IResponse
     {
         // A single endpoint may be a load balancer, where another connection reaches another member.
-        TimeSpan? resendAfter = Endpoints.Count == 1 ? TimeSpan.FromSeconds(Math.Max(1, call.Timeout.TotalSeconds / 5)) : null;
+        TimeSpan? resendAfter = Endpoints.Count == 1
+            ? TimeSpan.FromSeconds(Math.Max(1, call.Timeout.TotalSeconds / 5))
+            : null;
         var untried = Endpoints.InOrder().ToList();
         while (untried.Count > 0)
         {
@@ -198,14 +203,19 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
                 if (isRead)
                 {
                     response = await Failover.MonitorAsync(
-                        endpoint, end => AttemptAsync<T>(endpoint, path, body, call, resendAfter, end), limit.Token).ConfigureAwait(false);
+                        endpoint,
+                        end => AttemptAsync<T>(endpoint, path, body, call, resendAfter, end),
+                        limit.Token).ConfigureAwait(false);
                 }
                 else
                 {
                     await Failover.MonitorAsync(
-                        endpoint, end => Http.PrepareWriteAsync(endpoint, call.Verbose, end, call.Stop), limit.Token).ConfigureAwait(false);
+                        endpoint,
+                        end => Http.PrepareWriteAsync(endpoint, call.Verbose, end, call.Stop),
+                        limit.Token).ConfigureAwait(false);
                     isRepeatable = false;
-                    response = await AttemptAsync<T>(endpoint, path, body, call, null, limit.Token).ConfigureAwait(false);
+                    response = await AttemptAsync<T>(endpoint, path, body, call, null, limit.Token)
+                        .ConfigureAwait(false);
                 }
 
                 if (failures.Count > 0)
@@ -244,13 +254,16 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     }
 
     private async Task<T> AttemptAsync<T>(
-        KvEndpoint endpoint, string path, byte[] body, KvCall call, TimeSpan? resendAfter, CancellationToken limit)
+        KvEndpoint endpoint, string path, byte[] body, KvCall call, TimeSpan? resendAfter,
+        CancellationToken limit)
         where T : class, IResponse
     {
         var elapsed = Stopwatch.StartNew();
         try
         {
-            var response = await Http.PostAsync<T>(endpoint, path, body, resendAfter, call.Verbose, limit, call.Stop).ConfigureAwait(false);
+            var response = await Http
+                .PostAsync<T>(endpoint, path, body, resendAfter, call.Verbose, limit, call.Stop)
+                .ConfigureAwait(false);
             call.Verbose(FormattableString.Invariant(
                 $"POST {endpoint.Text}{path}: revision {response.Header?.Revision ?? 0}, {elapsed.ElapsedMilliseconds} ms"));
             return response;

@@ -18,7 +18,8 @@ internal sealed class KvClientOptions
     /// <summary>The time limit for one connection attempt.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long a member may be silent before it is checked, and may then ignore that check.</summary>
+    /// <summary>How long a member may be silent before it is checked, and may then ignore that
+    /// check.</summary>
     public TimeSpan FailoverTimeout => TimeSpan.FromTicks(ConnectTimeout.Ticks / 3);
 
     /// <summary>The time limit for one request, including all its attempts.</summary>

@@ -39,7 +39,8 @@ internal sealed class KvEndpoint(Uri uri)
     /// <summary>The time since the last response.</summary>
     public TimeSpan Silence => _sinceResponse?.Elapsed ?? TimeSpan.MaxValue;
 
-    /// <summary>The cluster id that the endpoint must report before its first use; null once it has.</summary>
+    /// <summary>The cluster id that the endpoint must report before its first use; null once it
+    /// has.</summary>
     public ulong? ExpectedCluster { get; set; }
 
     /// <summary>Lets concurrent requests share one login.</summary>

@@ -62,12 +62,14 @@ internal sealed class KvHttp : IDisposable
             limit,
             stop);
 
-    /// <summary>Does everything before a write that cannot apply it: connects and logs in. If there is a choice,
-    /// also checks that a member still responds after a pause, because a frozen one accepts the write.</summary>
+    /// <summary>Does everything before a write that cannot apply it: connects and logs in. If there is a
+    /// choice, also checks that a member still responds after a pause, because a frozen one accepts the
+    /// write.</summary>
     public Task<bool> PrepareWriteAsync(
         KvEndpoint endpoint, Action<string> note, CancellationToken limit, CancellationToken stop)
     {
-        var needsCheck = _options.Endpoints.Count > 1 && (!endpoint.Proven || endpoint.Silence > _options.FailoverTimeout);
+        var needsCheck = _options.Endpoints.Count > 1
+            && (!endpoint.Proven || endpoint.Silence > _options.FailoverTimeout);
         return UseAsync(endpoint, _ => CheckAsync(), note, limit, stop);
 
         async Task<bool> CheckAsync()
@@ -190,7 +192,9 @@ internal sealed class KvHttp : IDisposable
         if (status.Header?.ClusterId != expected)
         {
             throw new KvConnectionException(
-                KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, $"{endpoint.Text} belongs to another cluster")
+                KvErrorId.ClusterMismatch,
+                ErrorCategory.InvalidData,
+                $"{endpoint.Text} belongs to another cluster")
             {
                 Endpoint = endpoint.Text,
                 NotSent = true,

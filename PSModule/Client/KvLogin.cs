@@ -63,7 +63,8 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         _isAuthOff = false;
     }
 
-    /// <summary>Sends a request with the token. If the server refuses the token, logs in and sends it again.</summary>
+    /// <summary>Sends a request with the token. If the server refuses the token, logs in and sends it
+    /// again.</summary>
     public async Task<T> UseAsync<T>(
         KvEndpoint endpoint, Func<string?, Task<T>> send, Action<string> note, CancellationToken stop)
     {
@@ -80,7 +81,8 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
             {
                 return await send(token).ConfigureAwait(false);
             }
-            catch (KvException refusal) when (MayHaveExpired(refusal.Message) && logins < ClientRules.LoginsMax)
+            catch (KvException refusal)
+                when (MayHaveExpired(refusal.Message) && logins < ClientRules.LoginsMax)
             {
                 note($"{endpoint.Text} no longer accepts the login ({refusal.Message}); logging in again.");
                 // Another request may have replaced the token already.
@@ -110,7 +112,8 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         try
         {
             // A token is valid at all members, but a login at a frozen one must not block the others.
-            isFirst = await _gate.WaitAsync(_token is null ? options.FailoverTimeout : TimeSpan.Zero, stop).ConfigureAwait(false);
+            isFirst = await _gate.WaitAsync(_token is null ? options.FailoverTimeout : TimeSpan.Zero, stop)
+                .ConfigureAwait(false);
             if (_token is null && !_isAuthOff)
             {
                 var body = GatewayJson.Write(new UserRequest

@@ -120,7 +120,8 @@ internal sealed class LeaseKeeper : IDisposable
     }
 
     /// <summary>At most a day, because a timer cannot wait for months.</summary>
-    private TimeSpan Interval => TimeSpan.FromTicks(Math.Min(ClientRules.RenewalInterval(_life).Ticks, TimeSpan.TicksPerDay));
+    private TimeSpan Interval =>
+        TimeSpan.FromTicks(Math.Min(ClientRules.RenewalInterval(_life).Ticks, TimeSpan.TicksPerDay));
 
     private async Task RunAsync()
     {
@@ -132,7 +133,9 @@ internal sealed class LeaseKeeper : IDisposable
                 var sinceSent = Stopwatch.StartNew();
                 var isRenewed = await RenewAsync().ConfigureAwait(false);
                 _sinceRenewal = isRenewed ? sinceSent : _sinceRenewal;
-                pause = isRenewed ? TimeSpan.FromTicks(Math.Max(0, (Interval - sinceSent.Elapsed).Ticks)) : RetryPause;
+                pause = isRenewed
+                    ? TimeSpan.FromTicks(Math.Max(0, (Interval - sinceSent.Elapsed).Ticks))
+                    : RetryPause;
             }
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)

@@ -28,10 +28,12 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
 
-    /// <summary>kvnode omits the progress notification that follows an event, so two can be this far apart.</summary>
+    /// <summary>kvnode omits the progress notification that follows an event, so two can be this far
+    /// apart.</summary>
     private static readonly TimeSpan ProgressGapMax = TimeSpan.FromSeconds(2.5);
 
-    /// <summary>The time since the watch advanced or was checked. A member without a leader still reports progress.</summary>
+    /// <summary>The time since the watch advanced or was checked. A member without a leader still reports
+    /// progress.</summary>
     private readonly Stopwatch _idle = new();
     private readonly Stopwatch _sinceMessage = new();
     private bool _reportsProgress;
@@ -153,7 +155,9 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         catch (Exception exception) when (TransportError.Is(exception) || stop.IsCancellationRequested)
         {
             // With TLS, reading from a closed stream throws various exceptions.
-            return stop.IsCancellationRequested ? "the member fails its health check" : TransportError.ToException(exception, endpoint).Message;
+            return stop.IsCancellationRequested
+                ? "the member fails its health check"
+                : TransportError.ToException(exception, endpoint).Message;
         }
     }
 
@@ -161,10 +165,13 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
     private async Task<string?> SilenceReasonAsync(Task reading, KvEndpoint endpoint, CancellationToken stop)
     {
         _sinceMessage.Restart();
-        while (!await client.Failover.EndsInTimeAsync(reading, stop).ConfigureAwait(false) || _idle.Elapsed > SilenceLimit)
+        while (!await client.Failover.EndsInTimeAsync(reading, stop).ConfigureAwait(false)
+            || _idle.Elapsed > SilenceLimit)
         {
             stop.ThrowIfCancellationRequested();
-            if (_reportsProgress && !reading.IsCompleted && _sinceMessage.Elapsed > ProgressGapMax + client.Options.FailoverTimeout)
+            if (_reportsProgress
+                && !reading.IsCompleted
+                && _sinceMessage.Elapsed > ProgressGapMax + client.Options.FailoverTimeout)
             {
                 return "the member no longer reports progress";
             }
@@ -189,7 +196,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                     client.Http.Connections.Replace();
                 }
                 else if (status.Header?.MemberId != _member && await HasChangedAsync(call).ConfigureAwait(false)
-                    && (_reportsProgress || await Task.WhenAny(reading, Task.Delay(PauseMax, stop)).ConfigureAwait(false) != reading))
+                    && (_reportsProgress
+                        || await Task.WhenAny(reading, Task.Delay(PauseMax, stop)).ConfigureAwait(false) != reading))
                 {
                     return "the member does not report changes";
                 }
@@ -247,7 +255,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         if (response.Canceled)
         {
             // The server reports an expired token inside the stream. Log in again and retry.
-            if (client.Http.Login.MayHaveExpired(response.CancelReason) && _refusals++ < ClientRules.LoginsMax)
+            if (client.Http.Login.MayHaveExpired(response.CancelReason)
+                && _refusals++ < ClientRules.LoginsMax)
             {
                 client.Http.Login.Forget();
                 return "the login has expired";
@@ -268,7 +277,8 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         }
 
         Array.ForEach(response.Events, sink.Change);
-        var next = ClientRules.ResumeRevision(_next, response.Events.LastOrDefault()?.Kv.ModRevision, response.Created, revision);
+        var next = ClientRules.ResumeRevision(
+            _next, response.Events.LastOrDefault()?.Kv.ModRevision, response.Created, revision);
         if (next != _next)
         {
             _next = next;

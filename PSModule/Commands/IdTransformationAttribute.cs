@@ -23,7 +23,8 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
     /// <summary>The property that contains an object's id.</summary>
     public string Property { get; } = property;
 
-    /// <summary>True for a parameter that takes an array. Its value then keeps the cluster of the objects.</summary>
+    /// <summary>True for a parameter that takes an array. Its value then keeps the cluster of the
+    /// objects.</summary>
     public bool IsList { get; set; }
 
     /// <inheritdoc/>
@@ -31,7 +32,9 @@ public sealed class IdTransformationAttribute(string property) : ArgumentTransfo
     {
         var ids = IdsOf(inputData);
         var type = Property == OfLease ? typeof(long[]) : typeof(ulong[]);
-        return IsList && KvClusterItem.OriginsOf(inputData).Any() && LanguagePrimitives.TryConvertTo(ids, type, out var list)
+        return IsList
+            && KvClusterItem.OriginsOf(inputData).Any()
+            && LanguagePrimitives.TryConvertTo(ids, type, out var list)
             ? KvClusterItem.Converted(inputData, list)
             : ids;
     }

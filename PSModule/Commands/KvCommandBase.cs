@@ -35,8 +35,8 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>True if the statements after this command are unsafe unless it succeeds.</summary>
     private protected virtual bool IsPrecondition => false;
 
-    /// <summary>True if the caller has chosen to continue after an error, with -ErrorAction for this command or for
-    /// the function around it.</summary>
+    /// <summary>True if the caller has chosen to continue after an error, with -ErrorAction for this command
+    /// or for the function around it.</summary>
     private protected bool ToleratesErrors =>
         (MyInvocation.BoundParameters.TryGetValue("ErrorAction", out var action)
             || (GetVariableValue("PSCmdlet") is PSCmdlet function
@@ -67,9 +67,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         }
     }
 
-    /// <summary>Lets an invalid argument count as a failed precondition. PowerShell then calls only the constructor
-    /// and Dispose, and passes the error to neither.</summary>
-    private protected void ObserveBindingErrors() => AppDomain.CurrentDomain.FirstChanceException += OnException;
+    /// <summary>Lets an invalid argument count as a failed precondition. PowerShell then calls only the
+    /// constructor and Dispose, and passes the error to neither.</summary>
+    private protected void ObserveBindingErrors() =>
+        AppDomain.CurrentDomain.FirstChanceException += OnException;
 
     private void OnException(object sender, FirstChanceExceptionEventArgs thrown)
     {

@@ -20,7 +20,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private object? _usedFor;
     private HashSet<string> _typed = [];
 
-    /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the
+    /// runspace.</summary>
     [Parameter]
     [ValidateNotNull]
     [ConnectionName]
@@ -46,7 +47,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
     }
 
-    /// <summary>True if the cmdlet acts on the objects that it receives, and therefore in their cluster.</summary>
+    /// <summary>True if the cmdlet acts on the objects that it receives, and therefore in their
+    /// cluster.</summary>
     private protected virtual bool FollowsInput => false;
 
     private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
@@ -95,8 +97,9 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         (_used, _usedFor) = (connection, Engine.PipedItem(this));
     }
 
-    /// <summary>Selects a connection to the cluster from which objects were read, unless -Connection is given.
-    /// Within that cluster, the default connection comes first, because it may have another user.</summary>
+    /// <summary>Selects a connection to the cluster from which objects were read, unless -Connection is
+    /// given. Within that cluster, the default connection comes first, because it may have another
+    /// user.</summary>
     private protected void UseOriginOf(object?[] objects)
     {
         var origins = KvClusterItem.OriginsOf(objects).Distinct().ToList();
@@ -111,23 +114,31 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             End(Ambiguous($"The objects come from {origins[0]} and from {foreign}."), null);
         }
 
-        if (_default is not null && !_default.HasSameCluster(origins[0]) && !KvClusterItem.IsDefinite(objects))
+        if (_default is not null
+            && !_default.HasSameCluster(origins[0])
+            && !KvClusterItem.IsDefinite(objects))
         {
-            End(Ambiguous($"The object comes from {origins[0]}, but the default connection is {_default}."), null);
+            End(
+                Ambiguous($"The object comes from {origins[0]}, but the default connection is {_default}."),
+                null);
         }
 
         KvConnection?[] candidates = [_default, .. origins, .. Enumerable.Reverse(Session.Connections())];
         var open = Array.Find(candidates, one => one is { IsOpen: true } && one.HasSameCluster(origins[0]));
         if (open is null)
         {
-            var message = $"The object comes from {origins[0]}, which is no longer connected. Connect again, or specify -Connection.";
-            End(new KvConnectionException(KvErrorId.NotConnected, ErrorCategory.ConnectionError, message), origins[0]);
+            var message = $"The object comes from {origins[0]}, which is no longer connected. "
+                + "Connect again, or specify -Connection.";
+            End(
+                new KvConnectionException(KvErrorId.NotConnected, ErrorCategory.ConnectionError, message),
+                origins[0]);
         }
 
         Use(open);
     }
 
-    /// <summary>Selects the connection that acquired a lock or a leadership, which has the right to release it.</summary>
+    /// <summary>Selects the connection that acquired a lock or a leadership, which has the right to release
+    /// it.</summary>
     private protected void UseHolderOf(KvClusterItem held)
     {
         if (held.Origin is { IsOpen: true } holder)
@@ -141,7 +152,9 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     }
 
     private protected static KvConnectionException Ambiguous(string reason) => new(
-        KvErrorId.ClusterMismatch, ErrorCategory.InvalidArgument, $"{reason} Specify the cluster to change with -Connection.");
+        KvErrorId.ClusterMismatch,
+        ErrorCategory.InvalidArgument,
+        $"{reason} Specify the cluster to change with -Connection.");
 
     /// <summary>Writes an object, which remembers its cluster.</summary>
     private protected new void WriteObject(object? item) => base.WriteObject(WithOrigin(item));
@@ -156,7 +169,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected new bool ShouldProcess(string target, string action)
     {
         var cluster = Used.ToString();
-        return base.ShouldProcess(target == cluster || action.Contains(cluster) ? target : $"{target} in {cluster}", action);
+        return base.ShouldProcess(
+            target == cluster || action.Contains(cluster) ? target : $"{target} in {cluster}", action);
     }
 
     /// <summary>Sends a request and waits for the response.</summary>
@@ -233,7 +247,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 /// <summary>Base class of the cmdlets for a whole cluster. They accept connections from the pipeline.</summary>
 public abstract class KvClusterCommandBase : KvConnectedCommandBase
 {
-    /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the
+    /// runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]

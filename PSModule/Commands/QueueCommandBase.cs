@@ -36,7 +36,8 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     /// <summary>The value of this client's key in the queue.</summary>
     private protected virtual byte[] QueuedValue => [];
 
-    /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says otherwise.</summary>
+    /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says
+    /// otherwise.</summary>
     private protected void Require(string name, Action acquire)
     {
         try
@@ -71,7 +72,8 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
                 unused = null;
                 return (won, keeper);
             }
-            catch (KvException failure) when (mayRetry && failure is not KvBusyException && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
+            catch (KvException failure) when (mayRetry && failure is not KvBusyException
+                && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
                 && (failure is KvConnectionException or KvTimeoutException || unused is { IsLost: true }))
             {
                 WriteVerbose($"The wait for '{Printable.Line(name)}' was interrupted; retrying: {(failure.InnerException as KvException ?? failure).Message}");
@@ -90,7 +92,10 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         Session.FlushWrites();
         if (NoWait && !Send((client, call) => client.TryEnterAsync(name, QueuedValue, lease, call)))
         {
-            throw new KvBusyException($"'{name}' is held by another client.") { Endpoint = Used.CurrentEndpoint };
+            throw new KvBusyException($"'{name}' is held by another client.")
+            {
+                Endpoint = Used.CurrentEndpoint,
+            };
         }
 
         var time = NoWait ? GivenTimeout ?? Used.OperationTimeout : limit ?? GivenTimeout ?? Patience;
@@ -131,7 +136,11 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
                 throw new KvBusyException($"{late} Another client holds it.") { Endpoint = failure.Endpoint };
             }
 
-            throw new KvTimeoutException($"{late} The cluster did not respond.", failure) { Code = failure.Code, Endpoint = failure.Endpoint };
+            throw new KvTimeoutException($"{late} The cluster did not respond.", failure)
+            {
+                Code = failure.Code,
+                Endpoint = failure.Endpoint,
+            };
         }
         finally
         {

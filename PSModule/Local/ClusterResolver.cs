@@ -32,7 +32,8 @@ internal sealed class ClusterResolver(Func<string, string?> variable, Func<strin
     /// <param name="name">The value of -Name.</param>
     /// <param name="given">The values of -Endpoint.</param>
     /// <param name="started">The local cluster that this session started last.</param>
-    /// <exception cref="KvException">The name is unknown or ambiguous, or its profile is unreadable.</exception>
+    /// <exception cref="KvException">The name is unknown or ambiguous, or its profile is
+    /// unreadable.</exception>
     public ClusterTarget? Resolve(string? name, IReadOnlyList<string> given, LocalAccess? started)
     {
         if (name is not null)

@@ -12,7 +12,8 @@ namespace Kv.PowerShell.Local;
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
 {
-    /// <summary>True for a parameter that takes an array. A name then stands for all its connections.</summary>
+    /// <summary>True for a parameter that takes an array. A name then stands for all its
+    /// connections.</summary>
     public bool IsList { get; set; }
 
     /// <inheritdoc/>
@@ -21,7 +22,9 @@ public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
         {
             string name when IsList => Find(name),
             string name => Find(name).OrderBy(static open => open == KvSession.Current?.Default).Last(),
-            object[] items => items.SelectMany(static item => KvValue.Plain(item) is string name ? Find(name) : new[] { item }).ToArray(),
+            object[] items => items
+                .SelectMany(static item => KvValue.Plain(item) is string name ? Find(name) : new[] { item })
+                .ToArray(),
             _ => inputData,
         };
 
@@ -32,12 +35,14 @@ public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
             .ToList();
         if (found.Count == 0)
         {
-            throw Refusal($"This runspace has no open connection to a cluster named '{name}'. Run Connect-KvCluster first.");
+            throw Refusal(
+                $"This runspace has no open connection to a cluster named '{name}'. Run Connect-KvCluster first.");
         }
 
         if (!found.TrueForAll(open => open.ClusterId == found[0].ClusterId))
         {
-            throw Refusal($"Several connected clusters are named '{name}'. Pass a connection from Get-KvConnection.");
+            throw Refusal(
+                $"Several connected clusters are named '{name}'. Pass a connection from Get-KvConnection.");
         }
 
         return [.. found];

@@ -11,16 +11,21 @@ internal static class Engine
 {
     private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private static readonly PropertyInfo? CurrentItem = typeof(Cmdlet).GetProperty("CurrentPipelineObject", Members);
+    private static readonly PropertyInfo? CurrentItem = typeof(Cmdlet)
+        .GetProperty("CurrentPipelineObject", Members);
 
-    /// <summary>The invocation to which the current thread belongs. PowerShell Standard lacks its type.</summary>
+    /// <summary>The invocation to which the current thread belongs. PowerShell Standard lacks its
+    /// type.</summary>
     public static object RunningPipeline => PipelineOf(Runspace.DefaultRunspace)!;
 
-    /// <summary>Returns null for an idle runspace. Its RunspaceAvailability is wrong after a nested invocation.</summary>
+    /// <summary>Returns null for an idle runspace. Its RunspaceAvailability is wrong after a nested
+    /// invocation.</summary>
     public static object? PipelineOf(Runspace runspace) => Call(runspace, "GetCurrentlyRunningPipeline");
 
-    /// <summary>Returns the state of a <see cref="RunningPipeline"/>, whose enumeration has the same values.</summary>
-    public static PSInvocationState StateOf(object pipeline) => (PSInvocationState)Get(Get(pipeline, "PipelineStateInfo")!, "State")!;
+    /// <summary>Returns the state of a <see cref="RunningPipeline"/>, whose enumeration has the same
+    /// values.</summary>
+    public static PSInvocationState StateOf(object pipeline) =>
+        (PSInvocationState)Get(Get(pipeline, "PipelineStateInfo")!, "State")!;
 
     /// <summary>Returns the item itself, whereas parameters may have only its properties.</summary>
     public static PSObject? PipedItem(Cmdlet command) => CurrentItem?.GetValue(command) as PSObject;
@@ -32,9 +37,11 @@ internal static class Engine
         return (IDictionary<string, PSVariable>)Get(Get(state, "GlobalScope")!, "Variables")!;
     }
 
-    public static void StopAtErrors(Cmdlet command) => Set(command.CommandRuntime, "ErrorAction", ActionPreference.Stop);
+    public static void StopAtErrors(Cmdlet command) =>
+        Set(command.CommandRuntime, "ErrorAction", ActionPreference.Stop);
 
-    /// <summary>Makes an error end the script instead of only its statement, as with -ErrorAction Stop.</summary>
+    /// <summary>Makes an error end the script instead of only its statement, as with -ErrorAction
+    /// Stop.</summary>
     public static void EndScriptAt(RuntimeException error) => Set(error, "SuppressPromptInInterpreter", true);
 
     /// <summary>Reads a property or a field. Some fields have no underscore in Windows PowerShell.</summary>

@@ -19,7 +19,8 @@ internal static class FreePorts
 
     private static int _next = new Random(Guid.NewGuid().GetHashCode()).Next(Count);
 
-    /// <summary>Supplies the ports of new nodes. Tests replace it, so that concurrent suites share no port.</summary>
+    /// <summary>Supplies the ports of new nodes. Tests replace it, so that concurrent suites share no
+    /// port.</summary>
     public static Func<int, int[]> Source { get; set; } = Choose;
 
     /// <summary>Returns this number of different ports that are free on the loopback address. This process returns none of them

@@ -14,7 +14,10 @@ namespace Kv.PowerShell.Local;
 internal static class KnownClusters
 {
     public static string[] Names(KvSession session) => Guard(() =>
-        Stored().Union(Local(session).Select(static cluster => cluster.Name)).OrderBy(static name => name, StringComparer.OrdinalIgnoreCase).ToArray());
+        Stored()
+            .Union(Local(session).Select(static cluster => cluster.Name))
+            .OrderBy(static name => name, StringComparer.OrdinalIgnoreCase)
+            .ToArray());
 
     /// <exception cref="KvException">Several clusters have this name, or the profile is unreadable.</exception>
     public static ClusterProfile? Find(KvSession session, string name) => Guard(() =>

@@ -62,13 +62,14 @@ internal sealed class KvSession
         {
             return [.. Alive(Runspaces)
                 .Where(static runspace => Engine.PipelineOf(runspace) is not null)
-                .Select(static runspace => Sessions.TryGetValue(runspace, out var session) ? session.Default : null)
+                .Select(static runspace =>
+                    Sessions.TryGetValue(runspace, out var session) ? session.Default : null)
                 .OfType<KvConnection>()];
         }
     }
 
-    /// <summary>Adds a connection. Earlier ones that it repeats become transient, and close their idle sockets.
-    /// They cannot be closed, because a variable, a drive or a lock may still use them.</summary>
+    /// <summary>Adds a connection. Earlier ones that it repeats become transient, and close their idle
+    /// sockets. They cannot be closed, because a variable, a drive or a lock may still use them.</summary>
     public void Add(KvConnection connection, bool asDefault, bool isTransient)
     {
         lock (_gate)
@@ -201,5 +202,6 @@ internal sealed class KvSession
     }
 
     private static List<T> Alive<T>(List<WeakReference<T>> references)
-        where T : class => [.. references.Select(static one => one.TryGetTarget(out var target) ? target : null).OfType<T>()];
+        where T : class =>
+        [.. references.Select(static one => one.TryGetTarget(out var target) ? target : null).OfType<T>()];
 }

@@ -10,9 +10,10 @@ namespace Kv.PowerShell.Local;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class VaultConnection
 {
-    /// <summary>Returns the default connection of the vault's caller, or null. SecretManagement runs vaults in a
-    /// runspace of its own, while that of the caller waits.</summary>
-    /// <exception cref="KvConnectionException">The possible callers use different clusters or users.</exception>
+    /// <summary>Returns the default connection of the vault's caller, or null. SecretManagement runs vaults
+    /// in a runspace of its own, while that of the caller waits.</summary>
+    /// <exception cref="KvConnectionException">The possible callers use different clusters or
+    /// users.</exception>
     public static KvConnection? OfCaller()
     {
         if (KvSession.Current?.Default is { } own)

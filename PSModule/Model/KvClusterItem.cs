@@ -23,7 +23,8 @@ public abstract class KvClusterItem
     /// <summary>The objects in this one's properties.</summary>
     private protected virtual IEnumerable<KvClusterItem?> Parts => [];
 
-    /// <summary>Returns the origins of an object, an array of objects, or the result of their conversion.</summary>
+    /// <summary>Returns the origins of an object, an array of objects, or the result of their
+    /// conversion.</summary>
     internal static IEnumerable<KvConnection> OriginsOf(object? argument) => KvValue.Plain(argument) switch
     {
         KvClusterItem { Origin: { } origin } => [origin],
@@ -33,8 +34,9 @@ public abstract class KvClusterItem
         _ => [],
     };
 
-    /// <summary>True if an argument stands for things in its own cluster. A script that mirrors a cluster uses the
-    /// changes, differences and names of the source for the destination, so these may mean either.</summary>
+    /// <summary>True if an argument stands for things in its own cluster. A script that mirrors a cluster
+    /// uses the changes, differences and names of the source for the destination, so these may mean
+    /// either.</summary>
     internal static bool IsDefinite(object? argument) => KvValue.Plain(argument) switch
     {
         null or string or KvChange or KvDifference or KvOperation => false,

@@ -289,8 +289,8 @@ public sealed partial class KvStoreProvider
         return Probe(destination).IsFolder ? MakePath(destination, GetChildName(path)) : destination;
     }
 
-    /// <summary>PowerShell passes both paths without their drives, and only one of the drives. So this reads the
-    /// command's arguments.</summary>
+    /// <summary>PowerShell passes both paths without their drives, and only one of the drives. So this reads
+    /// the command's arguments.</summary>
     private void RequireOneCluster()
     {
         var command = (InvocationInfo?)Engine.Get(Engine.Get(this, "Context")!, "MyInvocation");
@@ -300,7 +300,8 @@ public sealed partial class KvStoreProvider
         foreach (var path in command?.BoundParameters.ContainsKey("Destination") == false ? paths.Append(".") : paths)
         {
             SessionState.Path.GetUnresolvedProviderPathFromPSPath(path, out _, out var drive);
-            if (((drive as KvDrive)?.Connection ?? KvSession.Current?.Default) is { } other && !other.HasSameCluster(Connection))
+            if (((drive as KvDrive)?.Connection ?? KvSession.Current?.Default) is { } other
+                && !other.HasSameCluster(Connection))
             {
                 throw new KvConnectionException(
                     KvErrorId.ClusterMismatch,

@@ -78,5 +78,6 @@ internal sealed class WatchCall : IDisposable
         }
     }
 
-    private bool IsLoginRefused() => Current.Canceled && Member.Login.CanRenew && ClientRules.NeedsLogin(Current.CancelReason);
+    private bool IsLoginRefused() =>
+        Current.Canceled && Member.Login.CanRenew && ClientRules.NeedsLogin(Current.CancelReason);
 }

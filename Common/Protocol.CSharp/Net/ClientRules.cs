@@ -4,16 +4,16 @@ using System.Linq;
 
 namespace Kv.Node.Net;
 
-/// <summary>The decisions that all clients share. etcd's status codes vary between calls and releases, so only the
-/// text of an error counts.</summary>
+/// <summary>The decisions that all clients share. etcd's status codes vary between calls and releases, so
+/// only the text of an error counts.</summary>
 internal static class ClientRules
 {
-    /// <summary>Maximum logins for one call. A new token is also refused if users or roles change right after the
-    /// login.</summary>
+    /// <summary>Maximum logins for one call. A new token is also refused if users or roles change right after
+    /// the login.</summary>
     public const int LoginsMax = 3;
 
-    /// <summary>The token has expired, the member has restarted, users or roles have changed, or authentication
-    /// has been enabled.</summary>
+    /// <summary>The token has expired, the member has restarted, users or roles have changed, or
+    /// authentication has been enabled.</summary>
     public static bool NeedsLogin(string error) =>
         Has(error, "invalid auth token", "revision of auth store is old", "user name is empty");
 
@@ -24,8 +24,8 @@ internal static class ClientRules
     /// <summary>The time between two renewals of a lease.</summary>
     public static TimeSpan RenewalInterval(TimeSpan timeToLive) => TimeSpan.FromTicks(timeToLive.Ticks / 3);
 
-    /// <summary>How long a client relies on a renewal, from the moment that it was sent. The rest of the time to
-    /// live covers clock drift and the time to stop.</summary>
+    /// <summary>How long a client relies on a renewal, from the moment that it was sent. The rest of the time
+    /// to live covers clock drift and the time to stop.</summary>
     public static TimeSpan SafeLife(TimeSpan timeToLive) => TimeSpan.FromTicks(timeToLive.Ticks / 10 * 9);
 
     /// <summary>Returns the revision at which a watch resumes after a response.</summary>

@@ -19,7 +19,9 @@ internal sealed class WatchCalls(WatchHub hub, WatchSettings settings, ResponseH
         CallIdentity identity,
         CancellationToken token)
     {
-        var own = identity.WantsFrequentProgress ? settings with { ProgressInterval = FrequentProgress } : settings;
+        var own = identity.WantsFrequentProgress
+            ? settings with { ProgressInterval = FrequentProgress }
+            : settings;
         using var stream = new WatchStream(hub, own, _header, responses, identity);
         await stream.RunAsync(requests, token);
     }

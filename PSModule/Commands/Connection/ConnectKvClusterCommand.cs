@@ -44,8 +44,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     public ConnectKvClusterCommand() => ObserveBindingErrors();
 
     /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
-    /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local cluster most recently started in another
-    /// session.</summary>
+    /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local
+    /// cluster most recently started in another session.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Endpoints", "ClientUrl")]
     [ValidateNotNull]
@@ -195,7 +195,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [ValidateNotNullOrEmpty]
     public string? Prefix { get; set; }
 
-    /// <summary>The next statement would use an earlier connection, as the default or from a variable.</summary>
+    /// <summary>The next statement would use an earlier connection, as the default or from a
+    /// variable.</summary>
     private protected override bool IsPrecondition => KvSession.Current?.Connections().Length > 0;
 
     /// <inheritdoc/>
@@ -251,7 +252,10 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             client = null;
             connection.ClusterName = _target.Name ?? _pipedName ?? KnownClusters.NameOf(Session, connection);
             MakeDrive(connection);
-            Session.Add(connection, !NoDefault, MyInvocation.Line == ConnectionTransformationAttribute.ImplicitConnect);
+            Session.Add(
+                connection,
+                !NoDefault,
+                MyInvocation.Line == ConnectionTransformationAttribute.ImplicitConnect);
             WriteObject(connection);
         }
         catch (KvException failure)
@@ -350,13 +354,18 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     {
         var resolver = new ClusterResolver(
             Variable,
-            text => ClusterProfile.IsPath(text) ? KnownClusters.Read(FullPath(text)) : KnownClusters.Find(Session, text));
+            text => ClusterProfile.IsPath(text)
+                ? KnownClusters.Read(FullPath(text))
+                : KnownClusters.Find(Session, text));
         if (resolver.Resolve(Name, _given, Session.LastStarted) is not { } target)
         {
-            return FindRunning() is { } running ? ClusterTarget.Of(running) : resolver.Hosts([EndpointDefault]);
+            return FindRunning() is { } running
+                ? ClusterTarget.Of(running)
+                : resolver.Hosts([EndpointDefault]);
         }
 
-        if (target is { Host: { } host, Name: { } name } && (IsAwaitedHost(name, target) || ServesPlainHttp([name])))
+        if (target is { Host: { } host, Name: { } name }
+            && (IsAwaitedHost(name, target) || ServesPlainHttp([name])))
         {
             WriteWarning($"Connecting to the host '{name}'. For the cluster of that name, use -Name.");
             return host;
@@ -380,15 +389,18 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             : throw new KvTimeoutException($"DNS did not report in time whether '{name}' is a host. For the cluster of that name, use -Name.");
     }
 
-    /// <summary>Scripts for earlier releases rely on a bare host meaning http. The request has no secret.</summary>
+    /// <summary>Scripts for earlier releases rely on a bare host meaning http. The request has no
+    /// secret.</summary>
     private bool ServesPlainHttp(string[] hosts)
     {
         using var client = new KvClient(new KvClientOptions { Proxy = Proxy, ConnectTimeout = TimeSpan.FromSeconds(ConnectionTimeoutSeconds) });
         var call = new KvCall(TimeSpan.FromSeconds(OperationTimeoutSeconds), Stop);
-        return Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call)).Any(static r => r.Failure is null or KvAuthorizationException);
+        return Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call))
+            .Any(static r => r.Failure is null or KvAuthorizationException);
     }
 
-    /// <summary>Returns a local cluster that another session has started, if nothing listens at the default endpoint.</summary>
+    /// <summary>Returns a local cluster that another session has started, if nothing listens at the default
+    /// endpoint.</summary>
     private LocalAccess? FindRunning()
     {
         if (ClusterStore.LastRunning(Session) is not { } running)
@@ -409,7 +421,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     }
 
     private IEnumerable<string> Wanted() =>
-        _target.Endpoints.SelectMany(static t => t.Split(',')).Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
+        _target.Endpoints.SelectMany(static t => t.Split(','))
+            .Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
             .Where(static t => t.Length > 0).Distinct(StringComparer.OrdinalIgnoreCase);
 
     private KvClientOptions Options(IEnumerable<KvEndpoint> endpoints) => new()
@@ -523,7 +536,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             }
 
             var bare = Wanted().Where(static text => !text.Contains("://")).ToArray();
-            if (_scheme == "https" && _target.Profile is null && bare.Length > 0 && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length && ServesPlainHttp(bare))
+            if (_scheme == "https" && _target.Profile is null && bare.Length > 0
+                && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length
+                && ServesPlainHttp(bare))
             {
                 WriteWarning($"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority has no effect. Add https:// to require TLS, or http:// to accept this.");
                 _scheme = "http";

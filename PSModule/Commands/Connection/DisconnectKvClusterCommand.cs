@@ -12,7 +12,8 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class DisconnectKvClusterCommand : KvCommandBase
 {
-    /// <summary>The connections to close, or the names of their clusters. By default, the default connection.</summary>
+    /// <summary>The connections to close, or the names of their clusters. By default, the default
+    /// connection.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true)]
     [ValidateNotNullOrEmpty]
     [ConnectionName(IsList = true)]

@@ -129,7 +129,8 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
 
         var isAnswered = Force || MyInvocation.BoundParameters.ContainsKey("Confirm")
             || SessionState.PSVariable.GetValue("ConfirmPreference") is not ConfirmImpact.High;
-        return isAnswered || ShouldContinue(Printable.Text($"Remove {target} in {Used}?"), "Remove many keys", ref _yesToAll, ref _noToAll);
+        return isAnswered || ShouldContinue(
+            Printable.Text($"Remove {target} in {Used}?"), "Remove many keys", ref _yesToAll, ref _noToAll);
     }
 
     private long Delete(byte[] key, byte[]? end)

@@ -24,7 +24,8 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 
-    /// <summary>Stops the script and its programs as soon as the lease is lost. Its finally blocks run.</summary>
+    /// <summary>Stops the script and its programs as soon as the lease is lost. Its finally blocks
+    /// run.</summary>
     [Parameter]
     public SwitchParameter StopOnLoss { get; set; }
 
@@ -61,7 +62,9 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         {
             Report(
                 new KvConnectionException(
-                    KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, $"The lease {lease} ended while the script was running, and its keys were deleted.")
+                    KvErrorId.LeaseLost,
+                    ErrorCategory.ResourceUnavailable,
+                    $"The lease {lease} ended while the script was running, and its keys were deleted.")
                 {
                     EndsCommand = StopOnLoss && !ToleratesErrors,
                 },
@@ -69,6 +72,7 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         }
 
         // For a warning, the next renewal is early enough.
-        Task CheckAsync() => StopOnLoss ? keeper.IsKeptAsync(new KvCall(Used.OperationTimeout, Stop)) : Task.CompletedTask;
+        Task CheckAsync() =>
+            StopOnLoss ? keeper.IsKeptAsync(new KvCall(Used.OperationTimeout, Stop)) : Task.CompletedTask;
     }
 }

@@ -11,9 +11,9 @@ using Process = System.Diagnostics.Process;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Stops a script block as Ctrl-C does, but not its caller. PowerShell has a stack of the running
-/// pipelines, and a flag that makes statements fail outside of finally blocks. This class sets the flag, and stops
-/// only the pipelines above the caller's. A nested PowerShell instance could be stopped directly, but would lose
-/// the caller's redirections and error handling.</summary>
+/// pipelines, and a flag that makes statements fail outside of finally blocks. This class sets the flag, and
+/// stops only the pipelines above the caller's. A nested PowerShell instance could be stopped directly, but
+/// would lose the caller's redirections and error handling.</summary>
 internal sealed class BlockStopper : IDisposable
 {
     private const string Flag = "IsStopping";
@@ -45,9 +45,9 @@ internal sealed class BlockStopper : IDisposable
 
     public void Dispose() => _commands.PreCommandLookupAction -= OnCommand;
 
-    /// <summary>Stops the block, from any thread, and returns false if that has to wait. A finally block completes
-    /// first, because its end resets the flag. While the caller's commands process output, the block is suspended,
-    /// so only its programs end at once.</summary>
+    /// <summary>Stops the block, from any thread, and returns false if that has to wait. A finally block
+    /// completes first, because its end resets the flag. While the caller's commands process output, the
+    /// block is suspended, so only its programs end at once.</summary>
     public bool TryStop()
     {
         lock (_gate)
@@ -58,7 +58,8 @@ internal sealed class BlockStopper : IDisposable
                 _commands.PreCommandLookupAction += OnCommand;
             }
 
-            if (Engine.Get(_stopper, Flag) is true || _debugger.GetCallStack().Reverse().Skip(_callerFrames).Any(IsCleaningUp))
+            if (Engine.Get(_stopper, Flag) is true
+                || _debugger.GetCallStack().Reverse().Skip(_callerFrames).Any(IsCleaningUp))
             {
                 return HasStopped;
             }
@@ -66,7 +67,8 @@ internal sealed class BlockStopper : IDisposable
             object[] pipelines;
             lock (_stackLock)
             {
-                pipelines = [.. _stack.Cast<object>().Reverse().Take(_outputDepth ?? int.MaxValue).Skip(_callerDepth).Reverse()];
+                var outermostFirst = _stack.Cast<object>().Reverse().Take(_outputDepth ?? int.MaxValue);
+                pipelines = [.. outermostFirst.Skip(_callerDepth).Reverse()];
                 if (_outputDepth is null)
                 {
                     HasStopped = true;
@@ -114,7 +116,8 @@ internal sealed class BlockStopper : IDisposable
         }
     }
 
-    /// <summary>Lets the caller continue after the block has ended, unless the user has pressed Ctrl-C.</summary>
+    /// <summary>Lets the caller continue after the block has ended, unless the user has pressed
+    /// Ctrl-C.</summary>
     public void Resume()
     {
         if (Engine.StateOf(_invocation) != PSInvocationState.Running)
@@ -145,10 +148,12 @@ internal sealed class BlockStopper : IDisposable
     private static bool IsCleaningUp(CallStackFrame frame)
     {
         var script = (Engine.Get(Engine.Get(frame, "FunctionContext")!, "_scriptBlock") as ScriptBlock)?.Ast;
-        return script?.Find(part => IsCleanUp(part) && Contains(part.Extent, frame.Position), true) is not null;
+        return script?.Find(
+            part => IsCleanUp(part) && Contains(part.Extent, frame.Position), true) is not null;
 
         // Only PowerShell 7.3 and later have clean blocks.
-        static bool IsCleanUp(Ast part) => (part.Parent is TryStatementAst statement && statement.Finally == part)
+        static bool IsCleanUp(Ast part) =>
+            (part.Parent is TryStatementAst statement && statement.Finally == part)
             || (part is NamedBlockAst block && block.BlockKind.ToString() == "Clean");
 
         static bool Contains(IScriptExtent outer, IScriptExtent inner) =>
@@ -161,10 +166,12 @@ internal sealed class BlockStopper : IDisposable
     {
         // Windows PowerShell lacks this method, and ends the children itself.
         var killTree = typeof(Process).GetMethod(nameof(Process.Kill), [typeof(bool)]);
-        var commands = new ArrayList((ICollection?)Engine.Get(pipeline, "_commands") ?? Array.Empty<object>());
+        var commands = new ArrayList(
+            (ICollection?)Engine.Get(pipeline, "_commands") ?? Array.Empty<object>());
         foreach (var command in commands)
         {
-            if (command?.GetType().Name != "NativeCommandProcessor" || Engine.Get(command, "_nativeProcess") is not Process program)
+            if (command?.GetType().Name != "NativeCommandProcessor"
+                || Engine.Get(command, "_nativeProcess") is not Process program)
             {
                 continue;
             }
@@ -173,7 +180,8 @@ internal sealed class BlockStopper : IDisposable
             {
                 killTree?.Invoke(program, [true]);
             }
-            catch (Exception problem) when (problem.InnerException is InvalidOperationException or Win32Exception or AggregateException)
+            catch (Exception problem) when (
+                problem.InnerException is InvalidOperationException or Win32Exception or AggregateException)
             {
                 // The program has ended, or belongs to another user.
             }

@@ -9,8 +9,8 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Releases a lock or a leadership that a thread job or a parallel iteration leaves behind. The process
-/// would otherwise renew it forever.</summary>
+/// <summary>Releases a lock or a leadership that a thread job or a parallel iteration leaves behind. The
+/// process would otherwise renew it forever.</summary>
 internal static class ClaimOwner
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
@@ -25,13 +25,15 @@ internal static class ClaimOwner
         }
     }
 
-    private static async Task MonitorAsync(Claim claim, LeaseKeeper keeper, Runspace runspace, object pipeline)
+    private static async Task MonitorAsync(
+        Claim claim, LeaseKeeper keeper, Runspace runspace, object pipeline)
     {
         // ForEach-Object -Parallel reuses its runspaces. In others, a later command may release the claim.
         var isIteration = runspace.Name.StartsWith("PSTask:", StringComparison.Ordinal)
             && Engine.Get(pipeline, "IsNested") is false;
         var variables = Engine.Globals(runspace);
-        while (IsRunning(pipeline) || (!isIteration && runspace.RunspaceStateInfo.State is RunspaceState.Opened or RunspaceState.Closing))
+        while (IsRunning(pipeline)
+            || (!isIteration && runspace.RunspaceStateInfo.State is RunspaceState.Opened or RunspaceState.Closing))
         {
             await Task.Delay(CheckInterval).ConfigureAwait(false);
             if (keeper.IsLost)
@@ -45,7 +47,8 @@ internal static class ClaimOwner
             // A job object keeps the variables of its closed runspace alive.
             foreach (var variable in variables.Values.Where(static one => one.GetType() == typeof(PSVariable)))
             {
-                if (variable.Options == ScopedItemOptions.None && KvValue.Plain(variable.Value) is KvLock or KvCandidacy)
+                if (variable.Options == ScopedItemOptions.None
+                    && KvValue.Plain(variable.Value) is KvLock or KvCandidacy)
                 {
                     variable.Attributes.Clear();
                     variable.Value = null;

@@ -7,8 +7,8 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Runs a user's script that depends on a lock or a lease, and reacts to the loss while the script runs.
-/// Its output is passed on immediately, and its errors become errors of the cmdlet.</summary>
+/// <summary>Runs a user's script that depends on a lock or a lease, and reacts to the loss while the script
+/// runs. Its output is passed on immediately, and its errors become errors of the cmdlet.</summary>
 /// <param name="owner">The cmdlet.</param>
 /// <param name="isLost">Returns what is known without a request.</param>
 /// <param name="check">Updates that with a request.</param>
@@ -53,7 +53,10 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         var output = new CmdletInfo("Write-KvOutput", typeof(OutputCommand));
         try
         {
-            Run(Call + " | & $KvOutput -Stopper $KvStopper", [script, argument, output, stopper], stopper.TryStop);
+            Run(
+                Call + " | & $KvOutput -Stopper $KvStopper",
+                [script, argument, output, stopper],
+                stopper.TryStop);
         }
         catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
         {
@@ -75,7 +78,10 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         using var ended = new ManualResetEventSlim();
         // The script may block the thread pool.
         var monitor = Task.Factory.StartNew(
-            () => Monitor(ended, handleLoss), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            () => Monitor(ended, handleLoss),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
         try
         {
             pipeline.Begin(owner);

@@ -16,7 +16,8 @@ public sealed class UseKvLockCommand : LockCommandBase
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 
-    /// <summary>Stops the script and its programs as soon as the lock is lost. Its finally blocks run.</summary>
+    /// <summary>Stops the script and its programs as soon as the lock is lost. Its finally blocks
+    /// run.</summary>
     [Parameter]
     public SwitchParameter StopOnLoss { get; set; }
 

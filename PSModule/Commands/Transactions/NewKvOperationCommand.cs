@@ -62,7 +62,8 @@ public sealed class NewKvOperationCommand : KvCommandBase
             if (Type != KvOperationType.Get)
             {
                 // The put of a piped key is a copy, as with Set-KvKey.
-                operation.SetOrigin(KvClusterItem.OriginsOf(new[] { Key, isPut ? null : PipedItem }).FirstOrDefault());
+                operation.SetOrigin(
+                    KvClusterItem.OriginsOf(new[] { Key, isPut ? null : PipedItem }).FirstOrDefault());
             }
 
             WriteObject(operation);

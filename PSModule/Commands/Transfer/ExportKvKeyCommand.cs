@@ -67,7 +67,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    /// <summary>The connection to use, or the name of its cluster. By default, that of the runspace.</summary>
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the
+    /// runspace.</summary>
     [Parameter(ValueFromPipeline = true)]
     [ValidateNotNull]
     [ConnectionTransformation]

@@ -13,7 +13,8 @@ internal static class LockKeys
     private static readonly Regex LeaseName = new(@"(^|/)[1-7]?[0-9a-f]{15}\z");
 
     public static bool IsOne(KeyValue row) => row is { Lease: not 0, Value.Length: 0 }
-        && KvText.Decode(row.Key).EndsWith(FormattableString.Invariant($"/{row.Lease:x}"), StringComparison.Ordinal);
+        && KvText.Decode(row.Key)
+            .EndsWith(FormattableString.Invariant($"/{row.Lease:x}"), StringComparison.Ordinal);
 
     /// <summary>A guess for files, which have no leases.</summary>
     public static bool LooksLikeOne(KeyValue row) =>

@@ -86,7 +86,8 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         new KeyReview(
             this,
             request => Send((client, call) => client.TxnAsync(request, call)),
-            (before, after) => WithOrigin(new KvFileDifference(before, after, after is null ? null : _sources[KvText.Decode(after.Key)])))
+            (before, after) => WithOrigin(
+                new KvFileDifference(before, after, after is null ? null : _sources[KvText.Decode(after.Key)])))
             .Apply(differences, Used.ToString(), target, wanted.Length - skipped, PassThru);
     }
 

@@ -40,7 +40,8 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         // The equivalent command releases the first holder, and then has no effect either.
         var command = await page.GetByRole(AriaRole.Region, new() { Name = "Command for kvctl" }).InnerTextAsync();
         Task RunAsync() => Command.RunAsync(
-            "sh", ["-c", command.Replace("| kvctl", "| \"$0\" \"$@\"", StringComparison.Ordinal), .. KvCtl.Words]);
+            "sh",
+            ["-c", command.Replace("| kvctl", "| \"$0\" \"$@\"", StringComparison.Ordinal), .. KvCtl.Words]);
         await RunAsync();
         Assert.Null(await store.GetAsync("again/3"));
         await CampaignAsync("again", "3", "second");

@@ -76,7 +76,8 @@ public sealed class HostingTests(SharedServer server)
         await _kv.PutAsync("outage/Color", "blue");
         using var relay = Relay.To(server.Server.Endpoint);
         relay.IsCut = true;
-        var (connection, brief, clock) = (Patient.Settings($"Endpoints={relay.Url}"), TimeSpan.FromMilliseconds(100), new SkippingClock());
+        var (connection, brief, clock) =
+            (Patient.Settings($"Endpoints={relay.Url}"), TimeSpan.FromMilliseconds(100), new SkippingClock());
         Assert.Throws<KvUnavailableException>(() => CreateBuilder(connection).AddKvConfiguration("kv", "outage/", startupTimeout: brief));
         var builder = CreateBuilder(connection);
         builder.AddKvClient("kv", options => options.Timeout = brief);

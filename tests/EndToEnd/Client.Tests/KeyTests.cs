@@ -119,7 +119,8 @@ public sealed class KeyTests(SharedServer server)
     public async Task Keys_that_are_not_text_stay_distinct_and_can_be_used()
     {
         await KvCtl.TryWithInputAsync(
-            "\nput \"raw/\\xfe\" 1\nput \"raw/\\xff\" 2\n\n\n", [$"--endpoints={server.Server.Endpoint}", "txn"]);
+            "\nput \"raw/\\xfe\" 1\nput \"raw/\\xff\" 2\n\n\n",
+            [$"--endpoints={server.Server.Endpoint}", "txn"]);
         await using var view = await _kv.OpenViewAsync("raw/");
         var both = view.Current;
         Assert.Equal(2, both.Entries.Count);

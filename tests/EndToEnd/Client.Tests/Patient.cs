@@ -1,7 +1,7 @@
 namespace Kv.Client.Tests;
 
-/// <summary>Gives the .NET client time limits that a busy machine does not reach. A test of a limit names it in
-/// its connection string, which overrides them.</summary>
+/// <summary>Gives the .NET client time limits that a busy machine does not reach. A test of a limit names it
+/// in its connection string, which overrides them.</summary>
 internal static class Patient
 {
     public static string Settings(string connectionString) =>

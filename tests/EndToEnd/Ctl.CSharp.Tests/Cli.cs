@@ -28,5 +28,6 @@ internal sealed class Cli(string endpoints)
         (await RunAsync("get", "none", "-w", "fields")).Split('\n').First(line => line.StartsWith("\"Revision\"", StringComparison.Ordinal)).Split(' ')[^1];
 
     /// <summary>Starts a command that keeps running.</summary>
-    public RunningCommand Open(params string[] arguments) => new([.. KvCtl.Words, $"--endpoints={endpoints}", .. arguments]);
+    public RunningCommand Open(params string[] arguments) =>
+        new([.. KvCtl.Words, $"--endpoints={endpoints}", .. arguments]);
 }

@@ -25,7 +25,8 @@ public sealed class FlagPositionTests(TwoStores servers) : IClassFixture<TwoStor
     public async Task A_mistake_fails_as_in_etcdctl_and_changes_nothing(string line, string error)
     {
         await _ctl.RunAsync("put", "kept", "1");
-        var theirs = await Command.TryAsync(Tools.NewEtcdCtl, KvCtl.WithLimits([$"--endpoints={servers.KvUrl}", .. line.Split(' ')]));
+        var theirs = await Command.TryAsync(
+            Tools.NewEtcdCtl, KvCtl.WithLimits([$"--endpoints={servers.KvUrl}", .. line.Split(' ')]));
         var ours = await _ctl.TryAsync(line.Split(' '));
         Assert.NotEqual(0, theirs.ExitCode);
         Assert.NotEqual(0, ours.ExitCode);

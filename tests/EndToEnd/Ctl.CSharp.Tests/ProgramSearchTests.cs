@@ -45,7 +45,10 @@ public sealed class ProgramSearchTests(TwoStores servers) : IDisposable
             """, _directory);
         return new RunningCommand(
         [
-            $"--chdir={_directory}", $"PATH=:.:{RunningCommand.WithKvNode["PATH"]}", .. KvCtl.Words, $"--endpoints={servers.KvUrl}",
+            $"--chdir={_directory}",
+            $"PATH=:.:{RunningCommand.WithKvNode["PATH"]}",
+            .. KvCtl.Words,
+            $"--endpoints={servers.KvUrl}",
             .. line.Split(' '),
         ]);
     }

@@ -28,7 +28,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact]
     [Trait("Tier", "extended")]
     public void A_short_simulation_with_a_backup_keeps_all_rules() =>
-        MustPass(Enumerable.Range(BackupSeeds, 6).Select(i => SwarmOptions.OfBackup(10 * (FirstSeed + (ulong)i))));
+        MustPass(
+            Enumerable.Range(BackupSeeds, 6).Select(i => SwarmOptions.OfBackup(10 * (FirstSeed + (ulong)i))));
 
     [Fact]
     [Trait("Tier", "extended")]

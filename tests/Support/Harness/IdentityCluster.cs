@@ -53,7 +53,8 @@ internal sealed class IdentityCluster : IDisposable
         foreach (var command in commands)
         {
             await Eventually.Holds(
-                async () => await KvCtl.TryAsync([.. Flags, "--user=root:pw", .. command.Split(' ')]) is var result
+                async () =>
+                    await KvCtl.TryAsync([.. Flags, "--user=root:pw", .. command.Split(' ')]) is var result
                     && (result.ExitCode == 0 || result.Error.Contains("already exists") || result.Error.Contains("has been compacted")),
                 $"kvctl {command} succeeds");
         }

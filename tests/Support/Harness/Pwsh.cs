@@ -7,8 +7,8 @@ internal static class Pwsh
     public static string Patience { get; } =
         File.ReadAllText(Path.Combine(DocsPage.Repository, "tests/Support/Harness/patience.ps1"));
 
-    /// <summary>Returns the arguments for <c>dotnet</c> that run a script with the module. The script stops at
-    /// its first error.</summary>
+    /// <summary>Returns the arguments for <c>dotnet</c> that run a script with the module. The script stops
+    /// at its first error.</summary>
     public static string[] Arguments(string script) =>
     [
         "pwsh", "-NoProfile", "-Command", $"""

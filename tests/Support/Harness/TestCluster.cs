@@ -93,7 +93,8 @@ internal sealed class TestCluster : IDisposable
             async () =>
             {
                 var metrics = await Task.WhenAll(Nodes.Select(node => Scrape.OfAsync(http, node.ClientUrl)));
-                var indexes = Array.ConvertAll(metrics, member => member["etcd_server_proposals_applied_total"]);
+                var indexes = Array.ConvertAll(
+                    metrics, member => member["etcd_server_proposals_applied_total"]);
                 return indexes[0] > 0 && indexes.Distinct().Count() == 1;
             },
             "all members have applied the same entries");

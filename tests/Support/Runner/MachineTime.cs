@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 
 namespace Runner;
 
-/// <summary>Measures the CPU time of the whole machine. That of a job's process would omit compiler servers and
-/// detached nodes.</summary>
+/// <summary>Measures the CPU time of the whole machine. That of a job's process would omit compiler servers
+/// and detached nodes.</summary>
 internal static class MachineTime
 {
     private const double TicksPerSecond = 100;

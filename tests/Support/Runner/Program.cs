@@ -15,12 +15,15 @@ Tier[] tiers = [.. names.SelectMany(Tier.Named).Distinct()];
 string[] programs = [.. tiers.SelectMany(tier => tier.Programs.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Distinct()];
 if (!OperatingSystem.IsLinux() && (programs.Length > 0 || names.Contains("mutants")))
 {
-    Console.Error.WriteLine("Only --standard, --extended, --faults and --long run on this system; the other tiers need Linux.");
+    Console.Error.WriteLine(
+        "Only --standard, --extended, --faults and --long run on this system; the other tiers need Linux.");
     return 2;
 }
 
-Console.WriteLine($"This takes about {Tier.MinutesOf(names)} minutes on two cores, including the first build.");
-if (tiers.Any(tier => tier.Name == "long") && Environment.GetEnvironmentVariable("KV_TEST_SEED") is null or "")
+Console.WriteLine(
+    $"This takes about {Tier.MinutesOf(names)} minutes on two cores, including the first build.");
+if (tiers.Any(tier => tier.Name == "long")
+    && Environment.GetEnvironmentVariable("KV_TEST_SEED") is null or "")
 {
     var seed = $"{Random.Shared.Next()}";
     Environment.SetEnvironmentVariable("KV_TEST_SEED", seed);

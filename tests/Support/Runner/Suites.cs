@@ -36,7 +36,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private const string Wine = "tests/EndToEnd/Windows/Wine";
 
     private static readonly string[] Pwsh = ["dotnet", "pwsh", "-NoProfile", "-File"];
-    private static readonly string[] Pester = [.. Pwsh, "scripts/dev/test-module.ps1", "-NoBuild", "-ResultPath", Job.ReportFile];
+    private static readonly string[] Pester =
+        [.. Pwsh, "scripts/dev/test-module.ps1", "-NoBuild", "-ResultPath", Job.ReportFile];
 
     /// <summary>The native build can differ where code uses reflection or libraries.</summary>
     private static readonly string NativeTests = Named(

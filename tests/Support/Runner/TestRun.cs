@@ -53,7 +53,9 @@ internal sealed class TestRun
 
     public void PrintRunningJobs()
     {
-        var jobs = _running.Select(job => $"{job.Key} ({job.Value.Elapsed.TotalSeconds:0} s)").Order().ToList();
+        var jobs = _running.Select(job => $"{job.Key} ({job.Value.Elapsed.TotalSeconds:0} s)")
+            .Order()
+            .ToList();
         if (jobs.Count > 0)
         {
             Console.WriteLine($"   ... running: {string.Join(", ", jobs)}");
@@ -76,7 +78,8 @@ internal sealed class TestRun
             new ParallelOptions { MaxDegreeOfParallelism = lanes },
             (queue, _) => RunQueueAsync(queue, phase));
         var busy = MachineTime.BusySeconds() - before;
-        Console.WriteLine($"   {phase} took {clock.Elapsed.TotalSeconds:0} s, and {busy:0} s of the machine's CPU time");
+        Console.WriteLine(
+            $"   {phase} took {clock.Elapsed.TotalSeconds:0} s, and {busy:0} s of the machine's CPU time");
     }
 
     private async ValueTask RunQueueAsync(IEnumerable<Job> queue, Phase phase)
@@ -94,7 +97,9 @@ internal sealed class TestRun
                 : Report.OfStep(job.Name, exitCode, log);
             var result = isSuite ? $"{report.Passed} of {report.Passed + report.Failures.Count} tests passed" : exitCode == 0 ? "done" : "FAILED";
             Console.WriteLine(string.Join('\n', [
-                .. HasFailed(job.Name) ? log : [], $"   {job.Name}: {result} ({clock.Elapsed.TotalSeconds:0} s)", .. report.Slowest]));
+                .. HasFailed(job.Name) ? log : [],
+                $"   {job.Name}: {result} ({clock.Elapsed.TotalSeconds:0} s)",
+                .. report.Slowest]));
             Tidy(evidence, keepsLogs: isSuite && HasFailed(job.Name));
             if (!isSuite && exitCode != 0)
             {

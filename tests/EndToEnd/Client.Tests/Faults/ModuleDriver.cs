@@ -18,7 +18,8 @@ internal sealed class ModuleDriver(Access access) : Driver("module")
         {
             "applied" => Outcome.Applied,
             var error when error.Contains("unknown whether") => Outcome.Unknown,
-            var error when error.Split(',')[0] is "KvEndpointUnavailable" or "KvNoLeader" or "KvTimeout" => Outcome.NotApplied,
+            var error when error.Split(',')[0] is "KvEndpointUnavailable" or "KvNoLeader" or "KvTimeout" =>
+                Outcome.NotApplied,
             var error => throw new InvalidOperationException(error),
         };
 

@@ -112,7 +112,9 @@ public sealed class NetworkTests
             var access = new Access([cluster.Endpoints], authority, user);
             using var kv = new KvClient($"{access.ConnectionString};Timeout={(isTrusted ? 120 : 1)}");
             Assert.Equal(isTrusted, await Record.ExceptionAsync(() => kv.PingAsync()) is null);
-            Assert.Matches(isTrusted ? "^$" : "certificate", (await KvCtl.TryAsync([.. access.Flags, "get", "a"])).Error);
+            Assert.Matches(
+                isTrusted ? "^$" : "certificate",
+                (await KvCtl.TryAsync([.. access.Flags, "get", "a"])).Error);
             Assert.Matches(isTrusted ? "^$" : "certificate", Record.Exception(() => ModuleDriver.Connect(access, waits: isTrusted).Dispose())?.Message ?? "");
         }
     }
@@ -128,24 +130,31 @@ public sealed class NetworkTests
         using var second = new TestCertificates(cluster.Directory, "second");
         var (member, node) = (cluster.Nodes[0], first.IssueNode("node"));
         var access = new Access([cluster.Endpoints], first.AuthorityFile, first.Issue("user", "user", []));
-        await member.Start(TestCertificates.Flags(node.Certificate, node.Key, first.AuthorityFile)).WhenReadyAsync();
+        await member.Start(TestCertificates.Flags(node.Certificate, node.Key, first.AuthorityFile))
+            .WhenReadyAsync();
         foreach (var command in new[] { "user add root:pw", "auth enable", "put renewed/before x" })
         {
             await KvCtl.RunAsync([.. access.Flags, .. command.Split(' ')]);
         }
 
-        using var clients = new Drivers(null) { new LibraryDriver(access), new KvctlDriver(access), new ModuleDriver(access) };
+        using var clients = new Drivers(null)
+        {
+            new LibraryDriver(access), new KvctlDriver(access), new ModuleDriver(access)
+        };
         clients.ForEach(client => client.Watch("renewed/", 1));
         await clients.EachAsync(client => client.WhenSeenAsync("renewed/before"));
         await clients.EachAsync(client => client.LockAsync($"lock/{client.Name}"));
 
         second.Issue("user", "user", []);
         member.Kill();
-        await member.Start(TestCertificates.Flags(node.Certificate, node.Key, second.AuthorityFile)).WhenReadyAsync();
+        await member.Start(TestCertificates.Flags(node.Certificate, node.Key, second.AuthorityFile))
+            .WhenReadyAsync();
 
         await clients.EachAsync(async client =>
         {
-            Assert.Equal((client.Name, Outcome.Applied), (client.Name, await client.PutAsync($"renewed/{client.Name}")));
+            Assert.Equal(
+                (client.Name, Outcome.Applied),
+                (client.Name, await client.PutAsync($"renewed/{client.Name}")));
             await client.WhenSeenAsync($"renewed/{client.Name}");
             Assert.True(await client.IsHeldAsync(), $"{client.Name} lost its lock");
         });

@@ -80,7 +80,8 @@ public sealed class OutageTests(SharedServer server) : IDisposable
         using var kv = Connect(timeout: 600);
         Assert.Null(await kv.TryLockAsync("plain", TimeSpan.Zero));
         Assert.Contains("behind the key plain/setting", _log.Text);
-        using var command = ServerProcess.Start(Tools.KvCtl, KvCtl.WithLimits($"--endpoints={_relay.Url}", "lock", "plain", "--", "true"));
+        using var command = ServerProcess.Start(
+            Tools.KvCtl, KvCtl.WithLimits($"--endpoints={_relay.Url}", "lock", "plain", "--", "true"));
         await command.WhenLoggedAsync("behind the key plain/setting");
         using var shell = ModuleDriver.Connect(new([_relay.Url]));
         Assert.Contains("behind the key 'plain/setting'", await ModuleDriver.RunAsync(

@@ -180,11 +180,15 @@ public sealed class BackupHistoryTests : BackupTestBase
     [Trait("Tier", "ci")]
     public async Task A_backup_with_shared_parts_restores_and_continues_with_two_copies(string archive)
     {
-        await Command.RunAsync("/usr/bin/tar", "-xzf", Path.Combine(DocsPage.Repository, $"tests/testdata/backups/{archive}.tar.gz"), "-C", Folder);
+        await Command.RunAsync(
+            "/usr/bin/tar", "-xzf",
+            Path.Combine(DocsPage.Repository, $"tests/testdata/backups/{archive}.tar.gz"), "-C", Folder);
         string[] keys = ["--backup-key-file", Path.Combine(Folder, "both.key")], verify = ["backup", "verify", Backup, .. keys];
         string[] early = [.. keys, "--at", (await File.ReadAllTextAsync(Path.Combine(Folder, "after-k2"))).Trim()];
         Assert.Equal(("2", "3"), (await CountAsync(early), await CountAsync(keys)));
-        Assert.Equal(archive == "layout-2", (await TryKvNodeAsync(verify)).Error.Contains("only one copy", StringComparison.Ordinal));
+        Assert.Equal(
+            archive == "layout-2",
+            (await TryKvNodeAsync(verify)).Error.Contains("only one copy", StringComparison.Ordinal));
 
         using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, "--backup-snapshot-interval=1s", KeepAll, .. keys]);
         var node = cluster.Nodes[0];

@@ -69,7 +69,9 @@ public sealed class PackageTests : IDisposable
             foreach (var client in new[] { "kvctl", "etcdctl" })
             {
                 var run = await Command.TryAsync(
-                    $"{root}/usr/local/bin/{client}", WithoutDotnet, KvCtl.WithLimits($"--endpoints=http://127.0.0.1:{ports[0]}", "put", "a", "1"));
+                    $"{root}/usr/local/bin/{client}",
+                    WithoutDotnet,
+                    KvCtl.WithLimits($"--endpoints=http://127.0.0.1:{ports[0]}", "put", "a", "1"));
                 Assert.True(run.ExitCode == 0, run.Error);
                 Assert.Equal("OK\n", run.Output);
             }

@@ -40,7 +40,8 @@ public sealed class WithdrawnAccessTests
         {
             foreach (var command in commands)
             {
-                await KvCtl.RunAsync(["--endpoints", cluster.Endpoints, "--user", "root:pw", .. command.Split(' ')]);
+                await KvCtl.RunAsync(
+                    ["--endpoints", cluster.Endpoints, "--user", "root:pw", .. command.Split(' ')]);
             }
         }
     }

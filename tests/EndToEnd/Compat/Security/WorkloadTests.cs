@@ -71,7 +71,8 @@ public sealed class WorkloadTests : IDisposable
         })
         {
             var variables = new Dictionary<string, string>(Job) { ["ID"] = token, ["ETCDCTL_USER"] = "deploy", ["ETCDCTL_IDENTITY"] = "env:ID" };
-            var result = await KvCtl.TryAsync(variables, [.. _cluster.Flags, .. $"put app/k v {arguments}".Trim().Split(' ')]);
+            var result = await KvCtl.TryAsync(
+                variables, [.. _cluster.Flags, .. $"put app/k v {arguments}".Trim().Split(' ')]);
             Assert.Contains(expected, result.Output + result.Error);
             Assert.DoesNotContain("eyJ", result.Output + result.Error);
         }
@@ -125,7 +126,9 @@ public sealed class WorkloadTests : IDisposable
         Assert.Equal(Failed, (string?)(await LogInAsync(plain, "deploy", Issuer.Token())).Body["message"]);
         await Node.WhenLoggedAsync("does not use TLS");
         var login = (await LogInAsync(secure, "deploy", Issuer.Token())).Body["token"];
-        Assert.Contains("invalid auth token", (await KvCtl.TryAsync($"--endpoints={url}", $"--auth-jwt-token={login}", "get", "app/k")).Error);
+        Assert.Contains(
+            "invalid auth token",
+            (await KvCtl.TryAsync($"--endpoints={url}", $"--auth-jwt-token={login}", "get", "app/k")).Error);
         Assert.Contains("needs TLS", (await KvCtl.TryAsync($"--endpoints={url}", "--user=deploy", "--identity=env:ID", "get", "app/k")).Error);
     }
 

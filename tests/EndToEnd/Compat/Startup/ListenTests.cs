@@ -62,7 +62,9 @@ public sealed class ListenTests : IDisposable
             "--advertise-client-urls", $"https://127.0.0.1:{port}", "--cert-file", server.Certificate, "--key-file", server.Key);
         foreach (var secure in new[] { $"https://127.0.0.1:{port}", $"unixs://{socket}" })
         {
-            await Command.RunAsync(Tools.NewEtcdCtl, KvCtl.WithLimits("--endpoints", secure, "--cacert", ca.AuthorityFile, "put", secure, "v"));
+            await Command.RunAsync(
+                Tools.NewEtcdCtl,
+                KvCtl.WithLimits("--endpoints", secure, "--cacert", ca.AuthorityFile, "put", secure, "v"));
         }
 
         foreach (var plain in new[] { $"http://127.0.0.1:{port}", $"unix://{socket}" })

@@ -52,7 +52,9 @@ public sealed class FailedSyncTests : IAsyncLifetime, IDisposable
         await Eventually.Holds(async () => await StatusAsync("latest") is not null, "the backup resumes");
 
         await File.WriteAllTextAsync($"{Root}.{kind}", IOError);
-        await AssertFailsAsync(Tools.KvCtl, KvCtl.WithLimits("--endpoints", Node.ClientUrl, "snapshot", "save", $"{Root}/kvctl.db"));
+        await AssertFailsAsync(
+            Tools.KvCtl,
+            KvCtl.WithLimits("--endpoints", Node.ClientUrl, "snapshot", "save", $"{Root}/kvctl.db"));
         await AssertFailsAsync(Tools.KvNode, "snapshot", "save", $"{Root}/kvnode.db", "--endpoints", Node.ClientUrl);
         await AssertFailsAsync(Tools.KvNode, "snapshot", "restore", "--from", backup, "--to-file", $"{Root}/restored.db");
         await AssertFailsAsync(Tools.KvNode, "certificate", $"{Root}/node.crt");

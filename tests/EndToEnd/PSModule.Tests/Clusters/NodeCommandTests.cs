@@ -26,7 +26,10 @@ public sealed class NodeCommandTests : IDisposable
     [Fact]
     public void A_restart_asks_once_for_both_stop_and_start()
     {
-        _shell.Run("New-KvCluster solo -Count 1 -Path $a | Start-KvNode -NodePath $b", _folder, TestPaths.NodeProgram).WithoutErrors();
+        _shell.Run(
+            "New-KvCluster solo -Count 1 -Path $a | Start-KvNode -NodePath $b",
+            _folder,
+            TestPaths.NodeProgram).WithoutErrors();
         _shell.Host.Console.Answer = "Yes";
         _shell.Run("Restart-KvNode solo-n1 -NodePath $a -Confirm", TestPaths.NodeProgram).WithoutErrors();
         Assert.Single(_shell.Host.Console.Questions);

@@ -18,9 +18,11 @@ public sealed class ClusterResolverTests
     [InlineData(null, "", "ETCDCTL_PROFILE=prod ETCDCTL_ENDPOINTS=other ETCDCTL_CACERT=ca.crt", "https://p:1 prod.crt")]
     [InlineData(null, "", "ETCDCTL_ENDPOINTS=prod", "prod")]
     [InlineData(null, "", "", null)]
-    public void Arguments_and_variables_select_one_cluster(string? name, string given, string variables, string? expected)
+    public void Arguments_and_variables_select_one_cluster(
+        string? name, string given, string variables, string? expected)
     {
-        var target = Resolver(variables).Resolve(name, given.Split(' ', StringSplitOptions.RemoveEmptyEntries), null);
+        var target = Resolver(variables)
+            .Resolve(name, given.Split(' ', StringSplitOptions.RemoveEmptyEntries), null);
         Assert.Equal(expected, target is null ? null : Describe(target));
     }
 
@@ -33,7 +35,9 @@ public sealed class ClusterResolverTests
         + (target.Host is { } host ? $", or {Describe(host)}" : "");
 
     private static ClusterResolver Resolver(string variables) => new(
-        name => variables.Split(' ').Select(static pair => pair.Split('=')).FirstOrDefault(pair => pair[0] == name)?[1],
+        name => variables.Split(' ')
+            .Select(static pair => pair.Split('='))
+            .FirstOrDefault(pair => pair[0] == name)?[1],
         static name => name switch
         {
             "prod" => new ClusterProfile(["https://p:1"], 1, "prod.crt"),

@@ -6,8 +6,8 @@ using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Connections;
 
-/// <summary>The first of two members accepts connections, but stops responding. Operations have a limit of a day,
-/// so a command ends only if it leaves that member by itself.</summary>
+/// <summary>The first of two members accepts connections, but stops responding. Operations have a limit of a
+/// day, so a command ends only if it leaves that member by itself.</summary>
 public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
 {
     private const string Connect =
@@ -62,7 +62,8 @@ public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
     public async Task An_open_watch_moves_to_the_other_member()
     {
         await RunAsync(Connect);
-        _firstReply = static request => request.Path == "/v3/watch" ? FakeReply.Stream(Created) : Frozen(request);
+        _firstReply = static request =>
+            request.Path == "/v3/watch" ? FakeReply.Stream(Created) : Frozen(request);
         Assert.Single((await RunAsync("Watch-KvKey a -First 1")).WithoutErrors().Output);
     }
 
@@ -102,6 +103,7 @@ public sealed class FrozenMemberTests : IAsyncLifetime, IDisposable
     private Task<ShellResult> RunAsync(string script)
     {
         var login = new PSCredential("anna", new NetworkCredential("", "pw").SecurePassword);
-        return Task.Run(() => _shell.Run(script, _first.Url, _second.Url, login)).WaitAsync(Eventually.Patience);
+        return Task.Run(() => _shell.Run(script, _first.Url, _second.Url, login))
+            .WaitAsync(Eventually.Patience);
     }
 }

@@ -17,7 +17,8 @@ public sealed class LoginTests
 
         // This is a loopback address on which nothing listens, but not one that is recognized as such.
         var url = $"http://[::ffff:127.0.0.2]:{Ports.FreeOne()}";
-        Assert.Equal(KvErrorId.LoginNotProtected, shell.Run("Connect-KvCluster $a -Credential $user", url).ErrorId);
+        Assert.Equal(
+            KvErrorId.LoginNotProtected, shell.Run("Connect-KvCluster $a -Credential $user", url).ErrorId);
         Assert.Equal(
             KvErrorId.EndpointUnavailable,
             shell.Run("Connect-KvCluster $a -Credential $user -AllowUnencryptedAuthentication", url).ErrorId);

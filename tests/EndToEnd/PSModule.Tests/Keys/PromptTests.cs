@@ -1,4 +1,5 @@
-// Tests the prompts of Remove-KvKey and Restore-KvKey, which need a scripted host. tests/EndToEnd/Pester covers the rest.
+// Tests the prompts of Remove-KvKey and Restore-KvKey, which need a scripted host. tests/EndToEnd/Pester
+// covers the rest.
 
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;

@@ -102,7 +102,8 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
         {
             var source = $"file:{cluster.Folder}/{file}";
             using var library = new KvClient($"{cluster.ConnectionString};User=deploy;Identity={source}");
-            var kvctl = await KvCtl.TryAsync([.. cluster.Flags, "--user=deploy", $"--identity={source}", "put", "app/kvctl", "x"]);
+            var kvctl = await KvCtl.TryAsync(
+                [.. cluster.Flags, "--user=deploy", $"--identity={source}", "put", "app/kvctl", "x"]);
             var module = await Command.RunAsync("dotnet", Pwsh.Arguments(
                 $"try {{ $null = Connect-KvCluster {cluster.Nodes[0].ClientUrl} -CACertificateFile {cluster.AuthorityFile} -User deploy -Identity {source}; Set-KvKey app/module x; 'OK' }} catch {{ \"$_\" }}"));
             Assert.All(

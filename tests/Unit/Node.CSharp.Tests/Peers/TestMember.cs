@@ -98,7 +98,9 @@ internal sealed class TestMember : IAsyncDisposable
 
     /// <summary>Returns a client with time limits that a busy machine does not reach.</summary>
     public static PeerClient Client(ulong id = 1, ulong cluster = TestCluster, HttpClient? shared = null) =>
-        new(new PeerOptions { MemberId = id, ClusterId = cluster, WriteTimeout = Eventually.Patience }, shared);
+        new(
+            new PeerOptions { MemberId = id, ClusterId = cluster, WriteTimeout = Eventually.Patience },
+            shared);
 
     /// <summary>Returns a loopback URL on which nothing listens.</summary>
     public static Uri DeadUrl() => new($"http://127.0.0.1:{Harness.Ports.FreeOne()}");
