@@ -196,7 +196,7 @@ internal sealed class PutQueue(
 
     /// <summary>The warning for keys that are written without their lease.</summary>
     public static string GoneLease(long lease) =>
-        FormattableString.Invariant($"The lease {lease:x16} no longer exists; its keys are written without a lease.");
+        FormattableString.Invariant($"The lease {lease:x16} does not exist; its keys are written without a lease.");
 
     /// <summary>True if the server only accepts smaller transactions.</summary>
     public static bool IsTooMany(KvException failure) => failure.Message.Contains("too many operations");
