@@ -81,13 +81,20 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
                 others.Remove(parameter.Name);
                 faults.AddRange(
                     from script in Scripts(call, parameter)
-                    from error in _shell.Run($"foreach ($empty in {Inputs}) {{ {script} }}", others).Errors
+                    from error in ErrorsOfAllInputs(script, others)
                     where !IsRefusal(error.Exception)
                     select $"{set.Name}: {script}: {error.Exception.GetBaseException()}");
             }
         }
 
         Assert.True(faults.Count == 0, string.Join(Environment.NewLine, faults));
+    }
+
+    /// <summary>Without try, a refused connection or lock would end the loop.</summary>
+    private IEnumerable<ErrorRecord> ErrorsOfAllInputs(string script, Hashtable others)
+    {
+        var result = _shell.Run($"foreach ($empty in {Inputs}) {{ try {{ {script} }} catch {{ $_ }} }}", others);
+        return result.Errors.Concat(result.Output.Select(static item => item?.BaseObject).OfType<ErrorRecord>());
     }
 
     private static bool IsNeeded(CommandParameterInfo parameter) =>
