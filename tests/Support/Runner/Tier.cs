@@ -16,7 +16,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     public static readonly Tier[] All =
     [
         new("standard", 2, "the default, also --quick; needs only the .NET SDK", Filter: $"{Plain}&Tier!=extended"),
-        new("extended", 7, "the checker, all simulators, and slower tests", Filter: $"{Plain}&Tier=extended"),
+        new("extended", 12, "the checker, all simulators, and slower tests", Filter: $"{Plain}&Tier=extended"),
         new("faults", 10, "tests that mostly wait for failures, restarts and expiries",
             Filter: $"(Tier=faults|Runs=alone)&{SdkOnly}"),
         new("interop", 20, "tests with etcd, other clients, Chromium and S3",
