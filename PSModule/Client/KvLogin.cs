@@ -12,8 +12,9 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
-/// <summary>The login of a connection. It gets a token for the user's name and password before the first request, and again when
-/// the server refuses the token. A request with a refused token had no effect, so it can be sent again.</summary>
+/// <summary>The login of a connection. It gets a token for the user's name and password before the first
+/// request, and again when the server refuses the token. A request with a refused token had no effect, so it
+/// can be sent again.</summary>
 internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposable
 {
     private const string Path = "/v3/auth/authenticate";
@@ -29,13 +30,17 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
     {
         if (options.Identity is not null && endpoint.Uri.Scheme != "https")
         {
-            throw new KvConnectionException(KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, $"An identity token needs TLS, but {endpoint.Text} does not use it.")
+            throw new KvConnectionException(
+                KvErrorId.LoginNotProtected,
+                ErrorCategory.SecurityError,
+                $"An identity token needs TLS, but {endpoint.Text} does not use it.")
             {
                 EndsCommand = true,
             };
         }
 
-        if (!endpoint.IsPrivate && !options.AllowsUnencryptedLogin && (options.Credential is not null || options.Token is not null))
+        if (!endpoint.IsPrivate && !options.AllowsUnencryptedLogin
+            && (options.Credential is not null || options.Token is not null))
         {
             throw new KvConnectionException(
                 KvErrorId.LoginNotProtected,
@@ -119,22 +124,27 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                 var body = GatewayJson.Write(new UserRequest
                 {
                     Name = user.UserName,
-                    Password = options.Identity is { } identity ? await GetTokenAsync(identity, stop).ConfigureAwait(false) : Plain(user.Password),
+                    Password = options.Identity is { } identity
+                        ? await GetTokenAsync(identity, stop).ConfigureAwait(false)
+                        : Plain(user.Password),
                 });
-                _token = (await http.RequestAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop).ConfigureAwait(false)).Token;
+                _token = (await http.RequestAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop)
+                    .ConfigureAwait(false)).Token;
             }
 
             return _token;
         }
         catch (KvException refusal) when (SaysAuthIsDisabled(refusal))
         {
-            // Like etcd's clients, remember that authentication is disabled instead of trying to log in each time.
+            // Like etcd's clients, remember that authentication is disabled instead of trying to log in each
+            // time.
             _isAuthOff = true;
             return null;
         }
         catch (KvAuthorizationException refusal) when (options.Identity is not null && refusal.Endpoint is not null)
         {
-            throw new KvAuthorizationException(refusal.ErrorId, refusal.Category, $"{refusal.Message} ({IdentitySource.Refused})", refusal)
+            throw new KvAuthorizationException(
+                refusal.ErrorId, refusal.Category, $"{refusal.Message} ({IdentitySource.Refused})", refusal)
             {
                 Code = refusal.Code,
                 Endpoint = refusal.Endpoint,
@@ -144,7 +154,12 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         catch (KvConnectionException failure)
         {
             // Only the login has failed, so even a write may try the next member.
-            throw new KvConnectionException(failure.ErrorId, failure.Category, failure.Message, failure) { Code = failure.Code, Endpoint = failure.Endpoint, NotSent = true };
+            throw new KvConnectionException(failure.ErrorId, failure.Category, failure.Message, failure)
+            {
+                Code = failure.Code,
+                Endpoint = failure.Endpoint,
+                NotSent = true,
+            };
         }
         finally
         {
@@ -166,7 +181,11 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         {
             throw problem is IOException
                 ? new KvConnectionException(KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, problem.Message)
-                : new KvAuthorizationException(KvErrorId.AuthFailed, ErrorCategory.AuthenticationError, $"Cannot log in: {problem.Message.TrimEnd('.')}.") { EndsCommand = true };
+                : new KvAuthorizationException(
+                    KvErrorId.AuthFailed,
+                    ErrorCategory.AuthenticationError,
+                    $"Cannot log in: {problem.Message.TrimEnd('.')}.")
+                { EndsCommand = true };
         }
     }
 

@@ -11,8 +11,8 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Base class of the cmdlets that use a connection. Selects the connection and the time limit, and writes messages about
-/// requests to the verbose and debug streams.</summary>
+/// <summary>Base class of the cmdlets that use a connection. Selects the connection and the time limit, and
+/// writes messages about requests to the verbose and debug streams.</summary>
 public abstract class KvConnectedCommandBase : KvCommandBase
 {
     private KvConnection? _used;
@@ -67,25 +67,28 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
     }
 
-    /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may contain any character, so
-    /// they are exact, except as in <see cref="IsPipedPattern"/>.</summary>
+    /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may
+    /// contain any character, so they are exact, except as in <see cref="IsPipedPattern"/>.</summary>
     private protected bool IsPiped(string parameter) =>
         !_typed.Contains(parameter) && MyInvocation.BoundParameters.TryGetValue(parameter, out var value) && value is not null;
 
     /// <summary>The current pipeline item if it is a string.</summary>
     private protected string? PipedText => PipedItem as string;
 
-    /// <summary>For cmdlets that only read: true if the name is a piped string with *, and nothing has exactly this name.</summary>
+    /// <summary>For cmdlets that only read: true if the name is a piped string with *, and nothing has
+    /// exactly this name.</summary>
     private protected bool IsPipedPattern(string name, Func<bool> exists) => name.Contains("*") && PipedText == name && !exists();
 
-    /// <summary>Replaces a piped key by a pattern if <see cref="IsPipedPattern"/> holds at a revision.</summary>
+    /// <summary>Replaces a piped key by a pattern if <see cref="IsPipedPattern"/> holds at a
+    /// revision.</summary>
     private protected KeyRange ExpandPiped(KeyRange range, long revision = 0, bool isSerializable = false) =>
         range.IsSingle && KvText.Decode(range.Start) is var name && IsPipedPattern(name, () => Send((client, call) => client.RangeAsync(
             new RangeRequest { Key = range.Start, Revision = revision, Serializable = isSerializable, CountOnly = true }, call)).Count > 0)
             ? KeyRange.Pattern(name)
             : range;
 
-    /// <summary>Selects the connection for the next requests. A command keeps its default, even if the pipeline connects elsewhere.</summary>
+    /// <summary>Selects the connection for the next requests. A command keeps its default, even if the
+    /// pipeline connects elsewhere.</summary>
     private protected void Use(KvConnection? piped = null)
     {
         var connection = Connection ?? piped ?? (_default ??= Session.Default);
@@ -207,8 +210,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
     }
 
-    /// <summary>Gives up a lock or leadership, and returns whether it was still held. If the request fails, the renewals end all the
-    /// same.</summary>
+    /// <summary>Gives up a lock or leadership, and returns whether it was still held. If the request fails,
+    /// the renewals end all the same.</summary>
     private protected bool Release(Claim claim, Func<KvClient, KvCall, Task<PlainResponse>> removeKey)
     {
         try
@@ -244,7 +247,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     };
 }
 
-/// <summary>Base class of the cmdlets for a whole cluster. They accept connections from the pipeline.</summary>
+/// <summary>Base class of the cmdlets for a whole cluster. They accept connections from the
+/// pipeline.</summary>
 public abstract class KvClusterCommandBase : KvConnectedCommandBase
 {
     /// <summary>The connection to use, or the name of its cluster. By default, that of the

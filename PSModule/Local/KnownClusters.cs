@@ -69,7 +69,8 @@ internal static class KnownClusters
     {
         var folder = Path.Combine(ClusterStore.Home(), ClusterProfile.FolderName);
         return [.. (Directory.Exists(folder) ? Directory.GetDirectories(folder) : [])
-            .Where(static one => File.Exists(Path.Combine(one, ClusterProfile.FileName)) || File.Exists(Path.Combine(one, ClusterProfile.MembersName)))
+            .Where(static one => File.Exists(Path.Combine(one, ClusterProfile.FileName))
+                || File.Exists(Path.Combine(one, ClusterProfile.MembersName)))
             .Select(Path.GetFileName)];
     }
 

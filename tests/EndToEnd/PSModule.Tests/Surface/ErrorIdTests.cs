@@ -19,6 +19,7 @@ public sealed class ErrorIdTests
         typeof(KvException).Assembly.GetExportedTypes().Where(static t => typeof(Exception).IsAssignableFrom(t) && t != typeof(KvException)),
         // Scripts that catch a timeout must also catch a busy lock.
         static type => Assert.Equal(
-            (type != typeof(KvTimeoutException), type == typeof(KvBusyException) ? typeof(KvTimeoutException) : typeof(KvException)),
+            (type != typeof(KvTimeoutException),
+                type == typeof(KvBusyException) ? typeof(KvTimeoutException) : typeof(KvException)),
             (type.IsSealed, type.BaseType)));
 }
