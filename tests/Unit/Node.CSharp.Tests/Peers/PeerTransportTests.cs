@@ -445,10 +445,12 @@ public sealed class PeerTransportTests
 
         await Eventually.Holds(() => a.Metrics.ForPeer("a", "b").RoundTrip.Count > 0, "a round trip");
 
-        Assert.InRange(a.Metrics.ForPeer("a", "b").SentBytes.Value, 100, 1000);
-        // The bytes are counted after the frames have been delivered.
-        await Eventually.Holds(() => b.Metrics.ForPeer("b", "a").ReceivedBytes.Value >= 100, "the bytes are counted");
-        Assert.InRange(b.Metrics.ForPeer("b", "a").ReceivedBytes.Value, 100, 1000);
+        // Both sides count the bytes after they have passed the frames on.
+        var sent = a.Metrics.ForPeer("a", "b").SentBytes;
+        var received = b.Metrics.ForPeer("b", "a").ReceivedBytes;
+        await Eventually.Holds(() => sent.Value >= 100 && received.Value >= 100, "the bytes are counted");
+        Assert.InRange(sent.Value, 100, 1000);
+        Assert.InRange(received.Value, 100, 1000);
         var text = await a.ExportMetricsAsync();
         Assert.Contains("etcd_network_active_peers{Local=\"a\",Remote=\"b\"} 1\n", text, StringComparison.Ordinal);
         Assert.Contains("etcd_network_peer_round_trip_time_seconds_bucket{To=\"b\",le=\"0.0001\"}", text, StringComparison.Ordinal);
