@@ -8,14 +8,23 @@ internal sealed class EngineThreads : IThreads
 {
     private readonly ProcessThreads _real = ProcessThreads.Instance;
     private readonly ConcurrentDictionary<Served, bool> _served = new();
-    private volatile TaskCompletionSource? _hang;
+    private volatile bool _isLogHanging;
 
     /// <summary>True if all workers that can run have finished their work.</summary>
-    public bool IsIdle => _served.Keys.All(served => served.Signal.IsIdle || (served.IsLog && _hang is not null));
+    public bool IsIdle => _served.Keys.All(served => served.Signal.IsIdle);
 
-    public void HangLog() => _hang = new TaskCompletionSource();
+    /// <summary>Leaves the log's work undone. It must not block: without sockets between the engines, it can
+    /// run inline on a thread of another member, which would hang with it.</summary>
+    public void HangLog() => _isLogHanging = true;
 
-    public void ResumeLog() => Interlocked.Exchange(ref _hang, null)?.SetResult();
+    public void ResumeLog()
+    {
+        _isLogHanging = false;
+        foreach (var log in _served.Keys.Where(served => served.IsLog))
+        {
+            log.Signal.Set();
+        }
+    }
 
     public IDisposable Serve(string name, IWork work, Action<Exception> onFault)
     {
@@ -47,12 +56,10 @@ internal sealed class EngineThreads : IThreads
 
         public void RunOnce()
         {
-            if (isLog)
+            if (!(isLog && threads._isLogHanging))
             {
-                threads._hang?.Task.Wait();
+                work.RunOnce();
             }
-
-            work.RunOnce();
         }
 
         public void Dispose()
