@@ -139,6 +139,44 @@ let private reads = {
         Goals = [ Commit; ServedRead ]
 }
 
+/// The confirmations of a finished round must not count for the next one.
+let private secondRead = {
+    three with
+        Name = "second-read"
+        PreVote = false
+        Start = led @ [ Do(1, Read); Settle everyone; Do(3, Crash 0) ]
+        Chances = [ at 1 Read; at 1 Read; at 2 Timeout ]
+        InFlight = 1
+        Goals = [ Election; ServedRead ]
+}
+
+/// The response to an abandoned round must not release a later reader.
+let private lateResponse = {
+    three with
+        Name = "late-response"
+        Voters = 1
+        Learners = 1
+        Chances = [
+            at 2 Read
+            at 2 Read
+            at 2 GiveUp
+            at 1 (Write 1)
+            crash [ 2 ]
+            at 1 Heartbeat
+        ]
+        Goals = [ Commit; ServedRead ]
+}
+
+/// A second read arrives during a round, or meets a copy of the first one's response.
+let private twoReads = {
+    three with
+        Name = "two-reads"
+        Voters = 2
+        Chances = [ At([ 1; 2 ], Read); At([ 1; 2 ], Read); at 1 (Write 1); Duplicate ]
+        SlowStores = [ 1 ]
+        Goals = [ Commit; ServedRead ]
+}
+
 let private transfer = {
     three with
         Name = "transfer"
@@ -293,6 +331,36 @@ let private checkpoints = {
         SlowStores = [ 1 ]
 }
 
+/// A second checkpoint follows the entry that clears the first one.
+let private lateCheckpoint = {
+    leases with
+        Name = "late-checkpoint"
+        Voters = 1
+        Chances =
+            List.collect (List.replicate 2) [ at 1 StoreLease; at 1 RenewLease; Wait 2 ]
+            @ [ Wait 1; crash [ 1 ]; at 1 Timeout; at 1 CheckLease ]
+        SlowStores = [ 1 ]
+}
+
+/// A renewal must also clear the checkpoint of an earlier leader.
+let private oldCheckpoint = {
+    leases with
+        Name = "old-checkpoint"
+        Voters = 1
+        Chances =
+            List.collect (List.replicate 2) [ crash [ 1 ]; at 1 Timeout; Wait 2 ]
+            @ [ at 1 StoreLease; at 1 RenewLease; at 1 CheckLease ]
+}
+
+/// Renewals arrive while the revocation is not committed.
+let private lateRenewal = {
+    leases with
+        Name = "late-renewal"
+        Voters = 2
+        Chances = [ at 1 RenewLease; at 1 RenewLease; at 1 CheckLease; at 1 Heartbeat; Wait 3 ]
+        Goals = [ RenewedLease; ExpiredLease ]
+}
+
 let private hungDisk = {
     three with
         Name = "hung-disk"
@@ -318,6 +386,9 @@ let short = [
     failover
     divergedLogs
     reads
+    secondRead
+    lateResponse
+    twoReads
     transfer
     addMember
     promote
@@ -330,6 +401,9 @@ let short = [
     catchUp
     leases
     checkpoints
+    lateCheckpoint
+    oldCheckpoint
+    lateRenewal
     hungDisk
     stalledLeader
 ]

@@ -1,11 +1,15 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 
 namespace Kv.Mutations;
 
-/// <summary>The rewritten core calls this class at each condition. At most one mutation is active.</summary>
+/// <summary>The rewritten core calls this at conditions and updates. At most one mutation is
+/// active.</summary>
 public static class Probe
 {
     public const int None = -1;
+
+    private const BindingFlags Fields = BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public;
 
     private static readonly bool[] Effective = new bool[1 << 16];
     private static int _active = None;
@@ -28,6 +32,37 @@ public static class Probe
     /// <summary>Returns 0, 1 or 2 for less, equal or greater. The mutation returns <paramref name="tie"/> instead of 1.</summary>
     public static int Compare(nint left, nint right, bool isUnsigned, int tie, int id) =>
         left == right ? (Flips(id) ? tie : 1) : (isUnsigned ? (nuint)left < (nuint)right : left < right) ? 0 : 2;
+
+    public static T Replace<T>(T value, T other, int id) =>
+        !Equals(value, other) && Flips(id) ? other : value;
+
+    public static T Keep<T>(T next, T previous, string name, int id)
+    {
+        var field = typeof(T).GetField(name, Fields)!;
+        return Set(next, field, field.GetValue(previous), id);
+    }
+
+    public static T Clear<T>(T next, string name, int id)
+    {
+        var field = typeof(T).GetField(name, Fields)!;
+        var type = field.FieldType;
+        var empty = type.IsArray
+            ? Array.CreateInstanceFromArrayType(type, 0)
+            : type.GetProperty("Empty", Fields | BindingFlags.Static)?.GetValue(null);
+        return Set(next, field, empty ?? Activator.CreateInstance(type), id);
+    }
+
+    private static T Set<T>(T state, FieldInfo field, object? value, int id)
+    {
+        if (Equals(field.GetValue(state), value) || !Flips(id))
+        {
+            return state;
+        }
+
+        var copy = typeof(object).GetMethod(nameof(MemberwiseClone), Fields)!.Invoke(state, null)!;
+        field.SetValue(copy, value);
+        return (T)copy;
+    }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool Flips(int id)

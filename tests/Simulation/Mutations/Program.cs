@@ -5,8 +5,9 @@ using System.Text;
 using Kv.Mutations;
 
 const string Usage = """
-    usage: simulate.sh --mutations [--file NAME] [--sample N] [--seed S] [--suite NAME] [--seconds N] [--list]
+    usage: simulate.sh --mutations [OPTION]...
       --file NAME   change only this file or folder of Core.FSharp, such as Reads.fs or Auth
+      --updates     change only the state updates of reads and leases
       --sample N    run only this many mutations
       --seed S      selects the sample (default: 1)
       --suite NAME  use only unit, host, cores, checker or nodes
@@ -24,7 +25,7 @@ if (args is [Worker.Flag])
 }
 
 Dictionary<string, string> flags = new() { ["--file"] = "", ["--sample"] = $"{int.MaxValue}", ["--seed"] = "1", ["--suite"] = "", ["--seconds"] = "2" };
-foreach (var pair in args.Where(word => word != "--list").Chunk(2))
+foreach (var pair in args.Where(word => word is not ("--list" or "--updates")).Chunk(2))
 {
     if (pair.Length < 2 || !flags.ContainsKey(pair[0]))
     {
@@ -48,10 +49,11 @@ try
     var part = flags["--file"].Replace('\\', '/').Split("Core.FSharp/")[^1].Trim('/');
     // With a hash as the order, most of a sample stays the same when the code changes.
     var chosen = all.Where(one => part == "" || $"/{one.File}/".Contains($"/{part}/", StringComparison.OrdinalIgnoreCase))
+        .Where(one => one.IsUpdate || !args.Contains("--updates"))
         .OrderBy(one => BitConverter.ToInt64(SHA256.HashData(Encoding.UTF8.GetBytes(flags["--seed"] + one.Name)))).Take(sample).OrderBy(one => one.Id).ToList();
     if (chosen.Count == 0)
     {
-        return Fail($"no file in Raft, Rules or Auth matches {part} and has a condition");
+        return Fail($"no file in Raft, Rules or Auth matches {part} and has a mutation");
     }
 
     if (args.Contains("--list"))

@@ -7,7 +7,7 @@ using static Mono.Cecil.Cil.Instruction;
 namespace Kv.Mutations;
 
 /// <param name="Name">Has no line number, so that it outlasts changes elsewhere in the file.</param>
-internal sealed record Mutation(int Id, string File, int Line, string Name);
+internal sealed record Mutation(int Id, string File, int Line, string Name, bool IsUpdate);
 
 /// <summary>Writes a copy of the core that contains all mutations. Each condition can become true or false, and each comparison of order
 /// can treat equal values the other way (&lt; becomes &lt;=).</summary>
@@ -28,7 +28,9 @@ internal sealed partial class Rewriter(ModuleDefinition module)
         {
             if (SourceFile().Match(method.DebugInformation.SequencePoints.FirstOrDefault()?.Document.Url.Replace('\\', '/') ?? "") is { Success: true } file)
             {
-                rewriter.Rewrite(method, file.Groups[1].Value, File.ReadAllLines(file.Value));
+                var source = File.ReadAllLines(file.Value);
+                rewriter.Rewrite(method, file.Groups[1].Value, source);
+                rewriter.RewriteUpdate(method, file.Groups[1].Value, source);
             }
         }
 
@@ -75,6 +77,16 @@ internal sealed partial class Rewriter(ModuleDefinition module)
 
     [GeneratedRegex(@"^ {0,4}(?:static )?(?:let|and|member|override) (?:(?:private|internal|rec|inline|mutable) )*(?:\w+\.)?(\w+)")]
     private static partial Regex Definition();
+
+    private int Register(string file, string[] source, int line, string change, bool isUpdate)
+    {
+        var definition = source[..line].Select(text => Definition().Match(text))
+            .LastOrDefault(m => m.Success);
+        var name = $"{file} {definition?.Groups[1]}: {change}";
+        var use = _uses[name] = _uses.GetValueOrDefault(name) + 1;
+        _mutations.Add(new(_mutations.Count, file, line, use > 1 ? $"{name} ({use})" : name, isUpdate));
+        return _mutations.Count - 1;
+    }
 
     private void Rewrite(MethodDefinition method, string file, string[] source)
     {
@@ -147,11 +159,8 @@ internal sealed partial class Rewriter(ModuleDefinition module)
 
             Instruction Add(string change)
             {
-                var function = source[..point.StartLine].Select(line => Definition().Match(line)).LastOrDefault(found => found.Success)?.Groups[1];
-                var name = $"{file} {function}: {text[..Math.Min(text.Length, 70)].TrimEnd()} => {change}";
-                var use = _uses[name] = _uses.GetValueOrDefault(name) + 1;
-                _mutations.Add(new(_mutations.Count, file, point.StartLine, use > 1 ? $"{name} ({use})" : name));
-                return Number(_mutations.Count - 1);
+                var name = $"{text[..Math.Min(text.Length, 70)].TrimEnd()} => {change}";
+                return Number(Register(file, source, point.StartLine, name, isUpdate: false));
             }
         }
 

@@ -115,3 +115,41 @@ let ``A read round takes only its own response, while it waits`` () =
         (false, false, true),
         (round.MayServe(LogIndex 5), confirmed.MayServe(LogIndex 4), confirmed.MayServe(LogIndex 5))
     )
+
+[<Fact>]
+let ``Each event changes only its own part of a countdown`` () =
+    let live: LeaseCountdown = {
+        Ttl = 10L
+        Deadline = 7000L
+        Stored = 3
+        Cleared = 1
+        IsEnding = false
+    }
+
+    let ending = { live with IsEnding = true }
+    Assert.Equal({ live with Deadline = 12000L }, live.Extend 2000L)
+    Assert.Equal(ending, ending.Extend 2000L)
+    Assert.Equal(ending, live.RevocationProposed())
+    Assert.Equal(live, ending.RevocationRefused())
+    Assert.Equal({ ending with Stored = 4 }, ending.CheckpointProposed())
+    Assert.Equal({ ending with Cleared = 2 }, ending.CheckpointCleared { live with Stored = 2 })
+
+[<Fact>]
+let ``An inherited lease is renewed for its whole time to live`` () =
+    let inherited = elected().Inherit(Lease(1L, 10L, 4L), 0L)
+    Assert.Equal(12000L, inherited.Extend(2000L).DeadlineMs)
+
+[<Fact>]
+let ``A postponement and a change of leadership do not undo each other`` () =
+    let before = elected ()
+    let held = before.HeldUp(500L, 3000L)
+    Assert.Equal({ before with PostponedUntilMs = 3500L }, held)
+    Assert.Equal(3500L, held.LeadershipChanged(Role.Leader, Term 3).TakeOver().PostponedUntilMs)
+
+[<Fact>]
+let ``No context is used again after a round was confirmed or abandoned`` () =
+    let round = ReadRound.After(6UL).Request()
+
+    for ended in [ round.Confirm(7UL, LogIndex 3); round.Abandon() ] do
+        Assert.False ended.IsInFlight
+        Assert.Equal(8UL, ended.Request().Context)
