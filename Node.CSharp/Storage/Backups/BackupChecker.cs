@@ -70,9 +70,16 @@ internal sealed class BackupChecker(BackupOptions options, ValueReader values, T
             items.RemoveAll(item => !_unwritten.Contains(item.Stored.Path));
         }
 
+        // A read can fail for reasons that pass, so each step reads the damaged objects again.
+        var damaged = items.FindAll(item => archive.Marked.Contains(item.Stored.Path));
         if (await ReplaceAsync(repair, items, started, token) && repair.SavesSpace)
         {
             throw new BackupStoreException($"some snapshots have only one copy: adding the second one needs {(needed / 1_000_000) + 1} MB of free space in {store.Address}");
+        }
+
+        foreach (var item in damaged.TakeWhile(_ => clock.GetElapsedTime(started) <= StepTime))
+        {
+            await VisitAsync(repair, item, renews: false, token);
         }
     }
 

@@ -111,7 +111,8 @@ internal static class BackupFiles
             {
                 return await store.GetAsync(name, token);
             }
-            catch (BackupStoreException failure) when (!failure.IsKeyMissing && !(failure.IsThrottled && attempt == ReadAttempts))
+            catch (BackupStoreException failure)
+                when (!failure.IsKeyMissing && !(failure.IsTransient && attempt == ReadAttempts))
             {
                 if (attempt > 1)
                 {

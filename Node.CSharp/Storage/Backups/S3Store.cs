@@ -240,6 +240,13 @@ internal sealed class S3Store : IBackupStore
         UseChunkEncoding = false,
     };
 
+    /// <summary>Status 500 is not transient: stores also send it for an object that they cannot
+    /// read.</summary>
+    internal static bool IsTransient(Exception failure) => failure
+        is HttpRequestException
+        or AmazonServiceException { ErrorCode: "SlowDown" }
+        or AmazonServiceException { StatusCode: HttpStatusCode.TooManyRequests or >= HttpStatusCode.BadGateway };
+
     private async Task<T> TryAsync<T>(string operation, string name, Func<Task<T>> work)
     {
         try
@@ -255,7 +262,7 @@ internal sealed class S3Store : IBackupStore
                 : failure.Message;
             throw new BackupStoreException($"cannot {operation} {name} in {Address}: {reason.ReplaceLineEndings(" ")}", failure)
             {
-                IsThrottled = failure is AmazonServiceException and ({ ErrorCode: "SlowDown" } or { StatusCode: HttpStatusCode.TooManyRequests }),
+                IsTransient = IsTransient(failure),
             };
         }
     }

@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text;
+using Amazon.S3;
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Node.Options;
@@ -95,12 +97,36 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<BackupStoreException>(() => new PartialRestore(archive, null, null, default).RunAsync());
     }
 
-    [Fact]
-    public async Task Throttling_is_not_taken_for_damage()
+    [Theory]
+    [InlineData(HttpStatusCode.TooManyRequests)]
+    [InlineData(HttpStatusCode.BadGateway)]
+    [InlineData(HttpStatusCode.ServiceUnavailable)]
+    public async Task A_busy_store_is_not_taken_for_damage(HttpStatusCode status)
     {
-        _backup.OnRead = _ => throw new BackupStoreException("slow down") { IsThrottled = true };
+        var isTransient = S3Store.IsTransient(new AmazonS3Exception("busy") { StatusCode = status });
+        _backup.OnRead = _ => throw new BackupStoreException("busy") { IsTransient = isTransient };
 
         await Assert.ThrowsAsync<BackupStoreException>(() => _backup.RestoreAsync());
+    }
+
+    [Fact]
+    public async Task An_object_that_is_readable_again_is_not_damaged_until_the_next_check()
+    {
+        var works = _backup.OnRead;
+        _backup.OnRead = name =>
+        {
+            if (name == _pieces[1].Path)
+            {
+                throw new BackupStoreException("internal error");
+            }
+        };
+        await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions());
+        Assert.Single((await _backup.OpenAsync()).Marked);
+
+        _backup.OnRead = works;
+        await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions());
+
+        Assert.Empty((await _backup.OpenAsync()).Marked);
     }
 
     [Fact]
