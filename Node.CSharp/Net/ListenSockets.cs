@@ -33,13 +33,28 @@ internal static class ListenSockets
                 SocketFile.RemoveStale(address);
                 try
                 {
-                    return Bind(address, options);
+                    return WithKeepAlive(Bind(address, options));
                 }
                 catch (SocketException e) when (e.SocketErrorCode != SocketError.AddressAlreadyInUse)
                 {
                     throw new SocketException((int)e.SocketErrorCode, $"cannot listen on {address}: {e.Message}");
                 }
             });
+    }
+
+    /// <summary>Makes the system close the connections of machines that have vanished, after about three
+    /// minutes. HTTP/1.1 has no pings for that. Accepted sockets inherit these options.</summary>
+    private static Socket WithKeepAlive(Socket socket)
+    {
+        if (socket.LocalEndPoint is IPEndPoint)
+        {
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 15);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 9);
+        }
+
+        return socket;
     }
 
     /// <summary>Creates a socket and binds it to an address. No code is needed for <c>--socket-reuse-address</c>: .NET already
