@@ -6,6 +6,9 @@ namespace Kv.Node.Peers;
 /// whose old connection has not timed out, so the process at the member's address decides.</summary>
 internal sealed class CloneGuard(PeerServerContext context, PeerGate gate, StreamReceiver receiver)
 {
+    /// <summary>The copy recognizes the refusal by these words, which all releases use.</summary>
+    public const string Refusal = "another process is running as member";
+
     /// <summary>The sender of each member's open stream.</summary>
     private readonly ConcurrentDictionary<ulong, (string Process, string Connection)> _open = new();
 
@@ -15,7 +18,8 @@ internal sealed class CloneGuard(PeerServerContext context, PeerGate gate, Strea
         if (_open.TryGetValue(sender, out var known) && known.Process != process
             && await FindOriginalAsync(sender, process, http.RequestAborted) is { } url)
         {
-            await gate.RefuseAsync(http, StatusCodes.Status409Conflict, $"another process is running as member {PeerHeaders.Hex(sender)} at {url}");
+            var reason = $"{Refusal} {PeerHeaders.Hex(sender)} at {url}";
+            await gate.RefuseAsync(http, StatusCodes.Status409Conflict, reason);
             return;
         }
 

@@ -40,12 +40,15 @@ internal sealed class PeerReports(
     public async Task RefusedAsync(Uri url, HttpResponseMessage response, CancellationToken token)
     {
         var reason = (await response.Content.ReadAsStringAsync(token)).Trim().ReplaceLineEndings(" ");
-        if (response.StatusCode == HttpStatusCode.Gone)
+        // Both findings stop the node. A proxy can send the same status, but not a member's words.
+        bool Says(string words) => reason.Contains(words, StringComparison.Ordinal);
+        if (response.StatusCode == HttpStatusCode.Gone
+            && (Says("removed from the cluster") || Says("removed member")))
         {
             // A removal is final, and the peer has already verified the cluster id.
             handler.RemovalConfirmed(peerId);
         }
-        else if (response.StatusCode == HttpStatusCode.Conflict)
+        else if (response.StatusCode == HttpStatusCode.Conflict && Says(CloneGuard.Refusal))
         {
             handler.CloneDetected(reason);
         }
