@@ -28,7 +28,8 @@ internal sealed class RevisionEndpoint(RevisionTimes times)
         }
 
         await Refuse(context, StatusCodes.Status404NotFound, times.Span is { } span
-            ? $"unknown; this member has recorded revisions from {Show(span.First)} to {Show(span.Last)}, except while it was down or had no leader"
+            ? $"unknown; this member has recorded revisions from {Show(span.First)} to {Show(span.Last)}, "
+                + "except while it was down or had no leader, and with gaps where they are over a day old"
             : "unknown; this member has not recorded any revisions yet");
     }
 

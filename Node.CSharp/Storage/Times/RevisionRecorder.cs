@@ -12,7 +12,11 @@ internal sealed class RevisionRecorder(RevisionTimesFile file, TimeProvider cloc
     /// <summary>Interval in milliseconds at which a point is written to the file even if the revision has not changed.</summary>
     private const long IdleWrite = 60_000;
 
+    /// <summary>A time before all points counts as wrong for this long. After that, the points do.</summary>
+    private static readonly TimeSpan ClockPatience = TimeSpan.FromHours(1);
+
     private readonly Lock _lock = new();
+    private long _plausibleAt = clock.GetTimestamp();
     private long _written = file.Points is [.., var last] ? last.Time : 0;
     private bool _hasFailed;
 
@@ -23,10 +27,16 @@ internal sealed class RevisionRecorder(RevisionTimesFile file, TimeProvider cloc
         lock (_lock)
         {
             var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
-            if (Times.ForgetAfter(now) is { } left)
+            if (now < Times.Span?.First && clock.GetElapsedTime(_plausibleAt) < ClockPatience)
+            {
+                return;
+            }
+
+            _plausibleAt = clock.GetTimestamp();
+            if ((Times.ForgetAfter(now) ?? (file.IsOversized ? Times.ToArray() : null)) is { } left)
             {
                 file.Replace(left);
-                _written = left[^1].Time;
+                _written = left is [.., var newest] ? newest.Time : 0;
             }
 
             var points = Times.Add(new RevisionPoint(now, revision));

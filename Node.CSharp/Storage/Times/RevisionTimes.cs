@@ -8,7 +8,7 @@ namespace Kv.Node.Storage.Times;
 internal sealed class RevisionTimes
 {
     /// <summary>Maximum number of points: enough for a day and a half with a change every second, or longer with
-    /// fewer changes.</summary>
+    /// fewer changes. Older points are thinned out.</summary>
     public const int PointsMax = 131_072;
 
     /// <summary>Maximum time in milliseconds between two samples for which the revision between them is considered
@@ -17,14 +17,20 @@ internal sealed class RevisionTimes
 
     private const int TrimCount = PointsMax / 8;
 
+    /// <summary>Of old points, one remains per this fraction of their age: under 2,000 for ten
+    /// years.</summary>
+    private const int AgeFraction = 128;
+
     private readonly Lock _lock = new();
-    private readonly List<RevisionPoint> _points;
+    private readonly List<RevisionPoint> _points = [];
 
     /// <param name="points">Previously recorded points in time order.</param>
     public RevisionTimes(IEnumerable<RevisionPoint> points)
     {
-        _points = [.. points];
-        Trim();
+        foreach (var point in points)
+        {
+            Add(point);
+        }
     }
 
     /// <summary>The times of the first and last point; null if there are none.</summary>
@@ -73,21 +79,20 @@ internal sealed class RevisionTimes
             }
 
             _points.Add(point);
-            Trim();
+            Thin(_points);
             return lastCloses ? [last, point] : [point];
         }
     }
 
     /// <summary>Deletes points that are later than the current time. The clock was ahead when they were recorded, so
-    /// they would assign a wrong revision to the time until then. If all points are later, the current time is
-    /// considered wrong instead.</summary>
+    /// they would assign a wrong revision to the time until then.</summary>
     /// <returns>The remaining points; null if none was deleted.</returns>
     public IReadOnlyList<RevisionPoint>? ForgetAfter(long time)
     {
         lock (_lock)
         {
             var kept = FirstAfter(time);
-            if (kept == 0 || _points[^1].Time - time <= GapMax)
+            if (_points.Count == 0 || _points[^1].Time - time <= GapMax)
             {
                 return null;
             }
@@ -130,6 +135,23 @@ internal sealed class RevisionTimes
             return next.Revision == before.Revision || next.Time - before.Time <= GapMax || time == before.Time
                 ? before.Revision
                 : null;
+        }
+    }
+
+    /// <summary>Returns the latest revision that is known to have existed at a time; 0 if none is.</summary>
+    public long KnownAt(long time)
+    {
+        lock (_lock)
+        {
+            return FirstAfter(time) is > 0 and var after ? _points[after - 1].Revision : 0;
+        }
+    }
+
+    public RevisionPoint[] ToArray()
+    {
+        lock (_lock)
+        {
+            return [.. _points];
         }
     }
 
@@ -181,12 +203,25 @@ internal sealed class RevisionTimes
         return low;
     }
 
-    private void Trim()
+    /// <summary>Enforces <see cref="PointsMax"/>. A long retention needs old points, but only few.</summary>
+    public static void Thin(List<RevisionPoint> points)
     {
-        if (_points.Count > PointsMax)
+        if (points.Count <= PointsMax)
         {
-            _points.RemoveRange(0, Math.Max(TrimCount, _points.Count - PointsMax));
+            return;
         }
+
+        var (old, kept) = (points.Count - PointsMax + TrimCount, 1);
+        for (var i = 1; i < old; i++)
+        {
+            var gapWithoutIt = points[i + 1].Time - points[kept - 1].Time;
+            if (gapWithoutIt > (points[^1].Time - points[i].Time) / AgeFraction)
+            {
+                points[kept++] = points[i];
+            }
+        }
+
+        points.RemoveRange(kept, old - kept);
     }
 }
 

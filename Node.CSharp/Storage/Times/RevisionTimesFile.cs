@@ -5,8 +5,8 @@ using Kv.Node.Platform;
 namespace Kv.Node.Storage.Times;
 
 /// <summary>The file that stores <see cref="RevisionTimes"/>: a header followed by fixed-size records, which are only
-/// appended. It is never synced, because a crash can only lose revision times. Every record has its own checksum. If
-/// records are damaged, the file is rewritten without them.</summary>
+/// appended. Appends are not synced, because a crash can only lose recent times. Every record has its own
+/// checksum. If records are damaged, the file is rewritten without them.</summary>
 internal sealed class RevisionTimesFile : IDisposable
 {
     /// <summary>Record size: time, revision, and the CRC-32C of both, little-endian.</summary>
@@ -40,6 +40,10 @@ internal sealed class RevisionTimesFile : IDisposable
 
     /// <summary>A description of damage found when the file was opened, for the log; null if there was none.</summary>
     public string? Damage { get; }
+
+    /// <summary>True if the file has a quarter more points than the memory, and is due for a
+    /// rewrite.</summary>
+    public bool IsOversized => _length > RevisionTimes.PointsMax * 5L / 4 * RecordBytes;
 
     /// <summary>Opens or creates the file. Rewrites it if it contains many more points than are kept in memory.</summary>
     public static RevisionTimesFile Open(IDisk disk, string path)
@@ -114,6 +118,11 @@ internal sealed class RevisionTimesFile : IDisposable
         using var file = _disk.CreateTemporary(next);
         file.Write(Header, 0);
         file.Write(Encode(Points), HeaderBytes);
+        if (Points.Count > 0)
+        {
+            file.Sync();
+        }
+
         _disk.Rename(next, _path);
         return _disk.Reopen(file, _path);
     }
@@ -122,7 +131,7 @@ internal sealed class RevisionTimesFile : IDisposable
     private static (List<RevisionPoint> Points, bool IsWhole, string? Damage) Read(IDiskFile file) =>
         ReadOnce(file) is { Damage: null } content ? content : ReadOnce(file);
 
-    /// <summary>Reads all points and drops the oldest if there are too many.</summary>
+    /// <summary>Reads all points and thins out the oldest if there are too many.</summary>
     private static (List<RevisionPoint> Points, bool IsWhole, string? Damage) ReadOnce(IDiskFile file)
     {
         List<RevisionPoint> points = [];
@@ -159,7 +168,7 @@ internal sealed class RevisionTimesFile : IDisposable
             if (points.Count > 2 * RevisionTimes.PointsMax)
             {
                 isWhole = false;
-                points.RemoveRange(0, points.Count - RevisionTimes.PointsMax);
+                RevisionTimes.Thin(points);
             }
         }
 

@@ -66,17 +66,39 @@ public sealed class RevisionTimesTests : IDisposable
     }
 
     [Fact]
-    public void The_oldest_are_forgotten_past_the_bound()
+    public void The_file_stays_bounded_and_still_dates_old_revisions()
     {
-        var times = new RevisionTimes([]);
-        for (var i = 1; i <= RevisionTimes.PointsMax + 1; i++)
-        {
-            times.Add(new RevisionPoint(i * 1_000L, i));
-        }
+        const int Seconds = 3 * RevisionTimes.PointsMax;
+        var clock = new ManualClock();
+        var start = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        Record(clock, Enumerable.Range(0, Seconds).Select(second => (long)second));
 
-        Assert.Null(times.At(1_000));
-        Assert.Equal(RevisionTimes.PointsMax, times.At(RevisionTimes.PointsMax * 1_000L));
-        Assert.InRange(times.Span!.Value.First, 1_001, RevisionTimes.PointsMax * 1_000L / 4);
+        Assert.InRange(new FileInfo(FilePath).Length, 0, 3_300_000);
+        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        var times = new RevisionTimes(file.Points);
+        Assert.Equal(Seconds - 100_000, times.At(start + ((Seconds - 100_000) * 1_000L)));
+        for (var second = 1; second < Seconds; second += 997)
+        {
+            var time = start + (second * 1_000L);
+            Assert.InRange(times.KnownAt(time), second - ((Seconds - second) / 100), second);
+            Assert.InRange(times.At(time) ?? second, second - 1, second);
+        }
+    }
+
+    [Fact]
+    public void Recording_resumes_if_the_clock_was_ahead_from_the_beginning()
+    {
+        var clock = new JumpingClock();
+        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        var recorder = new RevisionRecorder(file, clock, NullLogger.Instance);
+        recorder.Record(1);
+        clock.Set(TimeSpan.FromDays(-400));
+        recorder.Record(2);
+        Assert.Equal(1, Assert.Single(recorder.Times.ToArray()).Revision);
+
+        clock.Pass(TimeSpan.FromHours(1));
+        recorder.Record(3);
+        Assert.Equal(3, Assert.Single(recorder.Times.ToArray()).Revision);
     }
 
     [Fact]
