@@ -238,6 +238,15 @@ listen-peer-urls: http://127.0.0.1:$($port + 1)
 initial-advertise-peer-urls: http://127.0.0.1:$($port + 1)
 initial-cluster: default=http://127.0.0.1:$($port + 1)
 "@)
+    # Data of an earlier installation keeps its history.
+    if (-not (Test-Path -LiteralPath "$data/data/member")) {
+        [System.IO.File]::AppendAllText($settings, @'
+
+# History older than this is deleted; 0 keeps all.
+auto-compaction-retention: 24h
+quota-auto-clear: true
+'@)
+    }
 }
 if ($HostName) { Set-Setting host $HostName }
 if ($Join) { Set-Setting join ($Join -join ',') }

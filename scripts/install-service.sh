@@ -128,6 +128,12 @@ listen-peer-urls: http://127.0.0.1:2380
 initial-advertise-peer-urls: http://127.0.0.1:2380
 initial-cluster: default=http://127.0.0.1:2380
 YAML
+  # Data of an earlier installation keeps its history.
+  [ -e "$root$state/data/member" ] || cat >>"$root$settings" <<'YAML'
+# History older than this is deleted; 0 keeps all.
+auto-compaction-retention: 24h
+quota-auto-clear: true
+YAML
   chmod 0640 "$root$settings"
 fi
 

@@ -23,6 +23,16 @@ if (-not (Test-Path -LiteralPath $choice)) {
     $isUsed = -not (Test-Path -LiteralPath (Join-Path $Path 'node1')) -and ((Test-Port 2379) -or (Test-Port 2380))
     Set-Content -LiteralPath $choice $(if ($isUsed) { '12' } else { '2' })
 }
+# A new cluster keeps a day of history. Those from before 0.5.0 have no such file, and keep all.
+$retention = Join-Path $Path 'auto-compaction-retention'
+if ((Test-Path -LiteralPath $retention, "$Path/node1", "$Path/node2") -notcontains $true) {
+    Set-Content -LiteralPath $retention '24h'
+}
+$compaction = @()
+if ((Test-Path -LiteralPath $retention) -and -not (Test-Path Env:ETCD_AUTO_COMPACTION_*)) {
+    $compaction = '--auto-compaction-retention', (Get-Content -Raw -LiteralPath $retention).Trim()
+    if (-not $env:ETCD_QUOTA_AUTO_CLEAR) { $compaction += '--quota-auto-clear' }
+}
 $first = (Get-Content -LiteralPath $choice).Trim()
 $ports = foreach ($prefix in $first, '22', '32') { "${prefix}379", "${prefix}380" }
 foreach ($port in $ports) {
@@ -38,7 +48,7 @@ $processes = foreach ($n in @(@(1, $first), @(2, '22'), @(3, '32'))) {
         '--name', "node$($n[0])", '--data-dir', (Join-Path $Path "node$($n[0])")
         '--listen-client-urls', $client, '--advertise-client-urls', $client
         '--listen-peer-urls', $peer, '--initial-advertise-peer-urls', $peer
-        '--initial-cluster', $cluster, '--initial-cluster-token', $token)
+        '--initial-cluster', $cluster, '--initial-cluster-token', $token) + $compaction
     # Start-Process joins the arguments without quoting them.
     $process = Start-Process -FilePath $node -ArgumentList ($arguments | ForEach-Object { "`"$_`"" }) -PassThru -NoNewWindow
     Write-Host "node$($n[0]): pid $($process.Id), clients $client, data $(Join-Path $Path "node$($n[0])")"

@@ -41,6 +41,10 @@ internal sealed class ClusterFile
     [JsonProperty("initialCluster", DefaultValueHandling = DefaultValueHandling.Ignore)]
     public string? InitialCluster { get; set; }
 
+    /// <summary>The history to keep. Clusters from before 0.5.0 have no value, and keep all.</summary>
+    [JsonProperty("autoCompactionRetention", DefaultValueHandling = DefaultValueHandling.Ignore)]
+    public string? Retention { get; set; }
+
     [JsonProperty("nodes")]
     public List<ClusterFileNode> Nodes { get; set; } = [];
 

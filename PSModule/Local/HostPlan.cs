@@ -36,6 +36,7 @@ internal sealed class HostPlan(
             Token = token,
             Discovery = discovery ?? string.Empty,
             BackupTo = backupTo ?? string.Empty,
+            Retention = NodeSettings.NewRetention,
         };
         var stem = Path.Combine(folder, string.Concat(host.Select(static c => char.IsLetterOrDigit(c) || c is '.' or '-' ? c : '_')));
         var plan = new KvNodePlan(host, host)
@@ -73,8 +74,7 @@ internal sealed class HostPlan(
         + "exit $LASTEXITCODE\n";
 
     private static string Lines(KvNodePlan plan, string separator, Func<string, string> quote) => string.Concat(
-        Enumerable.Range(0, plan.Arguments.Length / 2)
-            .Select(i => $"{separator}{plan.Arguments[2 * i]} {quote(plan.Arguments[(2 * i) + 1])}"));
+        plan.Arguments.Select((word, i) => i % 2 == 0 ? separator + word : " " + quote(word)));
 
     private static string Url(string host, int port)
     {

@@ -42,6 +42,7 @@ internal sealed class LocalCluster
     {
         var ports = FreePorts.Source(count * 2);
         var file = new ClusterFile { Name = name, Token = NewToken(name), Discovery = discovery ?? string.Empty, Tls = tls, BackupTo = backupTo ?? string.Empty };
+        file.Retention = NodeSettings.NewRetention;
         for (var i = 0; i < count; i++)
         {
             file.Nodes.Add(NewNode(file, ports[2 * i], ports[(2 * i) + 1]));
@@ -179,6 +180,7 @@ internal sealed class LocalCluster
         Certificates = Certificates,
         Discovery = _file.Discovery,
         BackupTo = _file.BackupTo,
+        Retention = _file.Retention,
     };
 }
 

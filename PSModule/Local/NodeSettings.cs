@@ -1,5 +1,6 @@
 // The settings of one node as flags and as environment variables, generated from the same table.
 
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -7,6 +8,9 @@ namespace Kv.PowerShell.Local;
 
 internal sealed class NodeSettings
 {
+    /// <summary>The history that a new cluster keeps, as with --join.</summary>
+    public const string NewRetention = "24h";
+
     private const string True = "true";
 
     public string Name { get; init; } = string.Empty;
@@ -35,8 +39,23 @@ internal sealed class NodeSettings
     /// <summary>The destination of the cluster's backups; empty for none.</summary>
     public string BackupTo { get; init; } = string.Empty;
 
+    /// <summary>The history to keep; null for all.</summary>
+    public string? Retention { get; init; }
+
     /// <summary>The certificates for the client and peer ports; null for none.</summary>
     public LocalCertificates? Certificates { get; init; }
+
+    /// <summary>Appends the caller's arguments. If those or the environment configure compaction, the
+    /// cluster's defaults for it are left out, because kvnode would refuse the combination.</summary>
+    public static IEnumerable<string> Combine(IEnumerable<string> own, IEnumerable<string> extra)
+    {
+        string[] variables =
+            ["ETCD_AUTO_COMPACTION_MODE", "ETCD_AUTO_COMPACTION_RETENTION", "ETCD_QUOTA_AUTO_CLEAR"];
+        var isConfigured = extra.Any(static word => word.Contains("-auto-compaction-"))
+            || variables.Any(static name => Environment.GetEnvironmentVariable(name) is { Length: > 0 });
+        // The defaults come last.
+        return own.TakeWhile(word => !(isConfigured && word == "--auto-compaction-retention")).Concat(extra);
+    }
 
     public string[] Arguments() =>
     [
@@ -57,6 +76,7 @@ internal sealed class NodeSettings
         .. Cluster(),
         .. Backup(),
         .. Tls(),
+        .. Compaction(),
     ];
 
     private IEnumerable<KeyValuePair<string, string>> Cluster() => Discovery.Length > 0 && !Joins
@@ -69,6 +89,9 @@ internal sealed class NodeSettings
         ];
 
     private IEnumerable<KeyValuePair<string, string>> Backup() => BackupTo.Length > 0 ? [new("backup-to", BackupTo)] : [];
+
+    private IEnumerable<KeyValuePair<string, string>> Compaction() =>
+        Retention is null ? [] : [new("auto-compaction-retention", Retention), new("quota-auto-clear", True)];
 
     /// <summary>Only peers need a certificate. Clients such as etcdctl need only the certificate authority.</summary>
     private IEnumerable<KeyValuePair<string, string>> Tls() => Certificates is null

@@ -84,7 +84,8 @@ internal sealed class NodeStarter(KvCommandBase command, string program, IReadOn
         {
             LocalCluster.ClearState(node);
             var log = new NodeLog(node.LogPath);
-            var record = NodeProcess.Start(program, node.Arguments.Concat(extraArguments), node.LogPath, node.ClusterPath);
+            var arguments = NodeSettings.Combine(node.Arguments, extraArguments);
+            var record = NodeProcess.Start(program, arguments, node.LogPath, node.ClusterPath);
             try
             {
                 record.Write(LocalCluster.RecordPath(node));

@@ -8,6 +8,15 @@ Describe 'A local cluster' -Tag Extended {
         "$TestDrive/plan" | Should -Not -Exist
     }
 
+    It 'keeps a day of history, unless an earlier release has created it' {
+        $node = New-KvCluster -Count 1 -Path $TestDrive/history
+        "$($node.Arguments)" | Should -BeLike '*--auto-compaction-retention 24h --quota-auto-clear'
+        $file = "$TestDrive/history/cluster.json"
+        (Get-Content $file) -notmatch 'autoCompactionRetention' | Set-Content $file
+        "$((Get-KvNode -Path $TestDrive/history).Arguments)" | Should -Not -BeLike '*-auto-*'
+        Remove-KvCluster -Path $TestDrive/history -Confirm:$false
+    }
+
     It 'reports that a .NET program needs .NET' {
         $path = $env:PATH
         try {
