@@ -6,11 +6,12 @@
 #   scripts/simulate.sh --etcd [--seeds N] [--from S]            clusters of etcd members that kvnode replaces
 #   scripts/simulate.sh --backup [--seeds N] [--from S]          months of a backup with outages, clock jumps, new keys and lost objects
 #   scripts/simulate.sh --join [--seeds N] [--from S]            machines that join, with wipes and a crash at each step
+#   scripts/simulate.sh --space [--seeds N] [--from S]           members with unequal disks, which fill up and have to recover
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Simulation/Core.Simulation)
 #   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Simulation/Core.Exhaustive)
-#   scripts/simulate.sh --mutations [--file NAME]                changes conditions of the core, and reports which suite notices each
+#   scripts/simulate.sh --mutations [--file NAME]                changes rules of the core, and reports which suite notices each
 set -euo pipefail
 cd "$(dirname "$0")/.."
 project=tests/Simulation/Node.Simulation

@@ -45,6 +45,7 @@ internal sealed class ClusterFigures(
             Keys: state.KeyCount,
             Bytes: StoreQuota.BytesOf(state),
             Quota: quota.BindingLimitFor(state),
+            SpaceAdvice: quota.AdviceFor(state),
             Alarms: [.. state.Alarms.Select(alarm => new AlarmView(
                 PeerHeaders.Hex(alarm.Item1), Alarms.NameOf(alarm.Item2)))],
             Members: [.. state.Members.Select(member => View(state, member, since))],

@@ -30,10 +30,14 @@ internal sealed record YamlAnswer(long Line, string? Problem, string? Formatted)
 /// <param name="Revision">The latest revision on the responding member.</param>
 /// <param name="Bytes">Size of keys, values and history.</param>
 /// <param name="Quota">The size at which the store is full.</param>
+/// <param name="SpaceAdvice">What to do if it is nearly full.</param>
 /// <param name="Backup">Null if the responding member makes no backups.</param>
 internal sealed record ClusterView(
     string Self, string Cluster, long Time, string? Leader, string? Outage, long LeaderSince, long Revision, long Keys, long Bytes, long Quota,
-    IReadOnlyList<AlarmView> Alarms, IReadOnlyList<MemberView> Members, BackupView? Backup);
+    string SpaceAdvice,
+    IReadOnlyList<AlarmView> Alarms,
+    IReadOnlyList<MemberView> Members,
+    BackupView? Backup);
 
 /// <param name="Age">Seconds since the latest restorable point; null if none is known.</param>
 /// <param name="IsLate">True if the backup is further behind than a few failed uploads explain.</param>

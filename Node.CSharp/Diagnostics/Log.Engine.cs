@@ -49,12 +49,12 @@ internal static partial class Log
         this ILogger logger, string cluster, string member, string dropped, ulong entries);
 
     [LoggerMessage(214, LogLevel.Warning,
-        "the store uses {Bytes} bytes, more than its quota of {Quota}: raised the alarm NOSPACE. Delete keys or compact, then run `kvctl alarm disarm`")]
-    public static partial void QuotaExceeded(this ILogger logger, long bytes, long quota);
+        "the store uses {Bytes} bytes, more than its quota of {Quota}: raised the alarm NOSPACE; {Advice}")]
+    public static partial void QuotaExceeded(this ILogger logger, long bytes, long quota, string advice);
 
     [LoggerMessage(238, LogLevel.Warning,
-        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: raised the alarm NOSPACE. Add memory, or delete keys and compact, then run `kvctl alarm disarm`")]
-    public static partial void MemoryExceeded(this ILogger logger, long bytes, long limit);
+        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: raised the alarm NOSPACE; {Advice}")]
+    public static partial void MemoryExceeded(this ILogger logger, long bytes, long limit, string advice);
 
     [LoggerMessage(239, LogLevel.Warning,
         "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: restart this member with more memory")]
@@ -120,8 +120,8 @@ internal static partial class Log
         "the cluster's quota is now {Bytes} bytes, that of member {Member}; this member allows {Own}. The smallest --quota-backend-bytes applies")]
     public static partial void QuotaOfCluster(this ILogger logger, long bytes, string member, long own);
 
-    [LoggerMessage(283, LogLevel.Warning, "the store uses {Bytes} bytes, and is full at {Limit}: delete keys and compact, or raise its quota, memory or disk space")]
-    public static partial void QuotaNearlyReached(this ILogger logger, long bytes, long limit);
+    [LoggerMessage(283, LogLevel.Warning, "the store uses {Bytes} bytes, and is full at {Limit}; {Advice}")]
+    public static partial void QuotaNearlyReached(this ILogger logger, long bytes, long limit, string advice);
 
     [LoggerMessage(237, LogLevel.Error, "{Damage}")]
     public static partial void ValueLost(this ILogger logger, string damage);
@@ -240,8 +240,9 @@ internal static partial class Log
     public static partial void Resigned(this ILogger logger);
 
     [LoggerMessage(286, LogLevel.Error,
-        "the disk is full on {Members}, so no majority has room; rejecting writes that add data. Delete keys and compact, or free other space there")]
-    public static partial void DisksOfMajorityFull(this ILogger logger, string members);
+        "the disk is full on {Members}; rejecting writes that add data. "
+        + "Delete keys and compact, or free other space there")]
+    public static partial void DiskOfMemberFull(this ILogger logger, string members);
 
     [LoggerMessage(267, LogLevel.Error,
         "ignoring --force-new-cluster, because {Reason}: remove it from the settings. If the other members are really lost, make sure that they are stopped, delete {Mark}, and restart this node with the flag instead")]

@@ -27,6 +27,11 @@ internal static partial class Log
     [LoggerMessage(607, LogLevel.Warning, "the client certificate of \"{User}\" is valid only until {End}: replace it and reconnect the client")]
     public static partial void UserCertificateExpiring(this ILogger logger, string user, string end);
 
+    [LoggerMessage(608, LogLevel.Warning,
+        "the {Kind} certificate \"{Name}\" of the {Port} port is valid only until {End}: replace it")]
+    public static partial void OwnCertificateExpiring(
+        this ILogger logger, string kind, string name, string port, string end);
+
     /// <summary>Logs a refused TLS handshake. The rate is limited, because anyone can cause these messages.</summary>
     public static void TlsRefused(this ILogger logger, string remote, string reason)
     {

@@ -35,6 +35,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     private readonly SnapshotSubsystem _snapshots;
     private readonly ValueSubsystem _values;
     private readonly ReplicationSubsystem _replication;
+    private readonly QuotaSubsystem _quotas;
     private readonly MembershipSubsystem _membership;
     private readonly IntegritySubsystem _integrity;
     private readonly EtcdSubsystem _etcd;
@@ -62,14 +63,17 @@ internal sealed class NodeEngine : IAsyncDisposable
         _values = new(Context, storage, peers, repair, _pipeline, _snapshots, PublishAgain);
         _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values);
         Leases = new LeaseSubsystem(Context, _pipeline, _replication).Keeper;
-        AutoCompactor.Schedule(Context, Store, Leadership);
-        var quotas = new QuotaSubsystem(Context, network, _replication).Members;
-        _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, quotas);
+        AutoCompactor.Schedule(Context, Store, Leadership, RevisionTimes);
+        _quotas = new(Context, network, _replication, _snapshots);
+        _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer);
-        _etcd = new(Context, network, _pipeline, _replication, _membership, quotas, Hashes);
+        _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);
         _backups = new(Context, storage, _pipeline, _replication, _snapshots.Keeper.Pins);
-        PeerHandler = new PeerHandler(Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard, Roster);
+        PeerHandler = new PeerHandler(
+            Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard,
+            Roster,
+            _quotas.Full);
 
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
         storage.Forget();
@@ -137,7 +141,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     public LogPosition ReadPosition()
     {
         // First, so that the position is not from before a snapshot that has just arrived.
-        var isBusy = SnapshotExchange.IsReceiving || Applier.IsBehind || _values.Mover.IsBehind || _pipeline.Log.Shortage is not null;
+        var isBusy = SnapshotExchange.IsReceiving || Applier.IsBehind || _values.Mover.IsBehind
+            || _pipeline.Log.Shortage is not null || _quotas.Full.IsPaused;
         var raft = Raft.State;
         var commit = raft.Status.Commit;
         return new(commit, raft.TermAt(commit), isBusy || raft.Stall != Stall.None, _storage.Snapshots.Received);

@@ -64,11 +64,10 @@ internal sealed partial class NodeStorage : IDisposable
         NodeOptions options, IClusterSearch search, IDisk disk, HostServices host, ILogger logger, CancellationToken token,
         WalOptions? wal = null, ValueOptions? values = null, Func<IDisk, CancellationToken, Task<MemberOrigin>>? join = null)
     {
-        RestoredDirectory.RequireFinished(options, disk);
-        SalvagedDirectory.RequireFinished(disk, options);
-        var snapshotDirectory = DataDirectory.Snapshots(options);
+        var inspection = new StartInspection(options, disk);
+        inspection.RequireUsable();
         var logDirectory = DataDirectory.Log(options);
-        disk.CreateDirectory(snapshotDirectory);
+        disk.CreateDirectory(DataDirectory.Snapshots(options));
         disk.CreateDirectory(logDirectory);
         // Take the lock first, so that a second process is rejected before it reads or writes anything.
         var directoryLock = disk.LockDirectory(logDirectory);
@@ -81,9 +80,25 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.ValueListDamaged(files.ListPath);
             }
 
-            storage = WriteAheadLog.Exists(disk, logDirectory)
-                ? Recover(options, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token)
-                : await CreateAsync(options, search, join, disk, host, logDirectory, snapshotDirectory, files, logger, wal, directoryLock, token);
+            var plan = await inspection.DecideAsync(search, files, host.Threads, token);
+            using var origin = plan switch
+            {
+                StartPlan.Create create => create.Origin,
+                StartPlan.Join => await join!(disk, token),
+                StartPlan.Discover => await Bootstrap.FindOriginAsync(
+                    await search.DiscoverAsync(options, logger, token), search, token),
+                _ => null,
+            };
+            if (origin?.State is { AppliedIndex: > 0 } restored)
+            {
+                var cluster = new ClusterIdentity(restored.ClusterId, origin.MemberId, restored.Members);
+                RestoredDirectory.WriteLocked(disk, options, cluster, restored, wal);
+                plan = await inspection.DecideAsync(search, files, host.Threads, token);
+            }
+
+            storage = plan is StartPlan.Recover member
+                ? Recover(member, options, disk, host, files, logger, wal, directoryLock, token)
+                : Create(origin!, options, disk, host, files, logger, wal, directoryLock);
             await ForcedCluster.ConsiderAsync(options, storage, search, logger, token);
             return storage;
         }
@@ -108,30 +123,16 @@ internal sealed partial class NodeStorage : IDisposable
     }
 
     private static NodeStorage Recover(
-        NodeOptions options, IDisk disk, HostServices host, string logDirectory, string snapshotDirectory, ValueDirectory values,
+        StartPlan.Recover member, NodeOptions options, IDisk disk, HostServices host, ValueDirectory values,
         ILogger logger, WalOptions? wal, IDisposable directoryLock, CancellationToken token)
     {
-        RecoveredLog recovered = null!;
-        WriteAheadLog log = null!;
-        LoadedSnapshot? early = null;
-        (ulong Index, ulong Term) newest = default;
-        ulong earlyEnd = 0;
-        Entry[]? entriesOfNewest = null;
+        var (recovered, loaded, markers) = (member.Log, member.Snapshot, new Markers(disk, options));
+        var log = WriteAheadLog.Continue(
+            disk, DataDirectory.Log(options), member.Reader, wal, host, directoryLock);
         try
         {
-            host.Threads.Both(
-                () =>
-                {
-                    recovered = WriteAheadLog.Recover(disk, logDirectory, out log, wal, host, directoryLock);
-                    newest = SnapshotStore.FindNewest(disk, snapshotDirectory);
-                    earlyEnd = EarlyReplay.EndOf(recovered, values.Options);
-                    entriesOfNewest = recovered.Covers(newest.Index, newest.Term) && earlyEnd <= newest.Index
-                        ? recovered.EntriesAfter(newest.Index, newest.Term)
-                        : null;
-                },
-                () => early = SnapshotStore.LoadEarly(disk, snapshotDirectory, values, host.Threads));
-            BootstrapMarker.Remove(options, disk);
-            LearnerMarker.Remove(options, disk);
+            markers.Bootstrap.Remove();
+            markers.Learner.Remove();
             if (recovered.Repair is { } torn)
             {
                 logger.TornTailCut(
@@ -139,8 +140,6 @@ internal sealed partial class NodeStorage : IDisposable
                     + $"{torn.Offset}; they contained no acknowledged writes");
             }
 
-            var snapshots = new SnapshotStore(disk, snapshotDirectory, recovered.Identity.ClusterId, values);
-            var loaded = snapshots.LoadNewest(recovered, early);
             foreach (var damage in loaded.Damaged)
             {
                 logger.SnapshotDamaged(damage.Message);
@@ -151,13 +150,17 @@ internal sealed partial class NodeStorage : IDisposable
                 logger.ValuesMissing(file.Path);
             }
 
-            RefuseOtherCluster(options, recovered, loaded.State);
-            var roster = new RosterFile(disk, options).Read();
+            if (member.Conflict is { } conflict)
+            {
+                logger.ConfigurationWarning(conflict);
+            }
+
             logger.Recovered(
                 recovered.Identity.MemberId.ToString("x"), recovered.Identity.ClusterId.ToString("x"),
                 loaded.State.AppliedIndex, (int)(recovered.LastIndex - loaded.State.AppliedIndex));
+            var earlyEnd = EarlyReplay.EndOf(recovered, values.Options);
             var state = EarlyReplay.Apply(loaded.State, recovered, earlyEnd, values, logger, token);
-            var entries = (state.AppliedIndex == newest.Index ? entriesOfNewest : null) ?? recovered.EntriesAfter(state.Mark);
+            var entries = member.Entries ?? recovered.EntriesAfter(state.Mark);
             if (options.Discovery.IsConfigured)
             {
                 logger.DiscoveryNotNeeded(options.DataDir);
@@ -168,21 +171,21 @@ internal sealed partial class NodeStorage : IDisposable
                 Identity = recovered.Identity,
                 Disk = disk,
                 Log = log,
-                Snapshots = snapshots,
+                Snapshots = member.Snapshots,
                 Values = values,
                 State = state,
                 IsStateAfterSnapshot = state.AppliedIndex > loaded.Mark.Index,
                 ValuesMovedUpTo = loaded.AreValuesInFiles ? state.Revision : 0,
                 HardState = recovered.HardState,
                 Entries = entries,
-                Roster = roster,
+                Roster = member.Roster,
                 RevisionTimes = OpenTimes(options, disk, logger),
                 Recording = OpenRecording(options, disk),
             };
         }
         catch
         {
-            log?.Dispose();
+            log.Dispose();
             throw;
         }
     }
@@ -199,41 +202,5 @@ internal sealed partial class NodeStorage : IDisposable
         }
 
         return times;
-    }
-
-    /// <summary>Rejects an --initial-cluster that contradicts the data directory, because either the directory or the
-    /// flag is wrong. etcd ignores the flag in this case. Accepts the flag if this member's peer URLs have been
-    /// updated since the directory was created.</summary>
-    /// <exception cref="OptionsException">The initial cluster does not include this member.</exception>
-    /// <exception cref="DataDirectoryException">The initial cluster gives this member another identity.</exception>
-    public static void RefuseOtherCluster(NodeOptions options, RecoveredLog log, StoreState snapshot)
-    {
-        if (!options.InitialClusterGiven || options.JoinsExistingCluster || options.ForceNewCluster)
-        {
-            return;
-        }
-
-        var (asked, identity) = (ClusterIdentity.OfNewCluster(options), log.Identity);
-        if ((asked.ClusterId == identity.ClusterId && asked.MemberId == identity.MemberId)
-            || LatestMembers(log, snapshot).Any(
-                member => member.Id == identity.MemberId
-                    && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls)))
-        {
-            return;
-        }
-
-        throw new DataDirectoryException(
-            $"{options.DataDir} belongs to member {identity.MemberId:x} of cluster {identity.ClusterId:x}, but "
-            + $"--initial-cluster makes this member {asked.MemberId:x} of cluster {asked.ClusterId:x}; use another "
-            + "--data-dir, or specify the --initial-cluster and token it was created with; if this member was moved, use "
-            + "--initial-cluster-state=existing");
-    }
-
-    /// <summary>Applies only the membership changes, because the whole log can take minutes.</summary>
-    private static IReadOnlyList<Member> LatestMembers(RecoveredLog log, StoreState snapshot)
-    {
-        var changes = log.Read(snapshot.AppliedIndex + 1, log.LastIndex).Where(entry => entry.Kind == EntryKind.Configuration)
-            .Select((entry, i) => new Entry(snapshot.AppliedIndex + 1 + (ulong)i, entry.Term, entry.Kind, entry.Data));
-        return StoreMachine.Apply(snapshot, [.. changes], []).Members;
     }
 }

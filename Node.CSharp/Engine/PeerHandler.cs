@@ -3,6 +3,7 @@ using Kv.Core.Raft;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Storage;
 
@@ -11,7 +12,7 @@ namespace Kv.Node.Engine;
 /// <summary>Passes the messages of other members to the components of the engine.</summary>
 internal sealed class PeerHandler(
     NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdSubsystem etcd,
-    LogWriter log, PromotionGuard guard, RosterKeeper roster) : IPeerHandler
+    LogWriter log, PromotionGuard guard, RosterKeeper roster, FullMembers full) : IPeerHandler
 {
     public StoreState State => store.State;
 
@@ -44,7 +45,10 @@ internal sealed class PeerHandler(
         }
 
         guard.Received(message);
-        mailbox.PostMessage(message);
+        if (full.Admit(message) is { } admitted)
+        {
+            mailbox.PostMessage(admitted);
+        }
     }
 
     public void ReceivedPart() => node.Arrivals.Note();

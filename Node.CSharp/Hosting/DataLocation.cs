@@ -15,16 +15,25 @@ internal static class DataLocation
     public static void RequireMounted(NodeOptions options)
     {
         var mounted = MountPoints("/proc/mounts");
-        foreach (var volume in mounted.Length > 0 ? MountPoints("/etc/fstab").Except(mounted) : [])
+        var planned = mounted.Length > 0 ? MountPoints("/etc/fstab") : [];
+        foreach (var path in new[] { options.DataDir, DataDirectory.Log(options) })
         {
-            if (new[] { options.DataDir, DataDirectory.Log(options) }.Any(path => $"{Path.GetFullPath(path)}/".StartsWith($"{volume}/", StringComparison.Ordinal))
-                && !mounted.Contains(PrivateFiles.Follow(volume)))
+            if (FindUnmounted(Path.GetFullPath(path), planned, mounted) is { } volume)
             {
                 throw new DataDirectoryException(
                     $"{DataDirectory.Describe(options)} has no data, and {volume} is not mounted: mount it, or remove it from /etc/fstab");
             }
         }
     }
+
+    /// <summary>Returns the volume that a path belongs on, unless it is mounted. The innermost one
+    /// counts.</summary>
+    public static string? FindUnmounted(string path, string[] planned, string[] mounted) =>
+        planned.Concat(mounted).Where(point => $"{path}/".StartsWith($"{point}/", StringComparison.Ordinal))
+            .MaxBy(point => point.Length) is { } volume
+        && !mounted.Contains(volume) && !mounted.Contains(PrivateFiles.Follow(volume))
+            ? volume
+            : null;
 
     /// <exception cref="DataDirectoryException">This member last ran from another working directory, which still has its data.</exception>
     public static void RequireNoneElsewhere(NodeOptions options, ulong clusterId)
@@ -46,7 +55,7 @@ internal static class DataLocation
         var opened = NativeFiles.Identify(log);
         node.Timers.DiskWork.Every(CheckInterval, () =>
         {
-            if (NativeFiles.Identify(log) != opened)
+            if (NativeFiles.Identify(log) is { } found && found != (opened ??= found))
             {
                 node.OnFault(new DataDirectoryException(
                     $"{log} is no longer the directory that this node opened: it was moved or deleted, or a volume was mounted over it"));

@@ -1,6 +1,8 @@
 using System.Net;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Joining;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Options;
 using Kv.Node.Platform;
@@ -22,7 +24,7 @@ internal static class JoinedIdentity
             return;
         }
 
-        var (path, saved) = (StoredHost.PathIn(options.DataDir), StoredHost.Read(options.DataDir));
+        var saved = StoredHost.Read(disk, options.DataDir);
         // Until the log is applied, the state may have an older address.
         if (saved is null)
         {
@@ -49,7 +51,7 @@ internal static class JoinedIdentity
 
             try
             {
-                disk.Replace(path, path + ".new", next.Encode());
+                next.Write(disk, options.DataDir);
                 saved = next;
                 if (known != host)
                 {
@@ -62,6 +64,29 @@ internal static class JoinedIdentity
             }
         }
     }
+
+    /// <summary>Returns a warning if --join lists members of another cluster; otherwise null.</summary>
+    public static async Task<string?> FindOtherClusterAsync(
+        NodeOptions options, ulong clusterId, IPeerQuestions peers, CancellationToken token)
+    {
+        Uri[] others = [.. options.Join.Except(options.InitialAdvertisePeerUrls)];
+        var hosts = await HostReplies.CollectAsync(others, peers, token);
+        return hosts.Statuses.Any(host => host?.Member is { } member && member.ClusterId != clusterId)
+            ? $"{options.DataDir} belongs to cluster {clusterId:x}, but --join lists another one "
+                + $"({hosts.Describe()}): correct the list, or use an empty --data-dir to join that cluster"
+            : null;
+    }
+
+    /// <summary>Runs in the background, because a member must also start while the hosts are
+    /// silent.</summary>
+    public static void WarnOfOtherCluster(NodeContext node, IPeerQuestions peers) =>
+        node.RunInBackground(async () =>
+        {
+            if (await FindOtherClusterAsync(node.Options, node.ClusterId, peers, node.Stopping) is { } warning)
+            {
+                node.Logger.ConfigurationWarning(warning);
+            }
+        });
 
     /// <summary>For a removed member: returns null if it has no successor at its address, so a person has removed it. Otherwise the
     /// cluster counts on this machine, and the result is the error to exit with.</summary>

@@ -1,6 +1,7 @@
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Joining;
+using Kv.Node.Engine.Startup;
 using Kv.Node.Hosting.Commands;
 using Kv.Node.Net;
 using Kv.Node.Options;
@@ -80,17 +81,39 @@ internal static class NodeHost
         }
     }
 
+    /// <summary>Returns the client of a member that has no id yet.</summary>
+    public static PeerClient NewSearch(NodeOptions options, NodeTls? tls) => new(new PeerOptions
+    {
+        MemberId = 0,
+        ClusterId = 0,
+        LocalAddress = options.PeerLocalAddress,
+        Tls = tls?.Peers,
+        WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
+    });
+
+    /// <exception cref="DataDirectoryException">The node looks for its data in the wrong place.</exception>
+    public static Joiner NewJoiner(NodeOptions options, PeerClient search, ILogger logger)
+    {
+        DataLocation.RequireMounted(options);
+        return new Joiner(options, search, HostServices.OfProcess, logger)
+        {
+            Restore = (source, cluster) => RestoreCommand.ReadAsync(source, options, cluster, logger),
+            BeforeJoining = cluster => DataLocation.RequireNoneElsewhere(options, cluster),
+        };
+    }
+
     private static async Task<int> RunNodeAsync(
         NodeOptions options, Task<Task> warmUp, ILoggerFactory loggers, ILogger logger, StopSignals stop, Action? onReady, Func<string, int> fail)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completions);
+        options = StorageTuning.Fit(options, DiskSpace.Of(options.DataDir));
         var metrics = NodeMetrics.OfProcess();
         using var tracing = Tracing.Start(options, metrics, logger);
         var inUse = new InUsePolicy(logger, stop.Token);
         var disk = new PhysicalDisk(syncs: !options.UnsafeNoFsync) { Retries = inUse.Retries };
-        EtcdDirectory.Refuse(disk, options);
-        OutdatedData.Refuse(options);
+        // Permissions and generated certificates would change the directory before the storage opens it.
+        new StartInspection(options, disk).RequireUsable();
         foreach (var line in DirectoryPermissions.Restrict(options))
         {
             logger.DataDirectoryOpen(line);
@@ -124,7 +147,9 @@ internal static class NodeHost
         {
             // A join can take any time, and may need machines that are started only after this one.
             manager.Ready(() => node.Engine.Context.Heartbeats.SinceLast);
+            JoinedIdentity.WarnOfOtherCluster(node.Engine.Context, node.Search);
         }
+
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
         var serving = ServeAsync(node, options, warmUp, manager, logger, end.Token);
         var ended = await Task.WhenAny(serving, node.Engine.Fault, node.Engine.Removed);
@@ -154,7 +179,7 @@ internal static class NodeHost
             var fault = await node.Engine.Fault;
             if (fault is OutdatedDataException outdated)
             {
-                OutdatedData.Mark(disk, options, outdated);
+                new Markers(disk, options).Outdated.Write(outdated.Message);
             }
 
             return fail(fault is DamagedValueException ? StartFailure.Explain(fault, options)! : fault.Message);
@@ -201,15 +226,7 @@ internal static class NodeHost
     private static async Task<NodeStorage> OpenStorageAsync(
         NodeOptions options, IDisk disk, NodeTls tls, WaitingPorts waiting, ServiceManager manager, ILogger logger, CancellationToken token)
     {
-        // A member without data has no ID yet.
-        using var search = new PeerClient(new PeerOptions
-        {
-            MemberId = 0,
-            ClusterId = 0,
-            LocalAddress = options.PeerLocalAddress,
-            Tls = tls.Peers,
-            WriteTimeout = options.PeerTimeout(options.RaftWriteTimeout),
-        });
+        using var search = NewSearch(options, tls);
         return await NodeStorage.OpenAsync(
             options, search, disk, HostServices.OfProcess, logger, token, WalOptions.Of(options.Tuning), ValueOptions.Of(options.Tuning),
             options.Joins ? JoinAsync : null);
@@ -217,15 +234,10 @@ internal static class NodeHost
         async Task<MemberOrigin> JoinAsync(IDisk locked, CancellationToken stop)
         {
             // Report invalid settings now, instead of after a member has been added for this node.
-            DataLocation.RequireMounted(options);
             OpenBackup(options.Backup)?.Dispose();
             LogOutputs.Check(options);
             RequireClientPorts(options);
-            var joiner = new Joiner(options, search, HostServices.OfProcess, logger)
-            {
-                Restore = (source, cluster) => RestoreCommand.ReadAsync(source, options, cluster, logger),
-                BeforeJoining = cluster => DataLocation.RequireNoneElsewhere(options, cluster),
-            };
+            var joiner = NewJoiner(options, search, logger);
             await waiting.OpenAsync(joiner, stop);
             manager.Ready(static () => TimeSpan.Zero);
             return await joiner.WaitAsync(locked, stop);

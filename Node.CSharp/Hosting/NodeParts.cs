@@ -69,7 +69,7 @@ internal sealed class NodeParts : IAsyncDisposable
 
     public NodeEngine Engine { get; }
 
-    public IClusterSearch Search => _peerClient;
+    public PeerClient Search => _peerClient;
 
     public string ClientAddresses => string.Join(", ", _clientPorts);
 

@@ -20,14 +20,15 @@ internal static class PasswordReset
     {
         // Deleting the file cannot be postponed: after a crash, it would undo a later change of the password.
         var disk = new PhysicalDisk { Retries = new InUsePolicy(logger, stop).Retries };
-        if (PendingPassword.Read(disk, options) is not { } hash)
+        var pending = new Markers(disk, options).RootPassword;
+        if (pending.Read() is not { } hash)
         {
             return;
         }
 
         if (await TrySetAsync(store, options, hash, logger, stop))
         {
-            PendingPassword.Remove(disk, options);
+            pending.Remove();
         }
     }
 

@@ -10,6 +10,8 @@ internal sealed class TlsMonitor : IDisposable
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan LogInterval = TimeSpan.FromHours(1);
 
     private readonly NodeTls _tls;
@@ -17,6 +19,7 @@ internal sealed class TlsMonitor : IDisposable
     private readonly TimeProvider _clock;
     private readonly ILogger _logger;
     private readonly PeriodicTimer? _timer;
+    private readonly IDisposable? _reports;
     private readonly Lock _reporting = new();
     private long? _loggedAt;
 
@@ -30,6 +33,7 @@ internal sealed class TlsMonitor : IDisposable
 
         var barrier = new FaultBarrier("certificates", metrics, clock, logger);
         metrics.BeforeScrape(() => barrier.Run(Report));
+        _reports = clock.CreateTimer(_ => barrier.Run(Report), null, ReportInterval, ReportInterval);
         if (Array.FindAll(tls.Ports, port => port.Current.Key is not null) is { Length: > 0 } keyed)
         {
             _timer = new PeriodicTimer(PollInterval, clock);
@@ -37,7 +41,11 @@ internal sealed class TlsMonitor : IDisposable
         }
     }
 
-    public void Dispose() => _timer?.Dispose();
+    public void Dispose()
+    {
+        _timer?.Dispose();
+        _reports?.Dispose();
+    }
 
     /// <summary>Sets the series of a gauge and removes all others.</summary>
     private static void Replace(Gauge gauge, (string[] Labels, double Value)[] series)
@@ -100,6 +108,18 @@ internal sealed class TlsMonitor : IDisposable
         {
             _loggedAt = _clock.GetTimestamp();
             _logger.UserCertificateExpiring(user.Name, user.ShownEnd);
+        }
+
+        foreach (var port in _tls.Ports)
+        {
+            // A bundle of authorities may contain many that nobody uses.
+            var expiring = CertificateTerm.Of(port.Current)
+                .Where(term => term.AlertTime <= _clock.GetUtcNow());
+            foreach (var term in expiring.DistinctBy(term => term.Kind))
+            {
+                _loggedAt = _clock.GetTimestamp();
+                _logger.OwnCertificateExpiring(term.Kind, term.Name, port.Name, term.ShownEnd);
+            }
         }
     }
 }

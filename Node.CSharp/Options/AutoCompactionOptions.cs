@@ -21,6 +21,8 @@ internal sealed record AutoCompactionOptions(string Mode, string Retention)
     /// <exception cref="FormatException">The retention is not a number.</exception>
     public long Revisions => Mode == Revision ? FlagValue.Integer(Retention, 0, long.MaxValue) : 0;
 
+    public bool IsOn => Period > TimeSpan.Zero || Revisions > 0;
+
     private TimeSpan ParsePeriod()
     {
         // Unlike in all other durations, a bare number means hours here.

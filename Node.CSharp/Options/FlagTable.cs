@@ -143,7 +143,7 @@ internal static partial class FlagTable
             "Maximum store size, such as 8G; 0: up to 8 GiB, depending on the disk; negative: no limit.",
             long.MinValue, long.MaxValue,
             (o, v) => o with { QuotaBackendBytes = v }, o => o.QuotaBackendBytes),
-        Boolean("quota-auto-clear", Storage, "Clear the NOSPACE alarm automatically once a tenth of the quota is free.",
+        Boolean("quota-auto-clear", Storage, "Clear the NOSPACE alarm automatically once there is room again.",
             (o, v) => o with { QuotaAutoClear = v }, o => o.QuotaAutoClear),
         Size("recorder-bytes", Storage, "Size of the recording for kvnode replay in the data directory; 0: no recording.", 0, long.MaxValue,
             (o, v) => o with { RecorderBytes = v }, o => o.RecorderBytes),

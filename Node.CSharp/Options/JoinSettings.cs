@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Kv.Node.Platform;
 
 namespace Kv.Node.Options;
 
@@ -30,9 +31,9 @@ internal static class JoinSettings
         var isDerived = options.Host.Length == 0 && !given.Contains("initial-advertise-peer-urls");
         var stored = isDerived ? FindStored(options, given) : null;
         var host = stored?.Host ?? OwnHost(options, given);
-        Uri[] movedTo = stored is null || options.Join.Contains(host) || IsThisMachine(host) ? [] : [.. options.Join.Where(IsThisMachine)];
-        warnings.AddRange(movedTo.Select(listed => $"this member keeps its stored host {HostList.Show(host)}, although --join lists this machine as "
-            + $"{HostList.Show(listed)}: if it has moved, set --host and run \"kvctl member update\""));
+        var name = given.Contains("name") ? options.Name : stored?.Name ?? NameOf(host);
+        var data = options.DataDir.Length > 0 ? options.DataDir : name + ".kv";
+        var movedTo = stored is null ? [] : CompareStored(options.Join, host, data, warnings);
         var clientScheme = options.ClusterKeyFile.Length > 0 || options.ClientTls.IsAvailable ? "https" : "http";
         var peers = UrlsOf(
             host, "https", host.Port, Given("listen-peer-urls", options.ListenPeerUrls), Given("initial-advertise-peer-urls", options.InitialAdvertisePeerUrls));
@@ -40,7 +41,7 @@ internal static class JoinSettings
             host, clientScheme, host.Port - 1, Given("listen-client-urls", options.ListenClientUrls), Given("advertise-client-urls", options.AdvertiseClientUrls));
         return options with
         {
-            Name = given.Contains("name") ? options.Name : stored?.Name ?? NameOf(host),
+            Name = name,
             DerivedHost = isDerived ? host : null,
             ClusterKeyHosts = options.ClusterKeyFile.Length > 0 ? [.. options.ClusterKeyHosts, .. movedTo.Select(listed => listed.IdnHost)] : options.ClusterKeyHosts,
             ListenPeerUrls = peers.Listen,
@@ -52,6 +53,7 @@ internal static class JoinSettings
             Discovery = new(),
             // The registry accepts writes without a login.
             DiscoveryService = options.DiscoveryService && given.Contains("discovery-service"),
+            QuotaAutoClear = options.QuotaAutoClear || !given.Contains("quota-auto-clear"),
             AutoCompaction = given.Contains("auto-compaction-retention") || options.AutoCompaction.Mode != AutoCompactionOptions.Periodic
                 ? options.AutoCompaction
                 : options.AutoCompaction with { Retention = Retention },
@@ -81,17 +83,45 @@ internal static class JoinSettings
         }
     }
 
+    /// <summary>Reports a list that contradicts the stored host. A member need not be listed
+    /// itself.</summary>
+    /// <returns>The other hosts under which the list has this machine.</returns>
+    /// <exception cref="OptionsException">None of the hosts could reach the stored one.</exception>
+    private static Uri[] CompareStored(
+        IReadOnlyList<Uri> listed, Uri stored, string data, List<string> warnings)
+    {
+        var shown = HostList.Show(stored);
+        if (stored.IsLoopback && !listed.Any(host => host.IsLoopback))
+        {
+            throw new OptionsException(
+                $"{data} has a cluster on {shown}, which other machines cannot reach: to start without its "
+                + $"data, move it away or set another --data-dir; to continue with it, use --join {shown}");
+        }
+
+        Uri[] others = listed.Contains(stored) ? [] : [.. listed.Where(IsThisMachine)];
+        foreach (var other in others)
+        {
+            warnings.Add(
+                $"this member keeps its stored host {shown}, although --join lists this machine as "
+                + $"{HostList.Show(other)}: if it has moved, set --host and run \"kvctl member update\"; to "
+                + $"start without its data, move {data} away; otherwise list it as {shown}");
+        }
+
+        return others;
+    }
+
     private static string NameOf(Uri host) => host.DnsSafeHost.Replace(':', '-') + (host.Port == HostList.PeerPort ? "" : $"-{host.Port}");
 
     private static StoredHost? FindStored(NodeOptions options, IReadOnlySet<string> given)
     {
+        var disk = new PhysicalDisk();
         if (options.DataDir.Length > 0 || given.Contains("name"))
         {
-            return StoredHost.Read(options.DataDir.Length > 0 ? options.DataDir : options.Name + ".kv");
+            return StoredHost.Read(disk, options.DataDir.Length > 0 ? options.DataDir : options.Name + ".kv");
         }
 
         var derived = OwnHost(options, given);
-        return StoredHost.Read(NameOf(derived) + ".kv") ?? StoredHost.Find(derived, options.Join);
+        return StoredHost.Read(disk, NameOf(derived) + ".kv") ?? StoredHost.Find(disk, derived, options.Join);
     }
 
     private static Uri OwnHost(NodeOptions options, IReadOnlySet<string> given)

@@ -113,4 +113,8 @@ internal sealed record LoadedOptions(StartAction Action, NodeOptions Options, IR
 
 /// <summary>Thrown when a setting is invalid or conflicts with another one. The message is a single line that names
 /// the setting as the operator wrote it. Nothing else is shown to the operator.</summary>
-internal sealed class OptionsException(string message) : Exception(message.ReplaceLineEndings(" "));
+internal sealed class OptionsException(string message) : Exception(message.ReplaceLineEndings(" "))
+{
+    /// <summary>True if the settings may be correct, but the members that they name do not respond.</summary>
+    public bool IsUnreachable { get; init; }
+}

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Text;
+using Kv.Node.Platform;
 
 namespace Kv.Node.Options;
 
@@ -7,33 +7,35 @@ namespace Kv.Node.Options;
 /// <param name="Machine">The name of the machine, because several may share a working directory.</param>
 internal sealed record StoredHost(string Name, Uri Host, string Machine)
 {
-    public static string PathIn(string dataDirectory) => Path.Combine(dataDirectory, "member", "host");
-
     /// <returns>Null if the directory has no identity.</returns>
     /// <exception cref="OptionsException">The file cannot be read.</exception>
-    public static StoredHost? Read(string dataDirectory)
+    public static StoredHost? Read(IDisk disk, string dataDirectory)
     {
-        var path = PathIn(dataDirectory);
+        var file = FileIn(disk, dataDirectory);
         try
         {
-            return !File.Exists(path) ? null
-                : File.ReadAllLines(path) is [{ Length: > 0 } name, var host, var machine, ..] ? new(name, HostList.ParseOne(host), machine)
-                : throw new FormatException("expected a name, a host and a machine");
+            return file.Read()?.TrimStart('\uFEFF').Split('\n', StringSplitOptions.TrimEntries) switch
+            {
+                null => null,
+                [{ Length: > 0 } name, var host, var machine, ..] =>
+                    new(name, HostList.ParseOne(host), machine),
+                _ => throw new FormatException("expected a name, a host and a machine"),
+            };
         }
-        catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
+        catch (Exception problem) when (problem is FormatException or DiskFailureException)
         {
-            throw new OptionsException($"cannot read {path}: {problem.Message}; set --host instead");
+            throw new OptionsException($"cannot read {file.Path}: {problem.Message}; set --host instead");
         }
     }
 
     /// <summary>Searches the working directory for this machine's member. The default data directory has that member's name.</summary>
     /// <param name="derived">The host that a new member would get.</param>
     /// <exception cref="OptionsException">There are several.</exception>
-    public static StoredHost? Find(Uri derived, IReadOnlyList<Uri> listed)
+    public static StoredHost? Find(IDisk disk, Uri derived, IReadOnlyList<Uri> listed)
     {
         var found =
             from directory in Directory.EnumerateDirectories(".", "*.kv", new EnumerationOptions())
-            let stored = Read(directory)
+            let stored = Read(disk, directory)
             where stored?.Machine == Dns.GetHostName() && Path.GetFileName(directory) == stored.Name + ".kv"
             // Another listed host is another member, and another port belongs to another cluster.
             where listed.Contains(stored.Host) ? stored.Host == derived || !listed.Contains(derived) : stored.Host.Port == derived.Port
@@ -47,5 +49,9 @@ internal sealed record StoredHost(string Name, Uri Host, string Machine)
         };
     }
 
-    public byte[] Encode() => Encoding.UTF8.GetBytes($"{Name}\n{HostList.Show(Host)}\n{Machine}\n");
+    public void Write(IDisk disk, string dataDirectory) =>
+        FileIn(disk, dataDirectory).Write($"{Name}\n{HostList.Show(Host)}\n{Machine}\n");
+
+    private static MarkerFile FileIn(IDisk disk, string dataDirectory) =>
+        new(disk, Path.Combine(dataDirectory, "member", "host"));
 }

@@ -5,10 +5,13 @@ namespace Kv.Node.Platform;
 /// <summary>The free and the total bytes of a file system.</summary>
 internal readonly partial record struct DiskSpace(long Free, long Size)
 {
+    /// <summary>No node fits on a file system that reports less, so that size cannot be true.</summary>
+    public const long SizeMin = 1 << 20;
+
     public bool IsNearlyFull => Free < Size / 10;
 
-    /// <summary>Limits a size to a fraction of the file system, if that is known. Volumes under 1 GiB count as 1 GiB.</summary>
-    public long Limit(long bytes, int fraction) => Size == 0 ? bytes : Math.Min(bytes, Math.Max(Size, 1L << 30) / fraction);
+    /// <summary>Limits a size to a fraction of the file system, if that is known.</summary>
+    public long Limit(long bytes, int fraction) => Size < SizeMin ? bytes : Math.Min(bytes, Size / fraction);
 
     /// <summary>Returns the space of the file system that contains a directory, or will contain it; zeros if it is unknown.</summary>
     public static DiskSpace Of(string directory)

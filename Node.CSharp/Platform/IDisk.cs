@@ -61,6 +61,9 @@ internal interface IDisk
     /// <inheritdoc cref="DiskSpace.Of"/>
     DiskSpace SpaceOf(string directory);
 
+    /// <summary>Returns the size of the files in and below a directory; 0 if it is unknown.</summary>
+    long BytesIn(string directory) => 0;
+
     /// <summary>Locks a directory for this process until the result is disposed or the process ends.</summary>
     /// <exception cref="DirectoryInUseException">Another process has locked the directory.</exception>
     IDisposable LockDirectory(string directory);

@@ -1,3 +1,5 @@
+using System.IO.Enumeration;
+
 namespace Kv.Node.Platform;
 
 /// <summary>The machine's file system.</summary>
@@ -83,6 +85,19 @@ internal sealed class PhysicalDisk(bool syncs = true) : IDisk
     });
 
     public DiskSpace SpaceOf(string directory) => DiskSpace.Of(directory);
+
+    public long BytesIn(string directory)
+    {
+        try
+        {
+            var below = new EnumerationOptions { RecurseSubdirectories = true };
+            return new FileSystemEnumerable<long>(directory, static (ref file) => file.Length, below).Sum();
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
 
     public IDisposable LockDirectory(string directory)
     {

@@ -1,4 +1,5 @@
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 
 namespace Kv.Node.Storage;
@@ -12,6 +13,9 @@ internal static class DataDirectory
 
     /// <summary>etcd's name for the directory of self-signed certificates.</summary>
     private const string Fixtures = "fixtures";
+
+    /// <summary>The directory with nearly all files of the member.</summary>
+    public static string Own(NodeOptions options) => Path.Combine(options.DataDir, Member);
 
     public static string Snapshots(NodeOptions options) => Path.Combine(options.DataDir, Member, "snap");
 
@@ -32,12 +36,6 @@ internal static class DataDirectory
     public static string BackupTimes(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup-times");
 
     public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
-
-    /// <summary>Exists from a start with --force-new-cluster until a start without it.</summary>
-    public static string Forced(NodeOptions options) => Path.Combine(options.DataDir, Member, "forced");
-
-    /// <summary>The mark of <see cref="OutdatedData"/>.</summary>
-    public static string Outdated(NodeOptions options) => Path.Combine(options.DataDir, Member, "outdated");
 
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
@@ -63,6 +61,43 @@ internal static class DataDirectory
         || name.EndsWith(".unfinished", StringComparison.Ordinal)
         || name.EndsWith(WalFormat.Suffix, StringComparison.Ordinal)
         || name.EndsWith(WalFormat.TemporarySuffix, StringComparison.Ordinal);
+}
+
+/// <summary>The markers of a data directory. The only other one is the <see cref="StoredHost"/>, which the
+/// settings depend on.</summary>
+internal sealed class Markers(IDisk disk, NodeOptions options)
+{
+    /// <summary>The directory in which a salvage builds the new files.</summary>
+    public const string SalvageBuild = "salvage.unfinished";
+
+    public const string RestoreName = "restore.unfinished";
+
+    /// <summary>A new member has no log yet. Without this, a directory that has lost its log would look like
+    /// a new one, and the member would forget its votes and acknowledged writes.</summary>
+    public MarkerFile Bootstrap => At("bootstrap.unfinished");
+
+    /// <summary>This node replaces a learner that was added by hand. Between the removal of that learner and
+    /// the addition of its successor, nothing else shows that the node must not become a voter.</summary>
+    public MarkerFile Learner => At("learner.unfinished");
+
+    /// <summary>The directory has a part of a restore.</summary>
+    public MarkerFile Restore => At(RestoreName);
+
+    /// <summary>The directory has a mixture of damaged and salvaged files.</summary>
+    public MarkerFile Salvage => At("salvage-replace.unfinished");
+
+    /// <summary>The hash that <c>kvnode reset-password</c> leaves for the next start. The node sets it
+    /// through the cluster, so that all members have the same users.</summary>
+    public MarkerFile RootPassword => At("root-password.unfinished");
+
+    /// <summary>Exists from a start with --force-new-cluster until a start without it.</summary>
+    public MarkerFile Forced => new(disk, Path.Combine(DataDirectory.Own(options), "forced"));
+
+    /// <summary>Says which confirmed entries the member has lost. Only the leader that received the
+    /// confirmations can detect that, so a service that keeps restarting would eventually vote.</summary>
+    public MarkerFile Outdated => new(disk, Path.Combine(DataDirectory.Own(options), "outdated"));
+
+    private MarkerFile At(string name) => new(disk, Path.Combine(options.DataDir, name));
 }
 
 /// <summary>Thrown when the data directory cannot be used as requested, because it belongs to another member or

@@ -12,7 +12,7 @@ namespace Kv.Node.Storage;
 /// until it is complete, so that a node neither starts from a partial restore nor treats it as a new directory.</summary>
 internal static class RestoredDirectory
 {
-    private const string MarkName = "restore.unfinished";
+    private const string MarkName = Markers.RestoreName;
 
     /// <summary>Rejects a directory that is not empty.</summary>
     public static void RequireEmpty(NodeOptions options)
@@ -61,7 +61,7 @@ internal static class RestoredDirectory
     /// <summary>Rejects a directory with an interrupted restore.</summary>
     public static void RequireFinished(NodeOptions options, IDisk disk)
     {
-        if (disk.Exists(Path.Combine(options.DataDir, MarkName)))
+        if (new Markers(disk, options).Restore.Exists)
         {
             throw new DataDirectoryException(
                 $"a restore into {options.DataDir} was interrupted: remove the directory and restore the snapshot again");
@@ -74,9 +74,8 @@ internal static class RestoredDirectory
         IDisk disk, NodeOptions options, ClusterIdentity cluster, StoreState state, WalOptions? wal = null, IDisposable? directoryLock = null)
     {
         disk.CreateDirectory(options.DataDir);
-        var mark = Path.Combine(options.DataDir, MarkName);
-        disk.Create(mark).Dispose();
-        disk.SyncDirectory(options.DataDir);
+        var mark = new Markers(disk, options).Restore;
+        mark.Create();
         new SnapshotStore(disk, DataDirectory.Snapshots(options), cluster.ClusterId).Save(state);
         var identity = new WalIdentity(cluster.ClusterId, cluster.MemberId);
         using (var log = WriteAheadLog.Create(disk, DataDirectory.Log(options), identity, wal, directoryLock: directoryLock))
@@ -86,8 +85,7 @@ internal static class RestoredDirectory
             log.Flush(sync: true);
         }
 
-        disk.Delete(mark);
-        disk.SyncDirectory(options.DataDir);
+        mark.Remove();
     }
 
     /// <summary>Writes a directory that the caller keeps locked. It has no log, but may have the remains of an unfinished start.</summary>

@@ -12,10 +12,6 @@ namespace Kv.Node.Storage;
 /// node starts with a mixture of both, and an interrupted replacement can be finished.</summary>
 internal static class SalvagedDirectory
 {
-    private const string BuildName = "salvage.unfinished";
-
-    private const string MarkName = "salvage-replace.unfinished";
-
     /// <summary>Name of the directories with the old files. A number may follow.</summary>
     public const string KeptName = "damaged";
 
@@ -25,7 +21,8 @@ internal static class SalvagedDirectory
         + (options.WalDir.Length > 0 ? $" --wal-dir {ShellText.QuotePath(options.WalDir)}" : "");
 
     /// <summary>Returns true if <see cref="Replace"/> was interrupted.</summary>
-    public static bool IsInterrupted(IDisk disk, NodeOptions options) => disk.Exists(Path.Combine(options.DataDir, MarkName));
+    public static bool IsInterrupted(IDisk disk, NodeOptions options) =>
+        new Markers(disk, options).Salvage.Exists;
 
     /// <summary>Rejects a directory with an interrupted replacement.</summary>
     public static void RequireFinished(IDisk disk, NodeOptions options)
@@ -57,15 +54,14 @@ internal static class SalvagedDirectory
     public static IReadOnlyList<string> Replace(IDisk disk, NodeOptions options)
     {
         var build = BuildOf(options);
-        disk.Create(Path.Combine(options.DataDir, MarkName)).Dispose();
-        disk.SyncDirectory(options.DataDir);
+        var mark = new Markers(disk, options).Salvage;
+        mark.Create();
         // The new snapshot contains all values. The old ones refer to these files.
         Keep(disk, DataDirectory.Values(options), ValueDirectory.IsValueFile);
         Replace(disk, DataDirectory.Snapshots(build), DataDirectory.Snapshots(options), IsSnapshot);
         Replace(disk, DataDirectory.Log(build), DataDirectory.Log(options), IsSegment);
         Remove(disk, build);
-        disk.Delete(Path.Combine(options.DataDir, MarkName));
-        disk.SyncDirectory(options.DataDir);
+        mark.Remove();
         return
         [
             .. new[] { DataDirectory.Snapshots(options), DataDirectory.Values(options), DataDirectory.Log(options) }
@@ -115,8 +111,8 @@ internal static class SalvagedDirectory
     /// <summary>The new files are created on the file systems where they will stay.</summary>
     private static NodeOptions BuildOf(NodeOptions options) => options with
     {
-        DataDir = Path.Combine(options.DataDir, BuildName),
-        WalDir = Path.Combine(DataDirectory.Log(options), BuildName),
+        DataDir = Path.Combine(options.DataDir, Markers.SalvageBuild),
+        WalDir = Path.Combine(DataDirectory.Log(options), Markers.SalvageBuild),
     };
 
     private static void Remove(IDisk disk, NodeOptions build)

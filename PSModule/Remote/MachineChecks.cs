@@ -179,6 +179,8 @@ internal static class MachineChecks
         let text = line.Substring(line.IndexOf(' ') + 1).Trim()
         where line.StartsWith("failed", StringComparison.Ordinal)
             ? !(machine.HasService && text.StartsWith("listen on", StringComparison.Ordinal))
+                // The check had an empty data directory, so it took the machine for a new member.
+                && !text.StartsWith("initial cluster", StringComparison.Ordinal)
             : changed.Any(key => text.Contains($"unrecognized key \"{key}\""))
         let remedy = text.StartsWith("identities:", StringComparison.Ordinal)
             ? "Pass valid rules, and the files that they name, to Update-KvCluster -IdentityFile"

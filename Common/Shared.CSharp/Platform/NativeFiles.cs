@@ -174,16 +174,23 @@ internal static partial class NativeFiles
                 : "";
     }
 
-    /// <summary>Returns the device and inode of a path; null if it does not exist, and on systems other than Linux.</summary>
+    /// <summary>Returns the device and inode of a path, or zeros if it does not exist. Null means unknown:
+    /// after any other error, and on systems other than Linux.</summary>
     public static (ulong Device, ulong Inode)? Identify(string path)
     {
         const uint inode = 0x100;
         const int inodeAt = 32;
         const int deviceAt = 136;
+        const int noSuchFile = 2;
         Span<byte> answer = stackalloc byte[StatXBytes];
-        return OperatingSystem.IsLinux() && StatX(WorkingDirectory, path, 0, inode, ref MemoryMarshal.GetReference(answer)) == 0
+        if (!OperatingSystem.IsLinux())
+        {
+            return null;
+        }
+
+        return StatX(WorkingDirectory, path, 0, inode, ref MemoryMarshal.GetReference(answer)) == 0
             ? (BitConverter.ToUInt64(answer[deviceAt..]), BitConverter.ToUInt64(answer[inodeAt..]))
-            : null;
+            : Marshal.GetLastPInvokeError() == noSuchFile ? (0, 0) : null;
     }
 
     /// <summary>Returns the number of hard links to a file; -1 if unknown.</summary>

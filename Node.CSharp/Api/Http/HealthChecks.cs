@@ -67,12 +67,12 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
     public string? Values() => health.ValueProblem;
 
     /// <summary>Omits the details, which contain paths: health checks need no login.</summary>
-    public string? Disk() => health.DiskProblem is null ? null : "the disk is full or cannot be written";
+    public string? Disk() => health.FullDisk;
 
-    public string? Stall() => health.DescribeStall();
+    public string? Stall() => WithCause(health.DescribeStall());
 
     /// <summary>A failed liveness probe restarts the node, which does not help if the disk is only slow.</summary>
-    public string? LongStall() => health.DescribeStall(node.RequestTimeout);
+    public string? LongStall() => WithCause(health.DescribeStall(node.RequestTimeout));
 
     public string? NonLearner() => leadership.IsLearner ? "node is learner" : null;
 
@@ -97,7 +97,11 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
         }
         catch (EtcdException e)
         {
-            return e.Message;
+            return WithCause(e.Message);
         }
     }
+
+    /// <summary>A member with a full disk stalls or falls behind, which would hide the cause.</summary>
+    private string? WithCause(string? failure) =>
+        failure is not null && Disk() is { } disk ? $"{failure}: {disk}" : failure;
 }

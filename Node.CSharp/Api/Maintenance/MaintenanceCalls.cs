@@ -57,6 +57,13 @@ internal sealed class MaintenanceCalls(
         }
 
         response.Errors.Add(new[] { health.DescribeStall(), health.ValueProblem, health.DiskProblem }.OfType<string>());
+        // Tools treat any error as a failure, so the advice appears only once writes are refused.
+        var hasAlarm = state.Alarms.Any(alarm => alarm.Item2 == AlarmKind.NoSpace);
+        if ((hasAlarm || store.FullMember is not null) && quota.IsNearlyFull(state))
+        {
+            response.Errors.Add(quota.AdviceFor(state));
+        }
+
         return new(response);
     }
 

@@ -5,49 +5,37 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Engine.Compaction;
 
 /// <summary>Implements --auto-compaction-mode and --auto-compaction-retention. Every member tracks the schedule so
 /// that a new leader can continue it, but only the leader compacts.</summary>
 internal sealed class AutoCompactor(
-    NodeContext node, ReplicatedStore store, Leadership leadership, ICompactionSchedule schedule)
+    NodeContext node, ReplicatedStore store, Leadership leadership, CompactionSchedule schedule)
 {
     private readonly AutoCompactionOptions _options = node.Options.AutoCompaction;
     private readonly Lock _lock = new();
     private readonly BackgroundTask _compacting = new(node.OnFault);
 
-    /// <summary>Interval at which to call <see cref="CompactIfDue"/>.</summary>
-    public TimeSpan Interval => schedule.Interval;
-
-    public static void Schedule(NodeContext node, ReplicatedStore store, Leadership leadership)
+    public static void Schedule(
+        NodeContext node, ReplicatedStore store, Leadership leadership, RevisionTimes times)
     {
-        if (Create(node, store, leadership) is { } compactor)
+        if (node.Options.AutoCompaction.IsOn)
         {
-            node.Timers.Housekeeping.Every(compactor.Interval, compactor.CompactIfDue);
+            var schedule = new CompactionSchedule(node.Options.AutoCompaction, times, node.Clock);
+            var compactor = new AutoCompactor(node, store, leadership, schedule);
+            node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, compactor.CompactIfDue);
         }
     }
 
-    /// <summary>Returns null if automatic compaction is disabled.</summary>
-    public static AutoCompactor? Create(NodeContext node, ReplicatedStore store, Leadership leadership)
-    {
-        var options = node.Options.AutoCompaction;
-        ICompactionSchedule? schedule =
-            options.Period > TimeSpan.Zero
-                ? new PeriodicSchedule(options.Period, node.Clock.GetElapsedTime(0), store.State.Revision)
-            : options.Revisions > 0 ? new RevisionSchedule(options.Revisions)
-            : null;
-        return schedule is null ? null : new AutoCompactor(node, store, leadership, schedule);
-    }
-
-    /// <summary>Compacts if due. Call this once per <see cref="Interval"/>.</summary>
-    public void CompactIfDue()
+    private void CompactIfDue()
     {
         long revision;
         var (leads, term) = (leadership.IsHere, leadership.Term);
         lock (_lock)
         {
-            revision = schedule.RevisionDue(node.Clock.GetElapsedTime(0), store.State.Revision, leads);
+            revision = schedule.RevisionDue(store.State.Revision, store.State.CompactRevision, leads);
         }
 
         if (revision > 0)
@@ -72,7 +60,7 @@ internal sealed class AutoCompactor(
 
             lock (_lock)
             {
-                schedule.Done(node.Clock.GetElapsedTime(0), revision);
+                schedule.Done();
             }
 
             node.Logger.AutoCompacted(_options.Mode, revision, (long)node.Clock.GetElapsedTime(started).TotalMilliseconds);
@@ -84,5 +72,5 @@ internal sealed class AutoCompactor(
     }
 
     private void Failed(long revision, string reason) =>
-        node.Logger.AutoCompactionFailed(_options.Mode, revision, schedule.Interval, reason);
+        node.Logger.AutoCompactionFailed(_options.Mode, revision, schedule.RetryInterval, reason);
 }

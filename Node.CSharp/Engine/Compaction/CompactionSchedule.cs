@@ -1,81 +1,82 @@
+using Kv.Node.Options;
+using Kv.Node.Storage.Times;
+
 namespace Kv.Node.Engine.Compaction;
 
-/// <summary>Decides when the leader compacts automatically, and to which revision. Not thread-safe.</summary>
-internal interface ICompactionSchedule
+/// <summary>Decides when the leader compacts automatically, and to which revision. Like etcd, it compacts
+/// once per period or hour, whichever is shorter, or every five minutes in revision mode. The age of a
+/// revision comes from the <see cref="RevisionTimes"/>, so it survives restarts. Not thread-safe.</summary>
+internal sealed class CompactionSchedule
 {
-    /// <summary>Interval at which to call <see cref="RevisionDue"/>.</summary>
-    TimeSpan Interval { get; }
+    private const int AttemptsPerInterval = 10;
 
-    /// <summary>Returns the revision to compact to, or 0 if no compaction is due. Called once per interval.</summary>
-    /// <param name="revision">The store's current revision.</param>
-    /// <param name="leads">Whether this member is the leader. Followers only track revisions.</param>
-    long RevisionDue(TimeSpan now, long revision, bool leads);
+    private static readonly TimeSpan PeriodicIntervalMax = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RevisionInterval = TimeSpan.FromMinutes(5);
 
-    /// <summary>Records a successful compaction. Without this call, the same compaction is due again at the next
-    /// interval.</summary>
-    void Done(TimeSpan now, long revision);
-}
+    /// <summary>Smaller steps of the clock are ordinary corrections.</summary>
+    private static readonly TimeSpan JumpMin = TimeSpan.FromSeconds(2);
 
-/// <summary>Keeps a fixed number of revisions. Checks every five minutes, as etcd does.</summary>
-internal sealed class RevisionSchedule(long retention) : ICompactionSchedule
-{
-    private long _lastRevision;
+    private readonly RevisionTimes _times;
+    private readonly TimeProvider _clock;
+    private readonly TimeSpan _period;
+    private readonly long _revisions;
+    private readonly TimeSpan _interval;
 
-    public TimeSpan Interval => TimeSpan.FromMinutes(5);
+    /// <summary>The forward jumps of the clock during the last period. They make no revision older.</summary>
+    private readonly Queue<(TimeSpan At, TimeSpan Length)> _jumps = new();
 
-    public long RevisionDue(TimeSpan now, long revision, bool leads)
+    /// <summary>The time of day at which the monotonic clock showed zero.</summary>
+    private DateTimeOffset _origin;
+    private TimeSpan _nextAt;
+
+    public CompactionSchedule(AutoCompactionOptions options, RevisionTimes times, TimeProvider clock)
     {
-        var target = revision - retention;
-        return leads && target > 0 && target != _lastRevision ? target : 0;
+        (_times, _clock, _period, _revisions) = (times, clock, options.Period, options.Revisions);
+        _interval = _revisions > 0 ? RevisionInterval
+            : _period < PeriodicIntervalMax ? _period
+            : PeriodicIntervalMax;
+        _origin = clock.GetUtcNow() - Now;
+        // After a start, watchers get time to resume, and the clock to be set.
+        _nextAt = Now + RetryInterval;
     }
 
-    public void Done(TimeSpan now, long revision) => _lastRevision = revision;
-}
+    public TimeSpan RetryInterval => _revisions > 0 ? _interval : _interval / AttemptsPerInterval;
 
-/// <summary>Keeps the history of a time period. Like etcd, it first compacts after one full period, then once per period or hour,
-/// whichever is shorter. It samples the revision ten times as often, which is accurate enough and allows quick retries.</summary>
-internal sealed class PeriodicSchedule : ICompactionSchedule
-{
-    private const int LooksPerCompaction = 10;
+    private TimeSpan Now => _clock.GetElapsedTime(0);
 
-    private static readonly TimeSpan CompactionIntervalMax = TimeSpan.FromHours(1);
-
-    private readonly Queue<long> _revisions = new();
-    private readonly TimeSpan _compactionInterval;
-    private readonly int _revisionsMax;
-    private TimeSpan _wait;
-    private TimeSpan _lastDone;
-    private long _lastRevision;
-
-    public PeriodicSchedule(TimeSpan period, TimeSpan now, long revision)
+    /// <summary>Returns the revision to compact to, or 0 if no compaction is due. Followers also call this
+    /// regularly, to notice jumps of their clocks.</summary>
+    public long RevisionDue(long revision, long compacted, bool leads)
     {
-        _compactionInterval = period < CompactionIntervalMax ? period : CompactionIntervalMax;
-        Interval = _compactionInterval / LooksPerCompaction;
-        _revisionsMax = (int)(period / Interval) + 1;
-        _wait = period;
-        _lastDone = now;
-        _revisions.Enqueue(revision);
-    }
-
-    public TimeSpan Interval { get; }
-
-    public long RevisionDue(TimeSpan now, long revision, bool leads)
-    {
-        var oldest = _revisions.Peek();
-        _revisions.Enqueue(revision);
-        if (_revisions.Count > _revisionsMax)
-        {
-            _revisions.Dequeue();
-        }
-
-        if (!leads || now - _lastDone < _wait || oldest == _lastRevision)
+        NoteJumps();
+        if (!leads || Now < _nextAt)
         {
             return 0;
         }
 
-        _wait = _compactionInterval;
-        return oldest;
+        _nextAt = Now + RetryInterval;
+        var kept = _jumps.Aggregate(_period, (sum, jump) => sum + jump.Length);
+        var target = _revisions > 0
+            ? revision - _revisions
+            : _times.KnownAt(_clock.GetUtcNow().ToUnixTimeMilliseconds() - (long)kept.TotalMilliseconds);
+        return target > Math.Max(0, compacted) && target <= revision ? target : 0;
     }
 
-    public void Done(TimeSpan now, long revision) => (_lastDone, _lastRevision) = (now, revision);
+    /// <summary>Records a successful compaction. Without this call, it is soon due again.</summary>
+    public void Done() => _nextAt = Now + _interval;
+
+    private void NoteJumps()
+    {
+        var origin = _clock.GetUtcNow() - Now;
+        if (origin - _origin > JumpMin)
+        {
+            _jumps.Enqueue((Now, origin - _origin));
+        }
+
+        _origin = origin;
+        while (_jumps.TryPeek(out var oldest) && Now - oldest.At > _period)
+        {
+            _jumps.Dequeue();
+        }
+    }
 }

@@ -39,7 +39,13 @@ internal sealed class HealthMonitor(
 
     /// <summary>Why the disk makes this member reject writes; null if it does not.</summary>
     public string? DiskProblem =>
-        log.Shortage?.Message ?? values.Reserve.Problem ?? (store.IsDiskFull ? "the disk is full on too many other members" : null);
+        log.Shortage?.Message ?? values.Reserve.Problem ?? FullDisk;
+
+    /// <summary>The same without details, which contain paths.</summary>
+    public string? FullDisk =>
+        log.Shortage is not null || values.Reserve.IsFull ? "the disk is full or cannot be written"
+        : store.FullMember is { } name ? $"the disk is full on {name}"
+        : null;
 
     /// <inheritdoc cref="FileRepair.Problem"/>
     public string? ValueProblem => values.FileRepair.Problem;
@@ -73,7 +79,8 @@ internal sealed class HealthMonitor(
         CheckDisk();
         CheckData();
         CheckProgress();
-        if (Handover.IsNeeded(loop.State, isDiskFull: _shortage is not null, isDamaged: IsFenced))
+        var isDiskFull = _shortage is not null || store.DeclinesEntries;
+        if (Handover.IsNeeded(loop.State, isDiskFull, isDamaged: IsFenced))
         {
             _handingOver.Start(transfer.HandOverAsync);
         }

@@ -65,6 +65,24 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
         }
     }
 
+    /// <summary>Requests the status of the hosts, and throws if the node must not join them.</summary>
+    public async Task<HostReplies> SurveyAsync(CancellationToken token)
+    {
+        var hosts = await HostReplies.CollectAsync(options.Join, peers, token);
+        var (action, found) = HostSurvey.Seek(hosts.Answers);
+        if (action == SeekAction.Stop)
+        {
+            throw hosts.DifferentClusters();
+        }
+
+        if (action != SeekAction.WaitForCluster)
+        {
+            BeforeJoining?.Invoke(found.ClusterId);
+        }
+
+        return hosts;
+    }
+
     /// <inheritdoc cref="PeerRequest.HandleAsync"/>
     public async Task<object?> HandleAsync(PeerRequest request, object query, CancellationToken token) =>
         !_isWaiting ? null
@@ -88,13 +106,11 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
 
     private async Task<MemberOrigin?> TryJoinAsync(IDisk disk, CancellationToken token)
     {
-        var hosts = await HostReplies.CollectAsync(options.Join, peers, token);
+        var hosts = await SurveyAsync(token);
         var (action, found) = HostSurvey.Seek(hosts.Answers);
         _roundsWithoutLeader = action == SeekAction.WaitForLeader ? _roundsWithoutLeader + 1 : 0;
         switch (action)
         {
-            case SeekAction.Stop:
-                throw hosts.DifferentClusters();
             case SeekAction.WaitForCluster:
                 Report(JoinTexts.NoCluster, hosts);
                 _obstacle = "";
@@ -104,15 +120,21 @@ internal sealed class Joiner(NodeOptions options, IPeerQuestions peers, HostServ
                 return null;
         }
 
-        BeforeJoining?.Invoke(found.ClusterId);
-        var query = new JoinQuery(found.ClusterId, _nonce, options.Name, _urls, LearnerMarker.Exists(options, disk));
+        var learner = new Markers(disk, options).Learner;
+        var staysLearner = learner.Exists;
+        if (staysLearner)
+        {
+            learner.Sync();
+        }
+
+        var query = new JoinQuery(found.ClusterId, _nonce, options.Name, _urls, staysLearner);
         var reply = await peers.AskAsync(new(0, UrlList.Parse(string.Join(',', found.LeaderUrls))), PeerCatalog.Join, query, token);
         switch (reply.Value)
         {
             case { Action: JoinAction.Admit, Members: var members }:
                 return new(query.ToRequest().MemberId, StoreState.CreateJoining(found.ClusterId, [.. members.Select(member => member.ToMember())]));
             case { Action: JoinAction.StayLearner }:
-                LearnerMarker.Create(options, disk);
+                learner.Create();
                 Volatile.Write(ref _nonce, NewId());
                 return null;
             case { Action: JoinAction.StartOver }:

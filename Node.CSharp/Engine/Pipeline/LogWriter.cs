@@ -53,8 +53,16 @@ internal sealed class LogWriter : IWork
     /// <summary>Completes once the log durably holds an entry or the mark of a received snapshot.</summary>
     public Task Begun => _begun.Task;
 
+    /// <summary>Total size of the entries that were queued since the start.</summary>
+    public long QueuedBytes { get; private set; }
+
     public void Enqueue(PersistBatch batch)
     {
+        foreach (var entry in batch.Entries)
+        {
+            QueuedBytes += WalFormat.RecordBytes(WalFormat.EntryHeaderBytes + entry.Data.Length);
+        }
+
         _queue.Enqueue(batch);
         if (batch.Entries.Length <= WorkSignal.FewEntries)
         {

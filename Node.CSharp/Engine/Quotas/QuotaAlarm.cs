@@ -8,14 +8,20 @@ namespace Kv.Node.Engine.Quotas;
 
 /// <summary>Raises and clears this member's NOSPACE alarm. While any member has it, all members refuse writes that
 /// add to the store.</summary>
-internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQuota quota)
+internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQuota quota, MemberRooms rooms)
 {
     /// <summary>The alarm is cleared automatically once a tenth of the quota is free. With less, the alarm of a busy
     /// cluster would toggle constantly.</summary>
     private const long FreeShare = 10;
 
+    /// <summary>Live keys may need more than nine tenths. Then a compaction has to free this part.</summary>
+    private const long FreedShare = 100;
+
     /// <summary>Sends one proposal at a time, because many callers can exceed the quota simultaneously.</summary>
     private readonly BackgroundTask _proposing = new(node.OnFault);
+
+    /// <summary>The largest size of the store during the current alarm.</summary>
+    private long _peakBytes;
 
     /// <summary>Called when the quota is exceeded.</summary>
     public void Raise()
@@ -26,30 +32,48 @@ internal sealed class QuotaAlarm(NodeContext node, ReplicatedStore store, StoreQ
         }
     }
 
-    /// <summary>Clears the alarm of this member, or of a removed one, if automatic clearing is enabled and space is available again.</summary>
+    /// <summary>With automatic clearing: clears the alarm of this member, or of one that is down or removed,
+    /// if space is available again.</summary>
     public void ClearIfRoom()
     {
         var state = store.State;
-        if (node.Options.QuotaAutoClear
-            && state.RemovedMembers.Prepend(node.MemberId).FirstOrDefault(id => state.HasAlarm(id, AlarmKind.NoSpace)) is var owner and not 0
-            && (quota.Bytes == 0 || state.SizeBytes < quota.LimitFor(state) - quota.LimitFor(state) / FreeShare))
+        if (!node.Options.QuotaAutoClear || state.Alarms.Count == 0)
         {
-            _proposing.Start(() => ProposeAsync(Command.NewAlarmClear(owner, AlarmKind.NoSpace), isRaised: false));
+            _peakBytes = 0;
+            return;
+        }
+
+        var (size, limit) = (state.SizeBytes, quota.LimitFor(state));
+        _peakBytes = Math.Max(_peakBytes, size);
+        var hasRoom = quota.Bytes == 0
+            || size < limit - (limit / FreeShare)
+            || size < Math.Min(limit, _peakBytes) - (limit / FreedShare);
+        foreach (var (owner, kind) in state.Alarms)
+        {
+            if (hasRoom && kind == AlarmKind.NoSpace && (owner == node.MemberId || IsAbsent(state, owner)))
+            {
+                _proposing.Start(() => ProposeAsync(Command.NewAlarmClear(owner, kind), isRaised: false));
+            }
         }
     }
+
+    private bool IsAbsent(StoreState state, ulong member) =>
+        state.RemovedMembers.Contains(member) || !rooms.IsConnected(member);
 
     private async Task ProposeAsync(Command command, bool isRaised)
     {
         try
         {
             var state = store.State;
+            var disarm = node.Options.QuotaAutoClear ? "" : "; then run `kvctl alarm disarm`";
+            var advice = quota.AdviceFor(state) + disarm;
             if (isRaised && quota.Effective.IsBoundByMemory(state))
             {
-                node.Logger.MemoryExceeded(state.MemoryBytes, quota.Effective.MemoryBytes);
+                node.Logger.MemoryExceeded(state.MemoryBytes, quota.Effective.MemoryBytes, advice);
             }
             else if (isRaised)
             {
-                node.Logger.QuotaExceeded(state.SizeBytes, quota.LimitFor(state));
+                node.Logger.QuotaExceeded(state.SizeBytes, quota.LimitFor(state), advice);
             }
 
             await store.ProposeOwnAsync(command, CancellationToken.None);

@@ -1,25 +1,32 @@
 using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Snapshots;
 
 namespace Kv.Node.Engine.Quotas;
 
 /// <summary>Raises and clears the alarm for a full store, and compares the members' quotas and disks.</summary>
 internal sealed class QuotaSubsystem
 {
-    public QuotaSubsystem(NodeContext node, IPeerNetwork network, ReplicationSubsystem replication)
+    public QuotaSubsystem(
+        NodeContext node, IPeerNetwork network, ReplicationSubsystem replication, SnapshotSubsystem snapshots)
     {
-        Members = new MemberQuotas(node, replication.Store, replication.Quota, replication.Calls);
-        var alarm = new QuotaAlarm(node, replication.Store, replication.Quota);
-        var rooms = new VoterRooms(node, replication.Store, network, replication.Calls);
-        var cluster = new ClusterQuota(node, replication.Store, replication.Quota, rooms);
-        var disks = new ClusterDisks(node, replication.Store, replication.Quota, rooms);
+        var (store, quota) = (replication.Store, replication.Quota);
+        Members = new MemberQuotas(node, store, quota, replication.Calls);
+        var rooms = new MemberRooms(node, store, network, replication.Calls);
+        var alarm = new QuotaAlarm(node, store, quota, rooms);
+        var space = new ClusterSpace(node, store, quota, rooms);
+        Full = new FullMembers(node, replication, rooms, snapshots);
 
-        replication.Store.QuotaExceeded += alarm.Raise;
-        node.Timers.Housekeeping.Every(2 * EngineTimers.ShortInterval, rooms.Refresh);
-        node.Timers.Housekeeping.Every(EngineTimers.ShortInterval, disks.Check);
-        node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, alarm.ClearIfRoom);
-        node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, Members.Check);
-        node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, cluster.Check);
+        store.QuotaExceeded += alarm.Raise;
+        snapshots.Exchange.Room = Full;
+        var timer = node.Timers.Housekeeping;
+        timer.Every(EngineTimers.ShortInterval, rooms.Refresh);
+        timer.Every(EngineTimers.ShortInterval, space.Check);
+        timer.Every(EngineTimers.CheckInterval, alarm.ClearIfRoom);
+        timer.Every(EngineTimers.CheckInterval, Members.Check);
+        timer.Every(FullMembers.Interval, Full.SendSnapshots);
     }
 
     public MemberQuotas Members { get; }
+
+    public FullMembers Full { get; }
 }

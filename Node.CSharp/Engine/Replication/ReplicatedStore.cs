@@ -46,10 +46,25 @@ internal sealed class ReplicatedStore(
     public bool IsResuming => node.Heartbeats.SuspendedFor > TimeSpan.Zero;
 
     /// <summary>This member's size, limits and disk space, for other members.</summary>
-    public StoreRoom Room => quota.RoomOf(State) with { Spare = log.Shortage is { IsForWantOfRoom: true } ? -1 : values.Reserve.Spare };
+    public StoreRoom Room => quota.RoomOf(State) with
+    {
+        Spare = IsLogFull ? -1 : values.Reserve.Spare,
+        IsDedicated = values.Reserve.IsDedicated,
+        IsSpent = IsLogFull || values.Reserve.IsSpent,
+    };
 
-    /// <summary>True if writes that add data fail, because of this member's disk or those of a majority.</summary>
-    public bool IsDiskFull => values.Reserve.IsFull || quota.Disks.IsFull;
+    /// <summary>The member whose disk makes writes that add data fail; null if there is none.</summary>
+    public string? FullMember => quota.FullMember;
+
+    /// <summary>True if this member falls behind to keep the space that it needs to recover.</summary>
+    public bool DeclinesEntries => values.Reserve.IsSpent && !quota.IsNeeded;
+
+    private bool IsLogFull => log.Shortage is { IsForWantOfRoom: true };
+
+    private bool IsDiskFull => values.Reserve.IsFull || quota.FullMember is not null;
+
+    /// <summary>True if a disk has to free space, or to report again, before the store may grow.</summary>
+    private bool AwaitsRoom => State.SizeBytes > quota.Cluster.AdmittedBytes;
 
     /// <summary>Returns a token with a timeout for a request that was just read. If the caller may have given up
     /// while the process was suspended, the timeout starts at the suspension.</summary>
@@ -82,7 +97,7 @@ internal sealed class ReplicatedStore(
     public ValueTask<Outcome> ProposeAsync(Command command, Caller caller, long cost, CallToken token)
     {
         token.ThrowIfCancellationRequested();
-        return State.Auth.IsEnabled || MayHaveLeft(token) || values.Reserve.IsShort || quota.Disks.IsShort
+        return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsRoom
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
     }
@@ -214,7 +229,7 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.RequestTooLarge;
         }
 
-        while (cost > 0 && (values.Reserve.IsShort || quota.Disks.IsShort) && !IsDiskFull && !_isStopped)
+        while (cost > 0 && AwaitsRoom && !IsDiskFull && !IsLogFull && !_isStopped)
         {
             await node.PauseAsync(token);
         }

@@ -29,7 +29,7 @@ internal sealed class ReplicationSubsystem
         Leadership = new Leadership(node, new LeadershipHistory(NameOf, node.Clock));
         var restored = RaftMachine.Restore(NewRaftOptions(storage.State), storage.HardState, storage.State.Mark, storage.Entries);
         Raft = new RaftLoop(node, restored, pipeline, snapshots, network, Leadership);
-        Quota = new StoreQuota(node.Options, node.Logger);
+        Quota = new StoreQuota(node.Options, storage.Values.Space, node.Logger);
         Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values, pipeline.Log, Raft);
         Calls = new PeerCalls(node, Store, Leadership, peers);
         _revisions = new RevisionRecorder(storage.RevisionTimes, node.Clock, node.Logger);

@@ -34,14 +34,20 @@ internal sealed class StoreQuota
     /// <summary>The default quota is a third of the disk, or of a small memory: the log and snapshots need the rest.</summary>
     private const long DefaultShare = 3;
 
-    public StoreQuota(NodeOptions options, ILogger logger)
+    private const double WarningShare = 0.8;
+
+    private readonly AutoCompactionOptions _compaction;
+
+    public StoreQuota(NodeOptions options, DiskSpace disk, ILogger logger)
     {
+        _compaction = options.AutoCompaction;
         var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         var isSmall = memory < LargeStoreMemoryMin;
-        var (isDefault, disk) = (options.QuotaBackendBytes == 0, DiskSpace.Of(options.DataDir).Size);
-        var bytes = isDefault ? DefaultFor(memory, disk) : Math.Max(0, options.QuotaBackendBytes);
+        var isDefault = options.QuotaBackendBytes == 0;
+        var bytes = isDefault ? DefaultFor(memory, disk.Size) : Math.Max(0, options.QuotaBackendBytes);
         // Pages can be half empty, and the garbage collector needs room.
-        Effective = Own = new(bytes, MemoryBytes: bytes == 0 ? 0 : memory / 2);
+        Own = new(bytes, MemoryBytes: bytes == 0 ? 0 : memory / 2);
+        Cluster = new(Own);
         if (isSmall && isDefault)
         {
             logger.QuotaOfMemory(Bytes, memory);
@@ -56,9 +62,15 @@ internal sealed class StoreQuota
     public StoreLimits Own { get; }
 
     /// <summary>The limits of the cluster, which this member enforces and reports.</summary>
-    public StoreLimits Effective { get; set; }
+    public SpaceLimit Cluster { get; set; }
 
-    public DiskRoom Disks { get; set; } = new(Spare: null, IsShort: false, IsFull: false);
+    public StoreLimits Effective => Cluster.Limits;
+
+    /// <summary>True if the other voters cannot commit without this member.</summary>
+    public bool IsNeeded { get; set; }
+
+    /// <summary>The member whose disk makes writes that add data fail; null if there is none.</summary>
+    public string? FullMember { get; set; }
 
     /// <summary>The effective quota in bytes; 0 for no limit.</summary>
     public long Bytes => Effective.Bytes;
@@ -75,17 +87,31 @@ internal sealed class StoreQuota
     public long LimitFor(StoreState state) => Effective.For(state);
 
     /// <summary>The first limit that the store will reach, including that of the disks; 0 without a quota.</summary>
-    public long BindingLimitFor(StoreState state) =>
-        Math.Min(LimitFor(state), Disks.Spare is { } spare ? BytesOf(state) + Math.Max(0, spare) : long.MaxValue);
+    public long BindingLimitFor(StoreState state) => Bytes == 0 ? 0 : Cluster.For(state);
+
+    public bool IsNearlyFull(StoreState state) =>
+        Cluster.For(state) is > 0 and var limit && state.SizeBytes > WarningShare * limit;
+
+    /// <summary>Says what fills the store, and what to do about it.</summary>
+    public string AdviceFor(StoreState state)
+    {
+        var growth = Cluster.For(state) != LimitFor(state) ? $"add disk space on {Cluster.Disk?.Name}"
+            : Effective.IsBoundByMemory(state) ? "add memory"
+            : "raise --quota-backend-bytes";
+        var historyPercent = 100 * (state.SizeBytes - state.LiveBytes) / Math.Max(1, state.SizeBytes);
+        if (historyPercent < 50)
+        {
+            return $"delete keys and compact, or {growth}";
+        }
+
+        var remedy = _compaction.IsOn
+            ? $"compact it and lower --auto-compaction-retention from {_compaction.Retention}"
+            : "compact it and set --auto-compaction-retention, for example to 24h";
+        return $"{historyPercent} % of the store is history: {remedy}, or {growth}";
+    }
 
     public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
 }
-
-/// <summary>The disks of the cluster's voters.</summary>
-/// <param name="Spare">The bytes that this member and a majority can store above their reserves; null if unknown.</param>
-/// <param name="IsShort">True if every majority includes a disk at its reserve, so writes that add data must wait.</param>
-/// <param name="IsFull">True if waiting has not helped, so these writes fail.</param>
-internal sealed record DiskRoom(long? Spare, bool IsShort, bool IsFull);
 
 /// <summary>The limits of a store in bytes; 0 for none.</summary>
 /// <param name="Bytes">The quota.</param>
@@ -114,12 +140,16 @@ internal sealed record StoreLimits(
 /// <param name="Revision">0 if the member runs an older release.</param>
 /// <param name="Limits">Null if the member runs an older release.</param>
 /// <param name="Spare">Free bytes above the disk's reserve; negative if it is short, null if unknown.</param>
+/// <param name="IsDedicated">See <see cref="Snapshots.DiskReserve.IsDedicated"/>.</param>
+/// <param name="IsSpent">See <see cref="Snapshots.DiskReserve.IsSpent"/>.</param>
 internal sealed record StoreRoom(
     [property: JsonPropertyName("size")] long Size,
     [property: JsonPropertyName("quota")] long Quota,
     [property: JsonPropertyName("revision")] long Revision = 0,
     [property: JsonPropertyName("limits")] StoreLimits? Limits = null,
-    [property: JsonPropertyName("spare")] long? Spare = null)
+    [property: JsonPropertyName("spare")] long? Spare = null,
+    [property: JsonPropertyName("dedicated")] bool IsDedicated = false,
+    [property: JsonPropertyName("spent")] bool IsSpent = false)
 {
     [JsonIgnore]
     public bool IsExceeded => Quota != 0 && Size >= Quota;

@@ -6,10 +6,11 @@ namespace Kv.Node.Engine.Snapshots;
 
 /// <summary>Keeps enough of the disk free to delete and compact: space returns only after further log entries and snapshots.</summary>
 /// <param name="measure">Returns the space of the data directory's disk.</param>
-internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
+/// <param name="logged">Returns the total size of the entries since the start.</param>
+internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Func<long> logged)
 {
-    /// <summary>On a smaller file system, the reserve would leave no room for data. That of a 512 MiB volume is a little larger.</summary>
-    private const long DiskBytesMin = 400L << 20;
+    /// <summary>Keys and small values are in the log and in up to three snapshots.</summary>
+    public const int CopiesMax = 4;
 
     /// <summary>Apart from the snapshot, the reserve takes at most this part of a small disk.</summary>
     private const long DiskShare = 7;
@@ -17,13 +18,24 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
     /// <summary>For the writes between two checks.</summary>
     private const long MarginBytes = 64 << 20;
 
+    /// <summary>The part of the reserve for entries that other members have admitted.</summary>
+    private const long EntryShare = 4;
+
+    /// <summary>Other files, and the file system's own needs, may take this part of a dedicated
+    /// disk.</summary>
+    private const long ForeignShare = 5;
+
+    public static readonly TimeSpan ShareInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>A shorter shortage only delays writes, because the node is probably about to delete files.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(4);
 
     private volatile bool _isShort;
     private long _shortSince;
     private long _bytes;
-    private long _spare = long.MaxValue;
+    private volatile Measurement? _last;
+    private long _spentAt = long.MaxValue;
+    private bool _wasDedicated;
     private long _snapshotBytes;
     private bool _wasFull;
 
@@ -43,23 +55,58 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
     public string? Problem => IsFull ? $"the disk is full: less than {_bytes >> 20} MiB are free" : null;
 
     /// <summary>Free bytes above the reserve; negative if it is short, null if unknown.</summary>
-    public long? Spare => Volatile.Read(ref _spare) is var spare and not long.MaxValue ? spare : null;
+    public long? Spare => _last is var (spare, before)
+        ? Math.Max(Math.Min(0, spare), spare - (CopiesMax * (logged() - before)))
+        : null;
+
+    /// <summary>The size of the entries that still fit.</summary>
+    public long EntryBytesLeft => Volatile.Read(ref _spentAt) - logged();
+
+    /// <summary>True if further entries would take the space that a snapshot needs.</summary>
+    public bool IsSpent => EntryBytesLeft < 0;
+
+    /// <summary>True if the disk holds little else than this member's files.</summary>
+    public bool IsDedicated { get; private set; }
 
     /// <summary>The size of the reserve.</summary>
     public static long BytesFor(NodeOptions options, long diskBytes, long snapshotBytes) =>
-        diskBytes < DiskBytesMin ? 0 : Math.Min(options.Tuning.SegmentBytes + MarginBytes, diskBytes / DiskShare) + snapshotBytes;
+        diskBytes < DiskSpace.SizeMin
+            ? 0
+            : Math.Min(options.Tuning.SegmentBytes + MarginBytes, diskBytes / DiskShare) + snapshotBytes;
 
     /// <summary>The free space at which this many bytes are <see cref="Usable"/>.</summary>
     public long MebibytesFor(long usable) => ((usable + _snapshotBytes) >> 20) + 1;
+
+    /// <summary>True if the disk has the reserve for a snapshot of this size right now.</summary>
+    public bool HasRoomFor(long snapshotBytes) =>
+        measure() is var (free, size) && free >= BytesFor(node.Options, size, snapshotBytes);
+
+    /// <param name="ownBytes">The size of this member's files.</param>
+    public void CheckShare(long ownBytes)
+    {
+        var (free, size) = measure();
+        var isDedicated = size - free - ownBytes < size / ForeignShare;
+        // A file that is being deleted has no name, but still takes space.
+        (IsDedicated, _wasDedicated) = (isDedicated || _wasDedicated, isDedicated);
+    }
 
     /// <param name="snapshotBytes">The expected size of the next snapshot.</param>
     /// <param name="isSaving">True while a snapshot is using its part of the reserve.</param>
     public void Check(long snapshotBytes, bool isSaving)
     {
+        var position = logged();
         var (free, size) = measure();
         _snapshotBytes = snapshotBytes;
         _bytes = BytesFor(node.Options, size, isSaving && !_isShort ? 0 : snapshotBytes);
-        Volatile.Write(ref _spare, size == 0 ? long.MaxValue : free - _bytes);
+        // A snapshot in progress will still take its part.
+        var spare = Math.Min(
+            free - _bytes, isSaving && Spare is >= 0 and var before ? before : long.MaxValue);
+        _last = _bytes == 0 ? null : new(spare, position);
+        var entryBytes = BytesFor(node.Options, size, snapshotBytes: 0) / EntryShare;
+        var spentAt = _bytes == 0 ? long.MaxValue
+            : free < _bytes ? Math.Min(_spentAt, position + entryBytes)
+            : position + entryBytes + (spare / CopiesMax);
+        Volatile.Write(ref _spentAt, spentAt);
         if (!_isShort)
         {
             Volatile.Write(ref _shortSince, node.Clock.GetTimestamp());
@@ -82,4 +129,6 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure)
             node.Logger.DiskEnough();
         }
     }
+
+    private sealed record Measurement(long Spare, long Logged);
 }

@@ -21,13 +21,18 @@ internal sealed class SnapshotExchange(
     /// <summary>States that Raft has not processed. A leader may send the next one before that.</summary>
     private readonly ConcurrentDictionary<(ulong Term, ulong Index), StoreState> _received = new();
 
-    /// <summary>Followers that receive a state because they cannot read the log.</summary>
+    /// <summary>Followers that receive a state because they cannot read or store the log.</summary>
     private readonly ConcurrentDictionary<ulong, bool> _replacing = new();
     private int _arriving;
     private long _endedAt;
 
     /// <summary>True from the start of a transfer until Raft has processed its state.</summary>
     public bool IsReceiving => Volatile.Read(ref _arriving) > 0 || !_received.IsEmpty;
+
+    /// <summary>Null to accept every snapshot that can be written.</summary>
+    public ISnapshotRoom? Room { get; set; }
+
+    private bool LacksRoom => Room is { IsHopeless: true };
 
     /// <summary>Gives up the values of a transfer that was not repeated. Called periodically.</summary>
     public void Expire()
@@ -44,8 +49,9 @@ internal sealed class SnapshotExchange(
             ? CatchUpAsync(PeerAddress.Of(follower), term)
             : SendAsync(peer, term, state);
 
-    /// <summary>Starts sending a state to a follower that cannot read its next log entries, unless that is already in
-    /// progress. Raft continues after the state as soon as the follower confirms that it has it.</summary>
+    /// <summary>Starts sending a state to a follower that cannot use its next log entries, unless that is
+    /// already in progress. Raft continues after the state as soon as the follower confirms that it has
+    /// it.</summary>
     public void SendInstead(ulong peer, ulong term, StoreState state)
     {
         if (_replacing.TryAdd(peer, true))
@@ -74,11 +80,13 @@ internal sealed class SnapshotExchange(
         }
 
         // Each state would stay in the memory of a stalled member. Wait before refusing, because the leader retries immediately.
-        for (var arrived = node.Clock.GetTimestamp(); isStalled(); await node.PauseAsync(token))
+        var arrived = node.Clock.GetTimestamp();
+        for (; isStalled() || LacksRoom; await node.PauseAsync(token))
         {
             if (node.Clock.GetElapsedTime(arrived) >= node.RequestTimeout)
             {
-                node.Logger.SnapshotRefused(message.From.ToString("x"), "this member makes no progress");
+                var reason = LacksRoom ? "the disk is full" : "this member makes no progress";
+                node.Logger.SnapshotRefused(message.From.ToString("x"), reason);
                 return false;
             }
         }
@@ -88,7 +96,8 @@ internal sealed class SnapshotExchange(
         try
         {
             using var tracked = node.Arrivals.Track(frames);
-            var (received, info) = await store.ReceiveAsync(tracked, applier.State, install.Mark, token);
+            var (received, info) = await store.ReceiveAsync(
+                tracked, applier.State, install.Mark, token, Room is null ? null : Room.Fits);
             node.Metrics.ReceivedSaveDuration.Observe(Stopwatch.GetElapsedTime(started).TotalSeconds);
             node.Metrics.ReceivedFsyncDuration.Observe(info.SyncTime.TotalSeconds);
             node.Logger.SnapshotReceived(message.From.ToString("x"), received.AppliedIndex, received.KeyCount);
@@ -177,4 +186,14 @@ internal sealed class SnapshotExchange(
         return await network.Snapshots.SendAsync(
             new Message(node.MemberId, peer, term, MessageBody.NewInstallSnapshot(state.Mark)), state, applier.Values, node.Stopping);
     }
+}
+
+/// <summary>Protects the <see cref="DiskReserve"/> from snapshots of the leader.</summary>
+internal interface ISnapshotRoom
+{
+    /// <summary>True if a transfer need not even begin.</summary>
+    bool IsHopeless { get; }
+
+    /// <summary>True if this member can keep a snapshot that it has just written.</summary>
+    bool Fits(StoreState received, long fileBytes);
 }

@@ -72,10 +72,11 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
     /// <summary>Index of the oldest snapshot on disk; 0 until one was taken.</summary>
     public ulong OldestIndex => Volatile.Read(ref _oldestIndex);
 
-    /// <inheritdoc cref="SnapshotStore.FileBytes"/>
-    public long FileBytes => store.FileBytes;
-
     private bool IsPausing => _failedAt != 0 && node.Clock.GetElapsedTime(_failedAt) < RetryPause;
+
+    /// <summary>The expected size of a state's snapshot, if it packs as well as the last one.</summary>
+    public long FileBytesFor(StoreState state) =>
+        (long)((state.SizeBytes - state.DiskBytes) * Math.Min(1, store.FileBytes / (store.CurrentBytes + 1.0)));
 
     /// <summary>True if the last snapshot began at least this long ago, and another one would leave half of the time to other work.</summary>
     public bool HasRested(TimeSpan interval) =>
@@ -83,6 +84,10 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
 
     /// <summary>Takes a snapshot as soon as there is an entry after the last one.</summary>
     public void Request() => _isRequested = true;
+
+    /// <summary>True if a requested snapshot waits for that entry.</summary>
+    public bool AwaitsEntry(StoreState state) =>
+        _isRequested && (state.AppliedIndex == _lastIndex || state.AppliedIndex != _appliedIndex);
 
     /// <summary>Called by the applier after each batch.</summary>
     /// <param name="bytes">Size of its entries.</param>

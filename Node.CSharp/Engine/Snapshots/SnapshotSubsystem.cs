@@ -1,6 +1,7 @@
 using Kv.Core.Raft;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Requests;
+using Kv.Node.Storage;
 
 namespace Kv.Node.Engine.Snapshots;
 
@@ -10,7 +11,7 @@ internal sealed class SnapshotSubsystem
     public SnapshotSubsystem(
         NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, Func<RaftState> raft)
     {
-        Reserve = new DiskReserve(node, () => storage.Values.Space);
+        Reserve = new DiskReserve(node, () => storage.Values.Space, () => pipeline.Log.QueuedBytes);
         Keeper = new SnapshotKeeper(node, storage.Snapshots, pipeline.Log, storage.State.AppliedIndex, storage.Snapshots.CurrentBytes)
         {
             Disk = storage.Values.Space,
@@ -27,7 +28,14 @@ internal sealed class SnapshotSubsystem
         pipeline.Applier.Completed += Keeper.OnApplied;
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Keeper.Consider(pipeline.Applier.State));
         node.Timers.DiskWork.Every(EngineTimers.DiskInterval, Exchange.Expire);
-        node.Timers.DiskWork.Every(EngineTimers.DiskInterval, () => Reserve.Check(Keeper.FileBytes, Keeper.IsSaving));
+        node.Timers.DiskWork.Every(EngineTimers.DiskInterval, CheckReserve);
+        node.Timers.DiskWork.Every(DiskReserve.ShareInterval, CheckShare);
+        CheckReserve();
+        CheckShare();
+
+        void CheckReserve() => Reserve.Check(Keeper.FileBytesFor(pipeline.Applier.State), Keeper.IsSaving);
+
+        void CheckShare() => Reserve.CheckShare(storage.Disk.BytesIn(DataDirectory.Own(node.Options)));
     }
 
     public DiskReserve Reserve { get; }

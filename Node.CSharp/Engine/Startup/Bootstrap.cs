@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using Kv.Core.Apply;
 using Kv.Node.Engine.EtcdInterop;
+using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Options;
 using Kv.Node.Storage;
@@ -17,6 +19,22 @@ internal static class Bootstrap
     /// <summary>Connection timeout when creating a cluster. It is short because the other members are usually not
     /// running yet. The request only detects that the cluster already exists.</summary>
     private static readonly TimeSpan NewPatience = TimeSpan.FromSeconds(1);
+
+    /// <summary>Returns the id and the first state of a member of the initial cluster.</summary>
+    public static async Task<MemberOrigin> FindOriginAsync(
+        NodeOptions options, IClusterSearch search, CancellationToken token)
+    {
+        var cluster = await IdentifyAsync(options, search, token);
+
+        // A joining member only knows the addresses of the others. It receives everything else from the leader.
+        Member[] members = [.. cluster.Members];
+        var state = cluster.EtcdRelease.Length > 0
+            ? StoreState.CreateJoining(cluster.ClusterId, members, EtcdReleases.RulesOf(cluster.EtcdRelease, options))
+            : options.JoinsExistingCluster
+            ? StoreState.CreateJoining(cluster.ClusterId, members)
+            : StoreState.Create(cluster.ClusterId, members);
+        return new(cluster.MemberId, state);
+    }
 
     /// <summary>Computes the identity of a new cluster, or requests that of an existing one from the members in
     /// <c>--initial-cluster</c>.</summary>
@@ -50,7 +68,10 @@ internal static class Bootstrap
                 "--initial-cluster-state is existing, but no other member in --initial-cluster responded"
                 + (others.Length > 0
                     ? ": " + string.Join("; ", others.Distinct().Select(url => $"{url.OriginalString}: {failures.GetValueOrDefault(url)}"))
-                    : " (there is none)"));
+                    : " (there is none)"))
+            {
+                IsUnreachable = others.Length > 0,
+            };
         }
 
         if (answers.FirstOrDefault(answer => answer.ClusterId != answers[0].ClusterId) is { } stranger)

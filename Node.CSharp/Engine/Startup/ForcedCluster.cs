@@ -15,21 +15,16 @@ namespace Kv.Node.Engine.Startup;
 internal static class ForcedCluster
 {
     /// <summary>Applies the flag, unless it was left in the settings after a recovery.</summary>
-    /// <exception cref="DataDirectoryException">This member was removed from its cluster or never joined it.</exception>
     public static async Task ConsiderAsync(NodeOptions options, NodeStorage storage, IClusterSearch search, ILogger logger, CancellationToken token)
     {
-        var (disk, self, mark) = (storage.Disk, storage.Identity.MemberId, DataDirectory.Forced(options));
-        var wasForced = disk.Exists(mark);
+        var (self, mark) = (storage.Identity.MemberId, new Markers(storage.Disk, options).Forced);
         if (!options.ForceNewCluster)
         {
-            if (wasForced)
-            {
-                disk.Delete(mark);
-            }
-
+            mark.Remove();
             return;
         }
 
+        var wasForced = mark.Exists;
         Member[] members = [.. ValueReader.Apply(storage.State, storage.Entries).Members];
         // A copy at another address becomes a separate cluster, and does not affect the running one.
         var running = members.Any(member => member.Id == self && ClusterIdentity.HasPeerUrls(member, options.InitialAdvertisePeerUrls))
@@ -37,7 +32,9 @@ internal static class ForcedCluster
             : [];
         if (MembershipRules.IgnoresForce(members, self, running, wasForced))
         {
-            logger.ForceIgnored(wasForced ? "the previous start also had it" : "a majority of the members is running", mark);
+            logger.ForceIgnored(
+                wasForced ? "the previous start also had it" : "a majority of the members is running",
+                mark.Path);
         }
         else
         {
@@ -46,8 +43,7 @@ internal static class ForcedCluster
 
         if (!wasForced)
         {
-            disk.Create(mark).Dispose();
-            disk.SyncDirectory(Path.GetDirectoryName(mark)!);
+            mark.Create();
         }
     }
 
@@ -63,13 +59,7 @@ internal static class ForcedCluster
         var last = entries.Length == 0 ? state.Mark.Index : entries[^1].Index;
         var all = new HardState(hardState.Term, hardState.Vote, last);
         var raft = RaftMachine.Restore(new RaftOptions(self, 10, 1, 0), all, state.Mark, entries).Status;
-        if (members.FirstOrDefault(member => member.Id == self) is not { } own || raft.Configuration.Voters.Length == 0)
-        {
-            throw new DataDirectoryException(
-                $"--force-new-cluster: by its data, this member {self:x} is not part of cluster {identity.ClusterId:x}: it was "
-                + "removed, or has not received the cluster's data yet; use the directory of another member, or a snapshot");
-        }
-
+        var own = members.First(member => member.Id == self);
         var others = members.Where(member => member.Id != self).ToArray();
         var term = Math.Max(raft.Term, 1);
         var added = Changes(own, others)

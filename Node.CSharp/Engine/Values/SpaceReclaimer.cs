@@ -22,6 +22,7 @@ internal sealed class SpaceReclaimer(
 
     /// <summary>The store when a shortage of space last caused snapshots.</summary>
     private (long Revision, long Bytes) _atShortage;
+    private bool _wasSpent;
 
     /// <summary>The last request for a snapshot, which may wait for a leader.</summary>
     private (ulong Index, long At)? _requested;
@@ -38,7 +39,12 @@ internal sealed class SpaceReclaimer(
         }
 
         var state = latest();
-        if (reserve.IsShort && _atShortage != (state.Revision, state.SizeBytes))
+        // A member without room for entries takes one for each snapshot, which must not cause the next one.
+        var mayFree = _wasSpent
+            ? state.SizeBytes < _atShortage.Bytes
+            : _atShortage != (state.Revision, state.SizeBytes);
+        _wasSpent = reserve.IsShort && reserve.IsSpent;
+        if (reserve.IsShort && mayFree)
         {
             _atShortage = (state.Revision, state.SizeBytes);
             ReplaceSnapshots();

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Kv.Node.Options;
 
 namespace Kv.Node.Hosting.Commands;
@@ -13,11 +14,11 @@ internal static class CheckCommand
     private const string Help = """
         kvnode check: checks whether a node would start with these settings.
 
-        Usage: kvnode check [--config FILE | flags of kvnode]
+        Usage: kvnode check [-w simple|json] [--config FILE | flags of kvnode]
 
         Settings can also come from environment variables, as for kvnode itself. Neither the data
         directory nor other members are changed. The exit code is 0 if the node would start and
-        any --identity-file is valid, otherwise 1.
+        any --identity-file is valid, otherwise 1. Members that do not respond cause only a warning.
 
         """;
 
@@ -31,30 +32,63 @@ internal static class CheckCommand
             return 0;
         }
 
-        LoadedOptions loaded;
+        var settings = arguments.Select(LongName).ToList();
+        var (isJson, report) = (TakeFormat(settings) == "json", new CheckReport());
         try
         {
-            loaded = OptionsLoader.Load([.. arguments.Select(LongName)]);
+            var loaded = OptionsLoader.Load([.. settings]);
+            foreach (var warning in loaded.Warnings)
+            {
+                Add(new CheckResult(CheckGrade.Warning, "configuration", warning));
+            }
+
+            await foreach (var result in NodeChecks.RunAsync(loaded.Options, report, CancellationToken.None))
+            {
+                Add(result);
+            }
         }
         catch (OptionsException problem)
         {
-            Write(new CheckResult(CheckGrade.Failed, "configuration", problem.Message));
-            return 1;
+            report.Start = "refuse";
+            Add(new CheckResult(CheckGrade.Failed, "configuration", problem.Message));
         }
 
-        var failed = false;
-        foreach (var warning in loaded.Warnings)
+        if (isJson)
         {
-            Write(new CheckResult(CheckGrade.Warning, "configuration", warning));
+            System.Console.Out.WriteLine(JsonSerializer.Serialize(report, CheckJson.Default.CheckReport));
         }
 
-        await foreach (var result in NodeChecks.RunAsync(loaded.Options, CancellationToken.None))
+        return report.Passed ? 0 : 1;
+
+        void Add(CheckResult result)
         {
-            Write(result);
-            failed |= result.Grade == CheckGrade.Failed;
+            report.Checks.Add(result);
+            if (!isJson)
+            {
+                Write(result);
+            }
+        }
+    }
+
+    /// <summary>Removes -w or --write-out from the node's settings, and returns its value.</summary>
+    private static string TakeFormat(List<string> arguments)
+    {
+        var at = arguments.FindIndex(argument => argument.Split('=')[0] is "-w" or "--write-out");
+        if (at < 0)
+        {
+            return "simple";
         }
 
-        return failed ? 1 : 0;
+        var parts = arguments[at].Split('=', 2);
+        var format = parts.Length == 2 ? parts[1] : arguments.ElementAtOrDefault(at + 1);
+        if (format is not ("simple" or "json"))
+        {
+            throw new OptionsException(
+                $"invalid value \"{format}\" for --write-out: expected simple or json");
+        }
+
+        arguments.RemoveRange(at, parts.Length == 2 ? 1 : 2);
+        return format;
     }
 
     /// <summary>Accepts --config for --config-file. For the node itself, --config is an obsolete flag without effect.</summary>

@@ -4,16 +4,12 @@ using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Peers;
 using Kv.Node.Platform;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
-using Kv.Node.Storage.Log;
-using Kv.Node.Storage.Snapshots;
-using Kv.Node.Storage.Values;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Kv.Node.Hosting.Commands;
@@ -27,8 +23,9 @@ internal static class NodeChecks
     private static readonly TimeSpan ClockDifferenceMax = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs all checks, the fastest first.</summary>
+    /// <param name="report">Receives the facts that they find.</param>
     public static async IAsyncEnumerable<CheckResult> RunAsync(
-        NodeOptions options, [EnumeratorCancellation] CancellationToken token)
+        NodeOptions options, CheckReport report, [EnumeratorCancellation] CancellationToken token)
     {
         yield return new CheckResult(CheckGrade.Ok, "configuration", $"member \"{options.Name}\" with data in {options.DataDir}");
         var tls = OpenTls(options, out var certificates);
@@ -49,9 +46,11 @@ internal static class NodeChecks
             yield return Listen(listen, options);
         }
 
+        report.Backup = "off";
         if (options.Backup.To.Length > 0)
         {
-            yield return await BackupAsync(options.Backup, File.Exists(DataDirectory.Backup(options)), token);
+            var hasBackup = File.Exists(DataDirectory.Backup(options));
+            yield return await BackupAsync(options.Backup, hasBackup, report, token);
         }
 
         foreach (var result in options.IdentityFile.Length > 0 ? await IdentityCheck.RunAsync(options) : [])
@@ -59,7 +58,9 @@ internal static class NodeChecks
             yield return result;
         }
 
-        yield return Data(options, out var isNew);
+        report.FreeBytes = DiskSpace.Of(options.DataDir) is { Size: > 0 } disk ? disk.Free : null;
+        yield return await new DataCheck(options, report).RunAsync(tls, token);
+        var isNew = report.HasData != true;
         if (tls is null)
         {
             yield break;
@@ -123,9 +124,11 @@ internal static class NodeChecks
 
     /// <summary>Checks that the destination of the backup can be read. The node also starts without it.</summary>
     /// <param name="hasBackup">Whether the member's cluster already has a backup.</param>
-    private static async Task<CheckResult> BackupAsync(BackupOptions options, bool hasBackup, CancellationToken token)
+    private static async Task<CheckResult> BackupAsync(
+        BackupOptions options, bool hasBackup, CheckReport report, CancellationToken token)
     {
         const string What = "backup";
+        report.Backup = "unreadable";
         try
         {
             using var store = BackupStores.Open(options.To, options.KeyFile);
@@ -133,11 +136,14 @@ internal static class NodeChecks
                 ?? (await (await BackupArchive.OpenAsync(store, token)).NewestAsync(token))?.Manifest?.Owner;
             if (owner is null && hasBackup)
             {
+                report.Backup = "missing";
                 return new(CheckGrade.Warning, What, BackupStoreException.Missing(options.ShownTo).Message);
             }
 
-            return new(CheckGrade.Ok, What, owner is not null && owner != BackupOwner.None
-                ? $"{options.ShownTo} has the backup of cluster {owner.ClusterId}"
+            report.BackupClusterId = owner == BackupOwner.None ? null : owner?.ClusterId;
+            report.Backup = report.BackupClusterId is null ? "empty" : "found";
+            return new(CheckGrade.Ok, What, report.BackupClusterId is { } cluster
+                ? $"{options.ShownTo} has the backup of cluster {cluster}"
                 : $"{options.ShownTo} has no backup yet");
         }
         catch (FormatException problem)
@@ -183,66 +189,6 @@ internal static class NodeChecks
         return new(CheckGrade.Ok, $"listen on {url.OriginalString}", "free");
     }
 
-    private static CheckResult Data(NodeOptions options, out bool isNew)
-    {
-        var what = $"data in {options.DataDir}";
-        var disk = new PhysicalDisk();
-        isNew = true;
-        try
-        {
-            PrivateFiles.CheckDirectory(options.DataDir);
-            PrivateFiles.CheckDirectory(DataDirectory.Log(options));
-            EtcdDirectory.Refuse(disk, options);
-            OutdatedData.Refuse(options);
-            RestoredDirectory.RequireFinished(options, disk);
-            SalvagedDirectory.RequireFinished(disk, options);
-            if (!WriteAheadLog.Exists(disk, DataDirectory.Log(options)))
-            {
-                BootstrapMarker.RequireUnused(options, disk);
-                if (options.ForceNewCluster)
-                {
-                    return new(CheckGrade.Failed, what, "--force-new-cluster requires the data directory of a member");
-                }
-
-                if (options.Joins)
-                {
-                    DataLocation.RequireMounted(options);
-                }
-
-                if (!options.Discovery.IsConfigured)
-                {
-                    ClusterIdentity.RequireOwnEntry(options);
-                }
-
-                return new(CheckGrade.Ok, what, "none: this is a new member");
-            }
-
-            isNew = false;
-            var log = WriteAheadLog.Inspect(disk, DataDirectory.Log(options));
-            var values = ValueDirectory.ForReading(disk, DataDirectory.Values(options));
-            var snapshots = new SnapshotStore(disk, DataDirectory.Snapshots(options), log.Identity.ClusterId, values);
-            var loaded = snapshots.LoadNewest(log);
-            NodeStorage.RefuseOtherCluster(options, log, loaded.State);
-            var text = $"member {PeerHeaders.Hex(log.Identity.MemberId)} of cluster {PeerHeaders.Hex(log.Identity.ClusterId)}, "
-                + $"log up to index {log.LastIndex} of term {log.LastTerm}";
-            return Array.Find(values.Kept, file => file.NeedsRepair) is { } lost ? new(CheckGrade.Warning, what,
-                    $"{text}; {lost.Path} is {(lost.IsIncomplete ? "missing or too short" : "damaged")}, so some values are lost here")
-                : QuotaCheck.FindShortage(options, loaded.State, snapshots.FileBytes) is { } shortage ? new(CheckGrade.Warning, what, $"{text}; {shortage}")
-                : loaded.Damaged.Count > 0 ? new(CheckGrade.Warning, what, $"{text}; {loaded.Damaged[0].Message}")
-                : log.Repair is { } torn ? new(CheckGrade.Warning, what,
-                    $"{text}; the log ends with an incomplete record of {torn.BytesCut} bytes, which the start will remove")
-                : new(CheckGrade.Ok, what, text);
-        }
-        catch (OptionsException problem)
-        {
-            return new(CheckGrade.Failed, "initial cluster", problem.Message);
-        }
-        catch (Exception problem) when (problem is StorageException or DataDirectoryException or IOException)
-        {
-            return new(CheckGrade.Failed, what, StartFailure.Explain(problem, options)!);
-        }
-    }
-
     private static async Task<CheckResult> PeerAsync(
         NodeOptions options, string name, Uri url, HttpClient client, bool isNew, CancellationToken token)
     {
@@ -278,18 +224,3 @@ internal static class NodeChecks
         }
     }
 }
-
-internal enum CheckGrade
-{
-    Ok,
-
-    /// <summary>The node would start, but there is a problem.</summary>
-    Warning,
-
-    /// <summary>The node would not start, or its identity file is invalid.</summary>
-    Failed,
-}
-
-/// <summary>One line of the output of <c>kvnode check</c>.</summary>
-/// <param name="What">The subject of the check.</param>
-internal sealed record CheckResult(CheckGrade Grade, string What, string Text);

@@ -21,7 +21,7 @@ internal static class QuotaCheck
     /// <returns>Null if no member reports the size of its store.</returns>
     public static async Task<CheckResult?> RunAsync(NodeOptions options, HttpClient client, TlsSource? clients)
     {
-        var quota = new StoreQuota(options, NullLogger.Instance).Bytes;
+        var quota = new StoreQuota(options, DiskSpace.Of(options.DataDir), NullLogger.Instance).Bytes;
         var answers = await Task.WhenAll(options.InitialCluster.Select(
             async member => (member.Name, Size: await SizeAsync(client, member.PeerUrls[0], clients))));
         // etcd and kvnode calculate the size slightly differently, so prefer this node's own value.
@@ -40,7 +40,8 @@ internal static class QuotaCheck
     /// <summary>Returns why a node with this snapshot would reject writes; null if it has room.</summary>
     public static string? FindShortage(NodeOptions options, StoreState snapshot, long snapshotBytes)
     {
-        var (quota, disk) = (new StoreQuota(options, NullLogger.Instance), DiskSpace.Of(options.DataDir));
+        var disk = DiskSpace.Of(options.DataDir);
+        var quota = new StoreQuota(options, disk, NullLogger.Instance);
         var reserve = DiskReserve.BytesFor(options, disk.Size, snapshotBytes);
         return quota.RoomOf(snapshot) is { IsExceeded: true } room
             ? $"the last snapshot has {room.Size} bytes, and the {(quota.Own.IsBoundByMemory(snapshot) ? "memory" : "quota")} allows {room.Quota}: writes may fail"

@@ -47,7 +47,9 @@ internal static class ResetPasswordCommand
         var disk = new PhysicalDisk();
         using var directoryLock = MemberDirectory.Lock(disk, options);
         var password = SecretInput.ReadNewPassword(Names.RootUser);
-        MemberDirectory.GiveToOwner([PendingPassword.Write(disk, options, SecretInput.Hash(password, options.BcryptCost))]);
+        var pending = new Markers(disk, options).RootPassword;
+        pending.Write(SecretInput.Hash(password, options.BcryptCost));
+        MemberDirectory.GiveToOwner([pending.Path]);
         System.Console.Out.WriteLine(
             $"Saved a hash of the new password in {options.DataDir}.\n"
             + "Start the node: the cluster sets the password before this node serves clients, and the log confirms it.");

@@ -7,8 +7,8 @@ namespace Kv.Node.Storage.Log;
 /// <param name="offset">Offset of the damaged record or header in bytes.</param>
 internal sealed class CorruptLogException(string file, long offset, string reason)
     : StorageException(
-        $"write-ahead log damaged: {file} at offset {offset}: {reason}; restore the data directory from a "
-        + "copy, or remove this member from the cluster and add it again with an empty data directory")
+        $"write-ahead log damaged: {file} at offset {offset}: {reason}; "
+        + "remove this member from the cluster and add it again with an empty data directory")
 {
     public string File { get; } = file;
 

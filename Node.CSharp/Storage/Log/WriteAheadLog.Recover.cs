@@ -22,53 +22,55 @@ internal sealed partial class WriteAheadLog
     {
         disk.CreateDirectory(directory);
         directoryLock ??= disk.LockDirectory(directory);
-        WriteAheadLog? opened = null;
         try
         {
-            RemoveTemporaries(disk, directory);
-
-            // The name of a segment created just before a crash may not be durable yet.
-            disk.SyncDirectory(directory);
-            var reader = new LogReader(disk, FindSegments(disk, directory));
-            reader.ReadAll();
-            opened = new WriteAheadLog(
-                disk, directory, options ?? new WalOptions(), host ?? HostServices.OfProcess, reader.Identity, directoryLock);
-            opened.Resume(reader);
-            opened.CorrectCommit(reader.Replay);
-            log = opened;
+            var reader = Scan(disk, directory);
+            log = Continue(disk, directory, reader, options, host, directoryLock);
             return reader.ToRecoveredLog();
         }
         catch
         {
-            if (opened is not null)
-            {
-                opened.Dispose();
-            }
-            else
-            {
-                directoryLock.Dispose();
-            }
-
+            directoryLock.Dispose();
             throw;
         }
     }
 
-    /// <summary>Reads the log in a directory without changing it.</summary>
-    /// <exception cref="CorruptLogException">See <see cref="Recover"/>.</exception>
-    /// <exception cref="DirectoryInUseException">Another process uses the directory.</exception>
-    public static RecoveredLog Inspect(IDisk disk, string directory)
+    /// <summary>Opens a log for appending. The caller has held the lock since its
+    /// <see cref="Scan"/>.</summary>
+    public static WriteAheadLog Continue(
+        IDisk disk, string directory, LogReader reader, WalOptions? options, HostServices? host,
+        IDisposable directoryLock)
     {
-        using var directoryLock = disk.LockDirectory(directory);
-        return Read(disk, directory);
+        RemoveTemporaries(disk, directory);
+
+        // The name of a segment created just before a crash may not be durable yet.
+        disk.SyncDirectory(directory);
+        var log = new WriteAheadLog(
+            disk, directory, options ?? new(), host ?? HostServices.OfProcess, reader.Identity,
+            directoryLock);
+        try
+        {
+            log.Resume(reader);
+            log.CorrectCommit(reader.Replay);
+            return log;
+        }
+        catch
+        {
+            log.Dispose();
+            throw;
+        }
     }
 
-    /// <summary>Like <see cref="Inspect"/>, for a caller that has locked the directory.</summary>
+    /// <summary>Reads the log without changing it. The caller must have locked the directory.</summary>
     /// <exception cref="CorruptLogException">See <see cref="Recover"/>.</exception>
-    public static RecoveredLog Read(IDisk disk, string directory)
+    public static RecoveredLog Read(IDisk disk, string directory) => Scan(disk, directory).ToRecoveredLog();
+
+    /// <inheritdoc cref="Read"/>
+    public static LogReader Scan(IDisk disk, string directory)
     {
         var reader = new LogReader(disk, FindSegments(disk, directory));
         reader.ReadAll();
-        return reader.ToRecoveredLog();
+        return reader;
     }
 
     private static void RemoveTemporaries(IDisk disk, string directory)

@@ -6,7 +6,7 @@ namespace Kv.Node.Storage.Snapshots;
 /// <param name="offset">Offset of the damaged frame in bytes.</param>
 internal sealed class DamagedSnapshotException(string file, long offset, string reason)
     : StorageException(
-        $"snapshot damaged: {file} at offset {offset}: {reason}; restore the data directory from a copy, or "
+        $"snapshot damaged: {file} at offset {offset}: {reason}; "
         + "remove this member from the cluster and add it again with an empty data directory")
 {
     public string File { get; } = file;
@@ -23,7 +23,7 @@ internal sealed class DamagedSnapshotException(string file, long offset, string 
 internal sealed class MissingSnapshotException(string directory, ulong firstIndex)
     : StorageException(
         $"no usable snapshot in {directory}: the log begins at index {firstIndex} and no snapshot reaches "
-        + "that index; restore the data directory from a copy, or remove this member from the cluster and add it "
+        + "that index; remove this member from the cluster and add it "
         + "again with an empty data directory");
 
 /// <summary>Thrown when a snapshot could not be written, usually for lack of space. The partial file is removed, and

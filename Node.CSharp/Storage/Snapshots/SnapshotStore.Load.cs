@@ -34,9 +34,10 @@ internal sealed partial class SnapshotStore
     /// <summary>Loads the latest snapshot that the log continues. Skips files unknown to the log, such as a received
     /// snapshot whose installation was never logged.</summary>
     /// <param name="early">The result of <see cref="LoadEarly"/>.</param>
+    /// <param name="isDryRun">True to leave damaged files in place.</param>
     /// <exception cref="DamagedSnapshotException">A snapshot is damaged and no older one can replace it.</exception>
     /// <exception cref="MissingSnapshotException">The log does not continue any snapshot.</exception>
-    public LoadedSnapshot LoadNewest(RecoveredLog log, LoadedSnapshot? early = null)
+    public LoadedSnapshot LoadNewest(RecoveredLog log, LoadedSnapshot? early = null, bool isDryRun = false)
     {
         // The name of a file created just before a crash may not be durable yet.
         _disk.SyncDirectory(_directory);
@@ -54,9 +55,13 @@ internal sealed partial class SnapshotStore
                     ? early
                     : Load(_disk, path, term, index, _clusterId, _values);
                 SetCurrent(loaded.Info, loaded.State);
-                loaded = loaded with { Damaged = SetAside(damaged) };
+                SetAside(isDryRun ? [] : damaged);
                 KeepValues();
-                return loaded;
+                return loaded with
+                {
+                    Damaged = damaged.ConvertAll(
+                        one => new DamagedSnapshot(one.File, one.Offset, one.Reason)),
+                };
             }
             catch (DamagedSnapshotException damage)
             {
@@ -152,7 +157,7 @@ internal sealed partial class SnapshotStore
     }
 
     /// <summary>Renames damaged files, which keeps them for inspection but excludes them from the snapshots.</summary>
-    private List<DamagedSnapshot> SetAside(List<DamagedSnapshotException> damaged)
+    private void SetAside(List<DamagedSnapshotException> damaged)
     {
         foreach (var damage in damaged)
         {
@@ -163,7 +168,5 @@ internal sealed partial class SnapshotStore
         {
             _disk.SyncDirectory(_directory);
         }
-
-        return damaged.ConvertAll(damage => new DamagedSnapshot(damage.File, damage.Offset, damage.Reason));
     }
 }

@@ -70,11 +70,13 @@ internal sealed partial class SnapshotStore
     /// <summary>Reads exactly one snapshot from a stream, and saves it. The file is durable on return, so the log may refer to it.</summary>
     /// <param name="known">The present state, which may have values that the sender omits.</param>
     /// <param name="expected">The expected index and term; null for any.</param>
+    /// <param name="fits">Called with the size of the file. Returns false to refuse the snapshot.</param>
     /// <exception cref="InvalidDataException">The data is damaged or belongs to another snapshot or cluster.</exception>
     /// <exception cref="EndOfStreamException">The stream ended early.</exception>
     /// <exception cref="DiskFailureException">The file could not be written.</exception>
     public async Task<(StoreState State, SnapshotInfo Info)> ReceiveAsync(
-        Stream stream, StoreState? known, SnapshotMark? expected, CancellationToken token)
+        Stream stream, StoreState? known, SnapshotMark? expected, CancellationToken token,
+        Func<StoreState, long, bool>? fits = null)
     {
         var held = TryHold(known) ?? throw new InvalidDataException("this member's state changed while the transfer started");
         var values = _values?.NewWriter();
@@ -108,7 +110,7 @@ internal sealed partial class SnapshotStore
             }
 
             values?.Flush();
-            return (state, Write(state));
+            return (state, Write(state, fits));
         }
         finally
         {
@@ -166,7 +168,7 @@ internal sealed partial class SnapshotStore
     }
 
     /// <summary>Writes a snapshot, which gets its name when it and the values it refers to are durable.</summary>
-    private SnapshotInfo Write(StoreState state)
+    private SnapshotInfo Write(StoreState state, Func<StoreState, long, bool>? fits = null)
     {
         var mark = state.Mark;
         var name = SnapshotFormat.FileName(mark.Term, mark.Index);
@@ -183,6 +185,11 @@ internal sealed partial class SnapshotStore
                 while (encoder.TryNext(out var frame))
                 {
                     written.Write(frame.Span);
+                }
+
+                if (fits?.Invoke(state, written.Length) == false)
+                {
+                    throw new InvalidDataException("the disk is too full for this store");
                 }
 
                 written.Sync();

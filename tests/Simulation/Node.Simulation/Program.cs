@@ -6,7 +6,8 @@ namespace Kv.Simulation;
 internal static class Program
 {
     private const string Usage = """
-        usage: simulate [--seeds N] [--from S] [--threads T] [--lines L] [--record DIR] [--etcd | --backup | --join]
+        usage: simulate [--seeds N] [--from S] [--threads T] [--lines L] [--record DIR]
+                        [--etcd | --backup | --join | --space]
           --seeds N       number of seeds to run (default 1000)
           --from S        first seed (default: from the clock)
           --threads T     number of seeds to run in parallel (default: one per processor)
@@ -15,6 +16,7 @@ internal static class Program
           --etcd          simulate clusters whose etcd members are replaced by Kv members
           --backup        simulate months of a backup with outages, clock jumps, new keys and lost objects
           --join          simulate machines that join, lose their disks, and crash at each step of a join
+          --space         simulate members with unequal disks, which fill up and have to recover
         """;
 
     public static int Main(string[] words)

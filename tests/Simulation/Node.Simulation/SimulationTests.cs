@@ -44,6 +44,15 @@ public sealed class SimulationTests(ITestOutputHelper output)
             total.ToString());
     }
 
+    [Fact]
+    [Trait("Tier", "extended")]
+    public void Members_with_small_disks_recover_after_a_compaction()
+    {
+        var total = MustPass(Enumerable.Range(0, 16).Select(seed => SwarmOptions.OfSpace((ulong)seed)));
+        string[] kinds = ["Dedicated", "Shared", "Down"];
+        Assert.All(kinds, kind => Assert.NotEqual(0, total.CountOf($"small disks {kind}")));
+    }
+
     public static TheoryData<string> Hardships => [.. Enum.GetNames<Hardship>()[1..]];
 
     [Theory]

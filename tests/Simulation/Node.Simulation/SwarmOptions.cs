@@ -107,6 +107,13 @@ internal sealed record SwarmOptions
     public long SlowLinkDelay { get; init; } = 500 * VirtualTime.Millisecond;
 
     // The disk.
+    /// <summary>The size of each member's disk in a <see cref="Runs.SpaceRun"/>; otherwise empty.</summary>
+    public long[] DiskSizes { get; init; } = [];
+
+    public long QuotaBytes { get; init; }
+
+    public AutoCompactionOptions AutoCompaction { get; init; } = AutoCompactionOptions.Off;
+
     public long SyncMax { get; init; } = 2 * VirtualTime.Millisecond;
 
     public int SlowSyncPermille { get; init; }
@@ -258,6 +265,25 @@ internal sealed record SwarmOptions
             StoreDelayMax = chance.Pick([VirtualTime.Second / 10, VirtualTime.Second / 10, 3 * VirtualTime.Second]),
             StoreOutage = chance.Pick([0, 0, 0, 600 * VirtualTime.Second]),
             SafetyTime = 40 * VirtualTime.Second,
+        };
+    }
+
+    /// <summary>The options of a seed for members with unequal disks, which the store fills.</summary>
+    public static SwarmOptions OfSpace(ulong seed)
+    {
+        var chance = new Chance(seed ^ 0x7370616365);
+        var members = chance.Pick([1, 2, 3, 3, 3, 3, 5]);
+        var sizes = Enumerable.Repeat(16L << 20, members).ToArray();
+        sizes[chance.Below(members)] = chance.Between(1 << 20, 2 << 20);
+        return new SwarmOptions
+        {
+            Seed = seed,
+            Members = members,
+            DiskSizes = sizes,
+            CatchUpEntries = chance.Pick([20, 5_000]),
+            ValueBytes = chance.Pick([900, 6_000]),
+            Keys = chance.Pick([1, 100_000]),
+            ThinkMax = chance.Pick([4, 40]) * VirtualTime.Millisecond,
         };
     }
 

@@ -157,6 +157,6 @@ internal sealed partial class DirectorySubject : Subject
     [GeneratedRegex(@"at offset (\d+): ")]
     private static partial Regex Offset();
 
-    [GeneratedRegex("restore the data directory from a copy|remove the data directory")]
+    [GeneratedRegex("add it again with an empty data directory|remove the data directory")]
     private static partial Regex Remedy();
 }

@@ -150,10 +150,11 @@ function drawMembers(place, view) {
 
 /** Finds problems that need attention, and suggests solutions. */
 function findAttention(view, names) {
+  const advice = `${view.spaceAdvice[0].toUpperCase()}${view.spaceAdvice.slice(1)}.`;
   const found = view.alarms.map(({ member, kind }) => kind === 'NOSPACE'
     ? {
       text: `${names.get(member) ?? member} is out of space: the cluster rejects writes.`,
-      todo: 'Delete keys or raise --quota-backend-bytes. Then compact the history and clear the alarm:',
+      todo: `${advice} To compact the history and clear the alarm:`,
       commands: [kvctl(`compaction ${view.revision}`), kvctl('alarm disarm')],
     }
     : {
@@ -162,7 +163,7 @@ function findAttention(view, names) {
       commands: [kvctl(`member remove ${member}`), kvctl('alarm disarm')],
     });
   if (view.quota > 0 && view.bytes > view.quota * 0.8 && !view.alarms.some(alarm => alarm.kind === 'NOSPACE')) {
-    found.push({ text: 'The store is nearly full.', todo: 'Compact the history, delete keys, or raise --quota-backend-bytes before the cluster rejects writes.' });
+    found.push({ text: 'The store is nearly full.', todo: advice });
   }
 
   if (view.backup?.isLate || view.backup?.problem) {

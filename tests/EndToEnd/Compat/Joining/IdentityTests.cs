@@ -56,6 +56,8 @@ public sealed class IdentityTests
         stop
 
         cd /run/wrong
+        kvnode check --join 127.0.0.1:3380 --host 127.0.0.1 >/run/log && exit 1
+        grep '^failed .*has its data in /run/right' /run/log
         second
         fails 'has its data in /run/right/127.0.0.1.kv'
         echo '/dev/data /mnt ext4 nofail 0 2' >/etc/fstab
@@ -80,5 +82,14 @@ public sealed class IdentityTests
         printf 'data-dir: /var/lib/kv\nwal-dir: "/var/lib/fast disk"\n' >settings.yaml
         scripts/install-service.sh --no-start --config settings.yaml
         grep -rh ^RequiresMountsFor /etc/systemd/system/kvnode.service{,.d} | cut -d= -f2 | xargs | grep -x '/var/lib/kvnode/data /var/lib/kv /var/lib/fast disk'
+        """);
+
+    [Fact]
+    public Task Only_a_service_without_data_gets_a_retention() => ScriptTests.RunAsync("""
+        scripts/install-service.sh --root /run/new
+        grep -x 'auto-compaction-retention: 24h' /run/new/etc/kvnode/kvnode.yaml
+        mkdir -p /run/old/var/lib/kvnode/data/member
+        scripts/install-service.sh --root /run/old
+        test -z "$(grep compaction /run/old/etc/kvnode/kvnode.yaml)"
         """);
 }

@@ -31,15 +31,16 @@ internal sealed class JoiningHosts(int count) : IDisposable
 
     public string ClientUrl(int host) => $"https://127.0.0.1:{_ports[host][1]}";
 
+    public string[] FlagsOf(int host, int[] join) =>
+    [
+        "--cluster-key-file", PathOf("kv.key"), "--join", List(join), "--host", List(host),
+        "--data-dir", PathOf($"n{host}"), "--listen-client-urls", ClientUrl(host),
+        "--listen-metrics-urls", $"http://127.0.0.1:{_ports[host][2]}", .. Tuning,
+    ];
+
     public ServerProcess Start(int host, int[] join, params string[] more)
     {
-        _processes.Add(ServerProcess.Start(
-            Tools.KvNode,
-            [
-                "--cluster-key-file", PathOf("kv.key"), "--join", List(join), "--host", List(host), "--data-dir", PathOf($"n{host}"),
-                "--listen-client-urls", ClientUrl(host), "--listen-metrics-urls", $"http://127.0.0.1:{_ports[host][2]}", .. Tuning, .. more,
-            ],
-            Environment));
+        _processes.Add(ServerProcess.Start(Tools.KvNode, [.. FlagsOf(host, join), .. more], Environment));
         return _processes[^1];
     }
 

@@ -83,25 +83,29 @@ public sealed class FullDiskTests : IDisposable
         {
             await node.WhenReadyAsync();
             using var client = new Client(Url);
+            var value = ByteString.CopyFrom(new byte[ValueBytes]);
+            var acknowledged = 0;
+            while (acknowledged < 5)
+            {
+                await client.Kv.PutAsync(new PutRequest { Key = KeyOf(acknowledged++), Value = value });
+            }
+
             await WhenTheNextSegmentIsReservedAsync();
             await _disk.FillAsync();
             await FillLogDirectoryAsync();
-            var value = ByteString.CopyFrom(new byte[ValueBytes]);
-            var acknowledged = 0;
-            var refusal = await Assert.ThrowsAsync<RpcException>(async () =>
-            {
-                while (acknowledged < 200)
-                {
-                    await client.Kv.PutAsync(new PutRequest { Key = KeyOf(acknowledged), Value = value });
-                    acknowledged++;
-                }
-            });
 
-            // The current segment and part of the next one were written.
-            Assert.Equal("etcdserver: mvcc: database space exceeded", refusal.Status.Detail);
-            Assert.InRange(acknowledged, 60, 130);
-            await AssertAllAsync(client, acknowledged);
+            // Deletions may use the reserve. These fill the current segment, and continue in the next one.
+            for (var i = 0; i < 14; i++)
+            {
+                await client.Kv.DeleteRangeAsync(new DeleteRangeRequest { Key = value });
+            }
+
             await node.WhenLoggedAsync("the disk is full: cannot ");
+            var refusal = await Assert.ThrowsAsync<RpcException>(
+                async () =>
+                    await client.Kv.PutAsync(new PutRequest { Key = KeyOf(acknowledged), Value = value }));
+            Assert.Equal("etcdserver: mvcc: database space exceeded", refusal.Status.Detail);
+            await AssertAllAsync(client, acknowledged);
 
             using var http = new HttpClient();
             using var health = await http.GetAsync($"{Url}/health");
@@ -122,6 +126,8 @@ public sealed class FullDiskTests : IDisposable
 
             _disk.Empty();
             await node.WhenLoggedAsync("disk space is available again");
+            await Eventually.Holds(
+                async () => (await http.GetAsync($"{Url}/health")).IsSuccessStatusCode, "it is healthy");
             await client.Kv.PutAsync(new PutRequest { Key = KeyOf(acknowledged), Value = value });
             acknowledged++;
 
@@ -144,22 +150,22 @@ public sealed class FullDiskTests : IDisposable
         using var node = Start("10");
         await node.WhenReadyAsync();
         await WhenTheNextSegmentIsReservedAsync();
-        await _disk.FillAsync();
         using var client = new Client(Url);
 
         // Random values, which do not compress.
         var bytes = new byte[ValueBytes];
         new Random(1).NextBytes(bytes);
         var value = ByteString.CopyFrom(bytes);
-        for (var i = 0; i < 30; i++)
-        {
-            await client.Kv.PutAsync(new PutRequest { Key = KeyOf(i), Value = value });
-        }
+        await client.Kv.PutAsync(new PutRequest { Key = KeyOf(0), Value = value });
+        await _disk.FillAsync();
 
         await node.WhenLoggedAsync("cannot write a snapshot, will retry");
         Assert.DoesNotContain("No space left on device :", node.Log, StringComparison.Ordinal);
         Assert.False(node.HasExited);
-        await client.Kv.PutAsync(new PutRequest { Key = KeyOf(30), Value = value });
+        await AssertAllAsync(client, 1);
+
+        _disk.Empty();
+        await node.WhenLoggedAsync("snapshot written");
     }
 
     [Fact]
@@ -209,7 +215,9 @@ public sealed class FullDiskTests : IDisposable
     ]);
 
     private Task WhenTheNextSegmentIsReservedAsync() => Eventually.Holds(
-        () => Task.FromResult(new FileInfo(Path.Combine(LogDirectory, "next.tmp")) is { Exists: true, Length: > 64 << 20 }),
+        () =>
+            Task.FromResult(
+                new FileInfo(Path.Combine(LogDirectory, "next.tmp")) is { Exists: true, Length: > 16 << 20 }),
         "the next segment is reserved");
 
     /// <summary>Makes the next segment's file name need another block, by filling the directory's own space. Links only need

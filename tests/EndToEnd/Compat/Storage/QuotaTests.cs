@@ -135,6 +135,29 @@ public sealed class QuotaTests : IDisposable
         await Eventually.Holds(async () => await QuotaAsync() == 2_000_000, "the raised quota applies");
     }
 
+    [Fact]
+    [Trait("Tier", "ci")]
+    public async Task A_store_full_of_history_names_the_setting_in_its_warning_and_its_status()
+    {
+        const string Advice = "of the store is history: compact it and set --auto-compaction-retention";
+        using var cluster = await TestCluster.StartAsync(1, "--quota-backend-bytes=1000000");
+        using var client = new Client(cluster.Nodes[0].ClientUrl);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[300_000]) };
+        for (var i = 0; i < 3; i++)
+        {
+            await client.Kv.PutAsync(put);
+        }
+
+        await cluster.Nodes[0].Process!.WhenLoggedAsync(Advice);
+        Assert.Empty((await client.Maintenance.StatusAsync(new())).Errors);
+
+        await Assert.ThrowsAsync<RpcException>(async () => await client.Kv.PutAsync(put));
+        await Eventually.Holds(
+            async () =>
+                (await client.Maintenance.StatusAsync(new())).Errors.Any(error => error.Contains(Advice)),
+            "the status names the cause");
+    }
+
     [Theory]
     [InlineData("0", "a third of the available memory")]
     [InlineData("100G", "half of the available memory")]

@@ -31,7 +31,7 @@ internal sealed class SimMember
     public SimMember(World world, int number, Chance chance, IReadOnlyList<InitialMember> cluster, bool isJoining)
     {
         (_world, _chance, Number) = (world, chance, number);
-        Disk = new VirtualDisk(chance.Fork());
+        Disk = new VirtualDisk(chance.Fork()) { Size = world.Swarm.DiskSizes.ElementAtOrDefault(number - 1) };
         var drift = world.Swarm.ClockDriftPermilleMax;
         Clock = new MemberClock(world.Events, 1000 + (int)chance.Between(-drift, drift));
         var swarm = world.Swarm;
@@ -57,7 +57,11 @@ internal sealed class SimMember
             ResponseMemoryBytes = swarm.ResponseBytes,
             RecorderBytes = 0,
             Backup = swarm.Backup,
+            AutoCompaction = swarm.AutoCompaction,
+            QuotaAutoClear = swarm.AutoCompaction.IsOn,
+            QuotaBackendBytes = swarm.QuotaBytes,
         };
+        _options = StorageTuning.Fit(_options, Disk.SpaceOf(_options.DataDir));
     }
 
     /// <summary>Numbers start at 1.</summary>
@@ -119,13 +123,13 @@ internal sealed class SimMember
     /// <summary>Every second seed treats the store as a large one.</summary>
     private WalOptions Wal => new()
     {
-        SegmentBytes = _world.Swarm.SegmentBytes,
+        SegmentBytes = Disk.Size > 0 ? _options.Tuning.SegmentBytes : _world.Swarm.SegmentBytes,
         CatchUpStoreBytes = _world.Swarm.Seed % 2 == 0 ? 0 : long.MaxValue,
         CatchUpWindowBytes = 16_000,
     };
 
     /// <summary>Values move to small files as soon as they are applied. Every second start treats the log as a long one.</summary>
-    private ValueOptions Values => new()
+    private ValueOptions Values => Disk.Size > 0 ? ValueOptions.Of(_options.Tuning) : new()
     {
         LargeBytes = _world.Swarm.LargeValueBytes,
         FreshBytes = 0,

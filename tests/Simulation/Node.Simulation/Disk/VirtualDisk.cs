@@ -25,6 +25,16 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     /// because some file systems need space even for these.</summary>
     public bool IsFull { get; set; }
 
+    /// <summary>The size of the volume; 0 for no limit.</summary>
+    public long Size { get; init; }
+
+    /// <summary>The space that other programs use.</summary>
+    public long ForeignBytes { get; set; }
+
+    public long UsedBytes => _names.Values.Sum(file => (long)file.Length);
+
+    private long FreeBytes => Math.Max(0, Size - ForeignBytes - UsedBytes);
+
     public bool FailsSync { get; set; }
 
     /// <summary>Probability that a read returns a flipped bit.</summary>
@@ -155,7 +165,10 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
     }
 
     /// <summary>Some processes are told that only a few values fit, so that they clean their files in several rounds.</summary>
-    public DiskSpace SpaceOf(string directory) => _power % 3 == 1 ? new(Free: 6_000, Size: 100_000) : default;
+    public DiskSpace SpaceOf(string directory) =>
+        Size > 0 ? new(FreeBytes, Size) : _power % 3 == 1 ? new(Free: 6_000, Size: 100_000) : default;
+
+    public long BytesIn(string directory) => UsedBytes;
 
     public IDisposable LockDirectory(string directory)
     {
@@ -186,9 +199,9 @@ internal sealed class VirtualDisk(Chance chance) : IDisk
         }
     }
 
-    internal void RequireRoom(string operation, string path)
+    internal void RequireRoom(string operation, string path, long bytes = 0)
     {
-        if (IsFull)
+        if (IsFull || (Size > 0 && bytes > FreeBytes))
         {
             throw new DiskFailureException(operation, path, new IOException("no space left on device", NoSpace));
         }

@@ -31,7 +31,7 @@ internal sealed class VirtualFile(VirtualDisk disk, string path, Inode file, int
         Operate();
         if (offset + bytes.Length > file.Length)
         {
-            disk.RequireRoom("write", path);
+            disk.RequireRoom("write", path, offset + bytes.Length - file.Length);
         }
         else
         {
@@ -46,7 +46,7 @@ internal sealed class VirtualFile(VirtualDisk disk, string path, Inode file, int
         Operate();
         if (length > file.Length)
         {
-            disk.RequireRoom("reserve space for", path);
+            disk.RequireRoom("reserve space for", path, length - file.Length);
             file.SetLength(length);
         }
     }

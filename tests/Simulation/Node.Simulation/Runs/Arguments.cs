@@ -21,6 +21,9 @@ internal sealed record Arguments
     /// <summary>Simulate machines that start with --join.</summary>
     public bool Joins { get; init; }
 
+    /// <summary>Simulate members with unequal disks.</summary>
+    public bool FillsDisks { get; init; }
+
     /// <summary>The directory for a recording; null for none.</summary>
     public string? Recording { get; init; }
 
@@ -37,6 +40,7 @@ internal sealed record Arguments
                 "--etcd" => arguments with { HasEtcd = true },
                 "--backup" => arguments with { HasBackup = true },
                 "--join" => arguments with { Joins = true },
+                "--space" => arguments with { FillsDisks = true },
                 "--seeds" when int.TryParse(value, CultureInfo.InvariantCulture, out var seeds) => arguments with { Seeds = seeds },
                 "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out var from) => arguments with { From = from },
                 "--threads" when int.TryParse(value, CultureInfo.InvariantCulture, out var threads) => arguments with { Threads = threads },
@@ -49,7 +53,7 @@ internal sealed record Arguments
                 return null;
             }
 
-            i += words[i] is "simulate" or "--etcd" or "--backup" or "--join" ? 0 : 1;
+            i += words[i] is "simulate" or "--etcd" or "--backup" or "--join" or "--space" ? 0 : 1;
             arguments = next;
         }
 
@@ -60,5 +64,6 @@ internal sealed record Arguments
         HasEtcd ? SwarmOptions.OfEtcd(seed)
         : HasBackup ? SwarmOptions.OfBackup(seed)
         : Joins ? SwarmOptions.OfJoin(seed)
+        : FillsDisks ? SwarmOptions.OfSpace(seed)
         : SwarmOptions.Of(seed);
 }

@@ -28,6 +28,12 @@ internal static class Simulator
             return ResultOf(world);
         }
 
+        if (swarm.DiskSizes.Length > 0)
+        {
+            world.Observers.Guard(new SpaceRun(world).FillAndEmpty);
+            return ResultOf(world);
+        }
+
         var faults = new FaultInjector(world);
         var clients = new ClientGroup(world);
         var operators = new Operator(world);
@@ -90,7 +96,8 @@ internal static class Simulator
     public static string Explain(SwarmOptions swarm, int lines = LinesShown)
     {
         var (seed, result) = (swarm.Seed, Run(swarm, lines));
-        var mode = swarm.EtcdMembers > 0 ? "--etcd " : swarm.HasBackup ? "--backup " : swarm.Joins ? "--join " : "";
+        var mode = swarm.EtcdMembers > 0 ? "--etcd " : swarm.HasBackup ? "--backup " : swarm.Joins ? "--join "
+            : swarm.DiskSizes.Length > 0 ? "--space " : "";
         return result.Broken is null
             ? $"seed {seed} passes"
             : $"seed {seed}: {result.Broken.Message}\n{swarm}\nto reproduce: scripts/simulate.sh {mode}--from {seed} --seeds 1"

@@ -1,97 +1,88 @@
-// Tests the schedules of automatic compaction with a simulated clock.
 using Kv.Node.Engine.Compaction;
+using Kv.Node.Options;
+using Kv.Node.Storage.Times;
 using Xunit;
 
 namespace Kv.Node.Tests.Compaction;
 
+/// <summary>Tests the schedule of automatic compaction. The revision is the number of seconds run.</summary>
 public sealed class ScheduleTests
 {
-    [Fact]
-    public void Periodic_waits_a_whole_period_then_keeps_about_one()
-    {
-        // One revision per second. With a period of 5 minutes, etcd checks every 30 s.
-        var schedule = new PeriodicSchedule(TimeSpan.FromMinutes(5), TimeSpan.Zero, 1);
-        Assert.Equal(TimeSpan.FromSeconds(30), schedule.Interval);
+    private readonly JumpingClock _clock = new();
+    private readonly RevisionTimes _times = new([]);
+    private int _revision;
+    private long _compacted = -1;
 
-        Assert.Equal([(300, 1L), (600, 271), (900, 571)], Run(schedule, seconds: 900));
+    [Fact]
+    public void A_short_period_is_compacted_once_per_period() =>
+        Assert.Equal([(330, 30), (630, 330), (930, 630)], Run(Start("5m"), seconds: 1_000));
+
+    [Fact]
+    public void A_long_period_is_compacted_every_hour() =>
+        Assert.Equal([(11_160, 360), (14_760, 3_960), (18_360, 7_560)], Run(Start("3h"), seconds: 20_000));
+
+    [Fact]
+    public void A_failed_compaction_is_repeated_after_a_tenth_of_the_period() =>
+        Assert.Equal([(110, 10), (120, 20)], Run(Start("100s"), seconds: 125, succeeds: false));
+
+    [Fact]
+    public void Nothing_is_compacted_twice()
+    {
+        _compacted = 50;
+        Assert.Empty(Run(Start("10s"), seconds: 60));
     }
 
     [Fact]
-    public void Long_periods_are_compacted_every_hour_once_the_first_is_over()
+    public void A_follower_compacts_as_soon_as_it_leads()
     {
-        var schedule = new PeriodicSchedule(TimeSpan.FromHours(3), TimeSpan.Zero, 1);
-        Assert.Equal(TimeSpan.FromMinutes(6), schedule.Interval);
-
-        // The history of the period is kept, plus that of up to one check interval.
-        Assert.Equal(
-            [(3 * 3600, 1L), (4 * 3600, 3_241), (5 * 3600, 6_841)],
-            Run(schedule, seconds: (5 * 3600) + 1_800));
+        var schedule = Start("10s");
+        Assert.Empty(Run(schedule, seconds: 30, leads: false));
+        Assert.Equal([(31, 21)], Run(schedule, seconds: 1));
     }
 
     [Fact]
-    public void Periodic_tries_again_at_the_next_look_if_it_failed()
+    public void Revisions_age_while_the_machine_is_off()
     {
-        var schedule = new PeriodicSchedule(TimeSpan.FromSeconds(10), TimeSpan.Zero, 5);
-        for (var second = 1; second < 10; second++)
+        Assert.Empty(Run(Start("24h"), seconds: 3_600));
+        _clock.Pass(TimeSpan.FromHours(23));
+        Assert.Equal([(3_960, 360)], Run(Start("24h"), seconds: 3_600));
+    }
+
+    [Fact]
+    public void A_jump_of_the_clock_deletes_no_history_early()
+    {
+        var schedule = Start("100s");
+        Run(schedule, seconds: 50);
+        _clock.Set(TimeSpan.FromDays(400));
+        Assert.Equal([(110, 10), (210, 110)], Run(schedule, seconds: 200));
+    }
+
+    [Fact]
+    public void Revision_mode_keeps_a_number_of_revisions() =>
+        Assert.Equal([(1_200, 200), (1_500, 500)], Run(Start("1000", "revision"), seconds: 1_500));
+
+    private CompactionSchedule Start(string retention, string mode = AutoCompactionOptions.Periodic) =>
+        new(new(mode, retention), _times, _clock);
+
+    private List<(int At, long Revision)> Run(
+        CompactionSchedule schedule, int seconds, bool leads = true, bool succeeds = true)
+    {
+        var due = new List<(int, long)>();
+        for (var i = 0; i < seconds; i++)
         {
-            Assert.Equal(0, schedule.RevisionDue(TimeSpan.FromSeconds(second), 100, leads: true));
-        }
-
-        Assert.Equal(5, schedule.RevisionDue(TimeSpan.FromSeconds(10), 100, leads: true));
-        Assert.Equal(5, schedule.RevisionDue(TimeSpan.FromSeconds(11), 100, leads: true));
-        schedule.Done(TimeSpan.FromSeconds(11), 5);
-        Assert.Equal(0, schedule.RevisionDue(TimeSpan.FromSeconds(12), 100, leads: true));
-    }
-
-    [Fact]
-    public void Periodic_compacts_nothing_twice()
-    {
-        var schedule = new PeriodicSchedule(TimeSpan.FromSeconds(10), TimeSpan.Zero, 5);
-
-        Assert.Equal([(10, 5L)], Run(schedule, seconds: 60, revisionAt: _ => 5));
-    }
-
-    [Fact]
-    public void A_follower_keeps_count_so_that_it_can_take_over()
-    {
-        var schedule = new PeriodicSchedule(TimeSpan.FromSeconds(10), TimeSpan.Zero, 1);
-        for (var second = 1; second <= 30; second++)
-        {
-            Assert.Equal(0, schedule.RevisionDue(TimeSpan.FromSeconds(second), second + 1, leads: false));
-        }
-
-        Assert.Equal(21, schedule.RevisionDue(TimeSpan.FromSeconds(31), 32, leads: true));
-    }
-
-    [Fact]
-    public void By_revision_a_number_is_kept()
-    {
-        var schedule = new RevisionSchedule(1_000);
-        Assert.Equal(TimeSpan.FromMinutes(5), schedule.Interval);
-        Assert.Equal(0, schedule.RevisionDue(default, 1_000, leads: true));
-        Assert.Equal(0, schedule.RevisionDue(default, 1_500, leads: false));
-        Assert.Equal(500, schedule.RevisionDue(default, 1_500, leads: true));
-        Assert.Equal(500, schedule.RevisionDue(default, 1_500, leads: true));
-        schedule.Done(default, 500);
-        Assert.Equal(0, schedule.RevisionDue(default, 1_500, leads: true));
-        Assert.Equal(501, schedule.RevisionDue(default, 1_501, leads: true));
-    }
-
-    private static List<(int Second, long Revision)> Run(
-        PeriodicSchedule schedule, int seconds, Func<int, long>? revisionAt = null)
-    {
-        var done = new List<(int, long)>();
-        var interval = (int)schedule.Interval.TotalSeconds;
-        for (var second = interval; second <= seconds; second += interval)
-        {
-            var now = TimeSpan.FromSeconds(second);
-            if (schedule.RevisionDue(now, revisionAt?.Invoke(second) ?? second + 1, leads: true) is var target and > 0)
+            _clock.Pass(TimeSpan.FromSeconds(1));
+            _times.Add(new(_clock.GetUtcNow().ToUnixTimeMilliseconds(), ++_revision));
+            if (schedule.RevisionDue(_revision, _compacted, leads) is > 0 and var target)
             {
-                done.Add((second, target));
-                schedule.Done(now, target);
+                due.Add((_revision, target));
+                if (succeeds)
+                {
+                    _compacted = target;
+                    schedule.Done();
+                }
             }
         }
 
-        return done;
+        return due;
     }
 }

@@ -45,4 +45,38 @@ public sealed class AlarmTests
         await removal;
         await cluster.PassUntilAsync(() => leader.Store.State.Alarms.Count == 0);
     }
+
+    [Fact]
+    public async Task The_space_alarm_of_a_member_that_is_down_clears_itself()
+    {
+        await using var cluster = new EngineCluster(3, options => options with { QuotaAutoClear = true });
+        var leader = await cluster.LeaderAsync();
+        var down = cluster.Engines[(cluster.IndexOf(leader) + 1) % 3]!.Context.MemberId;
+        cluster.Cut.Add(down);
+        await leader.Store.ProposeOwnAsync(Command.NewAlarmRaise(down, AlarmKind.NoSpace), default);
+        Assert.Single(leader.Store.State.Alarms);
+
+        await cluster.PassUntilAsync(() => leader.Store.State.Alarms.Count == 0);
+    }
+
+    [Fact]
+    public async Task A_compaction_clears_the_alarm_even_if_live_keys_nearly_fill_the_store()
+    {
+        await using var cluster = new EngineCluster(
+            1, options => options with { QuotaAutoClear = true, QuotaBackendBytes = 100_000 });
+        var engine = await cluster.LeaderAsync();
+        await engine.PutAsync(new string('k', 93_000));
+        while (engine.Store.State.SizeBytes < 100_000)
+        {
+            await engine.PutAsync("k");
+        }
+
+        var raise = Command.NewAlarmRaise(engine.Context.MemberId, AlarmKind.NoSpace);
+        await engine.Store.ProposeOwnAsync(raise, default);
+        await cluster.PassAsync(TimeSpan.FromSeconds(2));
+        Assert.Single(engine.Store.State.Alarms);
+
+        await engine.Store.ProposeOwnAsync(Command.NewCompact(engine.Store.State.Revision), default);
+        await cluster.PassUntilAsync(() => engine.Store.State.Alarms.Count == 0);
+    }
 }

@@ -46,7 +46,7 @@ public sealed class ValueCleanerTests : IDisposable
         var store = new SnapshotStore(_disk, SnapDirectory, ClusterId, _values);
         _snapshots = new SnapshotKeeper(node, store, new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics()), 0, 0);
         _mover = new ValueMover(node, _values, _copies, movedUpTo: 0);
-        _reserve = new DiskReserve(node, () => _disk.Space);
+        _reserve = new DiskReserve(node, () => _disk.Space, logged: () => 0);
         _reclaimer = new SpaceReclaimer(node, _values, _snapshots, _reserve, () => _state, Write);
         _cleaner = new ValueCleaner(node, _values, _copies, _mover, _reclaimer, _reserve, () => _state);
         _repair = new FileRepair(node, _values, _copies, _reserve, () => _state, _ => Task.FromResult<byte[]?>(null));
@@ -119,6 +119,7 @@ public sealed class ValueCleanerTests : IDisposable
     [Theory]
     [InlineData(1_024, 138)]
     [InlineData(490, 80)]
+    [InlineData(70, 20)]
     public void Below_the_reserve_writes_first_wait_and_then_fail(long diskMebibytes, long reserve)
     {
         (bool, bool) At(long freeMebibytes)

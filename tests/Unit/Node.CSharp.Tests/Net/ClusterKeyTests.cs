@@ -5,6 +5,7 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Hosting.Commands;
 using Kv.Node.Net;
 using Kv.Node.Options;
+using Kv.Node.Tests.Leases;
 using Xunit;
 
 namespace Kv.Node.Tests.Net;
@@ -172,6 +173,21 @@ public sealed class ClusterKeyTests : IDisposable
                 metrics.CertificateExpiry.GetAllLabelValues().Where(labels => labels[1] == "user")
                     .Select(labels => metrics.CertificateExpiry.WithLabels(labels).Value));
         }
+    }
+
+    [Fact]
+    public void An_expiring_certificate_is_logged_without_a_scrape()
+    {
+        var clients = TlsSource.OfClients(Load("--name n"), _log, _clock)!;
+        using var certificate = User("anna", 1);
+        using var connection = clients.Connections.Add(certificate, () => { });
+        var later = new ManualClock();
+        later.Advance(certificate.NotAfter - later.GetUtcNow() - TimeSpan.FromHours(1));
+        using var monitor = new TlsMonitor(new NodeTls(clients, null), new NodeMetrics(), later, _log);
+
+        later.Advance(TimeSpan.FromMinutes(1));
+
+        Assert.Contains(_log.Messages, line => line.Contains("\"anna\" is valid only until"));
     }
 
     private string In(string name) => Path.Combine(_directory.FullName, name);

@@ -1,5 +1,7 @@
 using System.Net;
 using Kv.Node.Options;
+using Kv.Node.Platform;
+using Kv.Node.Tests.Platform;
 using Xunit;
 
 namespace Kv.Node.Tests.Options;
@@ -42,6 +44,35 @@ public sealed class JoinSettingsTests
         var options = Load(Joins + flags).Options;
 
         Assert.Equal((retention, isRegistry), (options.AutoCompaction.Retention, options.DiscoveryService));
+    }
+
+    [Theory]
+    [InlineData("--host=a", true)]
+    [InlineData("--quota-auto-clear=false", false)]
+    public void The_space_alarm_clears_itself_by_default(string flags, bool clears) =>
+        Assert.Equal(clears, Load(Joins + flags).Options.QuotaAutoClear);
+
+    [Theory]
+    [InlineData("localhost", "localhost", "^$")]
+    [InlineData("d.test", "a.test,b.test", "^$")]
+    [InlineData("localhost", "a.test,b.test", "^refused: .* move it away .* use --join localhost$")]
+    [InlineData("localhost", "localhost:3380", "^this member keeps its stored host localhost, .*localhost:3380")]
+    [InlineData("d.test", "localhost", "^this member keeps its stored host d.test")]
+    public void A_list_that_contradicts_the_stored_host_is_reported(
+        string stored, string list, string expected)
+    {
+        using var data = new TemporaryDirectory();
+        Directory.CreateDirectory(Path.Combine(data.Root, "member"));
+        new StoredHost("n", HostList.ParseOne(stored), "machine").Write(new PhysicalDisk(), data.Root);
+        string[] flags = ["--cluster-key-file=k", "--join", list, "--data-dir", data.Root];
+
+        var warnings = "";
+        var refusal = Record.Exception(
+            () =>
+                warnings =
+                    string.Concat(OptionsLoader.Load(flags, new Dictionary<string, string>()).Warnings));
+
+        Assert.Matches(expected, refusal is null ? warnings : $"refused: {refusal.Message}");
     }
 
     [Fact]

@@ -90,7 +90,7 @@ public sealed class OddSettingsTests : IDisposable
 
     private static async Task<bool> PassesAsync(LoadedOptions loaded)
     {
-        await foreach (var result in NodeChecks.RunAsync(loaded.Options, CancellationToken.None))
+        await foreach (var result in NodeChecks.RunAsync(loaded.Options, new(), CancellationToken.None))
         {
             if (result.Grade == CheckGrade.Failed)
             {

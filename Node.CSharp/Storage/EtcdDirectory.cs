@@ -2,12 +2,11 @@ using System.Buffers.Binary;
 using System.Text;
 using Kv.Node.Options;
 using Kv.Node.Platform;
-using Kv.Node.Storage;
 using Kv.Node.Storage.EtcdFile;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
 
-namespace Kv.Node.Hosting;
+namespace Kv.Node.Storage;
 
 /// <summary>Detects a data directory of etcd, and explains how to migrate its data. Operators who replace etcd with kvnode may
 /// specify etcd's directory, which uses the same file names. It remains unchanged, because etcd could no longer start there if a

@@ -1,0 +1,82 @@
+using Kv.Core.Apply;
+using Kv.Core.Raft;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Engine.Snapshots;
+
+namespace Kv.Node.Engine.Quotas;
+
+/// <summary>Lets members with a full disk recover by themselves. The compaction that would free their space
+/// comes after entries that do not fit. So they stop taking entries while they still have room for a
+/// snapshot, unless the cluster needs them, and the leader sends one once the store has shrunk.</summary>
+internal sealed class FullMembers(
+    NodeContext node, ReplicationSubsystem replication, MemberRooms rooms, SnapshotSubsystem snapshots)
+    : ISnapshotRoom
+{
+    /// <summary>The time between attempts, because even a smaller store may not fit.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    /// <summary>True if this member takes no entry at present.</summary>
+    public bool IsPaused => replication.Store.DeclinesEntries && !snapshots.Keeper.AwaitsEntry(State);
+
+    public bool IsHopeless =>
+        replication.Store.DeclinesEntries
+        && State.Members.FirstOrDefault(member => member.Id == replication.Leadership.Leader) is { } leader
+        && rooms.Of(leader).Room?.Size >= State.SizeBytes;
+
+    private StoreState State => replication.Store.State;
+
+    private bool IsNeeded => replication.Quota.IsNeeded;
+
+    public bool Fits(StoreState received, long fileBytes) =>
+        IsNeeded || received.SizeBytes < State.SizeBytes || snapshots.Reserve.HasRoomFor(fileBytes);
+
+    /// <summary>Cuts an append to the entries that fit. To the leader, the others are lost.</summary>
+    /// <returns>Null if none does.</returns>
+    public Message? Admit(Message message)
+    {
+        if (message.Body is not MessageBody.Append { Entries.Length: > 0 } append || IsNeeded)
+        {
+            return message;
+        }
+
+        if (IsPaused)
+        {
+            return null;
+        }
+
+        var (entries, count, left) = (append.Entries, 0, snapshots.Reserve.EntryBytesLeft);
+        do
+        {
+            left -= entries[count++].Data.Length;
+        }
+        while (left >= 0 && count < entries.Length);
+
+        if (count == entries.Length)
+        {
+            return message;
+        }
+
+        var part = MessageBody.NewAppend(
+            append.PreviousIndex, append.PreviousTerm, entries[..count], append.Commit);
+        return new Message(message.From, message.To, message.Term, part);
+    }
+
+    /// <summary>Called once per <see cref="Interval"/>.</summary>
+    public void SendSnapshots()
+    {
+        var (state, raft) = (State, replication.Raft.State.Status);
+        if (raft.Role != Role.Leader || state.AppliedTerm != raft.Term)
+        {
+            return;
+        }
+
+        foreach (var member in state.Members.Where(member => member.Id != node.MemberId))
+        {
+            if (rooms.Of(member) is { IsConnected: true, Room: { IsSpent: true } room }
+                && state.SizeBytes < room.Size)
+            {
+                snapshots.Exchange.SendInstead(member.Id, raft.Term, state);
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using Kv.Core.Apply;
+using Kv.Node.Engine.Snapshots;
+
+namespace Kv.Node.Engine.Replication;
+
+/// <summary>The rule for space. Every member stores all data, so the store is full at the first quota, memory
+/// or disk that it reaches on any voter. The exception is a disk that other programs share, or whose member
+/// has already fallen behind: a minority of those stops nothing, like any other failure of a minority.
+/// </summary>
+/// <param name="Limits">The smallest quota and memory.</param>
+internal sealed record SpaceLimit(StoreLimits Limits)
+{
+    /// <summary>A large value is in the log and in one other file.</summary>
+    private const int LargeCopies = 2;
+
+    /// <summary>The member with the smallest quota.</summary>
+    public string QuotaMember { get; private init; } = "";
+
+    /// <summary>The disk that fills up first; null if none is known.</summary>
+    public VoterRoom? Disk { get; private init; }
+
+    /// <summary>The size up to which the store may grow before the disks have to report again.</summary>
+    public long AdmittedBytes { get; private init; } = long.MaxValue;
+
+    /// <summary>The size at which that disk will probably be full.</summary>
+    public long DiskBytes { get; private init; } = long.MaxValue;
+
+    /// <summary>True if the other voters can commit without this member.</summary>
+    public bool HasOtherMajority { get; private init; }
+
+    /// <param name="self">This member, which may be a learner.</param>
+    /// <param name="segmentBytes">The log grows in steps of this size.</param>
+    public static SpaceLimit Of(
+        StoreState state, VoterRoom self, IReadOnlyList<VoterRoom> voters, long segmentBytes)
+    {
+        var (limits, smallest) = ((StoreLimits?)null, "");
+        foreach (var voter in voters)
+        {
+            if (voter.Room is { } room)
+            {
+                var own = room.Limits ?? new(room.Quota, MemoryBytes: 0);
+                var both = limits?.Min(own) ?? own;
+                (limits, smallest) = (both, both.Bytes != limits?.Bytes ? voter.Name : smallest);
+            }
+        }
+
+        var copies = CopiesOf(state);
+        long SizeAt(VoterRoom voter, long keptBytes) => voter.Room?.Spare is { } spare
+            ? voter.ReportedAtSize + (long)(Math.Max(0, spare - keptBytes) / copies)
+            : long.MaxValue;
+        long Admitted(VoterRoom voter) => voter.IsShort ? -1 : SizeAt(voter, keptBytes: 0);
+
+        var connected = voters.Where(voter => voter.IsConnected).OrderByDescending(Admitted).ToList();
+        var disk = connected
+            .Where((voter, rank) => rank == voters.Count / 2 || voter.LimitsCluster)
+            .Prepend(self)
+            .MinBy(Admitted)!;
+        return new(limits ?? self.Room!.Limits!)
+        {
+            QuotaMember = smallest,
+            Disk = disk,
+            AdmittedBytes = Admitted(disk),
+            DiskBytes = SizeAt(disk, segmentBytes),
+            HasOtherMajority = connected.Count(voter => !voter.IsSelf && !voter.IsShort) > voters.Count / 2,
+        };
+    }
+
+    /// <summary>The size at which a store with this mix of keys and values is full; 0 if unknown.</summary>
+    public long For(StoreState state) => DiskBytes == long.MaxValue
+        ? Limits.For(state)
+        : StoreLimits.Min(Limits.For(state), Math.Max(DiskBytes, StoreQuota.BytesOf(state)));
+
+    /// <summary>The bytes on disk for each byte of this store.</summary>
+    private static double CopiesOf(StoreState state) =>
+        LargeCopies
+        + ((DiskReserve.CopiesMax - LargeCopies) * (double)state.MemoryBytes / Math.Max(1, state.SizeBytes));
+}
+
+/// <summary>The last report of a voter.</summary>
+/// <param name="Room">Null if it has not reported.</param>
+/// <param name="ReportedAtSize">The size of this member's store when it requested the report.</param>
+internal sealed record VoterRoom(string Name, StoreRoom? Room, long ReportedAtSize, bool IsConnected)
+{
+    public bool IsSelf { get; init; }
+
+    public bool IsShort => Room?.Spare < 0;
+
+    public bool LimitsCluster => Room is { IsDedicated: true, IsSpent: false };
+}

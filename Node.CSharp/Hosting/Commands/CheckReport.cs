@@ -1,0 +1,65 @@
+using System.Text.Json.Serialization;
+using Kv.Core.Apply;
+using Kv.Node.Peers;
+
+namespace Kv.Node.Hosting.Commands;
+
+/// <summary>The output of <c>kvnode check -w json</c>, which docs/configuration.md describes. Null means that
+/// the check cannot tell.</summary>
+internal sealed class CheckReport
+{
+    public bool Passed => Checks.TrueForAll(check => check.Grade != CheckGrade.Failed);
+
+    public string? Start { get; set; }
+
+    public bool? HasData { get; set; }
+
+    public string? ClusterId { get; set; }
+
+    public string? MemberId { get; set; }
+
+    public CheckedMember[]? Members { get; set; }
+
+    public long? Revision { get; set; }
+
+    public ulong? LastIndex { get; set; }
+
+    public ulong? LastTerm { get; set; }
+
+    public long? FreeBytes { get; set; }
+
+    public string? Backup { get; set; }
+
+    public string? BackupClusterId { get; set; }
+
+    public List<CheckResult> Checks { get; } = [];
+}
+
+internal sealed record CheckedMember(string Id, string Name, string[] PeerUrls, bool IsLearner)
+{
+    public static CheckedMember Of(Member member) =>
+        new(PeerHeaders.Hex(member.Id), member.Name, member.PeerUrls, member.IsLearner);
+}
+
+internal enum CheckGrade
+{
+    [JsonStringEnumMemberName("ok")]
+    Ok,
+
+    /// <summary>The node would start, but there is a problem.</summary>
+    [JsonStringEnumMemberName("warning")]
+    Warning,
+
+    /// <summary>The node would not start, or its identity file is invalid.</summary>
+    [JsonStringEnumMemberName("failed")]
+    Failed,
+}
+
+/// <summary>One line of the output of <c>kvnode check</c>.</summary>
+/// <param name="What">The subject of the check.</param>
+internal sealed record CheckResult(CheckGrade Grade, string What, string Text);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(CheckReport))]
+internal sealed partial class CheckJson : JsonSerializerContext;

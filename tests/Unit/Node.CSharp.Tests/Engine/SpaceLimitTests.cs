@@ -1,0 +1,43 @@
+using System.Globalization;
+using Kv.Core.Apply;
+using Kv.Node.Engine.Replication;
+using Xunit;
+
+namespace Kv.Node.Tests.Engine;
+
+public sealed class SpaceLimitTests
+{
+    /// <param name="disks">The spare bytes and the state of each voter's disk; this member comes
+    /// first.</param>
+    [Theory]
+    [InlineData("900 own, 800 own, 100 own", "100 own", 50, true)]
+    [InlineData("900 own, 800 own, -1 own", "-1 own", -1, false)]
+    [InlineData("900 own, 800 own, -1 shared", "800 own", 400, false)]
+    [InlineData("900 own, 800 own, -1 spent", "800 own", 400, false)]
+    [InlineData("900 own, 800 own, 100 down", "800 own", 400, false)]
+    [InlineData("900 own, 800 down, 100 shared", "100 shared", 50, false)]
+    [InlineData("900 own, -1 shared, -1 shared", "-1 shared", -1, false)]
+    [InlineData("-1 shared, 800 own, 700 own", "-1 shared", -1, true)]
+    [InlineData("100 shared", "100 shared", 50, false)]
+    public void The_first_dedicated_disk_or_a_majority_of_disks_limits_the_store(
+        string disks, string first, long admitted, bool hasOtherMajority)
+    {
+        var voters = disks.Split(", ")
+            .Select((disk, place) => Parse(disk) with { IsSelf = place == 0 })
+            .ToList();
+
+        var limit = SpaceLimit.Of(StoreState.CreateJoining(1, []), voters[0], voters, segmentBytes: 0);
+
+        Assert.Equal((first, admitted), (limit.Disk!.Name, limit.AdmittedBytes));
+        Assert.Equal(hasOtherMajority, limit.HasOtherMajority);
+    }
+
+    private static VoterRoom Parse(string disk)
+    {
+        var (spare, state) =
+            (long.Parse(disk.Split(' ')[0], CultureInfo.InvariantCulture), disk.Split(' ')[1]);
+        var room = new StoreRoom(
+            0, 0, Spare: spare, IsDedicated: state != "shared", IsSpent: state == "spent");
+        return new(disk, room, ReportedAtSize: 0, IsConnected: state != "down");
+    }
+}
