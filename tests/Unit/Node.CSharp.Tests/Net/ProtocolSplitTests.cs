@@ -85,10 +85,16 @@ public sealed class ProtocolSplitTests
     {
         await using var server = await Server.StartAsync(undecidedMax: 1);
         using var first = await server.ConnectAsync();
-        Assert.Equal("", await GetAsync(server));
+        using var second = await server.ConnectAsync();
 
-        await first.SendAsync(SimpleGet);
-        Assert.StartsWith("HTTP/1.1 200", await ReadAllAsync(first), StringComparison.Ordinal);
+        // The server may handle them in either order.
+        var (ofFirst, ofSecond) = (ReadAllAsync(first), ReadAllAsync(second));
+        var closed = await Task.WhenAny(ofFirst, ofSecond);
+        Assert.Equal("", await closed);
+
+        var (open, response) = closed == ofFirst ? (second, ofSecond) : (first, ofFirst);
+        await open.SendAsync(SimpleGet);
+        Assert.StartsWith("HTTP/1.1 200", await response, StringComparison.Ordinal);
 
         // The connection releases its slot shortly after its protocol was detected.
         using var patience = new CancellationTokenSource(Patience);
