@@ -112,6 +112,24 @@ let afterStall (part: Stall) (attempt: int) (raft: RaftState) : RaftState option
     else
         None
 
+/// The state just before a leader's patience with uncommitted entries ends; None if it has none.
+let afterBlock (raft: RaftState) : RaftState option =
+    let state = (beforeTimeout raft).Node
+
+    let waits = {
+        noWaits with
+            Committing = {
+                Reached = uint64 state.Commit
+                Ticks = 2 * state.Options.ElectionTicks
+            }
+            BlockedChecks = 1
+    }
+
+    if NodeState.isLeader state && state.Log.LastIndex > state.Commit then
+        Some(RaftState { state with Waits = waits })
+    else
+        None
+
 let never: Term = Limits.countMax * 1UL<term>
 
 /// A recipient that has a later term on its disk should ignore the packet, also after a restart. `ignoresAll`

@@ -19,7 +19,7 @@ let private outcomes scenario history (merged: Member) (action: Action) = [
 
     match action with
     | Heartbeat ->
-        for other in Timeout :: Host.variants merged (Stalled(Stall.Log, 0)) do
+        for other in Timeout :: Blocked :: Host.variants merged (Stalled(Stall.Log, 0)) do
             outcome scenario history merged other
     | Receive { Content = Content.Message message } ->
         let body = message.Value.Body
@@ -44,7 +44,7 @@ let private draw (random: Random) (scenario: Scenario) (cluster: Cluster) =
     match random.Next 20, pick scenario.Chances with
     | 0, _ -> List.replicate (random.Next 40) (id, Heartbeat)
     | luck, _ when luck > 3 && not work.IsEmpty -> [ pick work ]
-    | _, At(ids, action) when not (action.IsTimeout || action.IsStalled) ->
+    | _, At(ids, action) when not (action.IsTimeout || action.IsStalled || action.IsBlocked) ->
         let id = pick ids
         [ id, pick (Host.variants cluster.Nodes[id] action) ]
     | _ -> [ id, Heartbeat ]

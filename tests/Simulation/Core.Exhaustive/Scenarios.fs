@@ -177,6 +177,13 @@ let private twoReads = {
         Goals = [ Commit; ServedRead ]
 }
 
+let private blockedLeader = {
+    three with
+        Name = "blocked-leader"
+        Chances = [ at 1 (Write 1); at 1 Blocked; at 1 Read ]
+        Goals = [ Election; Commit; ServedRead ]
+}
+
 let private transfer = {
     three with
         Name = "transfer"
@@ -406,6 +413,7 @@ let short = [
     lateRenewal
     hungDisk
     stalledLeader
+    blockedLeader
 ]
 
 let private extend (inFlight: int) (chances: Chance list) (scenario: Scenario) = {

@@ -133,6 +133,9 @@ let private start (turn: Turn) (action: Action) =
     | Stalled(part, attempt) ->
         turn.Note $"{part} has stalled"
         Merging.afterStall part attempt turn.Raft |> Option.iter (tick turn)
+    | Blocked ->
+        turn.Note "Nothing was committed for a long time"
+        Merging.afterBlock turn.Raft |> Option.iter (tick turn)
     | Crash surviving -> crash turn surviving
     | Join id -> Joins.decide turn (NodeId id) null
     | RequestPromotion -> Joins.requestPromotion turn

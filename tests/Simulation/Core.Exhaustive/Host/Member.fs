@@ -88,6 +88,8 @@ type Action =
     | Timeout
     /// A tick after a long wait for the log or the store. `Attempt` selects the successor.
     | Stalled of Part: Stall * Attempt: int
+    /// A quorum check of a leader that has committed nothing for a long time.
+    | Blocked
     /// The member restarts. This many of its pending records survive.
     | Crash of Surviving: int
     /// The machine restarts with an empty disk.
