@@ -53,7 +53,8 @@ internal static partial class Log
     public static partial void QuotaExceeded(this ILogger logger, long bytes, long quota, string advice);
 
     [LoggerMessage(238, LogLevel.Warning,
-        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: raised the alarm NOSPACE; {Advice}")]
+        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, "
+        + "half of the available memory: raised the alarm NOSPACE; {Advice}")]
     public static partial void MemoryExceeded(this ILogger logger, long bytes, long limit, string advice);
 
     [LoggerMessage(239, LogLevel.Warning,

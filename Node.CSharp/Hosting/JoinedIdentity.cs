@@ -82,7 +82,8 @@ internal static class JoinedIdentity
     public static void WarnOfOtherCluster(NodeContext node, IPeerQuestions peers) =>
         node.RunInBackground(async () =>
         {
-            if (await FindOtherClusterAsync(node.Options, node.ClusterId, peers, node.Stopping) is { } warning)
+            if (await FindOtherClusterAsync(node.Options, node.ClusterId, peers, node.Stopping)
+                is { } warning)
             {
                 node.Logger.ConfigurationWarning(warning);
             }

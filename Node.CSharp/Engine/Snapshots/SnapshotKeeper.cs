@@ -76,7 +76,8 @@ internal sealed class SnapshotKeeper(NodeContext node, SnapshotStore store, LogW
 
     /// <summary>The expected size of a state's snapshot, if it packs as well as the last one.</summary>
     public long FileBytesFor(StoreState state) =>
-        (long)((state.SizeBytes - state.DiskBytes) * Math.Min(1, store.FileBytes / (store.CurrentBytes + 1.0)));
+        (long)((state.SizeBytes - state.DiskBytes)
+            * Math.Min(1, store.FileBytes / (store.CurrentBytes + 1.0)));
 
     /// <summary>True if the last snapshot began at least this long ago, and another one would leave half of the time to other work.</summary>
     public bool HasRested(TimeSpan interval) =>

@@ -26,10 +26,12 @@ internal static class Bootstrap
     {
         var cluster = await IdentifyAsync(options, search, token);
 
-        // A joining member only knows the addresses of the others. It receives everything else from the leader.
+        // A joining member only knows the addresses of the others.
+        // It receives everything else from the leader.
         Member[] members = [.. cluster.Members];
         var state = cluster.EtcdRelease.Length > 0
-            ? StoreState.CreateJoining(cluster.ClusterId, members, EtcdReleases.RulesOf(cluster.EtcdRelease, options))
+            ? StoreState.CreateJoining(
+                cluster.ClusterId, members, EtcdReleases.RulesOf(cluster.EtcdRelease, options))
             : options.JoinsExistingCluster
             ? StoreState.CreateJoining(cluster.ClusterId, members)
             : StoreState.Create(cluster.ClusterId, members);

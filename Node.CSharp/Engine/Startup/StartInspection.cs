@@ -49,7 +49,8 @@ internal sealed class StartInspection(NodeOptions options, IDisk disk)
         if (options.ForceNewCluster)
         {
             throw new DataDirectoryException(
-                $"--force-new-cluster requires the data directory of a member, but {options.DataDir} contains none");
+                $"--force-new-cluster requires the data directory of a member, "
+                + $"but {options.DataDir} contains none");
         }
 
         return options.Joins ? new StartPlan.Join()
@@ -72,7 +73,8 @@ internal sealed class StartInspection(NodeOptions options, IDisk disk)
         if (snapshots.Any(snapshot => snapshot.Index > 0 || !_markers.Bootstrap.Exists))
         {
             throw new DataDirectoryException(
-                $"{options.DataDir} has snapshots but no log in {DataDirectory.Log(options)}: the log was moved "
+                $"{options.DataDir} has snapshots but no log in {DataDirectory.Log(options)}: "
+                + "the log was moved "
                 + $"or deleted (check --wal-dir); if it is lost, \"{SalvagedDirectory.CommandFor(options)}\" "
                 + "recovers the data of the snapshots; to start this member without data, move the data "
                 + "directory away");
@@ -121,7 +123,8 @@ internal sealed class StartInspection(NodeOptions options, IDisk disk)
         if (options.ForceNewCluster && (Own(latest.Value) is null || latest.Value.Configuration.Voters is []))
         {
             throw new DataDirectoryException(
-                $"--force-new-cluster: by its data, this member {self:x} is not part of cluster {cluster:x}: it "
+                $"--force-new-cluster: by its data, this member {self:x} "
+                + $"is not part of cluster {cluster:x}: it "
                 + "was removed, or has not received the cluster's data yet; use the directory of another "
                 + "member, or a snapshot");
         }
@@ -134,7 +137,8 @@ internal sealed class StartInspection(NodeOptions options, IDisk disk)
             throw new DataDirectoryException(
                 $"{options.DataDir} belongs to member {self:x} of cluster {cluster:x}, but --initial-cluster "
                 + $"makes this member {asked.MemberId:x} of cluster {asked.ClusterId:x}; use another "
-                + "--data-dir, or specify the --initial-cluster and token it was created with; if this member "
+                + "--data-dir, or specify the --initial-cluster and token "
+                + "it was created with; if this member "
                 + "was moved, use --initial-cluster-state=existing");
         }
 
@@ -149,7 +153,8 @@ internal sealed class StartInspection(NodeOptions options, IDisk disk)
         }
 
         var (known, given) = (string.Join(',', stored.PeerUrls), UrlList.Show(urls));
-        return $"{options.DataDir} belongs to the member at {known}, but the settings advertise {given}: if it "
+        return $"{options.DataDir} belongs to the member at {known}, "
+            + $"but the settings advertise {given}: if it "
             + $"has moved, run \"kvctl member update {self:x} --peer-urls {given}\"; for a new member, use "
             + "another --data-dir";
     }

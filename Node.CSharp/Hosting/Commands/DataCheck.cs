@@ -114,7 +114,8 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
         yield return member.Snapshot.Damaged is [var first, ..] ? first.Message : null;
         if (member.Log.Repair is { BytesCut: var bytes })
         {
-            yield return $"the log ends with an incomplete record of {bytes} bytes, which the start will remove";
+            yield return $"the log ends with an incomplete record of {bytes} bytes, "
+                + "which the start will remove";
         }
 
         if (state?.RemovedMembers.Contains(member.Log.Identity.MemberId) == true)

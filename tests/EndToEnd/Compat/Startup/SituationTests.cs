@@ -118,7 +118,8 @@ public sealed class SituationTests : IDisposable
         }
 
         string[] moved =
-            ["--initial-advertise-peer-urls=http://127.0.0.1:1", $"--initial-cluster={node.Name}=http://127.0.0.1:1"];
+            ["--initial-advertise-peer-urls=http://127.0.0.1:1",
+                $"--initial-cluster={node.Name}=http://127.0.0.1:1"];
         string[] more = situation switch
         {
             "another address" => [.. moved, "--initial-cluster-state=existing"],

@@ -142,7 +142,8 @@ public sealed class QuotaTests : IDisposable
         const string Advice = "of the store is history: compact it and set --auto-compaction-retention";
         using var cluster = await TestCluster.StartAsync(1, "--quota-backend-bytes=1000000");
         using var client = new Client(cluster.Nodes[0].ClientUrl);
-        var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[300_000]) };
+        var value = ByteString.CopyFrom(new byte[300_000]);
+        var put = new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = value };
         for (var i = 0; i < 3; i++)
         {
             await client.Kv.PutAsync(put);

@@ -112,7 +112,8 @@ internal sealed class SpaceRun(World world)
             }
 
             isWarned |= isNearlyFull;
-            Require(answer.Kind == AnswerKind.Value || ++failures < 200, $"writes succeed: {answer.Error?.Message}");
+            Require(answer.Kind == AnswerKind.Value || ++failures < 200,
+                $"writes succeed: {answer.Error?.Message}");
             Pass((double)_chance.Between(0, world.Swarm.ThinkMax) / VirtualTime.Second);
         }
 
@@ -146,7 +147,8 @@ internal sealed class SpaceRun(World world)
         if (!holds)
         {
             var members = world.Members.Select(member =>
-                $"{member.Name} uses {member.Disk.UsedBytes} of {member.Disk.Size}, {member.Engine?.Store.Room}");
+                $"{member.Name} uses {member.Disk.UsedBytes} of {member.Disk.Size}, "
+                + $"{member.Engine?.Store.Room}");
             throw new Violation("space", $"expected that {what}\n{string.Join('\n', members)}");
         }
     }

@@ -56,7 +56,8 @@ public sealed class JoinSettingsTests
     [InlineData("localhost", "localhost", "^$")]
     [InlineData("d.test", "a.test,b.test", "^$")]
     [InlineData("localhost", "a.test,b.test", "^refused: .* move it away .* use --join localhost$")]
-    [InlineData("localhost", "localhost:3380", "^this member keeps its stored host localhost, .*localhost:3380")]
+    [InlineData("localhost", "localhost:3380",
+        "^this member keeps its stored host localhost, .*localhost:3380")]
     [InlineData("d.test", "localhost", "^this member keeps its stored host d.test")]
     public void A_list_that_contradicts_the_stored_host_is_reported(
         string stored, string list, string expected)
