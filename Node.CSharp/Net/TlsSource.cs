@@ -74,9 +74,8 @@ internal sealed class TlsSource
                 RevocationMode = X509RevocationMode.NoCheck,
                 TrustMode = X509ChainTrustMode.CustomRootTrust,
             },
-            // Without resumption, .NET also sets up OpenSSL again for each handshake. On Linux, a session ends with the material, and
-            // Accept checks its certificate again. It lacks intermediate authorities then, which a cluster key never has.
-            AllowTlsResume = !_options.RequestsCertificate || (_options.UsesClusterKey && Name != PeerPort && OperatingSystem.IsLinux()),
+            // A resumed session keeps its certificate, which locks a client out after a renewal.
+            AllowTlsResume = !_options.RequestsCertificate,
             EnabledSslProtocols = TlsVersions.Allowed(_node),
             CipherSuitesPolicy = CipherSuites.PolicyOf(_node.CipherSuites),
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => Accept(

@@ -145,7 +145,7 @@ public sealed class ClusterKeyTests : IAsyncLifetime
     [Theory]
     [InlineData("-tls1_2")]
     [InlineData("-tls1_3")]
-    public async Task A_resumed_session_ends_when_its_certificate_expires_or_is_revoked(string version)
+    public async Task No_session_outlasts_its_certificate_or_hides_the_renewed_one(string version)
     {
         using var authority = X509Certificate2.CreateFromPemFile(In("kv.key"));
         using var signer = authority.GetECDsaPrivateKey()!;
@@ -153,25 +153,32 @@ public sealed class ClusterKeyTests : IAsyncLifetime
         using var cluster = TestCluster.PlanSecure(1, Words("--cluster-key-file @kv.key --client-crl-file @revoked.crl"));
         await cluster.StartAllAsync();
 
-        Assert.True(await ResumesAsync(serial: 1, DateTimeOffset.UtcNow.AddDays(1)));
+        await IssueAsync(serial: 1, DateTimeOffset.UtcNow.AddDays(1));
+        Assert.Contains("200 OK", await GetAsync("-sess_out"), StringComparison.Ordinal);
+        // Without a ticket, OpenSSL saves no session.
+        var resume = File.Exists(In("session")) ? "-sess_in" : "-sess_out";
         Revoke(serial: 1);
-        Assert.DoesNotContain("200 OK", await GetAsync("-sess_in"), StringComparison.Ordinal);
+        Assert.DoesNotContain("200 OK", await GetAsync(resume), StringComparison.Ordinal);
+        await IssueAsync(serial: 2, DateTimeOffset.UtcNow.AddDays(1));
+        Assert.Contains("200 OK", await GetAsync(resume), StringComparison.Ordinal);
 
         // On a busy machine, the certificate may expire too early.
         var (seconds, end) = (1, DateTimeOffset.UtcNow);
-        await Eventually.Holds(() => ResumesAsync(serial: 2, end = DateTimeOffset.UtcNow.AddSeconds(seconds *= 2)), "a session is resumed");
+        await Eventually.Holds(
+            async () =>
+            {
+                await IssueAsync(serial: 3, end = DateTimeOffset.UtcNow.AddSeconds(seconds *= 2));
+                return (await GetAsync("-sess_out")).Contains("200 OK", StringComparison.Ordinal);
+            },
+            "a brief certificate is accepted");
         await Eventually.Holds(() => DateTimeOffset.UtcNow > end.AddSeconds(1), "the certificate expires");
-        Assert.DoesNotContain("200 OK", await GetAsync("-sess_in"), StringComparison.Ordinal);
-        Assert.DoesNotContain("200 OK", await GetAsync("-sess_out"), StringComparison.Ordinal);
+        Assert.DoesNotContain("200 OK", await GetAsync(resume), StringComparison.Ordinal);
 
-        async Task<bool> ResumesAsync(byte serial, DateTimeOffset until)
+        async Task IssueAsync(byte serial, DateTimeOffset until)
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
             using var user = new CertificateRequest("CN=anna", key, HashAlgorithmName.SHA256).Create(authority, authority.NotBefore, until, [serial]);
             await File.WriteAllTextAsync(In("anna.pem"), $"{user.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
-            await GetAsync("-sess_out");
-            var output = await GetAsync("-sess_in");
-            return output.Contains("Reused,", StringComparison.Ordinal) && output.Contains("200 OK", StringComparison.Ordinal);
         }
 
         async Task<string> GetAsync(string session) => (await Command.TryAsync(
