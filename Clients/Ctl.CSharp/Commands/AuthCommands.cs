@@ -163,6 +163,7 @@ internal sealed class UserPasswordCommand : CtlCommand
     {
         Invocation.Require(run.Words.Length == 1, "user passwd command requires user name as its argument");
         var request = new AuthUserChangePasswordRequest { Name = run.Words[0], Password = Secret.ReadNew(run.Words[0], run.Get(_interactive)) };
+        request.MustTakeEffect = true;
         using var connection = await run.ConnectAsync();
         var response = await connection.WriteAsync(Rpc.UserChangePassword, request);
         run.Print(Reply.Of(response, response.Header, output => output.Line("Password updated")));

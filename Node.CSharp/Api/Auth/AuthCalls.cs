@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -81,7 +82,11 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
             throw EtcdErrors.UserEmpty;
         }
 
-        var hash = request.Options?.NoPassword == true ? "" : await passwords.HashAsync(request.Password, token);
+        // As in etcd, the password of a new user comes before its hash.
+        var hashed = request.Password.Length == 0 ? request.HashedPassword : "";
+        var hash = request.Options?.NoPassword == true
+            ? ""
+            : await passwords.ChooseHashAsync(request.Password, hashed, token);
         return new AuthUserAddResponse
         {
             Header = await ChangeAsync(AuthChange.NewUserAdd(request.Name, hash), caller, token),
@@ -112,7 +117,19 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
     public async ValueTask<AuthUserChangePasswordResponse> UserChangePasswordAsync(
         AuthUserChangePasswordRequest request, Caller caller, CallToken token)
     {
-        var hash = await passwords.HashAsync(request.Password, token);
+        var hash = await passwords.ChooseHashAsync(request.Password, request.HashedPassword, token);
+        if (request.MustTakeEffect && (request.Password + request.HashedPassword).Length > 0)
+        {
+            var state = await ReadAsync(auth => auth.CheckRoot(caller), token);
+            if (state.Auth.FindUser(request.Name) is { HasPassword: false })
+            {
+                throw new EtcdException(
+                    StatusCode.FailedPrecondition,
+                    "auth: this user was created without a password and cannot get one: "
+                    + "delete it and add it again");
+            }
+        }
+
         return new AuthUserChangePasswordResponse
         {
             Header = await ChangeAsync(AuthChange.NewUserPassword(request.Name, hash), caller, token),

@@ -14,6 +14,9 @@ internal sealed class UserRequest
     [JsonProperty("password")]
     public string? Password { get; set; }
 
+    [JsonProperty("mustTakeEffect")]
+    public bool? MustTakeEffect { get; set; }
+
     [JsonProperty("options")]
     public UserOptions? Options { get; set; }
 

@@ -47,6 +47,7 @@ public sealed class SetKvUserCommand : KvConnectedCommandBase
             {
                 Name = name,
                 Password = new NetworkCredential(string.Empty, Credential?.Password ?? Password).Password,
+                MustTakeEffect = true,
             };
             Send((client, call) => client.AuthChangeAsync("user/changepw", request, call));
         });

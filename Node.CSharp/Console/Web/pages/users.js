@@ -102,7 +102,7 @@ export async function show(element, parameters, signal) {
       fields: [make('label', { for: 'new-password' }, 'New password'), password],
       what: () => `This changes the password of ${label(fromText(name))}, who must sign in again.`,
       lines: () => ({ kvctl: kvctl(`user passwd ${shellWord(fromText(name))}`), powershell: `Set-KvUser ${powershellText(fromText(name))} (Read-Host -AsSecureString)` }),
-      act: () => call('/v3/auth/user/changepw', { name, password: password.value }),
+      act: () => call('/v3/auth/user/changepw', { name, password: password.value, mustTakeEffect: true }),
       done: 'Password changed.',
       button: 'Change',
     }, signal);

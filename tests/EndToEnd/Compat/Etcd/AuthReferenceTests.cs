@@ -138,6 +138,14 @@ public sealed class AuthReferenceTests
         root:rp auth/user/changepw {"name":"u1","password":"p2"}
         u1:p1 kv/range {"key":"<a>"}
         u1:p2 kv/range {"key":"<a>"}
+        root:rp auth/user/changepw {"name":"u1","password":""}
+        - auth/authenticate {"name":"u1","password":""}
+        - auth/authenticate {"name":"u1","password":"p2"}
+        root:rp auth/user/changepw {"name":"u1","hashedPassword":"JDJhJDA0JGFiY2RlZmdoaWprbG1ub3BxcnN0dXVmei9jcExXZE9tblQ5ZTloQW4uV0YuWU10V0ZMVXFL"}
+        - auth/authenticate {"name":"u1","password":""}
+        u1:p3 kv/range {"key":"<a>"}
+        root:rp auth/user/changepw {"name":"u1","password":"p4","mustTakeEffect":true}
+        u1:p4 kv/range {"key":"<a>"}
         root:rp auth/user/delete {"name":"u1"}
         u1:p2 kv/range {"key":"<a>"}
         root:rp auth/disable {}
