@@ -1,7 +1,9 @@
 // Entry point of kvnode: runs a command, or reads the settings and runs a node until it is stopped. Startup errors are printed in
 // one line.
+using Kv;
 using Kv.Node.Hosting;
 using Kv.Node.Hosting.Commands;
+using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -13,6 +15,10 @@ if (!OperatingSystem.IsWindows() && string.IsNullOrEmpty(Environment.GetEnvironm
 }
 
 Terminal.Prepare();
+if (EnvironmentProxy.Find() is { } proxy)
+{
+    HttpClient.DefaultProxy = proxy;
+}
 
 try
 {
@@ -70,6 +76,6 @@ try
 }
 catch (Exception error) when (StartFailure.Explain(error) is { } reason)
 {
-    Console.Error.WriteLine($"kvnode: {reason}");
+    Console.Error.WriteLine(UrlText.WithoutCredentials($"kvnode: {reason}"));
     return 1;
 }

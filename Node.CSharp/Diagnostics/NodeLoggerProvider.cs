@@ -78,7 +78,7 @@ internal sealed class NodeLogger(NodeLoggerProvider log, string area) : ILogger
             logLevel,
             area,
             eventId.Id,
-            formatter(state, exception),
+            UrlText.WithoutCredentials(formatter(state, exception)),
             state as IReadOnlyList<KeyValuePair<string, object?>> ?? [],
             exception);
 }

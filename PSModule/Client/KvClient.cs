@@ -92,7 +92,12 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
         using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
         using var rest = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
         var body = GatewayJson.Write(EmptyRequest.Instance);
-        return await Task.WhenAll(endpoints.Select(AskAsync)).ConfigureAwait(false);
+        var answers = await Task.WhenAll(endpoints.Select(AskAsync)).ConfigureAwait(false);
+        return Options.Identity?.Problem is { } problem
+            ? Array.ConvertAll(answers, one => one.Item2 is KvTimeoutException or KvConnectionException
+                ? (null, KvLogin.WithoutToken(problem))
+                : one)
+            : answers;
 
         async Task<(StatusResponse?, KvException?)> AskAsync(KvEndpoint endpoint)
         {
@@ -296,8 +301,13 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     /// <summary>Removes values, which may be secret, but keeps keys.</summary>
     private static string WithoutValues(byte[] body) => ShownValue.Replace(Encoding.UTF8.GetString(body), "\"value\":\"***\"");
 
-    private static KvException NoneLeft(List<KvException> failures)
+    private KvException NoneLeft(List<KvException> failures)
     {
+        if (Options.Identity?.Problem is { } problem)
+        {
+            return KvLogin.WithoutToken(problem);
+        }
+
         var last = failures[failures.Count - 1];
         if (failures.Find(static f => f.IsSlow) is { } slow)
         {

@@ -61,6 +61,16 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
     /// <summary>True if a login was refused because authentication is disabled.</summary>
     public static bool SaysAuthIsDisabled(KvException refusal) => refusal.Message.Contains("authentication is not enabled");
 
+    /// <summary>The error for a platform that issues no identity token. Locks and watches outlast
+    /// it.</summary>
+    public static KvConnectionException WithoutToken(string problem) =>
+        new(KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, problem)
+        {
+            Code = KvStatusCode.Unavailable,
+            EndsCommand = true,
+            RecommendedAction = "Check the status of the CI platform, and run the job again.",
+        };
+
     /// <summary>Discards the token, so that the next call logs in again.</summary>
     public void Forget()
     {
@@ -177,15 +187,18 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         {
             return await identity.GetAsync(stop).ConfigureAwait(false);
         }
-        catch (Exception problem) when (problem is IOException or AuthenticationException)
+        catch (IOException problem)
         {
-            throw problem is IOException
-                ? new KvConnectionException(KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, problem.Message)
-                : new KvAuthorizationException(
-                    KvErrorId.AuthFailed,
-                    ErrorCategory.AuthenticationError,
-                    $"Cannot log in: {problem.Message.TrimEnd('.')}.")
-                { EndsCommand = true };
+            throw WithoutToken(problem.Message);
+        }
+        catch (AuthenticationException problem)
+        {
+            var message = $"Cannot log in: {problem.Message.TrimEnd('.')}.";
+            throw new KvAuthorizationException(
+                KvErrorId.AuthFailed, ErrorCategory.AuthenticationError, message)
+            {
+                EndsCommand = true,
+            };
         }
     }
 

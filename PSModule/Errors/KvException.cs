@@ -7,7 +7,7 @@ namespace Kv.PowerShell.Errors;
 public abstract class KvException : Exception
 {
     private protected KvException(string errorId, ErrorCategory category, string message, Exception? inner = null)
-        : base(Printable.Text(message), inner)
+        : base(UrlText.WithoutCredentials(Printable.Text(message)), inner)
     {
         ErrorId = errorId;
         Category = category;

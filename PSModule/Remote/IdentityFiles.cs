@@ -14,15 +14,31 @@ internal sealed class IdentityFiles
     public const string Value = "identity/" + RulesName;
 
     private const string RulesName = "identities.yaml";
+    private const int BytesMax = 4 << 20;
 
     /// <param name="paths">The rules, followed by the other files.</param>
-    /// <exception cref="IOException">A file is unreadable, or two have the same name.</exception>
+    /// <exception cref="IOException">A file is unreadable or too large, or two have the same
+    /// name.</exception>
     public IdentityFiles(string[] paths)
     {
         foreach (var path in paths)
         {
             var name = Contents.Count == 0 ? RulesName : Path.GetFileName(path);
-            Contents[name] = Contents.ContainsKey(name) ? throw new IOException($"Two files would be named {name}. Specify the rules first.") : File.ReadAllBytes(path);
+            if (Contents.ContainsKey(name))
+            {
+                throw new IOException($"Two files would be named {name}. Specify the rules first.");
+            }
+
+            // A device or a pipe has no length.
+            using var file = new BinaryReader(File.OpenRead(path));
+            var content = file.ReadBytes(BytesMax + 1);
+            if (content.Length > BytesMax)
+            {
+                throw new IOException(
+                    $"{path} exceeds {BytesMax >> 20} MiB, which is the most that a node reads.");
+            }
+
+            Contents[name] = content;
         }
     }
 

@@ -93,7 +93,10 @@ internal sealed class Connection : IDisposable
     }
 
     /// <summary>Returns the error for a caller whose time ran out before any attempt had failed.</summary>
-    public KvUnavailableException Unavailable() => new(_members.Problem ?? MemberPool.NoResponse(Settings, string.Join(", ", Settings.Endpoints)));
+    public KvUnavailableException Unavailable() => new(
+        Settings.Identity?.Problem
+        ?? _members.Problem
+        ?? MemberPool.NoResponse(Settings, string.Join(", ", Settings.Endpoints)));
 
     public Task PauseAsync(CancellationToken stop) => Task.Delay(Background.Pause, Time, stop);
 
@@ -155,6 +158,12 @@ internal sealed class Connection : IDisposable
                 member.NoteResponse();
                 _members.NoteSuccess();
                 return result;
+            }
+            catch (Exception problem) when (problem is TimeoutException or KvUnavailableException
+                && headers is null && Settings.Identity?.Problem is { } missing)
+            {
+                // The platform has failed, and not the member.
+                latest = new KvUnavailableException(missing, problem);
             }
             catch (Exception problem) when (problem is RpcException or TimeoutException or OperationCanceledException)
             {

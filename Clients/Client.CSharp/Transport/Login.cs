@@ -94,10 +94,10 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
 
     private async Task<Headers> AuthenticateAsync()
     {
-        // With a shorter limit than the call's, the error names the platform instead of the member.
-        var request = settings.Identity is { } identity
-            ? new() { Name = settings.User, Password = await GetTokenAsync(identity, settings.SetupTimeout * 0.8).ConfigureAwait(false) }
-            : Request(settings);
+        var token = settings.Identity is { } identity
+            ? await GetTokenAsync(identity, settings.SetupTimeout).ConfigureAwait(false)
+            : null;
+        var request = token is null ? Request(settings) : new() { Name = settings.User, Password = token };
         var options = new CallOptions(settings.IsCommand ? null : Headers.Anonymous.WithLeader, DateTime.UtcNow + settings.SetupTimeout, member.Left);
         try
         {

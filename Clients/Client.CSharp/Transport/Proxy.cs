@@ -1,13 +1,13 @@
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using Kv.Node.Net;
 
 namespace Kv.Client.Transport;
 
 /// <summary>The way to one host through the proxy in HTTPS_PROXY. A direct connection comes first, because many machines have that
 /// variable only for the internet.</summary>
-internal sealed class Proxy(Uri url, string host, int port)
+internal sealed class Proxy(Uri url, NetworkCredential? user, string host, int port)
 {
     private const int ResponseBytesMax = 16_384;
 
@@ -17,25 +17,10 @@ internal sealed class Proxy(Uri url, string host, int port)
 
     /// <summary>Returns null if no valid proxy applies.</summary>
     public static Proxy? For(string host, int port) =>
-        Variable("HTTPS_PROXY") is { Length: > 0 } text && !IsExempt(host, port, Variable("NO_PROXY"))
-        && Uri.TryCreate(text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}", UriKind.Absolute, out var url)
-        && url.Scheme is "http" or "https"
-            ? new(url, host, port)
+        EnvironmentProxy.Read("HTTPS_PROXY") is { Url.Scheme: "http" or "https" } proxy
+        && !EnvironmentProxy.IsExempt(host, port)
+            ? new(proxy.Url, proxy.Login, host, port)
             : null;
-
-    /// <summary>Follows Go's rules. Those of .NET lack networks, ports and subdomains.</summary>
-    public static bool IsExempt(string host, int port, string exemptions)
-    {
-        var address = IPAddress.TryParse(host, out var parsed) ? parsed : null;
-        var suffix = string.Create(CultureInfo.InvariantCulture, $":{port}");
-        return (address is null ? host.Equals("localhost", StringComparison.OrdinalIgnoreCase) : IPAddress.IsLoopback(address))
-            || exemptions.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-                .Any(entry => Matches(entry) || (entry.EndsWith(suffix, StringComparison.Ordinal) && Matches(entry[..^suffix.Length])));
-
-        bool Matches(string entry) => entry == "*" || (address is not null
-            ? IPNetwork.TryParse(entry, out var network) ? network.Contains(address) : IPAddress.TryParse(entry, out var one) && one.Equals(address)
-            : host.Equals(entry, StringComparison.OrdinalIgnoreCase) || host.EndsWith($".{entry.TrimStart('*', '.')}", StringComparison.OrdinalIgnoreCase));
-    }
 
     /// <exception cref="ProxyException">Neither way works. The inner exception is that of the direct attempt.</exception>
     public async Task<Socket> ConnectAsync(CancellationToken stop)
@@ -76,8 +61,8 @@ internal sealed class Proxy(Uri url, string host, int port)
     public void OpenTunnel(Socket socket)
     {
         var target = $"{(host.Contains(':', StringComparison.Ordinal) ? $"[{host}]" : host)}:{port}";
-        var login = url.UserInfo.Length == 0 ? ""
-            : $"Proxy-Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)))}\r\n";
+        var secret = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user?.UserName}:{user?.Password}"));
+        var login = user is null ? "" : $"Proxy-Authorization: Basic {secret}\r\n";
         using var stream = new NetworkStream(socket);
         stream.Write(Encoding.UTF8.GetBytes($"CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{login}\r\n"));
         // One byte at a time, because the server's first bytes follow.
@@ -93,10 +78,6 @@ internal sealed class Proxy(Uri url, string host, int port)
             throw new IOException(status);
         }
     }
-
-    private static string Variable(string name) => (Environment.GetEnvironmentVariable(name) is { Length: > 0 } value
-        ? value
-        : Environment.GetEnvironmentVariable(name.ToLowerInvariant()) ?? "").Trim();
 }
 
 internal sealed class ProxyException(string message, Exception? direct = null) : IOException(message, direct);

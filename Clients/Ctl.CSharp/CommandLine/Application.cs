@@ -35,7 +35,7 @@ internal static class Application
         {
             if (problem.Message.Length > 0)
             {
-                Console.Error.WriteLine($"Error: {problem.Message}");
+                Console.Error.WriteLine(UrlText.WithoutCredentials($"Error: {problem.Message}"));
             }
 
             return (int)CtlException.CodeOf(problem);

@@ -86,7 +86,8 @@ internal sealed class GlobalFlags
             foreach (var flag in All.Where(flag => flag != Help && flag != _password && flag != _identity && flag != _token && flag != _user))
             {
                 var value = flag.IsGiven(parsed) ? parsed.GetValue(flag) : Environment.GetEnvironmentVariable(Variable(flag));
-                await Console.Error.WriteLineAsync($"{Variable(flag)}={value ?? flag.DefaultText}");
+                var line = $"{Variable(flag)}={value ?? flag.DefaultText}";
+                await Console.Error.WriteLineAsync(UrlText.WithoutCredentials(line));
             }
         }
 
@@ -96,7 +97,9 @@ internal sealed class GlobalFlags
             ? [] : await SrvDiscovery.FindAsync(domain, Value(parsed, _domainService), isInsecureDiscovery);
         var profile = Value(parsed, _profile) is { Length: > 0 } name ? ReadProfile(name) : null;
         var identity = Identity(parsed);
-        var (user, password) = identity is null ? Login(Value(parsed, _user), Value(parsed, _password), "Password: ") : (Value(parsed, _user).Split(':')[0], "");
+        var (user, password) = identity is not null ? (Value(parsed, _user).Split(':')[0], "")
+            : IsCertificateLogin(parsed) ? ("", "")
+            : Login(Value(parsed, _user), Value(parsed, _password), "Password: ");
         Invocation.Require(identity is null || user.Length > 0, "--identity needs --user");
         return new ClientSettings
         {
@@ -122,7 +125,8 @@ internal sealed class GlobalFlags
         };
     }
 
-    /// <summary>Returns null if there is none, or the command line has another login.</summary>
+    /// <summary>Returns null if there is none, or if it comes from the variable and there is another
+    /// login.</summary>
     /// <exception cref="CtlException">A setting is invalid.</exception>
     public IdentitySource? Identity(ParseResult parsed)
     {
@@ -130,7 +134,10 @@ internal sealed class GlobalFlags
         var hasSecret = _password.IsGiven(parsed) || _token.IsGiven(parsed) || _user.Get(parsed).Contains(':');
         Invocation.Require(!hasSecret || _identity.Get(parsed).Length == 0, "--identity cannot be used with a password or --auth-jwt-token");
         Invocation.Require(source.Length > 0 || !_audience.IsGiven(parsed), "--audience needs --identity");
-        return hasSecret || source.Length == 0 ? null : Connector.Checked(() => new IdentitySource(source, Value(parsed, _audience)));
+        var yields = !_identity.IsGiven(parsed) && (HasSecret(parsed) || IsCertificateLogin(parsed));
+        return yields || source.Length == 0
+            ? null
+            : Connector.Checked(() => new IdentitySource(source, Value(parsed, _audience)));
     }
 
     public TimeSpan CommandTimeout(ParseResult parsed) => Value(parsed, _commandTimeout);
@@ -158,6 +165,19 @@ internal sealed class GlobalFlags
             throw new CtlException(ExitCode.BadArguments, problem.Message);
         }
     }
+
+    private bool HasSecret(ParseResult parsed) =>
+        (Value(parsed, _password) + Value(parsed, _token)).Length > 0 || Value(parsed, _user).Contains(':');
+
+    /// <summary>True if a certificate replaces both ETCDCTL_IDENTITY and its user.</summary>
+    private bool IsCertificateLogin(ParseResult parsed) =>
+        Value(parsed, _identity).Length > 0
+        && !HasSecret(parsed)
+        && IdentitySource.YieldsToCertificate(
+            hasCertificateArgument: _cert.IsGiven(parsed),
+            hasUserArgument: _user.IsGiven(parsed),
+            hasCertificate: Value(parsed, _cert).Length > 0,
+            hasUser: Value(parsed, _user).Length > 0);
 
     private bool Is36(ParseResult parsed) => Value(parsed, _compatibility) switch
     {

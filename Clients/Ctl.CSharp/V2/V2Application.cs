@@ -51,7 +51,8 @@ internal static class V2Application
             output.Flush();
             if (problem.Message.Length > 0)
             {
-                await Console.Error.WriteLineAsync(isGrouped ? problem.Message : $"Error:  {problem.Message}");
+                await Console.Error.WriteLineAsync(
+                    UrlText.WithoutCredentials(isGrouped ? problem.Message : $"Error:  {problem.Message}"));
             }
 
             return problem is KvException failure ? (int)CtlException.CodeOf(failure) : (int)(isGrouped ? V2ExitCode.BadArguments : V2ExitCode.ServerError);

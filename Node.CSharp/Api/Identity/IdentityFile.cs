@@ -8,7 +8,8 @@ namespace Kv.Node.Api.Identity;
 internal sealed record Issuer(IssuerRules Rules, IssuerKeys Keys);
 
 /// <summary>The issuers of --identity-file, as the file changes.</summary>
-internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvider clock, ILogger logger) : IDisposable
+internal sealed class IdentityFile(
+    string path, NodeMetrics metrics, TimeProvider clock, ILogger logger) : IDisposable
 {
     private const int BytesMax = 4 << 20;
 
@@ -17,12 +18,12 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
     /// <summary>They outlast changes to the file, because their issuer may be down.</summary>
     private Dictionary<KeySource, IssuerKeys> _keys = [];
 
-    private volatile Dictionary<string, Issuer>? _issuers;
+    private volatile Issuer[]? _issuers;
     private byte[]? _seen;
     private byte[]? _loaded;
 
     /// <summary>Null while the file is invalid. Each change creates a new object.</summary>
-    public IReadOnlyDictionary<string, Issuer>? Issuers => _issuers;
+    public IReadOnlyList<Issuer>? Issuers => _issuers;
 
     /// <exception cref="OptionsException">The file is unreadable or too large.</exception>
     public static byte[] Read(string path)
@@ -30,10 +31,18 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
         try
         {
             // Editors on Windows must be able to replace it at any time.
-            using var file = new BinaryReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-            return file.BaseStream.Length is <= BytesMax and var length ? file.ReadBytes((int)length) : throw new IOException($"it exceeds {BytesMax >> 20} MiB");
+            const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
+            using var file = new BinaryReader(new FileStream(path, FileMode.Open, FileAccess.Read, Shared));
+            var length = file.BaseStream.Length;
+            if (length > BytesMax)
+            {
+                throw new IOException($"it exceeds {BytesMax >> 20} MiB");
+            }
+
+            return file.ReadBytes((int)length);
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or NotSupportedException)
+        catch (Exception problem)
+            when (problem is IOException or UnauthorizedAccessException or NotSupportedException)
         {
             throw new OptionsException($"cannot read {Path.GetFileName(path)}: {problem.Message}");
         }
@@ -50,7 +59,8 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
         while (await _timer.WaitForNextTickAsync());
     }
 
-    /// <summary>Applies a change before it returns. The task completes when the keys that were due have been read.</summary>
+    /// <summary>Applies a change before it returns. The task completes when the keys that were due have been
+    /// read.</summary>
     public Task PollAsync()
     {
         var (content, failure) = (Array.Empty<byte>(), default(OptionsException));
@@ -64,7 +74,8 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
         }
 
         // A change must be seen twice. Half a file could have half a rule, which admits more.
-        if (_loaded is null || (content.AsSpan().SequenceEqual(_seen) && !content.AsSpan().SequenceEqual(_loaded)))
+        var isStable = content.AsSpan().SequenceEqual(_seen);
+        if (_loaded is null || (isStable && !content.AsSpan().SequenceEqual(_loaded)))
         {
             Load(content, failure);
         }
@@ -82,10 +93,22 @@ internal sealed class IdentityFile(string path, NodeMetrics metrics, TimeProvide
         _loaded = content;
         try
         {
-            var issuers = failure is null ? new IdentityRules(path).Parse(content) : throw failure;
-            _keys = issuers.Values.ToDictionary(one => one.Source, one => _keys.GetValueOrDefault(one.Source) ?? new IssuerKeys(one.Source, clock, logger));
-            _issuers = issuers.ToDictionary(one => one.Key, one => new Issuer(one.Value, _keys[one.Value.Source]), StringComparer.Ordinal);
+            if (failure is not null)
+            {
+                throw failure;
+            }
+
+            var rules = new IdentityRules(path);
+            var issuers = rules.Parse(content);
+            _keys = issuers.Select(issuer => issuer.Source).Distinct().ToDictionary(
+                source => source,
+                source => _keys.GetValueOrDefault(source) ?? new IssuerKeys(source, clock, logger));
+            _issuers = Array.ConvertAll(issuers, issuer => new Issuer(issuer, _keys[issuer.Source]));
             logger.IdentityFileLoaded(path);
+            foreach (var warning in rules.Warnings)
+            {
+                logger.ConfigurationWarning(warning);
+            }
         }
         // Whatever the cause, a rule that was meant to be revoked must not stay in force.
         catch (Exception problem)

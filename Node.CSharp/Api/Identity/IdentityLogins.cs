@@ -6,8 +6,9 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Identity;
 
-/// <summary>Logins with the token of a pipeline or pod. The login token consists of the user name and that token, and each member
-/// verifies it independently. So a login writes nothing to the log, survives restarts, and expires with the platform's token.</summary>
+/// <summary>Logins with the token of a pipeline or pod. The login token consists of the user name and that
+/// token, and each member verifies it independently. So a login writes nothing to the log, survives restarts,
+/// and expires with the platform's token.</summary>
 internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILogger logger) : IDisposable
 {
     private const string Prefix = "oidc:";
@@ -21,9 +22,8 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
 
     private readonly IdentityVerifier _verifier = new(file, clock);
     private readonly LogRateLimiter _refusals = new(RefusalsPerSecond, clock);
-    private readonly ConcurrentDictionary<string, VerifiedIdentity> _verified = new(EqualityComparer<string>.Create(
-        // The end is a part of the signature. Hashing kilobytes for each call would cost more than many calls do.
-        string.Equals, text => string.GetHashCode(text.AsSpan(Math.Max(0, text.Length - 64)))));
+    private readonly ConcurrentDictionary<string, VerifiedIdentity> _verified =
+        new(EqualityComparer<string>.Create(string.Equals, HashOfEnd));
 
     private readonly Lock _adding = new();
     private long _cached;
@@ -31,14 +31,26 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
 
     public static bool IsLogin(string? token) => token?.StartsWith(Prefix, StringComparison.Ordinal) == true;
 
-    /// <exception cref="EtcdException">The login failed. The reason is only logged, because it would reveal the rules.</exception>
-    public async Task<(string Token, Workload Workload)> LogInAsync(string user, string password, ICallMetadata call, AuthState auth, CancellationToken token)
+    /// <exception cref="EtcdException">The login failed. The reason is only logged, because it would reveal
+    /// the rules.</exception>
+    public async Task<(string Token, Workload Workload)> LogInAsync(
+        string user, string password, ICallMetadata call, AuthState auth, CancellationToken token)
     {
         try
         {
-            var text = call.IsTls ? password.Trim() : throw new AuthenticationException("the connection does not use TLS");
+            if (!call.IsTls)
+            {
+                throw new AuthenticationException("the connection does not use TLS");
+            }
+
+            var text = password.Trim();
             var identity = await _verifier.VerifyAsync(user, text, token);
-            var login = identity.FindObstacle(auth) is { } obstacle ? throw new AuthenticationException(obstacle) : $"{Prefix}{Uri.EscapeDataString(user)}:{text}";
+            if (identity.FindObstacle(auth) is { } obstacle)
+            {
+                throw new AuthenticationException(obstacle);
+            }
+
+            var login = $"{Prefix}{Uri.EscapeDataString(user)}:{text}";
             Remember(login, identity);
             return (login, identity.Workload);
         }
@@ -53,11 +65,21 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
         }
     }
 
-    /// <summary>Returns null if the login token is not accepted. Clients then know that their call had no effect, and learn more
-    /// when they log in again.</summary>
-    public async ValueTask<VerifiedIdentity?> FindAsync(string login, ICallMetadata call, AuthState auth, CancellationToken token)
+    /// <summary>Returns null if the login token is not accepted. Clients then know that their call had no
+    /// effect, and learn more when they log in again.</summary>
+    public async ValueTask<VerifiedIdentity?> FindAsync(
+        string login, ICallMetadata call, AuthState auth, CancellationToken token)
     {
-        var identity = !call.IsTls ? null : _verified.TryGetValue(login, out var known) && known.IsCurrent() ? known : await VerifyAsync(login, token);
+        if (!call.IsTls)
+        {
+            return null;
+        }
+
+        if (!_verified.TryGetValue(login, out var identity) || !identity.IsCurrent())
+        {
+            identity = await VerifyAsync(login, token);
+        }
+
         return identity?.FindObstacle(auth) is null ? identity : null;
     }
 
@@ -67,11 +89,23 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
         _verifier.Dispose();
     }
 
+    /// <summary>The end is a part of the signature. Hashing kilobytes would cost more than many
+    /// calls.</summary>
+    private static int HashOfEnd(string login) =>
+        string.GetHashCode(login.AsSpan(Math.Max(0, login.Length - 64)));
+
     private async Task<VerifiedIdentity?> VerifyAsync(string login, CancellationToken token)
     {
+        if (login.Split(':', 3) is not [_, var user, var text])
+        {
+            return null;
+        }
+
         try
         {
-            return login.Split(':', 3) is [_, var user, var text] ? Remember(login, await _verifier.VerifyAsync(Uri.UnescapeDataString(user), text, token)) : null;
+            var identity = await _verifier.VerifyAsync(Uri.UnescapeDataString(user), text, token);
+            Remember(login, identity);
+            return identity;
         }
         catch (Exception problem) when (problem is AuthenticationException or EtcdException)
         {
@@ -79,14 +113,18 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
         }
     }
 
-    private VerifiedIdentity Remember(string login, VerifiedIdentity identity)
+    private void Remember(string login, VerifiedIdentity identity)
     {
         lock (_adding)
         {
             if (clock.GetElapsedTime(_sweptAt) > SweepInterval)
             {
                 _sweptAt = clock.GetTimestamp();
-                _cached -= _verified.Where(entry => !entry.Value.IsCurrent()).Sum(entry => _verified.TryRemove(entry) ? entry.Key.Length : 0);
+                foreach (var entry in _verified.Where(entry => !entry.Value.IsCurrent()))
+                {
+                    _verified.TryRemove(entry);
+                    _cached -= entry.Key.Length;
+                }
             }
 
             if (_cached > CachedMax)
@@ -96,7 +134,7 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
             }
 
             _cached += _verified.ContainsKey(login) ? 0 : login.Length;
-            return _verified[login] = identity;
+            _verified[login] = identity;
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Kv.Node.Options;
 
 namespace Kv.Node.Api.Identity;
@@ -7,83 +6,130 @@ namespace Kv.Node.Api.Identity;
 internal sealed record ClaimRule(string Name, string[] Values);
 
 /// <param name="Users">For each user, the rules of which one must match completely.</param>
-internal sealed record IssuerRules(KeySource Source, string[] Audiences, Dictionary<string, ClaimRule[][]> Users);
+internal sealed record IssuerRules(
+    KeySource Source, string[] Audiences, Dictionary<string, ClaimRule[][]> Users);
 
-/// <summary>Parses the file of --identity-file. Anything unknown, empty or repeated is an error, because ignoring it could widen
-/// access.</summary>
-internal sealed partial class IdentityRules(string path)
+/// <summary>Parses the file of --identity-file. Anything unknown, empty or repeated is an error, because
+/// ignoring it could widen access.</summary>
+internal sealed class IdentityRules(string path)
 {
-    private static readonly string[] GitHubIds = ["repository_id", "repository_owner_id"];
-    private static readonly string[] GitLabIds = ["project_id", "namespace_id"];
+    /// <summary>The issuers that give a token to anybody, with the claims that no stranger can have. Names do
+    /// not count there, because a stranger can register one that its owner has released.</summary>
+    private static readonly Dictionary<string, string[]> PublicIssuers = new()
+    {
+        ["token.actions.githubusercontent.com"] = ["repository_id", "repository_owner_id"],
+        ["gitlab.com"] = ["project_id", "namespace_id", "job_project_id", "job_namespace_id"],
+    };
 
-    /// <summary>Returns the issuers by their URL, without a final slash.</summary>
+    /// <summary>The rules that are valid, but may admit more than intended.</summary>
+    public List<string> Warnings { get; } = [];
+
+    /// <summary>Returns the entries. Several may have one URL, as self-managed Kubernetes clusters
+    /// do.</summary>
     /// <exception cref="OptionsException">The file is invalid.</exception>
-    public Dictionary<string, IssuerRules> Parse(byte[] content)
+    public IssuerRules[] Parse(byte[] content)
     {
         var name = Path.GetFileName(path);
-        var root = Map(YamlText.Parse(TextFile.Decode(content, name), name, isWhole: true) ?? new YamlMap(1, []), "the file", "issuers");
-        var issuers = new Dictionary<string, IssuerRules>(StringComparer.Ordinal);
-        foreach (var item in Items(Required(root, "issuers")))
+        var document = YamlText.Parse(TextFile.Decode(content, name), name, isWhole: true)
+            ?? new YamlMap(1, []);
+        return [.. Items(Required(Map(document, "the file", "issuers"), "issuers")).Select(ReadIssuer)];
+    }
+
+    private static IReadOnlyList<YamlValue> Items(YamlValue value) =>
+        value is YamlList list ? list.Items : [value];
+
+    private IssuerRules ReadIssuer(YamlValue entry)
+    {
+        var map = Map(
+            entry, "an issuer", "url", "audience", "users", "ca-file", "bearer-token-file", "keys-file");
+        var text = Text(Required(map, "url"), "url").TrimEnd('/');
+        var isValid = Uri.TryCreate(text, UriKind.Absolute, out var url)
+            && url is { Scheme: "https", UserInfo: "", Query: "", Fragment: "" };
+        Require(isValid, map, "url must be the issuer's https URL, as in the claim iss of its tokens");
+        var source = new KeySource(text, FileOf("ca-file"), FileOf("bearer-token-file"), FileOf("keys-file"));
+        var audiences = Values(Required(map, "audience"), "audience");
+        var users = new Dictionary<string, ClaimRule[][]>(StringComparer.Ordinal);
+        foreach (var (user, rules) in Map(Required(map, "users"), "users").Entries)
         {
-            var issuer = ReadIssuer(Map(item, "an issuer", "url", "audience", "users", "ca-file", "bearer-token-file", "keys-file"));
-            Require(issuers.TryAdd(issuer.Source.Url, issuer), item, $"{issuer.Source.Url} is listed twice: merge its users");
+            users[user.Text] = [.. Items(rules).Select(rule => ReadRule(user.Text, rule, url!.Host))];
         }
 
-        return issuers;
+        return new IssuerRules(source, audiences, users);
+
+        string FileOf(string key) =>
+            map.Find(key) is { } value
+                ? Path.Combine(Path.GetDirectoryName(path) ?? "", Text(value, key))
+                : "";
     }
 
-    private static IReadOnlyList<YamlValue> Items(YamlValue value) => value is YamlList list ? list.Items : [value];
-
-    [GeneratedRegex(@"^https://token\.actions\.|/_services/token$", RegexOptions.IgnoreCase)]
-    private static partial Regex GitHub();
-
-    private IssuerRules ReadIssuer(YamlMap map)
+    private ClaimRule[] ReadRule(string user, YamlValue rule, string host)
     {
-        var text = Text(Required(map, "url"), "url").TrimEnd('/');
+        const string NoRoot =
+            "root cannot log in with an identity token: create a user with fewer permissions";
+        Require(user != Core.Auth.Names.RootUser, rule, NoRoot);
+        var what = $"the rule for {user}";
+        var claims = Map(rule, what).Entries
+            .Select(claim => new ClaimRule(claim.Key.Text, Values(claim.Value, claim.Key.Text))).ToArray();
+        var isNarrow = claims.Any(claim => claim.Name is not ("iss" or "aud"));
         Require(
-            Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "https", UserInfo: "", Query: "", Fragment: "" },
-            map, "url must be the issuer's https URL, as in the claim iss of its tokens");
-        // On these platforms, sub consists of names that a stranger can register after their owner has released them.
-        string[] ids = GitHub().IsMatch(text) ? GitHubIds : url!.Host.Split('.')[0] == "gitlab" ? GitLabIds : ["sub", .. GitHubIds, .. GitLabIds];
-        return new IssuerRules(
-            new KeySource(text, FileOf("ca-file"), FileOf("bearer-token-file"), FileOf("keys-file")),
-            Values(Required(map, "audience"), "audience"),
-            Map(Required(map, "users"), "users").Entries.ToDictionary(
-                user => user.Key.Text, user => Items(user.Value).Select(rule => ReadRule(user.Key.Text, rule, ids)).ToArray(), StringComparer.Ordinal));
-
-        string FileOf(string key) => map.Find(key) is { } value ? Path.Combine(Path.GetDirectoryName(path) ?? "", Text(value, key)) : "";
-    }
-
-    private ClaimRule[] ReadRule(string user, YamlValue rule, string[] ids)
-    {
-        Require(user != Core.Auth.Names.RootUser, rule, "root cannot log in with an identity token: create a user with fewer permissions");
-        ClaimRule[] claims = [.. Map(rule, $"the rule for {user}").Entries.Select(claim => new ClaimRule(claim.Key.Text, Values(claim.Value, claim.Key.Text)))];
-        // The URL of a company's GitLab may not reveal it.
-        ids = claims.Any(claim => claim.Values.Any(value => value.StartsWith("project_path:", StringComparison.Ordinal))) ? GitLabIds : ids;
-        var identifying = Array.FindAll(claims, claim => ids.Contains(claim.Name));
-        Require(identifying.Length > 0, rule, $"the rule for {user} could admit strangers: add one of the claims {string.Join(", ", ids)}");
-        foreach (var id in identifying.Where(claim => claim.Name != "sub"))
+            isNarrow, rule, $"{what} would admit every token: add a claim that identifies the job or pod");
+        if (PublicIssuers.TryGetValue(host, out var ids))
         {
-            Require(id.Values.All(value => ids.Contains("sub") ? !value.Contains('/') : value.All(char.IsAsciiDigit)), rule, $"{id.Name} must be a number, not a name");
+            var identifying = Array.FindAll(claims, claim => ids.Contains(claim.Name));
+            var advice = $"add one of the claims {string.Join(", ", ids)}";
+            Require(identifying.Length > 0, rule, $"{what} could admit strangers: {advice}");
+            foreach (var (name, values) in identifying)
+            {
+                Require(
+                    string.Concat(values).All(char.IsAsciiDigit),
+                    rule,
+                    $"{name} must be a number, not a name");
+            }
+        }
+        else if (FindWeakness(claims, host) is { } weakness)
+        {
+            Warnings.Add(At(rule, $"{what} {weakness}"));
         }
 
         return claims;
+    }
+
+    private static string? FindWeakness(ClaimRule[] claims, string host)
+    {
+        var names = Array.ConvertAll(claims, claim => claim.Name);
+        // The tokens of Azure's service connections have no other claims than their name.
+        var isConnection = claims.Any(claim => claim.Values[0].StartsWith("sc://", StringComparison.Ordinal));
+        if (host == "vstoken.dev.azure.com" && !isConnection && !names.Intersect(["rpo_id", "rpo_uri"]).Any())
+        {
+            return "also admits the pipelines of other repositories: add prj_id, def_id and rpo_id";
+        }
+
+        return names.Any(name => name == "sub" || name.EndsWith("id", StringComparison.OrdinalIgnoreCase))
+            ? null
+            : "has neither sub nor an id: make sure that no stranger can get a token with these claims";
     }
 
     private string[] Values(YamlValue value, string name)
     {
         string[] values = [.. Items(value).Select(item => Text(item, name))];
         Require(values.Length > 0, value, $"{name} needs a value");
-        Require(!values.Any(text => text.Contains('*')), value, $"{name} cannot have wildcards: list its values");
+        Require(
+            !values.Any(text => text.Contains('*')), value, $"{name} cannot have wildcards: list its values");
         return values;
     }
 
     private string Text(YamlValue value, string name)
     {
-        Require(value is YamlScalar { IsNull: false, Text.Length: > 0 }, value, $"{name} must be text or a number");
+        Require(
+            value is YamlScalar { IsNull: false, Text.Length: > 0 },
+            value,
+            $"{name} must be text or a number");
         var text = ((YamlScalar)value).Text;
         // Word processors and chat programs add such characters, and nothing would match.
-        Require(text.Trim().Trim('“', '”', '„', '‘', '’', '\u200b') == text, value, $"{name} begins or ends with a space or a typographic quote");
+        Require(
+            text.Trim().Trim('“', '”', '„', '‘', '’', '\u200b') == text,
+            value,
+            $"{name} begins or ends with a space or a typographic quote");
         return text;
     }
 
@@ -94,8 +140,14 @@ internal sealed partial class IdentityRules(string path)
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (key, _) in ((YamlMap)value).Entries)
         {
-            Require(seen.Add(Text(key, $"the key \"{key.Text}\"")), key, $"{key.Text} is specified more than once");
-            Require(keys.Length == 0 || keys.Contains(key.Text), key, $"unknown key \"{key.Text}\"; {what} can have {string.Join(", ", keys)}");
+            Require(
+                seen.Add(Text(key, $"the key \"{key.Text}\"")),
+                key,
+                $"{key.Text} is specified more than once");
+            Require(
+                keys.Length == 0 || keys.Contains(key.Text),
+                key,
+                $"unknown key \"{key.Text}\"; {what} can have {string.Join(", ", keys)}");
         }
 
         return (YamlMap)value;
@@ -111,7 +163,9 @@ internal sealed partial class IdentityRules(string path)
     {
         if (!condition)
         {
-            throw new OptionsException($"{Path.GetFileName(path)}({place.Line}): {problem}");
+            throw new OptionsException(At(place, problem));
         }
     }
+
+    private string At(YamlValue place, string text) => $"{Path.GetFileName(path)}({place.Line}): {text}";
 }

@@ -3,7 +3,8 @@ using Kv.Node.Options;
 
 namespace Kv.Node.Api.Identity;
 
-/// <summary>Keeps an issuer's keys current. Only a token with an unknown key waits for the issuer. Thread-safe.</summary>
+/// <summary>Keeps an issuer's keys current. Only a token with an unknown key waits for the issuer.
+/// Thread-safe.</summary>
 internal sealed class IssuerKeys(KeySource source, TimeProvider clock, ILogger logger)
 {
     /// <summary>Below the usual time limits of clients, so that they learn the reason.</summary>
@@ -22,26 +23,27 @@ internal sealed class IssuerKeys(KeySource source, TimeProvider clock, ILogger l
     private long? _demandedAt;
 
     /// <summary>Null if there are no usable keys.</summary>
-    public KeySet? Current => _keys is { } keys && clock.GetElapsedTime(Volatile.Read(ref _readAt)) < Lifetime ? keys : null;
+    public KeySet? Current =>
+        _keys is { } keys && clock.GetElapsedTime(Volatile.Read(ref _readAt)) < Lifetime ? keys : null;
 
     /// <summary>True if the last attempt succeeded.</summary>
     public bool IsWorking => _problem is null && Current is not null;
 
     /// <summary>Reads the keys if that is due.</summary>
-    public Task RefreshAsync() => ReadIfDue(ref _scheduledAt, IsWorking ? RefreshInterval : RetryInterval) ?? Task.CompletedTask;
+    public Task RefreshAsync() =>
+        ReadIfDue(ref _scheduledAt, IsWorking ? RefreshInterval : RetryInterval) ?? Task.CompletedTask;
 
-    /// <summary>Returns the keys by which to judge a token; null if it is unknown whether the issuer has its key.</summary>
-    public async Task<KeySet?> FindAsync(string id, CancellationToken token)
+    /// <summary>Reads the keys for a token that none of them has signed, unless that was just done.</summary>
+    /// <returns>True if <see cref="Current"/> has the issuer's latest keys.</returns>
+    public async Task<bool> DemandAsync(CancellationToken token)
     {
-        if (Current is { } known && known.WithId(id).Length > 0)
+        if (ReadIfDue(ref _demandedAt, RetryInterval) is not { } reading)
         {
-            return known;
+            return false;
         }
 
-        // Without a new attempt, the key may just be new. A refusal would end the watches of healthy clients.
-        var reading = ReadIfDue(ref _demandedAt, RetryInterval);
-        await (reading ?? Task.CompletedTask).WaitAsync(WaitMax, clock, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return Current is { } keys && (keys.WithId(id).Length > 0 || (reading is { IsCompleted: true } && IsWorking)) ? keys : null;
+        await reading.WaitAsync(WaitMax, clock, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompleted && IsWorking;
     }
 
     /// <summary>Returns the running attempt, or null. A file is always due.</summary>
@@ -60,7 +62,8 @@ internal sealed class IssuerKeys(KeySource source, TimeProvider clock, ILogger l
             }
 
             last = clock.GetTimestamp();
-            return _reading = Task.Run(ReadAsync);
+            _reading = Task.Run(ReadAsync);
+            return _reading;
         }
     }
 

@@ -9,10 +9,12 @@ namespace Kv.Node.Api.Identity;
 /// <summary>An issuer's public keys, and the text from which they were read.</summary>
 internal sealed record KeySet(string Text, SecurityKey[] Keys)
 {
-    public SecurityKey[] WithId(string id) => id.Length == 0 ? Keys : Array.FindAll(Keys, key => key.KeyId == id);
+    public SecurityKey[] WithId(string id) =>
+        id.Length == 0 ? Keys : Array.FindAll(Keys, key => key.KeyId == id);
 }
 
-/// <summary>Where an issuer's keys come from. Nothing in a token influences these requests. Unused paths are empty.</summary>
+/// <summary>Where an issuer's keys come from. Nothing in a token influences these requests. Unused paths are
+/// empty.</summary>
 internal sealed record KeySource(string Url, string CaFile, string BearerTokenFile, string KeysFile)
 {
     private const int BytesMax = 1 << 20;
@@ -38,45 +40,72 @@ internal sealed record KeySource(string Url, string CaFile, string BearerTokenFi
             var reason = limit.IsCancellationRequested ? $"no response within {Timeout.TotalSeconds} s"
                 : problem is HttpRequestException or IOException ? problem.GetBaseException().Message
                 : "expected a JSON Web Key Set with RSA or EC keys";
-            throw IsFile ? new OptionsException($"{KeysFile}: {reason}") : new IOException(reason, problem);
+            if (IsFile)
+            {
+                throw new OptionsException($"{KeysFile}: {reason}");
+            }
+
+            throw new IOException(reason, problem);
         }
     }
 
-    private static string ReadText(string path) => TextFile.Decode(IdentityFile.Read(path), Path.GetFileName(path));
+    private static string ReadText(string path) =>
+        TextFile.Decode(IdentityFile.Read(path), Path.GetFileName(path));
 
-    private static KeySet Parse(string text) =>
-        new JsonWebKeySet(text).GetSigningKeys().Where(key => key is AsymmetricSecurityKey).ToArray() is { Length: > 0 } keys
-            ? new(text, keys)
-            : throw new InvalidDataException();
+    private static KeySet Parse(string text)
+    {
+        SecurityKey[] keys = [.. new JsonWebKeySet(text).GetSigningKeys().OfType<AsymmetricSecurityKey>()];
+        if (keys.Length == 0)
+        {
+            throw new InvalidDataException();
+        }
+
+        return new(text, keys);
+    }
 
     private static async Task<string> GetAsync(HttpClient http, Uri url, CancellationToken token)
     {
         using var response = await http.GetAsync(url, token);
-        var status = (int)response.StatusCode;
-        return response.IsSuccessStatusCode
-            ? await response.Content.ReadAsStringAsync(token)
-            : throw new IOException($"{url.AbsoluteUri} returned HTTP {status}{(status is 401 or 403 ? "; check bearer-token-file" : "")}");
+        if (!response.IsSuccessStatusCode)
+        {
+            var status = (int)response.StatusCode;
+            var advice = status is 401 or 403 ? "; check bearer-token-file" : "";
+            throw new IOException($"{url.AbsoluteUri} returned HTTP {status}{advice}");
+        }
+
+        return await response.Content.ReadAsStringAsync(token);
     }
 
     private async Task<string> DownloadAsync(CancellationToken token)
     {
         using var http = CreateClient();
-        return await GetAsync(http, FindKeys(await GetAsync(http, new Uri($"{Url}/.well-known/openid-configuration"), token)), token);
+        var configuration = await GetAsync(http, new Uri($"{Url}/.well-known/openid-configuration"), token);
+        return await GetAsync(http, FindKeys(configuration), token);
     }
 
     private Uri FindKeys(string configuration)
     {
+        Claims found;
         try
         {
-            var found = Claims.Parse(configuration);
-            return found["issuer"]?.TrimEnd('/') != Url ? throw new IOException($"its OpenID configuration has the issuer {Claims.Quote(found["issuer"])}")
-                : Uri.TryCreate(found["jwks_uri"], UriKind.Absolute, out var url) && url.Scheme == "https" ? url
-                : throw new IOException("its OpenID configuration has no https URL in jwks_uri");
+            found = Claims.Parse(configuration);
         }
         catch (JsonException)
         {
             throw new IOException("its OpenID configuration is not JSON");
         }
+
+        if (found["issuer"]?.TrimEnd('/') != Url)
+        {
+            throw new IOException($"its OpenID configuration has the issuer {Claims.Quote(found["issuer"])}");
+        }
+
+        if (!Uri.TryCreate(found["jwks_uri"], UriKind.Absolute, out var url) || url.Scheme != "https")
+        {
+            throw new IOException("its OpenID configuration has no https URL in jwks_uri");
+        }
+
+        return url;
     }
 
     /// <summary>Reads the files each time, because Kubernetes replaces them.</summary>
@@ -84,17 +113,26 @@ internal sealed record KeySource(string Url, string CaFile, string BearerTokenFi
     {
         var settings = new ClientSettings { Endpoints = [], Authorities = CaFile.Length > 0 ? [] : null };
         settings.Authorities?.ImportFromPem(ReadText(CaFile));
-        var bearer = BearerTokenFile.Length > 0 ? ReadText(BearerTokenFile).Trim() : null;
-        if (settings.Authorities is { Count: 0 } || bearer?.Any(char.IsControl) == true)
+        if (settings.Authorities is { Count: 0 })
         {
-            throw new OptionsException(settings.Authorities is { Count: 0 } ? $"{CaFile} has no certificate in PEM format" : $"{BearerTokenFile} must have one line");
+            throw new OptionsException($"{CaFile} has no certificate in PEM format");
         }
 
-        var tls = ClientTls.Read(settings, (_, _, errors) => throw new AuthenticationException($"its certificate is not accepted ({errors}); check ca-file"));
-        return new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = tls })
+        var bearer = BearerTokenFile.Length > 0 ? ReadText(BearerTokenFile).Trim() : null;
+        if (bearer?.Any(char.IsControl) == true)
         {
-            MaxResponseContentBufferSize = BytesMax,
-            DefaultRequestHeaders = { Authorization = bearer is null ? null : new("Bearer", bearer), UserAgent = { new("kvnode", null) } },
-        };
+            throw new OptionsException($"{BearerTokenFile} must have one line");
+        }
+
+        var advice = CaFile.Length > 0
+            ? "check ca-file, or omit it for a publicly trusted issuer"
+            : "check ca-file";
+        var tls = ClientTls.Read(settings, (_, _, errors) =>
+            throw new AuthenticationException($"its certificate is not accepted ({errors}); {advice}"));
+        var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = tls });
+        http.MaxResponseContentBufferSize = BytesMax;
+        http.DefaultRequestHeaders.Authorization = bearer is null ? null : new("Bearer", bearer);
+        http.DefaultRequestHeaders.UserAgent.Add(new("kvnode", null));
+        return http;
     }
 }

@@ -62,6 +62,9 @@ internal static class CheckCommand
 
         void Add(CheckResult result)
         {
+            var (what, text) =
+                (UrlText.WithoutCredentials(result.What), UrlText.WithoutCredentials(result.Text));
+            result = new(result.Grade, what, text);
             report.Checks.Add(result);
             if (!isJson)
             {

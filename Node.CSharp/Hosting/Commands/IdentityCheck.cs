@@ -12,8 +12,13 @@ internal static class IdentityCheck
     {
         try
         {
-            var issuers = new IdentityRules(options.IdentityFile).Parse(IdentityFile.Read(options.IdentityFile));
-            var results = await Task.WhenAll(issuers.Values.Select(CheckAsync));
+            var rules = new IdentityRules(options.IdentityFile);
+            var issuers = rules.Parse(IdentityFile.Read(options.IdentityFile));
+            CheckResult[] results =
+            [
+                .. await Task.WhenAll(issuers.Select(CheckAsync)),
+                .. rules.Warnings.Select(warning => new CheckResult(CheckGrade.Warning, What, warning)),
+            ];
             return options.ListenClientUrls.Concat(options.ListenClientHttpUrls).Any(url => url.IsSecure())
                 ? results
                 : [.. results, new(CheckGrade.Warning, What, "these logins need TLS, but no client URL uses it")];

@@ -7,9 +7,10 @@ using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Amazon.SecurityToken;
 using Amazon.SSO;
 using Amazon.SSOOIDC;
+using Amazon.SecurityToken;
+using Kv.Node.Net;
 using Kv.Node.Options;
 using Microsoft.AspNetCore.WebUtilities;
 
@@ -209,6 +210,12 @@ internal sealed class S3Store : IBackupStore
             // Other stores rarely have a host name for each bucket.
             ForcePathStyle = endpoint.Length > 0 || (Variable("AWS_ENDPOINT_URL") ?? Variable("AWS_ENDPOINT_URL_S3")) is not null,
         };
+        // The SDK would read the variables by rules of its own.
+        if (EnvironmentProxy.Find() is { } proxy)
+        {
+            config.SetWebProxy(proxy);
+        }
+
         if (endpoint.Length > 0)
         {
             (config.ServiceURL, config.AuthenticationRegion) = (endpoint, region.Length > 0 ? region : ConfiguredRegion());
@@ -245,7 +252,8 @@ internal sealed class S3Store : IBackupStore
     internal static bool IsTransient(Exception failure) => failure
         is HttpRequestException
         or AmazonServiceException { ErrorCode: "SlowDown" }
-        or AmazonServiceException { StatusCode: HttpStatusCode.TooManyRequests or >= HttpStatusCode.BadGateway };
+        or AmazonServiceException
+            { StatusCode: HttpStatusCode.TooManyRequests or >= HttpStatusCode.BadGateway };
 
     private async Task<T> TryAsync<T>(string operation, string name, Func<Task<T>> work)
     {

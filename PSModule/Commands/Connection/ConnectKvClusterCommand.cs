@@ -35,6 +35,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private readonly List<string> _given = [];
     private ClusterTarget _target = new([], null);
     private IdentitySource? _identity;
+    private bool _isCertificateLogin;
     private string? _pipedName;
 
     /// <summary>The scheme of endpoints that have none.</summary>
@@ -284,10 +285,21 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     private static KvConnectionException Conflict(string message) => new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
 
-    /// <summary>The variable yields to any login in the arguments.</summary>
+    /// <summary>The variable yields to any other login.</summary>
     private void SelectIdentity()
     {
-        var source = Identity ?? ((Credential, RootCredential, Token) is (null, null, null) ? Variable("ETCDCTL_IDENTITY") : null);
+        var hasSecret = (Credential, RootCredential, Token) is not (null, null, null)
+            || (User is null
+                && (Variable("ETCDCTL_PASSWORD") is not null
+                    || Variable("ETCDCTL_USER")?.Contains(":") == true));
+        var variable = hasSecret ? null : Variable("ETCDCTL_IDENTITY");
+        _isCertificateLogin = Identity is null && variable is not null && IdentitySource.YieldsToCertificate(
+            hasCertificateArgument:
+                (Certificate, CertificateFile, CertificateThumbprint) is not (null, null, null),
+            hasUserArgument: User is not null,
+            hasCertificate: Variable("ETCDCTL_CERT") is not null,
+            hasUser: (User ?? Variable("ETCDCTL_USER")) is not null);
+        var source = Identity ?? (_isCertificateLogin ? null : variable);
         if ((source ?? User ?? Audience) is null)
         {
             return;
@@ -480,9 +492,10 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     }
 
     /// <summary>Reads the user from ETCDCTL_USER (name:password, or a name with ETCDCTL_PASSWORD); null if it is unset.</summary>
-    private static PSCredential? EnvironmentCredential()
+    private PSCredential? EnvironmentCredential()
     {
-        if (Environment.GetEnvironmentVariable("ETCDCTL_USER") is not { Length: > 0 } user)
+        if (_isCertificateLogin
+            || Environment.GetEnvironmentVariable("ETCDCTL_USER") is not { Length: > 0 } user)
         {
             return null;
         }

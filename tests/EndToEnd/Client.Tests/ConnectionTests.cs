@@ -8,18 +8,6 @@ namespace Kv.Client.Tests;
 public sealed class ConnectionTests
 {
     [Theory]
-    [InlineData("localhost", "", true)]
-    [InlineData("127.0.0.2", "", true)]
-    [InlineData("kv.corp", "*", true)]
-    [InlineData("kv.corp", "other, CORP", true)]
-    [InlineData("kv.corp", "*.corp:2379", true)]
-    [InlineData("kv.corp", "corp:443,orp,.kv.corp", false)]
-    [InlineData("10.1.2.3", "10.0.0.0/8", true)]
-    [InlineData("10.1.2.3", "10.1.2.4,2.3", false)]
-    [InlineData("fd00::1", "[fd00::1]:2379", true)]
-    public void No_proxy_follows_the_rules_of_Go(string host, string list, bool isExempt) => Assert.Equal(isExempt, Proxy.IsExempt(host, 2379, list));
-
-    [Theory]
     [InlineData("Timeout=1", "Endpoints is missing")]
     [InlineData("Endpoint=127.0.0.1:1", "unknown key in the connection string: endpoint")]
     [InlineData("Endpoints=127.0.0.1:1;User=a;Password=top;secret=1", "put quotes around a password")]

@@ -74,6 +74,9 @@ internal sealed class TestIssuer : IDisposable
     /// <summary>Signs with a new key, and publishes only that and the previous one.</summary>
     public void Rotate() => _keys = [($"{Guid.NewGuid()}", RSA.Create(2048)), .. _keys.Take(1)];
 
+    /// <summary>Replaces the key, but keeps its id.</summary>
+    public void ReplaceKey() => _keys = [(_keys[0].Id, RSA.Create(2048))];
+
     /// <summary>Returns the token of a push to the main branch. The arguments replace its fields, and null removes one.</summary>
     public string Token(string claims = "{}", string header = "{}")
     {

@@ -60,4 +60,44 @@ public sealed class IdentityTests
             await Eventually.Holds(async () => await Record.ExceptionAsync(() => canary.PingAsync()) is not null, "a token expires");
         }
     }
+
+    /// <summary>Clients take their locks at different times, so the outage hits each age of a
+    /// token.</summary>
+    [Fact]
+    [Trait("Tier", "faults")]
+    public async Task Locks_outlast_thirty_seconds_without_the_token_service()
+    {
+        using var cluster = new IdentityCluster();
+        await cluster.StartAsync();
+        var issuer = cluster.Issuer;
+        issuer.LifeSeconds = 60;
+        foreach (var (name, value) in issuer.Variables("http"))
+        {
+            Environment.SetEnvironmentVariable(name, value);
+        }
+
+        var access = new Access([cluster.Nodes[0].ClientUrl], cluster.AuthorityFile, Source: "github");
+        using var clients = new Drivers(null);
+        for (var wave = 0; wave < 4; wave++)
+        {
+            Driver[] added = [new LibraryDriver(access), new KvctlDriver(access), new ModuleDriver(access)];
+            foreach (var client in added)
+            {
+                clients.Add(client);
+                await client.LockAsync($"app/lock/{wave}-{client.Name}");
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(12));
+        }
+
+        issuer.Fault = _ => (503, "");
+        using var late = new KvClient($"{access.ConnectionString};Timeout=30");
+        var failure = await Assert.ThrowsAsync<KvUnavailableException>(() => late.PingAsync());
+        issuer.Fault = _ => null;
+
+        Assert.Equal("cannot get an identity token from 127.0.0.1: HTTP 503", failure.Message);
+        await clients.EachAsync(
+            async client => Assert.True(await client.IsHeldAsync(), $"{client.Name} lost its lock"));
+        Assert.Equal(12, (await late.GetAllAsync("app/lock/")).Entries.Count);
+    }
 }

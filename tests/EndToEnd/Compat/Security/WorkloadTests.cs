@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Harness;
 using Xunit;
@@ -60,7 +61,7 @@ public sealed class WorkloadTests : IDisposable
     {
         await _cluster.StartAsync();
         var (token, failures) = (Issuer.Token(), 0);
-        Issuer.Fault = _ => failures++ == 0 ? (503, "") : null;
+        Issuer.Fault = _ => failures++ switch { 0 => (403, ""), 1 => (0, ""), < 5 => (503, ""), _ => null };
         await File.WriteAllTextAsync($"{_cluster.Folder}/token", token + "\r\n", System.Text.Encoding.Unicode);
         foreach (var (arguments, expected) in new[]
         {
@@ -80,6 +81,91 @@ public sealed class WorkloadTests : IDisposable
         var claims = await KvCtl.TryAsync(Job, "identity", "--identity=github", "--audience=kv-production");
         Assert.Equal("", claims.Error);
         Assert.Equal("456789", (string?)JsonNode.Parse(claims.Output)!["repository_id"]);
+    }
+
+    [Fact]
+    public async Task A_user_moves_from_a_password_to_tokens_and_back()
+    {
+        await _cluster.StartAsync();
+        using var client = Connect();
+        Assert.Contains("was created without a password", (await SetPasswordAsync("pw")).Error);
+        await _cluster.AsRootAsync("user delete deploy", "user add deploy:pw");
+
+        await SetPasswordAsync("");
+        Assert.Equal(
+            (false, false, true),
+            (await WorksAsync(""), await WorksAsync("pw"), await WorksAsync(Issuer.Token())));
+        await SetPasswordAsync("pw");
+        Assert.Equal((true, false), (await WorksAsync("pw"), await WorksAsync(Issuer.Token())));
+
+        async Task<bool> WorksAsync(string password) =>
+            (await LogInAsync(client, "deploy", password)).Status == HttpStatusCode.OK;
+
+        Task<CommandResult> SetPasswordAsync(string password) => KvCtl.TryWithInputAsync(
+            password + "\n",
+            [.. _cluster.Flags, "--user=root:pw", "user", "passwd", "deploy", "--interactive=false"]);
+    }
+
+    [Fact]
+    public async Task The_identity_variable_yields_to_a_password_or_a_certificate()
+    {
+        await _cluster.StartAsync();
+        var (folder, job) = (_cluster.Folder, Job);
+        await Command.RunAsync(
+            Tools.KvNode, "cluster-key", "client", $"{folder}/kv.key", "--user=root",
+            $"--out={folder}/root.crt");
+        (job["ETCDCTL_IDENTITY"], job["ETCDCTL_USER"]) = ("env:UNSET", "deploy");
+        string[] put = [.. _cluster.Flags, "put", "k", "v"];
+        string[] certificate = [$"--cert={folder}/root.crt", $"--key={folder}/root.key"];
+
+        Assert.Equal("OK\n", (await KvCtl.TryAsync(job, [.. put, .. certificate])).Output);
+        Assert.Contains(
+            "UNSET", (await KvCtl.TryAsync(job, [.. put, .. certificate, "--user=deploy"])).Error);
+        var shell = await Command.TryAsync("dotnet", job, Pwsh.Arguments($$"""
+            Set-Location '{{folder}}'
+            $env:ETCDCTL_ENDPOINTS, $env:ETCDCTL_CACERT = '{{_cluster.Nodes[0].ClientUrl}}', 'ca.crt'
+            $null = Connect-KvCluster -CertificateFile root.crt -KeyFile root.key
+            Set-KvKey k v
+            $env:ETCDCTL_USER, $env:ETCDCTL_PASSWORD = 'root', 'pw'
+            $null = Connect-KvCluster
+            try { Set-KvUser deploy (ConvertTo-SecureString pw -AsPlainText) -ErrorAction Stop }
+                catch { "$_" }
+            """));
+        Assert.Equal("", shell.Error);
+        Assert.Contains("was created without a password", shell.Output);
+        (job["ETCDCTL_USER"], job["ETCDCTL_PASSWORD"]) = ("root", "pw");
+        Assert.Equal("OK\n", (await KvCtl.TryAsync(job, put)).Output);
+    }
+
+    [Fact]
+    public async Task A_proxy_that_refuses_is_named_without_its_password()
+    {
+        using var proxy = new TcpListener(IPAddress.Loopback, Ports.FreeOne());
+        proxy.Start();
+        _ = Task.Run(async () =>
+        {
+            while (true)
+            {
+                using var client = await proxy.AcceptSocketAsync();
+                await client.ReceiveAsync(new byte[4096]);
+                await client.SendAsync("HTTP/1.1 502 -\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+            }
+        });
+        var job = new Dictionary<string, string>
+        {
+            ["HTTPS_PROXY"] = $"http://anna:s3cret@{proxy.LocalEndpoint}",
+            ["NO_PROXY"] = "other.invalid",
+        };
+        _cluster.Write("identities.yaml", Issuer.Rules.Replace(Issuer.Url, "https://issuer.invalid"));
+        await Command.RunAsync(Tools.KvNode, "cluster-key", $"{_cluster.Folder}/kv.key");
+        string[] files =
+            [$"--cluster-key-file={_cluster.Folder}/kv.key", $"--identity-file={_cluster.RulesFile}"];
+
+        var check = await Command.TryAsync(
+            Tools.KvNode, job, ["check", .. _cluster.Nodes[0].Flags, .. files]);
+
+        Assert.Contains($"'http://{proxy.LocalEndpoint}/'", check.Output);
+        Assert.DoesNotContain("s3cret", check.Output);
     }
 
     [Fact]
@@ -144,14 +230,17 @@ public sealed class WorkloadTests : IDisposable
     }
 
     [Fact]
-    public async Task The_check_fails_for_a_loose_rule_and_warns_about_an_issuer()
+    public async Task The_check_fails_for_an_invalid_rule_and_warns_about_an_issuer()
     {
         await Command.RunAsync(Tools.KvNode, "cluster-key", $"{_cluster.Folder}/kv.key");
         await CheckAsync(0, $"ok       identities: read the keys of {Issuer.Url}; users: deploy, preview");
         Issuer.Fault = _ => (403, "");
         await CheckAsync(0, "warning  identities: .* HTTP 403; check bearer-token-file");
         _cluster.Write("identities.yaml", Issuer.Rules.Replace("repository_id", "repository"));
-        await CheckAsync(1, @"failed   identities: identities.yaml\(7\): the rule for deploy could admit strangers");
+        await CheckAsync(
+            0, @"warning  identities: identities.yaml\(7\): the rule for deploy has neither sub nor");
+        _cluster.Write("identities.yaml", Issuer.Rules.Replace("heads/main", "heads/*"));
+        await CheckAsync(1, @"failed   identities: identities.yaml\(8\): ref cannot have wildcards");
 
         async Task CheckAsync(int exitCode, string line)
         {

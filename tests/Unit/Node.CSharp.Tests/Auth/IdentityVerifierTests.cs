@@ -48,6 +48,8 @@ public sealed class IdentityVerifierTests : IDisposable
     [InlineData("""{"repository_id": "4567890"}""", "no rule matches: repository_id is \"4567890\"")]
     [InlineData("""{"ref": "refs/heads/Main"}""", "no rule matches: ref is \"refs/heads/Main\"")]
     [InlineData("""{"ref": "a\nb"}""", "no rule matches: ref is \"a?b\"")]
+    [InlineData("""{"ref": ["a", "refs/heads/main"]}""", null)]
+    [InlineData("""{"ref": ["a", 1, ["refs/heads/main"]]}""", "no rule matches: ref is \"a, 1\"")]
     [InlineData("""{"ref": null}""", "no rule matches: ref is (none)")]
     [Trait("Tier", "extended")]
     public async Task Claims_must_match_exactly(string claims, string? refusal)
@@ -142,16 +144,48 @@ public sealed class IdentityVerifierTests : IDisposable
     }
 
     [Fact]
+    public async Task A_key_that_is_replaced_under_its_id_works_at_once()
+    {
+        await LoadAsync(_issuer.Rules);
+        var old = await VerifyAsync(_issuer.Token());
+        _issuer.ReplaceKey();
+        Assert.Null(await RefusalAsync(_issuer.Token()));
+        Assert.False(old.IsCurrent());
+    }
+
+    [Theory]
+    [InlineData("kv-staging")]
+    [InlineData(TestIssuer.Audience)]
+    public async Task Entries_with_one_url_share_neither_keys_nor_users(string audience)
+    {
+        await File.WriteAllTextAsync($"{_folder}/staging.json", _issuer.KeySet);
+        var staging = _issuer.Token($$"""{"aud": ["kv-staging", "{{TestIssuer.Audience}}"]}""");
+        _issuer.ReplaceKey();
+        await LoadAsync(_issuer.Rules + $$"""
+              - url: {{_issuer.Url}}
+                audience: {{audience}}
+                keys-file: staging.json
+                users: {staging: {repository_id: 456789} }
+            """);
+
+        Assert.Equal("staging", (await _verifier.VerifyAsync("staging", staging, default)).User);
+        Assert.Equal("the signature is invalid", await RefusalAsync(staging));
+        Assert.Null(await RefusalAsync(_issuer.Token()));
+        await Assert.ThrowsAsync<AuthenticationException>(
+            () => _verifier.VerifyAsync("staging", _issuer.Token(), default));
+    }
+
+    [Fact]
     public async Task A_silent_issuer_delays_only_tokens_with_unknown_keys()
     {
         await LoadAsync(_issuer.Rules);
         _issuer.Fault = _ => (0, "");
-        var keys = _file.Issuers![_issuer.Url].Keys;
-        var waiting = keys.FindAsync("new", default);
+        var keys = _file.Issuers![0].Keys;
+        var waiting = keys.DemandAsync(default);
         await Eventually.Holds(() => _issuer.Downloads == 2, "the request arrives");
         await VerifyAsync(_issuer.Token());
         _clock.Advance(IssuerKeys.WaitMax);
-        Assert.Null(await waiting);
+        Assert.False(await waiting);
         await PassAsync(7);
         Assert.EndsWith("no response within 10 s", Assert.Single(_log.Messages));
     }

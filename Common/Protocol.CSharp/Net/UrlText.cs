@@ -1,0 +1,11 @@
+using System.Text.RegularExpressions;
+
+namespace Kv;
+
+internal static class UrlText
+{
+    /// <summary>Masks the credentials of all URLs in a message, including those that libraries
+    /// quote.</summary>
+    public static string WithoutCredentials(string message) =>
+        message.IndexOf('@') < 0 ? message : Regex.Replace(message, @"://[^/\s""]+@", "://***@");
+}

@@ -1,0 +1,13 @@
+using Kv.PowerShell.Remote;
+using Xunit;
+
+namespace PSModule.Tests.Clusters;
+
+public sealed class IdentityFilesTests
+{
+    [Fact]
+    [Trait("Needs", "linux")]
+    public void An_endless_file_is_refused() =>
+        Assert.Contains(
+            "exceeds 4 MiB", Assert.Throws<IOException>(() => new IdentityFiles(["/dev/zero"])).Message);
+}
