@@ -7,6 +7,8 @@ namespace Kv.Node.Options;
 /// error (<see cref="ProtectiveSettings"/>).</remarks>
 internal static class ConfigFile
 {
+    private const string UnknownKey = "unrecognized key";
+
     /// <summary>The name of trusted-ca-file before etcd 3. etcd now ignores it.</summary>
     private const string OldAuthorityKey = "ca-file";
 
@@ -60,7 +62,7 @@ internal static class ConfigFile
 
             if (flag is null or { Kind: FlagKind.Control or FlagKind.Legacy })
             {
-                warnings.Add($"unrecognized key \"{key}\" in {fileName} is ignored");
+                warnings.Add($"{UnknownKey} \"{key}\" in {fileName} is ignored");
             }
             else if (TextOf(flag, value, fileName) is { Length: > 0 } given)
             {
@@ -70,6 +72,12 @@ internal static class ConfigFile
 
         return settings;
     }
+
+    /// <summary>Returns the keys that the warnings of a file report as ignored.</summary>
+    public static IEnumerable<string> UnknownKeysIn(IEnumerable<string> warnings) =>
+        from warning in warnings
+        where warning.StartsWith(UnknownKey, StringComparison.Ordinal)
+        select warning.Split('"')[1];
 
     /// <summary>Returns the effective entry for each key by etcd's rules: the last one, or among spellings that
     /// differ in case, the one that sorts last (lower case).</summary>
@@ -184,7 +192,7 @@ internal static class ConfigFile
             else
             {
                 RefuseProtective(key.Text, key.Line, given, fileName);
-                warnings.Add($"unrecognized key \"{name}\" in {fileName} is ignored");
+                warnings.Add($"{UnknownKey} \"{name}\" in {fileName} is ignored");
             }
         }
 

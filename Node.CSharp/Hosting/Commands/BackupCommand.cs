@@ -23,6 +23,7 @@ internal static class BackupCommand
 
         Commands:
           list      Show which points in time can be restored, and which keys they need.
+          status    Read a point in time, and show its revision and size.
           verify    Restore everything temporarily and compare it with the hashes of the cluster.
           keys      Print keys at a point in time as JSON.
           init      Let a cluster that already has a backup begin a new one in an empty destination.
@@ -43,6 +44,8 @@ internal static class BackupCommand
         {
             case "list":
                 return ListAsync(rest);
+            case "status":
+                return PrintStatusAsync(rest);
             case "verify":
                 return VerifyAsync(rest);
             case "keys":
@@ -53,25 +56,43 @@ internal static class BackupCommand
                 System.Console.Out.Write(Help);
                 return Task.FromResult(0);
             case var other:
-                throw new OptionsException($"unknown command \"{other}\" for kvnode backup: expected list, verify, keys or init");
+                throw new OptionsException($"unknown command \"{other}\" for kvnode backup: expected list, status, verify, keys or init");
         }
     }
 
     private static async Task<int> ListAsync(string[] arguments)
     {
         var source = new BackupSource();
-        var form = "simple";
-        var format = new CommandFlag("write-out", "simple|json", "Output format.", text => form = FlagValue.Choice(text, "simple", "json"))
-        {
-            Short = "w",
-            Default = form,
-        };
+        var isJson = false;
+        var format = CommandFlag.WriteOut(value => isJson = value);
         if (!TryParse(source, "list", "Shows which points in time can be restored, and which keys they need.", [source.KeyFlag, format], arguments))
         {
             return 0;
         }
 
-        await source.ListAsync(asJson: form == "json");
+        await source.ListAsync(isJson);
+        return 0;
+    }
+
+    private static async Task<int> PrintStatusAsync(string[] arguments)
+    {
+        var source = new BackupSource();
+        var isJson = false;
+        const string summary = "Reads a point in time as a restore would, and shows its revision and size.";
+        CommandFlag[] flags = [.. source.PointFlags, CommandFlag.WriteOut(value => isJson = value)];
+        if (!TryParse(source, "status", summary, flags, arguments))
+        {
+            return 0;
+        }
+
+        using var restored = await source.ReadAsync(Path.GetTempPath(), BackupSource.Warn);
+        var state = restored.State;
+        var report = new BackupReport(
+            $"{state.ClusterId:x}", state.Revision, state.AppliedIndex, state.AppliedTerm,
+            BackupNames.Text(restored.Second), state.SizeBytes);
+        System.Console.Out.WriteLine(isJson
+            ? JsonSerializer.Serialize(report, CheckJson.Default.BackupReport)
+            : $"cluster {report.ClusterId}, {restored.Point}, {GoSize.Show(report.SizeBytes)}");
         return 0;
     }
 
@@ -155,14 +176,25 @@ internal static class BackupCommand
             user of kvnode after you have deleted the backup or changed --backup-to. The first backup of a
             cluster does not need it.
             """;
-        if (!TryParse(source, "init", summary, [], arguments))
+        var isJson = false;
+        if (!TryParse(source, "init", summary, [CommandFlag.WriteOut(value => isJson = value)], arguments))
         {
             return 0;
         }
 
         using var store = source.OpenStore();
+        if (isJson)
+        {
+            var hasBackup = await store.HasBackupAsync(CancellationToken.None);
+            System.Console.Out.WriteLine(hasBackup ? """{"hasBackup":true}""" : """{"hasBackup":false}""");
+        }
+
         await store.PrepareAsync(CancellationToken.None);
-        System.Console.Out.WriteLine($"{store.Address} is ready for a new backup");
+        if (!isJson)
+        {
+            System.Console.Out.WriteLine($"{store.Address} is ready for a new backup");
+        }
+
         return 0;
     }
 

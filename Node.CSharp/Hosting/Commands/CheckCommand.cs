@@ -37,6 +37,7 @@ internal static class CheckCommand
         try
         {
             var loaded = OptionsLoader.Load([.. settings]);
+            report.UnknownKeys = [.. ConfigFile.UnknownKeysIn(loaded.Warnings)];
             foreach (var warning in loaded.Warnings)
             {
                 Add(new CheckResult(CheckGrade.Warning, "configuration", warning));

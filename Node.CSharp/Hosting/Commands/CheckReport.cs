@@ -32,6 +32,8 @@ internal sealed class CheckReport
 
     public string? BackupClusterId { get; set; }
 
+    public string[] UnknownKeys { get; set; } = [];
+
     public List<CheckResult> Checks { get; } = [];
 }
 
@@ -57,9 +59,22 @@ internal enum CheckGrade
 
 /// <summary>One line of the output of <c>kvnode check</c>.</summary>
 /// <param name="What">The subject of the check.</param>
-internal sealed record CheckResult(CheckGrade Grade, string What, string Text);
+internal sealed record CheckResult(CheckGrade Grade, string What, string Text)
+{
+    /// <summary>The subject without its path or address, for programs.</summary>
+    public string Topic => What.Split(' ')[0];
+}
+
+/// <summary>The output of <c>kvnode backup status -w json</c>.</summary>
+internal sealed record BackupReport(
+    string ClusterId, long Revision, ulong LastIndex, ulong LastTerm, string Time, long SizeBytes);
+
+/// <summary>The output of <c>kvnode init -w json</c>.</summary>
+internal sealed record InitReport(string ClusterId, int Voters, string? Restored);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(CheckReport))]
+[JsonSerializable(typeof(BackupReport))]
+[JsonSerializable(typeof(InitReport))]
 internal sealed partial class CheckJson : JsonSerializerContext;

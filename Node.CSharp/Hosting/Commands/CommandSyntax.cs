@@ -109,4 +109,13 @@ internal sealed record CommandFlag(string Name, string Placeholder, string Help,
     public string Default { get; init; } = "";
 
     public bool IsBoolean => Placeholder.Length == 0;
+
+    /// <summary>Returns the flag -w, which reports whether JSON was selected.</summary>
+    public static CommandFlag WriteOut(Action<bool> apply) => new(
+        "write-out", "simple|json", "Output format.",
+        text => apply(FlagValue.Choice(text, "simple", "json") == "json"))
+    {
+        Short = "w",
+        Default = "simple",
+    };
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Kv.Core.Auth;
 using Kv.Node.Api.Auth;
 using Kv.Node.Engine.Joining;
@@ -30,11 +31,14 @@ internal sealed class InitCommand
     private string _passwordFile = "";
     private string _snapshot = "";
     private long _bump;
-    private bool _isReported;
+    private bool _isJson;
+    private string? _restored;
 
     private InitCommand()
     {
     }
+
+    private TextWriter Progress => _isJson ? TextWriter.Null : System.Console.Out;
 
     private bool Restores => _snapshot.Length > 0 || _backup.IsGiven;
 
@@ -84,6 +88,7 @@ internal sealed class InitCommand
         .. _backup.PointFlags,
         new("bump-revision", "N", "Increase the restored revision by N, and compact the history.",
             text => _bump = FlagValue.Integer(text, 0, RestoreCommand.BumpMax)),
+        CommandFlag.WriteOut(isJson => _isJson = isJson),
     ])
     {
         Operand = "host,...",
@@ -123,7 +128,13 @@ internal sealed class InitCommand
                 : new(PasswordHash: hash ?? Hash(password = SecretInput.ReadNewPassword(Names.RootUser)));
         });
         var member = await WaitAsync(init, limit.Token);
-        if (Restores && !_isReported)
+        if (_isJson)
+        {
+            var report = new InitReport($"{member.ClusterId:x}", member.Voters, _restored);
+            System.Console.Out.WriteLine(JsonSerializer.Serialize(report, CheckJson.Default.InitReport));
+        }
+
+        if (Restores && _restored is null)
         {
             BackupSource.Warn(isRequested
                 ? "the node did not report what it restored: check its log for the time, the revision and warnings"
@@ -160,13 +171,13 @@ internal sealed class InitCommand
                 if (progress.Restored is { } restored)
                 {
                     Array.ForEach(restored.Warnings, warning => BackupSource.Warn(WaitLog.Printable(warning)));
-                    System.Console.Out.WriteLine($"restored {WaitLog.Printable(restored.Summary)}");
-                    _isReported = true;
+                    Progress.WriteLine($"restored {WaitLog.Printable(restored.Summary)}");
+                    _restored = restored.Summary;
                 }
 
                 foreach (var line in progress.Lines.Except(last))
                 {
-                    System.Console.Out.WriteLine(WaitLog.Printable(line));
+                    Progress.WriteLine(WaitLog.Printable(line));
                 }
 
                 last = progress.Lines;

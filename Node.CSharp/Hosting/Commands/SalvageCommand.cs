@@ -30,6 +30,7 @@ internal sealed class SalvageCommand
     private readonly PhysicalDisk _disk = new();
     private NodeOptions _options = new();
     private bool _isForced;
+    private long? _bump;
 
     private SalvageCommand()
     {
@@ -59,6 +60,8 @@ internal sealed class SalvageCommand
         MemberDirectory.WalDirFlag(path => _options = _options with { WalDir = path }),
         new CommandFlag("force-new-cluster", "", "The other members are permanently lost: continue with only this one.",
             text => _isForced = FlagValue.Boolean(text)),
+        new CommandFlag("bump-revision", "N", "Increase the revision by N, and also accept undamaged data.",
+            text => _bump = FlagValue.Integer(text, 1, RestoreCommand.BumpMax)),
     ])
     {
         Operand = "dir",
@@ -76,7 +79,7 @@ internal sealed class SalvageCommand
         var remains = MemberRemains.Read(_disk, _options)
             ?? throw new DataDirectoryException(
                 $"nothing can be recovered: {_options.DataDir} has no readable snapshot; restore a backup with \"kvnode snapshot restore\"");
-        if (remains.CanStart)
+        if (remains.CanStart && _bump is null)
         {
             throw new DataDirectoryException($"{_options.DataDir} is not damaged: start the node");
         }
@@ -87,7 +90,12 @@ internal sealed class SalvageCommand
         }
 
         var own = FindOwn(remains);
-        var skipped = remains.IsWhole ? 0 : SkippedRevisions;
+        var skipped = _bump ?? (remains.IsWhole ? 0 : SkippedRevisions);
+        if (skipped > StateImport.RevisionMax - remains.State.Revision)
+        {
+            throw new OptionsException("the revision would be too large: specify a lower --bump-revision");
+        }
+
         var clusterId = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var state = remains.State.InNewCluster(clusterId, [own], skipped);
         SalvagedDirectory.Write(_disk, _options, new ClusterIdentity(clusterId, own.Id, [own]), state);

@@ -76,13 +76,17 @@ internal static class BackupFiles
     /// <exception cref="BackupStoreException">The store failed or contains a backup.</exception>
     public static async Task PrepareAsync(this IBackupStore store, CancellationToken token)
     {
-        if ((await store.ListWithCopiesAsync(BackupNames.Snapshots, token)).Count + (await store.ListAsync(BackupNames.Log, token)).Count > 0)
+        if (await store.HasBackupAsync(token))
         {
             throw new BackupStoreException($"{store.Address} already contains a backup: choose an empty directory or prefix");
         }
 
         await store.TryCreateAsync(BackupNames.Owner, JsonSerializer.SerializeToUtf8Bytes(BackupOwner.None, BackupJson.Default.BackupOwner), token);
     }
+
+    public static async Task<bool> HasBackupAsync(this IBackupStore store, CancellationToken token) =>
+        (await store.ListWithCopiesAsync(BackupNames.Snapshots, token)).Count > 0
+        || (await store.ListAsync(BackupNames.Log, token)).Count > 0;
 
     /// <summary>Returns the names of which a folder has at least one copy, in ordinal order.</summary>
     /// <param name="paths">Receives the paths of all copies.</param>
