@@ -32,6 +32,8 @@ done
 fail() { echo "install-service.sh: $*" >&2; exit 1; }
 [ -n "$root" ] || [ "$(id -u)" = 0 ] || fail "must run as root, or with --root"
 live() { [ -z "$root" ]; }
+# Replaces a file with its successor FILE.new, so that a power failure leaves one of them.
+replace() { sync "$1.new"; mv "$1.new" "$1"; sync "${1%/*}"; }
 
 library=/usr/local/lib/kvnode program=/usr/local/bin/kvnode client=/usr/local/bin/kvctl etcdctl=/usr/local/bin/etcdctl
 unit=/etc/systemd/system/kvnode.service
@@ -103,6 +105,7 @@ if [ -n "$dotnet" ]; then
 fi
 # The service has its own user, and the files may have been built with a strict umask.
 chmod -R a+rX "$root$library.new"
+if live; then find $library.new -type f -exec sync {} +; fi
 rm -rf "$root$library.old"
 [ ! -e "$root$library" ] || mv "$root$library" "$root$library.old"
 mv "$root$library.new" "$root$library"
@@ -113,7 +116,10 @@ ln -sfn ../lib/kvnode/kvctl "$root$client"
 [ -e "$root$etcdctl" ] || { live && command -v etcdctl >/dev/null; } || ln -sfn kvctl "$root$etcdctl"
 
 if [ -n "$config" ]; then
-  [ "$config" -ef "$root$settings" ] || install -m 0640 "$config" "$root$settings"
+  if [ ! "$config" -ef "$root$settings" ]; then
+    install -m 0640 "$config" "$root$settings.new"
+    replace "$root$settings"
+  fi
 elif [ ! -e "$root$settings" ] && [ -n "$join" ]; then
   echo '# Every flag in kvnode --help is a valid key here.' >"$root$settings"
   chmod 0640 "$root$settings"
@@ -144,7 +150,7 @@ set_setting() { # key, value
     /^[^ \t\r#-]/ { inside = index($0, key) == 1; if (inside && !found++) print key, value }
     !inside || /^(#|\r?$)/
     END { if (!found) print key, value }' "$root$settings" >"$root$settings.new"
-  mv "$root$settings.new" "$root$settings"
+  replace "$root$settings"
 }
 [ -z "$host" ] || set_setting host "\"$host\""
 [ -z "$join" ] || set_setting join "\"$join\""
@@ -152,7 +158,7 @@ if [ -n "$key" ]; then
   # A running node reads the key at any time.
   install -m 0600 "$key" "$root$installed_key.new"
   if live; then chown kvnode:kvnode "$root$installed_key.new"; fi
-  mv "$root$installed_key.new" "$root$installed_key"
+  replace "$root$installed_key"
   install -m 0644 "$ca" "$root$installed_ca"
   set_setting cluster-key-file $installed_key
   grep -Eqi "^[^#]*data-dir[\"' ]*:" "$root$settings" || set_setting data-dir $state/data

@@ -44,10 +44,10 @@ internal sealed class LeaseKeeper : IDisposable
     /// its response may have been slow.</summary>
     public bool IsLost => _hasEnded || _sinceRenewal.Elapsed >= ClientRules.SafeLife(_life);
 
-    public static async Task<LeaseKeeper> GrantAsync(KvClient client, TimeSpan life, KvCall call)
+    public static async Task<LeaseKeeper> GrantAsync(KvClient client, TimeSpan life, KvCall call, long id = 0)
     {
         var sinceGrant = Stopwatch.StartNew();
-        return new(client, await client.LeaseGrantAsync(life, 0, call).ConfigureAwait(false), sinceGrant);
+        return new(client, await client.LeaseGrantAsync(life, id, call).ConfigureAwait(false), sinceGrant);
     }
 
     /// <summary>Returns whether the lease is still valid, including a revocation since the last renewal.</summary>

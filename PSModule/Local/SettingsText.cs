@@ -14,6 +14,7 @@ internal sealed class SettingsText(string text)
 {
     private const string ClusterComment = "# Cluster: ";
     private const string BackupComment = "# Backup before the last restore: ";
+    private const string ReplacedComment = "# Clusters that this one replaces: ";
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
 
     /// <summary>A key with its value, including indented lines and list items.</summary>
@@ -27,6 +28,10 @@ internal sealed class SettingsText(string text)
     public string? Cluster => Regex.Match(text, $@"^{ClusterComment}(\S+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
     public string? PreviousBackup => Regex.Match(text, $"^{BackupComment}(.+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
+
+    /// <summary>The ids of the clusters before each restore or repair.</summary>
+    public string[] ReplacedClusters => Regex.Match(text, $"^{ReplacedComment}(.+)", Options).Groups[1].Value
+        .Split([' '], StringSplitOptions.RemoveEmptyEntries);
 
     public IEnumerable<string> Keys => Entry.Matches(text).Cast<Match>().Select(static entry => entry.Groups["key"].Value);
 
@@ -58,8 +63,10 @@ internal sealed class SettingsText(string text)
     /// <summary>Adds the comment with the cluster's name if it was deleted.</summary>
     public SettingsText Named(string cluster) => Cluster is null ? new(ClusterComment + cluster + "\n" + text) : this;
 
-    public SettingsText WithPreviousBackup(string? address) =>
-        address is null ? this : new(Regex.Replace(text, $"^{BackupComment}.*\n", string.Empty, Options) + BackupComment + address + "\n");
+    public SettingsText WithPreviousBackup(string? address) => WithComment(BackupComment, address);
+
+    public SettingsText Replacing(IEnumerable<string> ids) =>
+        WithComment(ReplacedComment, string.Join(" ", ids));
 
     /// <summary>Sets a key, or removes it if the value is null.</summary>
     public SettingsText With(string key, string? value) => value is not null && this[key] == value ? this : new(
@@ -76,6 +83,10 @@ internal sealed class SettingsText(string text)
     public byte[] ToBytes() => Encoding.UTF8.GetBytes(text);
 
     public override string ToString() => text;
+
+    private SettingsText WithComment(string start, string? value) => string.IsNullOrEmpty(value)
+        ? this
+        : new(Regex.Replace(text, $"^{start}.*\n", string.Empty, Options) + start + value + "\n");
 
     private static bool Is(Match entry, string key) => entry.Groups["key"].Value.Equals(key, StringComparison.OrdinalIgnoreCase);
 

@@ -54,6 +54,9 @@ public sealed class KvClusterStatus : KvClusterItem
     /// <summary>The active alarms.</summary>
     public KvAlarm[] Alarm { get; }
 
+    /// <summary>The continuous backup; null if there is none. It does not affect the health.</summary>
+    public KvBackup? Backup { get; internal set; }
+
     internal KvConnection Source { get; }
 
     private protected override IEnumerable<KvClusterItem?> Parts => [.. Member, .. Alarm];

@@ -1,71 +1,69 @@
-// The destination and the key of a cluster's backup, and how machines get access to them.
-
-using System;
-using System.Collections;
-using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Management.Automation;
+using System.Net;
+using System.Text;
 using System.Text.RegularExpressions;
-using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;
 
-/// <param name="destination">Null for no backup.</param>
-/// <param name="key">Null for no encryption.</param>
-internal sealed class BackupTarget(string? destination, byte[]? key)
+/// <summary>The destination of a backup, its keys, and the file with the credentials for a bucket. Each is
+/// null if there is none.</summary>
+internal sealed record BackupTarget(string? Destination, byte[]? Key, byte[]? Credentials)
 {
-    public string? Destination => destination;
+    public static readonly BackupTarget None = new(null, null, null);
 
-    public byte[]? Key => key;
+    public string? Folder => FolderOf(Destination);
 
     public static string? FolderOf(string? address) => address?.Contains("://") == false ? address : null;
 
     /// <summary>Hides the credentials in a URL.</summary>
     public static string Shown(string text) => Regex.Replace(text, "(?<=://).*@", string.Empty);
 
-    /// <summary>Returns a new destination next to an old one.</summary>
-    public static string After(string address, string stamp)
+    /// <summary>Returns a new destination next to an old one, or within the root of a disk or
+    /// bucket.</summary>
+    public static string After(string address, string stamp, bool isRoot = false)
     {
-        var query = FolderOf(address) is null && address.IndexOf('?') is >= 0 and var at ? address.Substring(at) : string.Empty;
+        var at = FolderOf(address) is null ? address.IndexOf('?') : -1;
+        var query = at >= 0 ? address.Substring(at) : string.Empty;
         var path = address.Substring(0, address.Length - query.Length).TrimEnd('/', '\\');
-        return (Regex.IsMatch(path, "^s3://[^/]*$") ? path + "/kv" : Regex.Replace(path, @"-\d{8}-\d{6}$", string.Empty)) + $"-{stamp}{query}";
+        var stem = isRoot || Regex.IsMatch(path, "^s3://[^/]*$")
+            ? path + "/kv"
+            : Regex.Replace(path, @"-\d{8}-\d{6}$", string.Empty);
+        return $"{stem}-{stamp}{query}";
     }
 
-    /// <summary>Runs "kvnode backup" as the service, and returns its output.</summary>
-    public static async Task<string[]> RunAsync(Machine machine, params string[] arguments) =>
-        (await machine.RunAsync("Backup", new() { ["Arguments"] = arguments, ["DataDirectory"] = machine.DataDirectory }).ConfigureAwait(false)).Get<string[]>("Lines");
+    /// <summary>Reads the keys of a backup in any encoding.</summary>
+    public static byte[] ReadKey(string path) => SettingsText.FromBytes(File.ReadAllBytes(path)).ToBytes();
 
-    public SettingsText In(SettingsText settings, Machine machine) =>
-        settings.With("backup-to", destination).With("backup-key-file", key is null || destination is null ? null : machine.BackupKeyFile);
+    public static string[] KeysIn(byte[]? file) =>
+        file is null ? [] : SettingsText.FromBytes(file).ToString().TrimEnd().Split('\n');
 
-    /// <summary>The arguments of the step AllowBackup.</summary>
-    public Hashtable For(Machine machine, bool creates = false) =>
-        new() { ["BackupFolder"] = FolderOf(destination), ["BackupKey"] = key, ["BackupKeyFile"] = machine.BackupKeyFile, ["Creates"] = creates };
-
-    /// <summary>Lets the first machine create the destination, and checks that all services can use the same one.</summary>
-    /// <exception cref="KvNodeException">They cannot, or it has another backup.</exception>
-    public async Task<BackupTarget> PrepareAsync(IReadOnlyList<Machine> machines, bool mayExist)
+    /// <summary>Returns the file from which the AWS SDK reads an access key, in all releases of Kv.</summary>
+    public static byte[]? CredentialsOf(PSCredential? credential)
     {
-        await Task.WhenAll(machines.Select((machine, i) => machine.RunAsync("AllowBackup", For(machine, creates: i == 0)))).ConfigureAwait(false);
-        try
+        if (credential is null)
         {
-            await RunAsync(machines[0], "init", destination!).ConfigureAwait(false);
-        }
-        catch (KvNodeException refusal) when (mayExist && refusal.Message.Contains("already contains a backup"))
-        {
-            // The members check that it is their own.
+            return null;
         }
 
-        string[] paths = FolderOf(destination) is { } folder ? [$"r:{folder}/cluster.json", $"w:{folder}"] : [];
-        var denied = await Task.WhenAll(machines.Select(machine => MachineChecks.DeniedAsync(machine, paths))).ConfigureAwait(false);
-        return string.Join(", ", machines.Where((_, i) => denied[i].Length > 0)) is { Length: > 0 } names
-            ? throw new KvNodeException(
-                KvErrorId.MachineUnfit,
-                ErrorCategory.InvalidOperation,
-                $"{names}: the service cannot use the folder {destination} that {machines[0]} has prepared. Mount the same share on all machines, "
-                + "outside of /tmp and /home, and give the user kvnode the same id. Or use a bucket.")
-            : this;
+        var id = credential.UserName.Trim();
+        var secret = new NetworkCredential(null, credential.Password).Password.Trim();
+        if (secret.Length == 0 || (id + secret).Any(char.IsControl))
+        {
+            throw new RefusalException(
+                "-BackupCredential needs the id of an access key as its user, and the secret as its password.",
+                KvErrorId.ParameterConflict);
+        }
+
+        return Encoding.UTF8.GetBytes($"[default]\naws_access_key_id={id}\naws_secret_access_key={secret}\n");
     }
+
+    public SettingsText In(SettingsText settings, MachineFacts machine) => settings
+        .With("backup-to", Destination)
+        .With("backup-key-file", Key is null || Destination is null ? null : machine.BackupKeyFile);
+
+    public override string ToString() => Shown(Destination ?? "none");
 }

@@ -1,7 +1,9 @@
 // Calls an installed cluster as root, with a certificate for one day that a machine issues from its cluster key.
 
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Management.Automation;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
@@ -23,20 +25,16 @@ internal sealed class ClusterAccess : IDisposable
     private readonly KvClient _client;
     private readonly CancellationToken _stop;
 
-    /// <param name="login">The result of the step Issue.</param>
-    /// <param name="stop">Cancels all requests.</param>
-    public ClusterAccess(StepResult login, CancellationToken stop)
+    public ClusterAccess(IssuedFiles login, CancellationToken stop)
     {
         _stop = stop;
-        Authorities = login.Get<byte[]>("ca.crt");
-        _certificate = CertificateFiles.FromPfx(login.Get<byte[]>("user.pfx"));
-        _client = Connect(null);
+        Authorities = login.Authorities;
+        _certificate = CertificateFiles.FromPfx(login.Pfx);
+        _client = Connect([]);
     }
 
     /// <summary>The content of ca.crt.</summary>
     public byte[] Authorities { get; }
-
-    public static JoinHost HostOf(Member member) => new(new Uri(member.PeerUrls![0]));
 
     public void Dispose()
     {
@@ -44,60 +42,97 @@ internal sealed class ClusterAccess : IDisposable
         _certificate.Dispose();
     }
 
-    /// <summary>Returns null if the member is a voter that has caught up and serves clients, and otherwise the reason.</summary>
-    public async Task<string?> ProblemAsync(string endpoint)
+    /// <summary>Returns whether a member is ready, and otherwise the reason.</summary>
+    public async Task<(Answer IsReady, string? Problem)> ProbeAsync(string endpoint)
     {
-        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
         try
         {
-            var (status, text) = await _client.Http.GetAsync(KvEndpoint.Parse(endpoint), "/readyz", limit.Token, _stop).ConfigureAwait(false);
-            return status == Ok ? null : Printable.Line(text.Trim());
+            var (status, text) = await GetAsync(endpoint, "/readyz").ConfigureAwait(false);
+            return status == Ok ? (Answer.Yes, null) : (Answer.No, Printable.Line(text.Trim()));
         }
         catch (KvException failure)
         {
-            return failure.Message.TrimEnd('.');
+            return (Answer.Unknown, failure.Message.TrimEnd('.'));
         }
     }
 
-    public async Task<string> MetricsAsync(Machine machine)
+    /// <summary>Adds what a running member says about itself. Most of that needs the JSON API.</summary>
+    public async Task<MachineFacts> DescribeAsync(MachineFacts machine)
     {
-        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
-        return (await _client.Http.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/metrics", limit.Token, _stop).ConfigureAwait(false)).Text;
+        var (isReady, problem) = await ProbeAsync(machine.Endpoint).ConfigureAwait(false);
+        machine = machine with { IsReady = isReady, Problem = problem };
+        if (isReady == Answer.Unknown)
+        {
+            return machine;
+        }
+
+        var metrics = await MetricsAsync(machine).ConfigureAwait(false);
+        machine = machine with { IsLeader = metrics.Contains("\netcd_server_is_leader 1") };
+        try
+        {
+            var endpoint = KvEndpoint.Parse(machine.Endpoint);
+            var header = (await _client.StatusAsync(endpoint, Call()).ConfigureAwait(false)).Header!;
+            var list = await _client.SendToAsync<MemberListResponse>(
+                endpoint, "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
+            return machine with
+            {
+                Data = new() { ClusterId = $"{header.ClusterId:x}", Revision = header.Revision },
+                Members = Array.ConvertAll(list.Members, FactsOf),
+            };
+        }
+        catch (KvException failure)
+        {
+            return isReady == Answer.No || failure.Code == KvStatusCode.Unimplemented
+                ? machine
+                : machine with { IsReady = Answer.Unknown, Problem = failure.Message.TrimEnd('.') };
+        }
     }
 
-    public async Task<bool> IsLeaderAsync(Machine machine) => (await MetricsAsync(machine).ConfigureAwait(false)).Contains("\netcd_server_is_leader 1");
-
-    /// <summary>Returns null if the member has enable-grpc-gateway turned off.</summary>
-    public async Task<MemberListResponse?> MembersAsync(Machine machine)
+    /// <summary>Returns an empty text if the member does not respond, as when it loads a new key.</summary>
+    public async Task<string> MetricsAsync(MachineFacts machine)
     {
         try
         {
-            return await _client.SendToAsync<MemberListResponse>(KvEndpoint.Parse(machine.Endpoint), "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
+            return (await GetAsync(machine.Endpoint, "/metrics").ConfigureAwait(false)).Text;
         }
-        catch (KvProtocolException failure) when (failure.Code == KvStatusCode.Unimplemented)
+        catch (KvException)
         {
-            return null;
+            return string.Empty;
         }
     }
 
-    public Task<MemberListResponse> RemoveAsync(Machine machine, Member member) =>
-        _client.SendToAsync<MemberListResponse>(KvEndpoint.Parse(machine.Endpoint), "/v3/cluster/member/remove", new MemberChangeRequest { Id = member.Id }, Call());
+    public Task<MemberListResponse> RemoveAsync(MachineFacts machine, ulong id) =>
+        _client.SendToAsync<MemberListResponse>(
+            KvEndpoint.Parse(machine.Endpoint),
+            "/v3/cluster/member/remove",
+            new MemberChangeRequest { Id = id },
+            Call());
 
-    public async Task<BackupStatus> BackupAsync(Machine machine)
+    public async Task<BackupStatus> BackupAsync(MachineFacts machine)
     {
         using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
-        return await _client.Http.GetWithLoginAsync<BackupStatus>(KvEndpoint.Parse(machine.Endpoint), "/kv/backup", static _ => { }, limit.Token, _stop).ConfigureAwait(false);
+        try
+        {
+            var endpoint = KvEndpoint.Parse(machine.Endpoint);
+            return await _client.Http
+                .GetWithLoginAsync<BackupStatus>(endpoint, "/kv/backup", _ => { }, limit.Token, _stop)
+                .ConfigureAwait(false);
+        }
+        catch (KvException failure)
+        {
+            return new() { Problem = $"its status is unknown ({failure.Message.TrimEnd('.')})" };
+        }
     }
 
     /// <exception cref="KvAuthorizationException">The password is wrong.</exception>
-    public async Task CheckLoginAsync(Machine machine, PSCredential credential)
+    public async Task CheckLoginAsync(MachineFacts machine, PSCredential credential)
     {
-        using var client = Connect(credential);
+        using var client = Connect([], credential);
         await client.StatusAsync(KvEndpoint.Parse(machine.Endpoint), Call()).ConfigureAwait(false);
     }
 
     /// <summary>Downloads a snapshot, verifies its checksum, and returns its size.</summary>
-    public async Task<long> SaveSnapshotAsync(Machine machine, string path, TimeSpan timeout)
+    public async Task<long> SaveSnapshotAsync(MachineFacts machine, string path, TimeSpan timeout)
     {
         var call = new KvCall(timeout, _stop);
         using var download = await SnapshotDownload.OpenAsync(_client, KvEndpoint.Parse(machine.Endpoint), call).ConfigureAwait(false);
@@ -109,14 +144,31 @@ internal sealed class ClusterAccess : IDisposable
         return file.Length;
     }
 
-    private KvCall Call() => new(RequestTimeout, _stop);
-
-    private KvClient Connect(PSCredential? credential) => new(new KvClientOptions
+    /// <summary>Returns another client, which the caller disposes.</summary>
+    public KvClient Connect(IEnumerable<string> endpoints, PSCredential? credential = null) => new(new()
     {
+        Endpoints = [.. endpoints.Select(endpoint => KvEndpoint.Parse(endpoint))],
         ConnectTimeout = RequestTimeout,
         OperationTimeout = RequestTimeout,
         Authorities = new X509Certificate2Collection(CertificateFiles.Authorities(Authorities)),
         ClientIdentity = credential is null && _certificate is not null ? new(_certificate) : null,
         Credential = credential,
     });
+
+    private static MemberFacts FactsOf(Member member) =>
+        new(new JoinHost(new Uri(member.PeerUrls![0])), member.ClientUrls?.FirstOrDefault())
+        {
+            Id = member.Id,
+            Name = member.Name,
+            IsLearner = member.IsLearner,
+        };
+
+    private KvCall Call() => new(RequestTimeout, _stop);
+
+    private async Task<(int Status, string Text)> GetAsync(string endpoint, string path)
+    {
+        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
+        return await _client.Http.GetAsync(KvEndpoint.Parse(endpoint), path, limit.Token, _stop)
+            .ConfigureAwait(false);
+    }
 }

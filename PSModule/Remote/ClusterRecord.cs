@@ -26,6 +26,20 @@ internal sealed class ClusterRecord(string name)
 
     public string[] Members => File.Exists(MembersFile) ? File.ReadAllLines(MembersFile) : [];
 
+    public LocalFacts Read()
+    {
+        var profile = ClusterProfile.Find(name);
+        return new()
+        {
+            Members = Members,
+            MembersFile = MembersFile,
+            Endpoints = profile?.Endpoints ?? [],
+            ClusterId = profile?.ClusterId is { } id ? $"{id:x}" : null,
+            ProfileFile = ProfileFile,
+            IsImported = profile is not null && !File.Exists(AuthorityFile),
+        };
+    }
+
     public void Save(ClusterProfile profile, X509Certificate2[] authorities)
     {
         Directory.CreateDirectory(Folder);
@@ -39,12 +53,12 @@ internal sealed class ClusterRecord(string name)
         AtomicFile.Write(AuthorityFile, Encoding.ASCII.GetString(authorities));
     }
 
-    /// <summary>Forgets a member whose data was deleted on request.</summary>
-    public void Remove(string member)
+    /// <summary>Forgets members whose data was deleted on request.</summary>
+    public void Remove(IEnumerable<string> members)
     {
-        if (Members.Contains(member))
+        if (Members.Intersect(members).Any())
         {
-            SaveMembers(Members.Except([member]));
+            SaveMembers(Members.Except(members));
             if (Members.Length == 0)
             {
                 File.Delete(ProfileFile);

@@ -1,7 +1,7 @@
 // The rules for identity tokens, and the files that they name. Machines keep them in one folder next to kvnode.yaml.
 
 using System;
-using System.Collections;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
@@ -43,25 +43,25 @@ internal sealed class IdentityFiles
     }
 
     /// <summary>The bytes of the files by name.</summary>
-    public Hashtable Contents { get; } = [];
+    public Dictionary<string, byte[]> Contents { get; } = [];
 
     public static bool HasProblem(string metrics) => !metrics.Contains("\nkv_identity_problems 0\n");
 
-    public bool IsOn(Machine machine) =>
-        Contents.Keys.Cast<string>().All(name => machine.IdentityFiles[name] is byte[] there && there.SequenceEqual((byte[])Contents[name]));
+    public bool IsOn(MachineFacts machine) => Contents.All(file =>
+        machine.IdentityFiles.TryGetValue(file.Key, out var there) && there.SequenceEqual(file.Value));
 
     /// <summary>Returns the files that a machine will have.</summary>
-    public Hashtable For(Machine machine)
-    {
-        var files = new Hashtable(machine.IdentityFiles);
-        Contents.Keys.Cast<string>().ToList().ForEach(name => files[name] = Contents[name]);
-        return files;
-    }
+    public Dictionary<string, byte[]> For(MachineFacts machine) => machine.IdentityFiles
+        .Where(file => !Contents.ContainsKey(file.Key))
+        .Concat(Contents)
+        .ToDictionary(file => file.Key, file => file.Value);
 
     public bool IsInUse(string metrics)
     {
         using var sha = SHA256.Create();
-        var hash = sha.ComputeHash((byte[])Contents[RulesName]).Take(4).Aggregate(0L, static (sum, part) => (sum << 8) | part);
+        var hash = sha.ComputeHash(Contents[RulesName])
+            .Take(4)
+            .Aggregate(0L, static (sum, part) => (sum << 8) | part);
         return metrics.Contains(FormattableString.Invariant($"\nkv_identity_file_hash {hash}\n"));
     }
 }

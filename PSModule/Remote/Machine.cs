@@ -1,144 +1,253 @@
-// A machine of a cluster, with the state in which a command found it.
-
 using System;
 using System.Collections;
+using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Kv.PowerShell.Local;
+using static System.FormattableString;
 
 namespace Kv.PowerShell.Remote;
 
-internal sealed class Machine
+/// <summary>The steps that only read a machine, or change its temporary files. The scripts are in
+/// Steps.</summary>
+internal sealed partial class Machine(MachineSession session, MachineFacts facts)
 {
-    private readonly MachineSession _session;
-    private StepResult _found = new([]);
-    private string _service;
+    private static readonly int ConnectMilliseconds = (int)NetworkChecks.ConnectTimeout.TotalMilliseconds;
 
-    private Machine(MachineSession session, string host, StepResult opened)
+    /// <summary>The data of the stopped member, which takes long to read.</summary>
+    private DataFacts? _data;
+
+    /// <summary>The service and the files, without the state of the member.</summary>
+    public MachineFacts Facts { get; private set; } = facts;
+
+    /// <summary>The release of the programs that wait for their installation, or null.</summary>
+    public Version? StagedVersion { get; private set; }
+
+    /// <summary>The release that reads and repairs the data.</summary>
+    public Version? ToolVersion { get => field ?? Facts.Version; private set; }
+
+    /// <summary>Gets the rights of an administrator, and reads the settings, whose host takes precedence.
+    /// Unless it is read-only, it also locks and inspects the machine.</summary>
+    public static async Task<Machine> OpenAsync(
+        MachineSession session, int index, string host, byte[]? sudoLine, bool isReadOnly)
     {
-        _session = session;
-        _service = opened.Get<string>("Service");
-        SettingsFolder = opened.Get<string>("Folder");
-        var settings = Settings = opened.Find<byte[]>("Settings") is { } bytes ? SettingsText.FromBytes(bytes) : null;
-        Host = JoinHost.Parse(settings?["host"] ?? host);
-        ClientUrl = Uri.TryCreate(settings?["advertise-client-urls"]?.Split(',')[0], UriKind.Absolute, out var url) ? url : Host.ClientUrl;
-    }
-
-    public JoinHost Host { get; }
-
-    public Uri ClientUrl { get; }
-
-    public string Endpoint => FormattableString.Invariant($"{ClientUrl.Scheme}://{ClientUrl.Host}:{ClientUrl.Port}");
-
-    public string SettingsFolder { get; }
-
-    public SettingsText? Settings { get; }
-
-    public bool HasService => _service != "None";
-
-    public bool IsRunning => _service == "Running";
-
-    /// <summary>For example, linux-x64.</summary>
-    public string System => _found.Get<string>("System").ToLowerInvariant();
-
-    /// <summary>The lines of dotnet --list-runtimes.</summary>
-    public string[] Runtimes => _found.Get<string[]>("Runtimes");
-
-    public byte[]? Key => _found.Find<byte[]>("Key");
-
-    /// <summary>True from the first step of a key rotation until all machines have completed it.</summary>
-    public bool IsRotating => _found.Get<bool>("IsRotating");
-
-    /// <summary>Null unless the settings name a key for the backup.</summary>
-    public byte[]? BackupKey => _found.Find<byte[]>("BackupKey");
-
-    /// <summary>Where that key is, or belongs.</summary>
-    public string BackupKeyFile => Settings?["backup-key-file"] ?? SettingsFolder.Replace('\\', '/') + "/backup.key";
-
-    /// <summary>The bytes of the files in the folder identity, by name.</summary>
-    public Hashtable IdentityFiles => new(_found.Get<Hashtable>("IdentityFiles").Cast<DictionaryEntry>()
-        .ToDictionary(static file => file.Key.ToString(), static file => Convert.FromBase64String(file.Value.ToString())));
-
-    /// <summary>Null if there are no programs, or they do not run.</summary>
-    public Version? Version => ProgramPackage.VersionIn(_found.Find<string>("Version"));
-
-    /// <summary>The voters after the last successful command; empty if the machine has never been in a complete cluster.</summary>
-    public string[] Members => _found.Get<string[]>("Members");
-
-    /// <summary>The id of the installed package; null unless these cmdlets have completed an installation.</summary>
-    public string? Package => _found.Find<string>("Package");
-
-    /// <summary>Whether the settings have changed since that installation.</summary>
-    public bool IsEdited => _found.Get<bool>("IsEdited");
-
-    /// <summary>The settings of that installation; null if Kv 0.3.0 did it.</summary>
-    public SettingsText? Applied => _found.Find<byte[]>("Applied") is { } bytes ? SettingsText.FromBytes(bytes) : null;
-
-    public string DataDirectory => _found.Get<string>("DataDirectory");
-
-    public bool HasData => _found.Get<bool>("HasData");
-
-    public long DataSpace => _found.Get<long>("DataSpace");
-
-    public long ProgramSpace => _found.Get<long>("ProgramSpace");
-
-    /// <summary>Locks and inspects the machine. A host in its settings takes precedence over the given one.</summary>
-    /// <param name="session">The session.</param>
-    /// <param name="host">The host for a new member.</param>
-    /// <param name="sudoLine">The password for sudo with a line break, or null.</param>
-    /// <param name="isReadOnly">Whether to read only the settings, without the lock.</param>
-    public static async Task<Machine> OpenAsync(MachineSession session, string host, byte[]? sudoLine, bool isReadOnly)
-    {
-        var machine = new Machine(session, host, await session.RunAsync("Open", new() { ["SudoLine"] = sudoLine, ["IsReadOnly"] = isReadOnly }).ConfigureAwait(false));
-        return isReadOnly ? machine : await machine.InspectAsync(machine.Settings?["data-dir"] ?? "data").ConfigureAwait(false);
-    }
-
-    public async Task<Machine> InspectAsync(string dataDirectory)
-    {
-        _found = await RunAsync("Inspect", new()
+        var opened = await session.RunAsync("Open", new { sudoLine, isReadOnly }).ConfigureAwait(false);
+        var settings = opened.FindSettings("Settings");
+        var machine = new Machine(session, new(index, session.Name, JoinHost.Parse(settings?["host"] ?? host))
         {
-            ["DataDirectory"] = dataDirectory,
-            ["LogDirectory"] = Settings?["wal-dir"] ?? "member/wal",
-            ["BackupKeyFile"] = Settings?["backup-key-file"],
-        }).ConfigureAwait(false);
-        return this;
-    }
-
-    public bool HasRuntime(string major) => Array.Exists(Runtimes, line => line.StartsWith($"Microsoft.AspNetCore.App {major}.", StringComparison.Ordinal));
-
-    public bool HasFile(string name, string hash) => _found.Get<Hashtable>("Files")[name]?.ToString() == hash;
-
-    public Task<StepResult> RunAsync(string step, Hashtable? with = null) => _session.RunAsync(step, with);
-
-    /// <summary>Updates and returns <see cref="IsRunning"/>.</summary>
-    public async Task<bool> RefreshAsync()
-    {
-        _service = (await RunAsync("Status").ConfigureAwait(false)).Get<string>("Service");
-        return IsRunning;
-    }
-
-    /// <summary>Changes the current settings without a restart.</summary>
-    public async Task<bool> EditAsync(Func<SettingsText, SettingsText> change)
-    {
-        var current = SettingsText.FromBytes((await RunAsync("ReadSettings").ConfigureAwait(false)).Get<byte[]>("Settings"));
-        var wanted = change(current);
-        if (wanted.ToString() == current.ToString())
+            Settings = settings,
+            SettingsFolder = opened.Get<string>("Folder"),
+        });
+        if (!isReadOnly)
         {
-            return false;
+            await machine.InspectAsync().ConfigureAwait(false);
         }
 
-        await RunAsync("WriteSettings", new() { ["Settings"] = wanted.ToBytes() }).ConfigureAwait(false);
-        return true;
+        return machine;
     }
 
-    /// <summary>Moves or copies the data of the stopped member. Returns the new folder, or null if there was no data.</summary>
-    public async Task<string?> SetAsideAsync(string name, bool copies) => (await RunAsync("SetAside", new()
+    public async Task InspectAsync(string? dataDirectory = null)
     {
-        ["DataDirectory"] = DataDirectory,
-        ["LogDirectory"] = Settings?["wal-dir"] is null ? null : _found.Get<string>("LogDirectory"),
-        ["Name"] = name,
-        ["Copies"] = copies,
-    }).ConfigureAwait(false)).Find<string>("Folder");
+        var settings = await ReadSettingsAsync().ConfigureAwait(false);
+        var found = await session.RunAsync("Inspect", new
+        {
+            DataDirectory = dataDirectory ?? settings?["data-dir"] ?? "data",
+            LogDirectory = settings?["wal-dir"] ?? "member/wal",
+            BackupKeyFile = settings?["backup-key-file"],
+        }).ConfigureAwait(false);
+        _data = null;
+        Facts = WithService(found) with
+        {
+            Settings = settings,
+            Applied = found.FindSettings("Applied"),
+            IsEdited = found.Get<bool>("IsEdited"),
+            System = found.Get<string>("System").ToLowerInvariant(),
+            Runtimes = found.Get<string[]>("Runtimes"),
+            Files = found.GetTable("Files", hash => hash),
+            Version = ProgramPackage.VersionIn(found.Find<string>("Version")),
+            Package = found.Find<string>("Package"),
+            Key = found.Find<byte[]>("Key"),
+            IsRotating = found.Get<bool>("IsRotating"),
+            Backup = new(
+                settings?["backup-to"], found.Find<byte[]>("BackupKey"), found.Find<byte[]>("Credentials")),
+            IdentityFiles = found.GetTable("IdentityFiles", Convert.FromBase64String),
+            RecordedMembers = found.Get<string[]>("Members"),
+            DataDirectory = found.Get<string>("DataDirectory"),
+            LogDirectory = found.Get<string>("LogDirectory"),
+            HasData = found.Get<bool>("HasData"),
+            DataBytes = found.Get<long>("DataBytes"),
+            DataSpace = found.Get<long>("DataSpace"),
+            ProgramSpace = found.Get<long>("ProgramSpace"),
+            MountPoints = found.Get<string[]>("MountPoints"),
+        };
+    }
 
-    public override string ToString() => _session.Name;
+    /// <summary>Updates the state of the service. Fails if kvnode init has failed.</summary>
+    public async Task RefreshAsync() =>
+        Facts = WithService(await session.RunAsync("Status").ConfigureAwait(false));
+
+    public Task<Answer> IsReadyAsync() =>
+        GetAsync<Answer>(
+            "Probe", "IsReady", new { Url = Facts.Endpoint, Milliseconds = ConnectMilliseconds });
+
+    public async Task<DateTime> ReadClockAsync() =>
+        new(await GetAsync<long>("Clock", "Ticks").ConfigureAwait(false), DateTimeKind.Utc);
+
+    /// <summary>Listens on the free ports of a stopped node, and returns its ports that are in use.</summary>
+    public Task<int[]> ListenAsync() => GetAsync<int[]>(
+        "Listen",
+        "Used",
+        new { Ports = new[] { Facts.ClientUrl.Port, Facts.Host.PeerUrl.Port }, Facts.IsRunning });
+
+    public Task StopListeningAsync() => session.RunAsync("StopListening");
+
+    /// <summary>Returns for each URL why the machine cannot connect, or an empty text.</summary>
+    public Task<string[]> ReachAsync(Uri[] urls) =>
+        GetAsync<string[]>("Reach", "Failures", new { urls, Milliseconds = ConnectMilliseconds });
+
+    public Task<string> ReadLogAsync(int lines) =>
+        GetAsync<string>("Log", "Text", new { File = Facts.Settings?.LogFiles.FirstOrDefault(), lines });
+
+    public Task<string> ReadLogTailAsync() => GetAsync<string>("LogTail", "Text");
+
+    public async Task<DataFacts> ReadDataAsync()
+    {
+        if (_data is null && Facts.HasData && ToolVersion is not null)
+        {
+            var output = new NodeOutput(ToolVersion);
+            var run = await RunProgramAsync(
+                "CheckData",
+                new { Facts.DataDirectory, Facts.LogDirectory, output.Flags }).ConfigureAwait(false);
+            _data = output.Check(run.Lines).ToData();
+        }
+
+        return _data ?? new();
+    }
+
+    /// <summary>Reads the uploaded snapshot.</summary>
+    public async Task<DataFacts> ReadSnapshotAsync()
+    {
+        var run = await RunProgramAsync("CheckSnapshot").ConfigureAwait(false);
+        return run.Problem is null ? NodeOutput.Snapshot(run.Lines) : new() { Problem = run.Problem };
+    }
+
+    public async Task<DataFacts> ReadBackupAsync(BackupTarget backup, string[] point)
+    {
+        var output = new NodeOutput(Facts.Version);
+        var run = await RunAsServiceAsync([.. output.BackupStatus, backup.Destination!, .. point], backup)
+            .ConfigureAwait(false);
+        return run.Problem is null ? output.Backup(run.Lines) : new() { Problem = run.Problem };
+    }
+
+    /// <summary>Returns whether the service can use a destination that was prepared or has a
+    /// backup.</summary>
+    public async Task<Answer> CanUseAsync(BackupTarget backup)
+    {
+        if (backup.Folder is { } folder)
+        {
+            var answers = await CanAccessAsync([$"r:{folder}/cluster.json", $"w:{folder}"])
+                .ConfigureAwait(false);
+            return answers.Contains(Answer.No) ? Answer.No
+                : answers.Contains(Answer.Unknown) ? Answer.Unknown
+                : Answer.Yes;
+        }
+
+        var output = new NodeOutput(Facts.Version);
+        string[] check = ["check", .. output.Flags, "--backup-to=" + backup.Destination];
+        var run = await RunAsServiceAsync(check, backup, isProbe: true).ConfigureAwait(false);
+        return output.Check(run.Lines).Backup switch
+        {
+            null => Answer.Unknown,
+            "unreadable" => Answer.No,
+            _ => Answer.Yes,
+        };
+    }
+
+    /// <summary>Returns whether the service can read (r:PATH) or write (w:PATH) each path.</summary>
+    public Task<Answer[]> CanAccessAsync(string[] paths) => paths.Length == 0
+        ? Task.FromResult<Answer[]>([])
+        : GetAsync<Answer[]>(
+            "Access",
+            "Answers",
+            new { paths, Unit = File.ReadAllText(ServiceFiles.PathOf(ServiceFiles.Unit)) });
+
+    public Task ReceiveAsync(string name, byte[] part) => session.RunAsync("Receive", new { name, part });
+
+    /// <summary>Unpacks the uploaded programs, either for their installation or as tools.</summary>
+    public async Task UnpackAsync(ProgramPackage package, bool asTools)
+    {
+        var with = new { Files = package.Hashes, Folder = asTools ? "tools" : "programs" };
+        var text = await GetAsync<string>("Unpack", "Version", with).ConfigureAwait(false);
+        if (asTools)
+        {
+            (ToolVersion, _data) = (ProgramPackage.VersionIn(text), null);
+        }
+        else
+        {
+            StagedVersion = ProgramPackage.VersionIn(text);
+        }
+    }
+
+    public Task KeepProgramsAsync() => session.RunAsync("KeepPrograms");
+
+    /// <summary>Copies settings and key to the temporary folder, and checks a variant of them.</summary>
+    public async Task<CheckReport> StageAsync(Installation next, byte[] key, SettingsText toCheck)
+    {
+        var output = new NodeOutput(StagedVersion ?? Facts.Version);
+        var lines = await GetAsync<string[]>("Configure", "Lines", new
+        {
+            output.Flags,
+            IdentityFiles = new Hashtable(next.IdentityFiles),
+            Files = new Hashtable
+            {
+                ["settings/kv.key"] = key,
+                ["settings/kvnode.yaml"] = next.Settings.ToBytes(),
+                ["settings/check.yaml"] = toCheck.With("data-dir", null).With("wal-dir", null)
+                    .With("cluster-key-file", "kv.key").ToBytes(),
+            },
+        }).ConfigureAwait(false);
+        return output.Check(lines);
+    }
+
+    public Task<byte[]> NewKeyAsync() => GetAsync<byte[]>("NewKey", "Key");
+
+    /// <summary>Returns a key after a command of a rotation.</summary>
+    public Task<byte[]> NextKeyAsync(byte[] key, string command) =>
+        GetAsync<byte[]>("NextKey", "Key", new { key, command });
+
+    public async Task<IssuedFiles> IssueAsync(string user, int days)
+    {
+        var files = await session.RunAsync("Issue", new { user, days }).ConfigureAwait(false);
+        return new(Read("ca.crt"), Read("user.crt"), Read("user.key"), Read("user.pfx"));
+
+        byte[] Read(string name) => files.Get<byte[]>(name);
+    }
+
+    public override string ToString() => session.Name;
+
+    private MachineFacts WithService(StepResult found) => Facts with
+    {
+        HasService = found.Get<string>("Service") != "None",
+        IsRunning = found.Get<string>("Service") == "Running",
+    };
+
+    private async Task<SettingsText?> ReadSettingsAsync() =>
+        (await session.RunAsync("ReadSettings").ConfigureAwait(false)).FindSettings("Settings");
+
+    /// <summary>Runs the installed kvnode with the service's rights, and lends it a backup's
+    /// secrets.</summary>
+    private Task<(string[] Lines, string? Problem)> RunAsServiceAsync(
+        string[] arguments, BackupTarget backup, bool isProbe = false) => RunProgramAsync(
+            "RunAsService", new { arguments, backup.Key, backup.Credentials, Facts.DataDirectory, isProbe });
+
+    private async Task<(string[] Lines, string? Problem)> RunProgramAsync(string step, object? with = null)
+    {
+        var result = await session.RunAsync(step, with).ConfigureAwait(false);
+        return (result.Get<string[]>("Lines"), result.Find<string>("Problem"));
+    }
+
+    private async Task<T> GetAsync<T>(string step, string name, object? with = null) =>
+        (await session.RunAsync(step, with).ConfigureAwait(false)).Get<T>(name);
 }
+
+internal sealed record IssuedFiles(byte[] Authorities, byte[] Certificate, byte[] Key, byte[] Pfx);

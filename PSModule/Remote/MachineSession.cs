@@ -2,6 +2,7 @@
 
 using System;
 using System.Collections;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
@@ -17,6 +18,8 @@ namespace Kv.PowerShell.Remote;
 
 internal sealed class MachineSession(PSSession session, TimeSpan timeout, CancellationToken stop)
 {
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(20);
+
     private readonly string _script = string.Concat(
         Directory.GetFiles(ServiceFiles.PathOf(string.Empty), "steps-*.ps1").Prepend(ServiceFiles.PathOf("machine.ps1")).Select(File.ReadAllText)) + "Invoke-Step";
 
@@ -25,7 +28,22 @@ internal sealed class MachineSession(PSSession session, TimeSpan timeout, Cancel
     public string Name => session.ComputerName;
 
     /// <exception cref="KvNodeException">The step failed or timed out. The message names the machine.</exception>
-    public Task<StepResult> RunAsync(string step, Hashtable? with = null) => RunAsync(step, with, stop);
+    public Task<StepResult> RunAsync(string step, object? with = null) =>
+        RunAsync(step, with is null ? null : TableOf(with), stop);
+
+    /// <summary>Returns the properties of an object, with the capitalized names that scripts use.</summary>
+    public static Hashtable TableOf(object values) => new(values.GetType().GetProperties().ToDictionary(
+        property => char.ToUpperInvariant(property.Name[0]) + property.Name.Substring(1),
+        property => property.GetValue(values)));
+
+    /// <summary>Returns false for the session of a dead machine, which may still count as open.</summary>
+    public async Task<bool> RespondsAsync()
+    {
+        var clock = Task.Run(() => RunAsync("Clock"));
+        await Task.WhenAny(clock, Task.Delay(ResponseTimeout, stop)).ConfigureAwait(false);
+        stop.ThrowIfCancellationRequested();
+        return clock.Status == TaskStatus.RanToCompletion;
+    }
 
     /// <summary>Unlocks the machine and deletes temporary files, also after Ctrl-C.</summary>
     public async Task CloseAsync()
@@ -53,9 +71,13 @@ internal sealed class MachineSession(PSSession session, TimeSpan timeout, Cancel
         // A machine that hangs does not confirm that the step has stopped.
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, limit.Token)).ConfigureAwait(false);
         token.ThrowIfCancellationRequested();
-        return limit.IsCancellationRequested
-            ? throw Failure($"the step {step} timed out. Check the machine or raise -TimeoutSec, and run the command again")
-            : await running.ConfigureAwait(false);
+        if (limit.IsCancellationRequested)
+        {
+            throw Failure(
+                $"the step {step} timed out. Check the machine or raise -TimeoutSec, and run the command again");
+        }
+
+        return await running.ConfigureAwait(false);
     }
 
     private async Task<StepResult> InvokeAsync(string step, Hashtable? with, CancellationToken token)
@@ -90,4 +112,11 @@ internal sealed class StepResult(Hashtable values)
         where T : class => KvValue.Plain(values[name]) as T;
 
     public T Get<T>(string name) => LanguagePrimitives.ConvertTo<T>(KvValue.Plain(values[name]));
+
+    public SettingsText? FindSettings(string name) =>
+        Find<byte[]>(name) is { } bytes ? SettingsText.FromBytes(bytes) : null;
+
+    public Dictionary<string, T> GetTable<T>(string name, Func<string, T> parse) => Get<Hashtable>(name)
+        .Cast<DictionaryEntry>()
+        .ToDictionary(entry => entry.Key.ToString(), entry => parse(entry.Value.ToString()));
 }

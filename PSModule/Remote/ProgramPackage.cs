@@ -94,13 +94,14 @@ internal sealed class ProgramPackage
             : Directory.GetDirectories(Path.Combine(root, folder), pattern).OrderBy(static path => VersionIn(Path.GetFileName(path))).LastOrDefault();
     }
 
-    public bool IsOn(Machine machine) => !MissingOn(machine).Any();
+    public bool IsOn(MachineFacts machine) => !MissingOn(machine).Any();
 
     /// <summary>Returns a ZIP archive with only the files that the machine lacks, because remoting is slow.</summary>
-    public byte[] ArchiveFor(Machine machine) =>
+    public byte[] ArchiveFor(MachineFacts machine) =>
         _archives.GetOrAdd(string.Join("\n", MissingOn(machine)), new Lazy<byte[]>(() => Pack(MissingOn(machine)))).Value;
 
-    private IEnumerable<string> MissingOn(Machine machine) => _hashes.Where(file => !machine.HasFile(file.Key, file.Value)).Select(static file => file.Key);
+    private IEnumerable<string> MissingOn(MachineFacts machine) =>
+        _hashes.Where(file => !machine.Files.Contains(file)).Select(static file => file.Key);
 
     private byte[] Pack(IEnumerable<string> names)
     {

@@ -27,10 +27,25 @@ internal sealed class ProgramSource(List<(ProgramPackage Package, Version? Versi
         return new([.. found.OrderByDescending(static one => one.Version)]);
     }
 
-    public Version? VersionFor(Machine machine) => Select(machine).Version;
+    public ProgramOffer OfferFor(MachineFacts machine)
+    {
+        var package = For(machine);
+        var problem = package switch
+        {
+            { System: { } system } when system != machine.System =>
+                $"the programs in {package.Folder} are for {system}. Add programs for {machine.System} to "
+                + "-NodePath.",
+            { Runtime: { } major } when !machine.HasRuntime(major) =>
+                $"the ASP.NET Core Runtime {major} is missing, and this computer has none for "
+                + $"{machine.System}. Install it for all users with dotnet in the PATH, or select "
+                + "self-contained programs with -NodePath.",
+            _ => null,
+        };
+        return new(package.Id, Select(machine).Version, package.IsOn(machine), package.Size, problem);
+    }
 
     /// <summary>Returns the first package for the machine's system, or else one that the checks will refuse.</summary>
-    public ProgramPackage For(Machine machine)
+    public ProgramPackage For(MachineFacts machine)
     {
         var package = Select(machine).Package;
         if (package.Runtime is not { } major || machine.HasRuntime(major))
@@ -41,7 +56,7 @@ internal sealed class ProgramSource(List<(ProgramPackage Package, Version? Versi
         return (_withRuntime.TryGetValue(machine.System, out var known) ? known : _withRuntime[machine.System] = package.WithRuntime(machine.System)) ?? package;
     }
 
-    private (ProgramPackage Package, Version? Version) Select(Machine machine) =>
+    private (ProgramPackage Package, Version? Version) Select(MachineFacts machine) =>
         packages[Math.Max(0, packages.FindIndex(one => one.Package.System is null || one.Package.System == machine.System))];
 
     private static async Task<string?> DescribeAsync(string program, CancellationToken stop)

@@ -5,13 +5,14 @@
 #   conda       SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
 #   clients     etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
 #   system      tools for networks and file systems; as root or with sudo
-#   machines    systemd, ssh, sudo, an SSH server in artifacts/sshd, and Kv 0.3.0 in artifacts/previous; as root or with sudo
+#   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
+#   previous    Kv 0.3.0 and 0.4.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
 #   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
 #   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 set -euo pipefail
-usage=$(sed -n '3,12s/^# //p' "$0")
+usage=$(sed -n '3,13s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -137,15 +138,21 @@ install_system() {
 install_machines() {
   packages debian-archive-keyring iproute2 mount nftables openssh-client openssl sudo systemd util-linux
   [ -x artifacts/sshd/usr/sbin/sshd ] || unpack artifacts/sshd bookworm openssh-server libwrap0 libnsl2
-  [ ! -e artifacts/previous/Kv/Kv.psd1 ] || return 0
-  echo "building Kv 0.3.0, from which the machines are upgraded"
-  local sources part
-  sources=$(mktemp -d)
-  git archive ef593c1f | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
-  for part in Node.CSharp:kvnode PSModule:Kv; do
-    dotnet publish "$sources/${part%:*}" -c Release -o "artifacts/previous/${part#*:}" -v quiet --nologo -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
+}
+
+install_previous() {
+  local release folder sources part
+  for release in 0.3.0:ef593c1f 0.4.0:9119c55a; do
+    folder=artifacts/previous/${release%:*}
+    [ ! -e "$folder/Kv/Kv.psd1" ] || continue
+    echo "building Kv ${release%:*}, whose clusters must stay manageable"
+    sources=$(mktemp -d)
+    git archive "${release#*:}" | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
+    for part in Node.CSharp:kvnode PSModule:Kv; do
+      dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
+    done
+    rm -rf "$sources"
   done
-  rm -rf "$sources"
 }
 
 install_compiler() {

@@ -23,7 +23,8 @@ internal static class ClusterCheck
         {
             throw new KvException(
                 $"the profile is for cluster {settings.ClusterId:x}, but {member.Endpoint.Text} belongs to "
-                + $"{found.ClusterId:x}: if the cluster was restored, import a new profile",
+                + $"{found.ClusterId:x}: if the cluster was restored or repaired, import a new profile, "
+                + "which Export-KvProfile writes on the computer that did that",
                 StatusCode.FailedPrecondition);
         }
 

@@ -28,27 +28,29 @@ public sealed class GetKvLogCommand : MachineCommandBase
 
     private protected override bool IsReadOnly => true;
 
-    private protected override object? Run()
+    private protected override object? Run(Fleet fleet, Inspection inspection)
     {
-        Begin("Reading the logs");
+        fleet.Console.Begin("Reading the logs");
         var entries = new List<KvLogEntry>();
-        foreach (var reading in Machines.Select(ReadAsync).ToList())
+        foreach (var reading in fleet.Machines.ConvertAll(ReadAsync))
         {
-            Try(Name, () => entries.AddRange(Await(reading)));
+            Try(Name, () => entries.AddRange(fleet.Console.Await(reading)));
         }
 
-        return entries.Where(entry => !(entry.Time.ToUniversalTime() < Since?.ToUniversalTime())).OrderBy(static entry => entry.Time.ToUniversalTime()).ToList();
+        return entries.Where(entry => !(entry.Time.ToUniversalTime() < Since?.ToUniversalTime()))
+            .OrderBy(entry => entry.Time.ToUniversalTime()).ToList();
     }
 
     private async Task<IEnumerable<KvLogEntry>> ReadAsync(Machine machine)
     {
-        if (machine.Settings?.Cluster is { } other && !other.Equals(Name, StringComparison.OrdinalIgnoreCase))
+        if (machine.Facts.Settings?.Cluster is { } other
+            && !other.Equals(Name, StringComparison.OrdinalIgnoreCase))
         {
-            throw new KvNodeException(KvErrorId.MachineUnfit, ErrorCategory.InvalidArgument, $"{machine}: it belongs to the cluster '{other}', not '{Name}'. Correct the name.");
+            var message = $"{machine}: it belongs to the cluster '{other}', not '{Name}'. Correct the name.";
+            throw new KvNodeException(KvErrorId.MachineUnfit, ErrorCategory.InvalidArgument, message);
         }
 
         var lines = Tail > 0 ? Tail : Since is null ? 100 : TailMax;
-        var log = await machine.RunAsync("Log", new() { ["File"] = machine.Settings?.LogFiles.FirstOrDefault(), ["Lines"] = lines }).ConfigureAwait(false);
-        return LogText.Parse(machine.ToString(), log.Get<string>("Text"));
+        return LogText.Parse(machine.ToString(), await machine.ReadLogAsync(lines).ConfigureAwait(false));
     }
 }

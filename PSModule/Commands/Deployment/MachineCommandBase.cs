@@ -7,22 +7,27 @@ using System.Management.Automation.Runspaces;
 using System.Net;
 using System.Security;
 using System.Text;
+using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Base class of the cmdlets that manage a cluster through sessions to its machines. It locks and inspects the machines,
-/// and ends the command at the first failure.</summary>
-public abstract class MachineCommandBase : KvCommandBase
+/// <summary>Base class of the cmdlets that manage a cluster through sessions to its machines. It locks
+/// the machines. A cmdlet inspects them, computes a plan, and executes it.</summary>
+public abstract class MachineCommandBase : KvCommandBase, IConsole
 {
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<PSSession> _sessions = [];
+    private readonly HashSet<string> _shown = [];
     private ProgressBar? _progress;
     private string _status = string.Empty;
+
+    /// <summary>What a refusal says about the changes so far.</summary>
+    private string? _effect = "Nothing was changed.";
 
     /// <summary>The name of the cluster. The command refuses machines of other clusters.</summary>
     [Parameter(Mandatory = true, Position = 0)]
@@ -47,19 +52,56 @@ public abstract class MachineCommandBase : KvCommandBase
     [ValidateNotNull]
     public SecureString? SudoPassword { get; set; }
 
-    private protected IReadOnlyList<Machine> Machines { get; set; } = [];
+    CancellationToken IConsole.Stop => Stop;
 
-    private protected IEnumerable<string> OwnHosts => Machines.Select(static m => m.Host.ToString());
-
-    /// <summary>The start of the command, for the names of folders.</summary>
-    private protected string Stamp { get; } = FormattableString.Invariant($"{DateTime.UtcNow:yyyyMMdd-HHmmss}");
-
-    /// <summary>True for a command that neither locks nor inspects machines, and continues without those that fail.</summary>
+    /// <summary>True for a command that neither locks nor inspects machines, and continues without those that
+    /// fail.</summary>
     private protected virtual bool IsReadOnly => false;
 
-    private protected ClusterRecord Record => new(Name);
+    /// <summary>True for a command that continues without sessions that are broken or hang.</summary>
+    private protected virtual bool SkipsDeadSessions => false;
 
-    private protected TimeSpan Timeout => TimeSpan.FromSeconds(TimeoutSec);
+    void IConsole.Begin(string status)
+    {
+        WriteVerbose(status);
+        _progress!.Show(_status = status);
+    }
+
+    void IConsole.Show(string status) => _progress!.Show(_status = status);
+
+    void IConsole.Tell(string text)
+    {
+        if (_shown.Add(text))
+        {
+            WriteInformation(new HostInformationMessage { Message = Printable.Text(text) }, ["PSHOST"]);
+        }
+    }
+
+    void IConsole.Warn(string text)
+    {
+        if (_shown.Add(text))
+        {
+            WriteWarning(text);
+        }
+    }
+
+    T IConsole.Await<T>(Task<T> task)
+    {
+        while (Task.WaitAny([task], ProgressInterval) < 0)
+        {
+            _progress!.Show(_status);
+        }
+
+        return Wait(task);
+    }
+
+    void IConsole.Pause(TimeSpan time) => Pause(time);
+
+    void IConsole.CreateFile(string path, Action<string> write) => WriteFile(path, false, part =>
+    {
+        write(part);
+        return part;
+    });
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => _sessions.AddRange(Session);
@@ -74,133 +116,120 @@ public abstract class MachineCommandBase : KvCommandBase
                 WriteObject(result, true);
             }
         }
+        catch (RefusalException refusal)
+        {
+            var message = $"{refusal.Message}\n{_effect}".TrimEnd();
+            End(new KvNodeException(refusal.ErrorId, ErrorCategory.InvalidOperation, message), Name);
+        }
         catch (KvException failure)
         {
             End(failure, Name);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
-            End(new KvNodeException(KvErrorId.FileFailed, ErrorCategory.OpenError, exception.Message, exception), Name);
+            End(
+                new KvNodeException(KvErrorId.FileFailed, ErrorCategory.OpenError, problem.Message, problem),
+                Name);
         }
     }
 
     /// <summary>Does the work, and returns the output, if any.</summary>
-    private protected abstract object? Run();
+    private protected abstract object? Run(Fleet fleet, Inspection inspection);
 
     /// <summary>Returns the hosts for machines that have no settings yet.</summary>
     private protected virtual string[] Hosts(string[] computerNames) => computerNames;
 
-    private protected virtual bool Needs(PSSession session) => true;
-
-    /// <summary>Shows a line without adding it to the output.</summary>
-    private protected void Tell(string text) => WriteInformation(new HostInformationMessage { Message = Printable.Text(text) }, ["PSHOST"]);
-
-    private protected void Begin(string status)
+    /// <summary>Brings programs and settings to the machines' temporary folders.</summary>
+    private protected virtual void Stage(Fleet fleet, Installation[] installations)
     {
-        WriteVerbose(status);
-        Show(status);
     }
 
-    private protected void Show(string status) => _progress!.Show(_status = status);
-
-    /// <summary>Waits for a task while the progress is shown.</summary>
-    private protected T Await<T>(Task<T> task)
+    /// <summary>Shows a plan, asks for confirmation, and applies it. Returns null if the user
+    /// declines.</summary>
+    private protected Rollout? Execute(Fleet fleet, Plan plan, bool isConfirmed = false)
     {
-        while (Task.WaitAny([task], ProgressInterval) < 0)
+        Array.ForEach(plan.Warnings, fleet.Console.Warn);
+
+        // Only the programs can check settings and tell their release, also for -WhatIf.
+        var checksFirst = plan.Staged.Any(next => next.IsUpdate || next.Changes.Length > 0);
+        Stage(fleet, checksFirst ? plan.Staged : []);
+        Array.ForEach(plan.Notes, fleet.Console.Tell);
+        if (!isConfirmed && !ShouldProcess(plan.Target, plan.Action))
         {
-            Show(_status);
+            return null;
         }
 
-        return Wait(task);
-    }
-
-    /// <summary>Works on all machines in parallel, and reports all failures in one error.</summary>
-    private protected TResult[] OnAll<T, TResult>(IEnumerable<T> machines, Func<T, Task<TResult>> work, string errorId = KvErrorId.MachineFailed)
-    {
-        var all = Task.WhenAll(machines.Select(work));
-        try
+        Stage(fleet, checksFirst ? [] : plan.Staged);
+        _effect = null;
+        var rollout = new Rollout(fleet);
+        rollout.Apply(plan);
+        if (plan.IsProvisional)
         {
-            return Await(all);
+            _effect = "The services are installed and stopped, and no data was deleted.";
         }
-        catch (KvException first)
-        {
-            throw new KvNodeException(errorId, first.Category, string.Join("\n", all.Exception!.InnerExceptions.Select(static e => e.Message)), first);
-        }
+
+        return rollout;
     }
 
-    /// <summary>Ends the command if the checks before the first change have found problems.</summary>
-    private protected static void Refuse(IEnumerable<string> problems, string errorId = KvErrorId.MachineUnfit)
-    {
-        if (string.Join("\n", problems) is { Length: > 0 } message)
-        {
-            throw new KvNodeException(errorId, ErrorCategory.InvalidOperation, message + "\nNothing was changed.");
-        }
-    }
-
-    private protected void RequireOwnership()
-    {
-        var members = Machines.Where(m => Name.Equals(m.Settings?.Cluster, StringComparison.OrdinalIgnoreCase)).SelectMany(static m => m.Members).Concat(Record.Members).ToList();
-        Refuse(Machines.SelectMany(machine => MachineChecks.Ownership(machine, Name, members)));
-    }
-
-    private protected void RequireInstalled() => Refuse(Machines.Where(static m => !m.HasService || m.Key is null).Select(machine =>
-        $"{machine}: cluster '{Name}' is not installed there. Run Install-KvCluster first."));
-
-    /// <summary>Moves or copies the data of stopped members to a subfolder, and says where it is.</summary>
-    private protected void SetAside(IReadOnlyList<Machine> machines, bool copies = false)
-    {
-        foreach (var (machine, folder) in OnAll(machines, async machine => (machine, await machine.SetAsideAsync("old-" + Stamp, copies).ConfigureAwait(false))))
-        {
-            if (folder is not null)
-            {
-                Tell($"{machine}: the old data is in {folder}.");
-            }
-        }
-    }
-
-    /// <summary>Writes a file that only the user can read.</summary>
-    private protected void WriteBytes(string path, bool mayReplace, byte[] bytes) => WriteFile(path, mayReplace, part =>
-    {
-        File.WriteAllBytes(part, bytes);
-        return part;
-    });
-
-    private protected static KvNodeException Invalid(string message) => new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
-
-    private protected static string Names<T>(IEnumerable<T> items) => string.Join(", ", items);
+    private protected static KvNodeException Invalid(string message) =>
+        new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
 
     private object? RunOnMachines()
     {
-        // New-PSSession returns sessions in the order in which they connect.
-        var sessions = _sessions.Distinct().Where(Needs).OrderBy(static session => session.ComputerName, StringComparer.OrdinalIgnoreCase)
-            .Select(session => new MachineSession(session, Timeout, Stop)).ToList();
-        var hosts = Hosts([.. sessions.Select(static session => session.Name)]);
+        using var fleet = new Fleet(Name, this, TimeSpan.FromSeconds(TimeoutSec));
         using var progress = _progress = new ProgressBar(this, $"{MyInvocation.MyCommand.Name} {Name}", 0);
+        fleet.Console.Begin("Checking the machines");
+
+        // New-PSSession returns sessions in the order in which they connect.
+        var sessions = _sessions.Distinct()
+            .OrderBy(session => session.ComputerName, StringComparer.OrdinalIgnoreCase)
+            .Select(session => new MachineSession(session, fleet.Timeout, Stop)).ToList();
+        if (SkipsDeadSessions)
+        {
+            var isAlive = fleet.OnAll(sessions, session => session.RespondsAsync());
+            foreach (var dead in sessions.Where((_, i) => !isAlive[i]).ToList())
+            {
+                WriteWarning($"{dead.Name}: its session does not respond, and is left out.");
+                sessions.Remove(dead);
+            }
+        }
+
         try
         {
-            Begin("Checking the machines");
-            var sudoLine = SudoPassword is null ? null : Encoding.UTF8.GetBytes(new NetworkCredential(null, SudoPassword).Password + "\n");
-            var opening = sessions.Select((session, i) => Machine.OpenAsync(session, hosts[i], sudoLine, IsReadOnly)).ToList();
-            if (IsReadOnly)
-            {
-                opening.ForEach(task => Try(Name, () => Machines = [.. Machines, Await(task)]));
-            }
-            else
-            {
-                Machines = OnAll(opening, static task => task, KvErrorId.MachineUnfit);
-                RequireOwnership();
-            }
-
-            return Run();
+            Open(fleet, sessions);
+            return Run(fleet, new Inspection(fleet));
         }
         finally
         {
-            var closing = sessions.ConvertAll(static session => session.CloseAsync());
+            var closing = sessions.ConvertAll(session => session.CloseAsync());
             Task.WaitAny([Task.WhenAll(closing)], CloseTimeout);
             foreach (var session in sessions.Where((_, i) => closing[i].Status != TaskStatus.RanToCompletion))
             {
-                WriteWarning($"{session.Name}: the temporary folder kvnode.stage may remain next to the programs. The next run deletes it.");
+                WriteWarning($"{session.Name}: the temporary folder kvnode.stage may remain next to the "
+                    + "programs. The next run deletes it.");
             }
+        }
+    }
+
+    private void Open(Fleet fleet, List<MachineSession> sessions)
+    {
+        var hosts = Hosts([.. sessions.Select(session => session.Name)]);
+        var sudoLine = SudoPassword is null
+            ? null
+            : Encoding.UTF8.GetBytes(new NetworkCredential(null, SudoPassword).Password + "\n");
+        var opening = sessions
+            .Select((session, i) => Machine.OpenAsync(session, i, hosts[i], sudoLine, IsReadOnly)).ToList();
+        if (IsReadOnly)
+        {
+            foreach (var task in opening)
+            {
+                Try(Name, () => fleet.Machines.Add(fleet.Console.Await(task)));
+            }
+        }
+        else
+        {
+            fleet.Machines.AddRange(fleet.OnAll(opening, task => task, KvErrorId.MachineUnfit));
+            Require.Ownership(new Inspection(fleet).OfFiles());
         }
     }
 }

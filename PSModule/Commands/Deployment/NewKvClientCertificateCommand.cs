@@ -4,6 +4,7 @@ using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Commands;
 
@@ -36,26 +37,48 @@ public sealed class NewKvClientCertificateCommand : MachineCommandBase
     [Parameter]
     public SwitchParameter Force { get; set; }
 
-    private protected override object? Run()
+    private protected override object? Run(Fleet fleet, Inspection inspection)
     {
-        RequireInstalled();
-        var path = FullPath(Path ?? (UserName.IndexOfAny(['/', '\\', ':']) < 0 ? UserName + ".crt" : throw Invalid($"'{UserName}' cannot be a file name. Specify -Path.")));
-        var (key, pfx) = (System.IO.Path.ChangeExtension(path, ".key"), System.IO.Path.ChangeExtension(path, ".pfx"));
-        if (path == key || path == pfx)
+        Require.Installed(inspection.OfFiles());
+        if (Path is null && UserName.IndexOfAny(['/', '\\', ':']) >= 0)
         {
-            throw Invalid("-Path names the certificate, such as anna.crt. The files with the private key are written next to it.");
+            throw Invalid($"'{UserName}' cannot be a file name. Specify -Path.");
         }
 
-        var files = new[] { (Path: path, Name: "user.crt"), (Path: key, Name: "user.key"), (Path: pfx, Name: "user.pfx") }.Where(file => Pfx || file.Path != pfx).ToList();
-        Refuse(files.Where(file => !Force && File.Exists(file.Path)).Select(static file => $"The file '{file.Path}' already exists. Use -Force to overwrite it."), KvErrorId.FileFailed);
+        var path = FullPath(Path ?? UserName + ".crt");
+        var key = System.IO.Path.ChangeExtension(path, ".key");
+        var pfx = System.IO.Path.ChangeExtension(path, ".pfx");
+        if (path == key || path == pfx)
+        {
+            throw Invalid("-Path names the certificate, such as anna.crt. The files with the private key are "
+                + "written next to it.");
+        }
+
+        string[] files = Pfx ? [path, key, pfx] : [path, key];
+        Require.None(
+            files.Where(file => !Force && File.Exists(file))
+                .Select(file => $"The file '{file}' already exists. Use -Force to overwrite it."),
+            KvErrorId.FileFailed);
         if (!ShouldProcess(path, $"Issue a certificate for the user '{UserName}' of cluster '{Name}'"))
         {
             return null;
         }
 
-        var issued = Await(Machines[0].RunAsync("Issue", new() { ["User"] = UserName, ["Days"] = ValidDay }));
-        files.ForEach(file => WriteBytes(file.Path, Force, issued.Get<byte[]>(file.Name)));
+        var issued = fleet.Console.Await(fleet.Machines[0].IssueAsync(UserName, ValidDay));
+        Save(path, issued.Certificate);
+        Save(key, issued.Key);
+        if (Pfx)
+        {
+            Save(pfx, issued.Pfx);
+        }
+
         using var certificate = CertificateFiles.Authorities(path)[0];
         return new KvCertificate(path, key, certificate) { PfxFile = Pfx ? pfx : null };
     }
+
+    private void Save(string path, byte[] bytes) => WriteFile(path, Force, part =>
+    {
+        File.WriteAllBytes(part, bytes);
+        return part;
+    });
 }

@@ -1,10 +1,7 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
-using System.Text;
-using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Remote;
@@ -54,134 +51,50 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
     [ValidateNotNullOrEmpty]
     public string? BackupTo { get; set; }
 
-    /// <summary>Raises the revision by this number and compacts the history, so that watchers and caches read everything again. The default
-    /// is 1,000,000,000.</summary>
+    /// <summary>Continues this far above the highest known revision, and compacts the history, so that
+    /// watchers and caches read everything again. By default, at least 1,000,000,000, and above any earlier
+    /// restore. 0 keeps the saved revision and history.</summary>
     [Parameter]
     [ValidateRange(0, 1L << 60)]
-    public long BumpRevision { get; set; } = 1_000_000_000;
+    public long BumpRevision { get; set; } = RecoveryPlan.BumpDefault;
 
-    /// <summary>The node that kvnode init selects to read the data.</summary>
-    private Machine Founder => Machines.OrderBy(static m => m.Settings?["name"] ?? m.Host.Name, StringComparer.Ordinal).First();
+    /// <summary>The access key for a bucket: its id as the user name, and its secret as the password. All
+    /// machines get it, also those that are added later.</summary>
+    [Parameter]
+    [CredentialTransformation]
+    [ValidateNotNull]
+    public PSCredential? BackupCredential { get; set; }
 
-    private protected override object? Run()
+    private protected override object? Run(Fleet fleet, Inspection inspection)
     {
-        RequireFullPaths(BackupTarget.FolderOf(From), BackupTarget.FolderOf(BackupTo));
+        Require.FullPaths(BackupTarget.FolderOf(From), BackupTarget.FolderOf(BackupTo));
         using var snapshot = SnapshotPath is null ? null : File.OpenRead(FullPath(SnapshotPath));
-        var current = Machines.Select(static m => m.Settings?["backup-to"]).OfType<string>().FirstOrDefault();
-        var source = snapshot?.Name ?? From ?? current ?? throw Invalid($"{Names(Machines)}: no backup is configured. Specify -From or -SnapshotPath.");
-        var next = new BackupTarget(BackupTo ?? ((current ?? From) is { } old ? BackupTarget.After(old, Stamp) : null), FindKey());
-        string[] point = [.. new BackupPoint(At, Revision, next.Key is null ? null : Founder.BackupKeyFile, AllowPartial).Flags()];
-        Refuse(Survey());
-        if (BackupTo is null && BackupTarget.FolderOf(current ?? From) is { } folder && Await(Founder.RunAsync("Mount", new() { ["Path"] = folder })).Get<bool>("IsRoot"))
+        var request = new RecoveryRequest(ReadSetup())
         {
-            Refuse([$"{Founder}: the restored cluster needs its own backup, and a folder next to {folder} would be on another disk. Specify one with -BackupTo."]);
-        }
+            Snapshot = snapshot?.Name,
+            From = From,
+            Point = [.. new BackupPoint(At, Revision, null, AllowPartial).Flags()],
+            BackupTo = BackupTo,
+            Key = FindKey(fleet),
+            Credentials = BackupTarget.CredentialsOf(BackupCredential),
+            Bump = MyInvocation.BoundParameters.ContainsKey(nameof(BumpRevision)) ? BumpRevision : null,
+        };
+        var first = PlanFor(inspection.ForSetup(request.Setup, settles: false));
+        return Recover(fleet, first, () => PlanFor(inspection.OfMembers()));
 
-        WarnOfUnusedSettings();
-        RequireOthersDown();
-
-        // Check before the confirmation if that needs no change to the machine.
-        var checksFirst = !Missing.Contains(Founder) && (snapshot is not null || next.Key is null || Founder.BackupKey?.SequenceEqual(next.Key) == true);
-        if (checksFirst)
-        {
-            Check(snapshot, source, point);
-        }
-
-        if (next.Destination is { } destination)
-        {
-            Tell($"The restored cluster will back up to {BackupTarget.Shown(destination)}. -BackupTo selects another destination.");
-        }
-
-        if (!InstallMissing(Names(Machines), $"Stop cluster '{Name}', set its data aside, and restore {BackupTarget.Shown(source)}"))
-        {
-            return null;
-        }
-
-        if (!checksFirst)
-        {
-            Await(Founder.RunAsync("AllowBackup", new BackupTarget(null, next.Key).For(Founder)));
-            Check(snapshot, source, point);
-        }
-
-        if (next.Destination is not null)
-        {
-            Begin("Preparing the new backup");
-            Await(next.PrepareAsync(Machines, mayExist: false));
-        }
-
-        Replace(next, From ?? current, snapshot is null ? ["--from=" + source, .. point] : []);
-        var cluster = Complete(Machines);
-        if (next.Destination is not null)
-        {
-            WaitForRestorePoint();
-        }
-
-        return cluster;
+        Plan PlanFor(ClusterFacts facts) =>
+            RecoveryPlan.Restore(inspection.ForRecovery(facts, request), request);
     }
 
-    /// <summary>Returns the machines' keys, followed by those that they lack; null if there is none.</summary>
-    private byte[]? FindKey()
+    private byte[]? FindKey(Fleet fleet)
     {
-        var installed = Machines.Select(static m => m.BackupKey).OfType<byte[]>().FirstOrDefault();
-        var given = BackupKeyFile is not null ? ReadBackupKey(FullPath(BackupKeyFile))
-            : installed is null && From is not null && File.Exists(Record.BackupKeyFile) ? ReadBackupKey(Record.BackupKeyFile)
-            : null;
-        return installed is null || given is null ? installed ?? given : Encoding.UTF8.GetBytes(string.Concat(Lines(installed).Union(Lines(given))));
-
-        static IEnumerable<string> Lines(byte[] keys) => SettingsText.FromBytes(keys).ToString().TrimEnd().Split('\n').Select(static line => line + "\n");
-    }
-
-    /// <summary>Reads the whole source, so that an unusable one does not stop the cluster.</summary>
-    private void Check(FileStream? snapshot, string source, string[] point)
-    {
-        try
+        if (BackupKeyFile is not null)
         {
-            if (snapshot is not null)
-            {
-                Upload("the snapshot", "snapshot.db", new() { [Founder] = snapshot });
-                Await(Founder.RunAsync("CheckSnapshot"));
-                return;
-            }
-
-            Begin("Reading the backup");
-            Relay(Await(BackupTarget.RunAsync(Founder, ["keys", source, $"--prefix={Guid.NewGuid()}", .. point])), NodeTool.PointStart, "the backup has ");
+            return BackupTarget.ReadKey(FullPath(BackupKeyFile));
         }
-        catch (KvNodeException failure)
-        {
-            var advice = snapshot is null && From is null && Founder.Settings?.PreviousBackup is { } previous
-                ? $" This backup began with the last restore. To repeat that restore, or to go back further, add -From '{BackupTarget.Shown(previous)}'."
-                : null;
-            throw new KvNodeException(KvErrorId.RestoreFailed, ErrorCategory.InvalidData, $"{failure.Message}{advice}\nThis run has stopped no member.", failure);
-        }
-    }
 
-    private void Replace(BackupTarget next, string? previous, string[] flags)
-    {
-        Begin("Stopping the members");
-        OnAll(Machines, static machine => machine.RunAsync("Stop"));
-        SetAside(Machines);
-        OnAll(Machines, machine => machine.EditAsync(settings =>
-            next.In(settings.WithPreviousBackup(previous), machine).With("join", JoinHost.List(OwnHosts)).With("force-new-cluster", null)));
-        OnAll(Machines, static machine => machine.RunAsync("Start"));
-        Begin($"Restoring on {Founder}");
-        Init(Founder, string.Empty, [.. flags, FormattableString.Invariant($"--bump-revision={BumpRevision}")]);
-        WaitUntilReady(Machines);
-        Relay(Await(Founder.RunAsync("EndInit")).Get<string[]>("Lines"), "restored ", "restored ");
-    }
-
-    /// <summary>Shows the warnings of kvnode, and the line with its result.</summary>
-    private void Relay(string[] lines, string start, string label)
-    {
-        foreach (var line in lines)
-        {
-            if (line.StartsWith(NodeTool.WarningStart, StringComparison.Ordinal))
-            {
-                WriteWarning($"{Founder}: {line.Substring(NodeTool.WarningStart.Length).Replace("\"kvctl auth enable\"", "Enable-KvAuthentication")}");
-            }
-            else if (line.StartsWith(start, StringComparison.Ordinal))
-            {
-                Tell($"{Founder}: {label}{line.Substring(start.Length).Replace(Founder.DataDirectory + "/restore.db", SnapshotPath)}.");
-            }
-        }
+        var isNeeded = From is not null && fleet.Machines.All(m => m.Facts.Backup.Key is null);
+        var saved = fleet.Record.BackupKeyFile;
+        return isNeeded && File.Exists(saved) ? BackupTarget.ReadKey(saved) : null;
     }
 }

@@ -13,11 +13,13 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvBackup))]
 public sealed class GetKvBackupCommand : KvClusterCommandBase
 {
-    private protected override void Act() => WriteObject(Send(static async (client, call) =>
+    private protected override void Act() => WriteObject(Send(ReadAsync));
+
+    internal static async Task<KvBackup> ReadAsync(KvClient client, KvCall call)
     {
         var status = await client.BackupStatusAsync(call).ConfigureAwait(false);
         return new KvBackup(status, status.Uploader.Length == 0 ? string.Empty : await NameOfAsync(status.Uploader, client, call).ConfigureAwait(false));
-    }));
+    }
 
     /// <summary>Returns the name of a member, or its id if it has no name or the user may not list members: unlike the list, the
     /// status of the backup needs no login.</summary>

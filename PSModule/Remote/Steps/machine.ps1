@@ -19,12 +19,14 @@ else {
 # Programs may not be allowed to run from the folder for temporary files.
 $stage = "$programs.stage"
 $job = "$programs.update"
+$backupUnit = '/etc/systemd/system/kvnode.service.d/kvnode-backup.conf'
 $source = $MyInvocation.MyCommand.ScriptBlock.ToString()
 
-function Start-Program([string[]] $Words) {
+function Start-Program([string[]] $Words, [hashtable] $Variables = @{}) {
     $quoted = $Words[1..$Words.Count] -replace '(\\*)"', '$1$1\"' -replace '(?s)^(.*\s.*?|)(\\*)\z', '"$1$2$2"'
     $start = [Diagnostics.ProcessStartInfo]::new($Words[0], $quoted -join ' ')
     $start.UseShellExecute = $false
+    foreach ($name in $Variables.Keys) { $start.EnvironmentVariables[$name] = $Variables[$name] }
     $start.RedirectStandardInput = $start.RedirectStandardOutput = $start.RedirectStandardError = $true
     $start.StandardOutputEncoding = $start.StandardErrorEncoding = [Text.Encoding]::UTF8
     $process = [Diagnostics.Process]::Start($start)
@@ -45,6 +47,17 @@ function Receive-Program([hashtable] $Run, [int[]] $Success = 0) {
     $Run.Output.Result -split '\r?\n' -ne ''
 }
 
+# Returns all output of a program, and a problem if it has failed.
+function Get-Outcome([string[]] $Lines, [int] $Code) {
+    $text = @($Lines) -notlike '{*' -join ' '
+    @{ Lines = @($Lines); Problem = if ($Code) { if ($text) { $text } else { "it timed out or crashed (code $Code)" } } }
+}
+
+function Receive-Outcome([hashtable] $Run) {
+    $Run.Process.WaitForExit()
+    Get-Outcome (($Run.Output.Result, $Run.Errors.Result) -split '\r?\n' -ne '') $Run.Process.ExitCode
+}
+
 function Find-Program([string] $Name) { @(Get-Command $Name -CommandType Application -ErrorAction Ignore)[0].Source }
 
 function Invoke-Program([string] $Name) {
@@ -61,6 +74,12 @@ function Get-NodeCommand([string] $Folder) {
 
 function Start-Node {
     $folder = if ([IO.Directory]::Exists("$stage/programs")) { "$stage/programs" } else { $programs }
+    Start-Program (@(Get-NodeCommand $folder) + $args)
+}
+
+# Older releases cannot repair their data, so a repair brings other programs.
+function Start-Tool {
+    $folder = if ([IO.Directory]::Exists("$stage/tools")) { "$stage/tools" } else { $programs }
     Start-Program (@(Get-NodeCommand $folder) + $args)
 }
 
@@ -98,10 +117,24 @@ function Write-Stage([hashtable] $Files) {
     }
 }
 
-# Replaces a file that the node may read at any time.
+# Makes files or names durable. Unlike .NET, the program sync reports a failure on Linux.
+function Sync-Path([string[]] $Paths) {
+    if (-not $onWindows) { return Invoke-Program sync @Paths }
+    foreach ($path in $Paths | Where-Object { [IO.File]::Exists($_) }) {
+        $file = [IO.File]::Open($path, 'Open', 'Write', 'ReadWrite')
+        try { $file.Flush($true) } finally { $file.Dispose() }
+    }
+}
+
+# Durably replaces a file that the node may read at any time.
 function Write-File([string] $Path, [byte[]] $Bytes, [string] $Owner, [string] $Mode) {
     if (-not $onWindows) { Invoke-Program install "--mode=$Mode" "--owner=$Owner" --group=kvnode /dev/null "$Path.new" }
-    $file = [IO.File]::Create("$Path.new")
-    try { $file.Write($Bytes, 0, $Bytes.Length); $file.Flush($true) } finally { $file.Dispose() }
+    [IO.File]::WriteAllBytes("$Path.new", $Bytes)
+    Sync-Path "$Path.new"
     if ([IO.File]::Exists($Path)) { [IO.File]::Replace("$Path.new", $Path, [NullString]::Value) } else { [IO.File]::Move("$Path.new", $Path) }
+    Sync-Path ([IO.Path]::GetDirectoryName($Path))
+}
+
+function Write-Lines([string] $Path, [string[]] $Lines) {
+    Write-File $Path ([Text.Encoding]::UTF8.GetBytes(($Lines -join "`n") + "`n")) root 644
 }

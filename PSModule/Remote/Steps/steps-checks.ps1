@@ -6,6 +6,10 @@ function Get-FreeSpace([string] $Path) {
     [IO.DriveInfo]::new($Path).AvailableFreeSpace
 }
 
+function Test-Listener([int] $Port) {
+    $Port -in [Net.NetworkInformation.IPGlobalProperties]::GetIPGlobalProperties().GetActiveTcpListeners().Port
+}
+
 function Stop-Listeners {
     foreach ($listener in $KvSetup.Listeners) { $listener.Stop() }
     $KvSetup.Listeners = @()
@@ -23,12 +27,15 @@ function Step-Inspect {
     $identityFiles = @{}
     foreach ($file in Get-ChildItem -LiteralPath "$settings/identity" -File -ErrorAction Ignore) { $identityFiles[$file.Name] = [Convert]::ToBase64String((Read-Bytes $file.FullName)) }
     $package, $settingsHash = Read-Lines "$settings/installed"
+    $stored = Get-ChildItem -LiteralPath "$data/member" -Recurse -File -ErrorAction Ignore | Where-Object Extension -NotIn .wal, .tmp
     @{
+        Service = Get-ServiceState
         System = if ($onWindows) { "win-$env:PROCESSOR_ARCHITECTURE" -replace 'AMD64', 'x64' } else { "linux-$([Runtime.InteropServices.RuntimeInformation]::OSArchitecture)" }
         # The service cannot read home directories.
         Runtimes = @(if (Find-Program dotnet) { Invoke-Program dotnet --list-runtimes }) -notmatch '\[(/root/|/home/|.:\\Users\\)'
         Key = Read-Bytes "$settings/kv.key"
         BackupKey = Read-Bytes $With.BackupKeyFile
+        Credentials = Read-Bytes "$settings/backup.credentials"
         IdentityFiles = $identityFiles
         IsRotating = [IO.File]::Exists("$settings/rotating")
         Version = if ($files.Count) { try { Get-NodeVersion $programs } catch { 'damaged' } }
@@ -40,23 +47,18 @@ function Step-Inspect {
         DataDirectory = $data
         LogDirectory = $log
         HasData = [IO.Directory]::Exists($log) -and [IO.Directory]::GetFiles($log, '*.wal').Count
+        DataBytes = [long] ($stored | Measure-Object Length -Sum).Sum
+        MountPoints = @(Read-Lines /proc/mounts | ForEach-Object { $_.Split(' ')[1].Replace('\040', ' ') })
         DataSpace = Get-FreeSpace $data
         ProgramSpace = Get-FreeSpace $programs
     }
-}
-
-# Returns whether a folder is the root of a disk or share.
-function Step-Mount {
-    $path = $With.Path.TrimEnd('/', '\')
-    if ($onWindows) { return @{ IsRoot = -not [IO.Path]::GetDirectoryName($path) } }
-    @{ IsRoot = [bool] (Receive-Program (Start-Program ((Find-Program findmnt), '--mountpoint', $path)) -Success 0, 1) }
 }
 
 function Step-Clock { @{ Ticks = (Get-Date).ToUniversalTime().Ticks } }
 
 # Listens on the free ports in place of the node, and returns the others.
 function Step-Listen {
-    $used = @([Net.NetworkInformation.IPGlobalProperties]::GetIPGlobalProperties().GetActiveTcpListeners().Port)
+    $used = @($With.Ports | Where-Object { Test-Listener $_ })
     foreach ($port in $With.Ports) {
         if ($port -in $used -or $With.IsRunning) { continue }
         $KvSetup.Listeners += [Net.Sockets.TcpListener]::Create($port)
@@ -67,34 +69,48 @@ function Step-Listen {
 
 function Step-StopListening { Stop-Listeners }
 
+function Connect-Socket([Net.Sockets.Socket] $Socket, [uri] $Url) {
+    $attempt = $Socket.BeginConnect($Url.DnsSafeHost, $Url.Port, $null, $null)
+    if (-not $attempt.AsyncWaitHandle.WaitOne($With.Milliseconds)) { throw 'no response' }
+    $Socket.EndConnect($attempt)
+}
+
 function Step-Reach {
     $failures = foreach ($url in [uri[]] $With.Urls) {
         $socket = [Net.Sockets.Socket]::new([Net.Sockets.SocketType]::Stream, [Net.Sockets.ProtocolType]::Tcp)
         try {
-            $attempt = $socket.BeginConnect($url.DnsSafeHost, $url.Port, $null, $null)
-            if (-not $attempt.AsyncWaitHandle.WaitOne($With.Milliseconds)) { throw 'no response' }
-            $socket.EndConnect($attempt)
+            Connect-Socket $socket $url
+            ''
         }
-        catch { "$($url.Authority) ($($_.Exception.GetBaseException().Message))" }
+        catch { $_.Exception.GetBaseException().Message }
         finally { $socket.Dispose() }
     }
     @{ Failures = @($failures) }
 }
 
-# Asks the machine's own member whether it is ready. The request has no secret, so any certificate will do.
+# Asks the machine's own member whether it is ready: Yes, No or Unknown. The request has no secret, so any certificate will do.
 function Step-Probe {
     $url = [uri] $With.Url
+    if (-not (Test-Listener $url.Port)) { return @{ IsReady = 'No' } }
+    # Depending on the host's settings, .NET Framework rejects None.
+    $protocols = if ($PSVersionTable.PSEdition -eq 'Desktop') { 'Tls12' } else { 'None' }
     $socket = [Net.Sockets.Socket]::new([Net.Sockets.SocketType]::Stream, [Net.Sockets.ProtocolType]::Tcp)
+    $stream = $null
     try {
         $socket.ReceiveTimeout = $With.Milliseconds
-        $socket.Connect($url.DnsSafeHost, $url.Port)
+        Connect-Socket $socket $url
         $stream = [Net.Security.SslStream]::new([Net.Sockets.NetworkStream]::new($socket), $false, { $true })
-        $stream.AuthenticateAsClient($url.DnsSafeHost, $null, [Security.Authentication.SslProtocols]::None, $false)
+        $stream.AuthenticateAsClient($url.DnsSafeHost, $null, [Security.Authentication.SslProtocols] $protocols, $false)
         $request = [Text.Encoding]::ASCII.GetBytes("GET /readyz HTTP/1.1`r`nHost: $($url.Authority)`r`n`r`n")
         $stream.Write($request, 0, $request.Length)
-        @{ Response = [string] [IO.StreamReader]::new($stream).ReadLine() }
+        $status = [IO.StreamReader]::new($stream).ReadLine()
+        @{ IsReady = if ($status -like 'HTTP/1.1 200*') { 'Yes' } elseif ($status -like 'HTTP/1.1 5*') { 'No' } else { 'Unknown' } }
     }
-    catch { @{ Response = $_.Exception.GetBaseException().Message } }
+    catch {
+        # A member that accepts the connection and then stays silent hangs.
+        $isSilent = $stream -and $_.Exception.GetBaseException().SocketErrorCode -eq 'TimedOut'
+        @{ IsReady = if ($isSilent) { 'No' } else { 'Unknown' } }
+    }
     finally { $socket.Dispose() }
 }
 
@@ -103,17 +119,15 @@ function Step-Configure {
     foreach ($file in $With.IdentityFiles.GetEnumerator()) { Write-Stage @{ "settings/identity/$($file.Key)" = $file.Value } }
     # A running node changes its data, so the check gets an empty directory.
     [IO.File]::AppendAllText("$stage/settings/check.yaml", "data-dir: '$stage/data'`n")
-    @{ Findings = @(Receive-Program (Start-Node check --config "$stage/settings/check.yaml") -Success 0, 1) }
+    $flags = @($With.Flags)
+    @{ Lines = @(Receive-Program (Start-Node check @flags --config "$stage/settings/check.yaml") -Success 0, 1) }
 }
 
-# Runs a command with the user, the variables and the restrictions of the service, and returns all its output. Windows has no way
-# to do that, and uses the session's account.
-function Invoke-AsService([string[]] $Words) {
-    if ($onWindows) {
-        $run = Start-Program $Words
-        return @(Receive-Program $run) + ($run.Errors.Result -split '\r?\n' -ne '')
-    }
-    Write-Stage @{ 'command' = [Text.Encoding]::UTF8.GetBytes("'$($Words.Replace("'", "'\''") -join "' '")' </dev/null 2>&1 && echo && echo succeeded`n"); 'output' = [byte[]] @() }
+# Runs a command with the user, the variables and the restrictions of the service, and returns its outcome. A probe ends after a
+# minute, because a share or a bucket may never respond.
+function Invoke-AsService([string[]] $Words, [bool] $IsProbe) {
+    if ($IsProbe) { $Words = 'timeout', '--kill-after=5', '60' + $Words }
+    Write-Stage @{ 'command' = [Text.Encoding]::UTF8.GetBytes("'$($Words.Replace("'", "'\''") -join "' '")' </dev/null 2>&1; printf '\n%s\n' `$?`n"); 'output' = [byte[]] @() }
     $unit = "kvnode-check-$([guid]::NewGuid()).service"
     [IO.File]::WriteAllLines("/run/systemd/system/$unit", [string[]] @(
         # Before the installation, the service's user owns nothing, like the user nobody.
@@ -124,15 +138,24 @@ function Invoke-AsService([string[]] $Words) {
     try { $null = Invoke-Program systemctl start $unit } finally { Remove-Path "/run/systemd/system/$unit" }
     $lines = @(Read-Lines "$stage/output") -ne ''
     if (-not $lines) { throw "systemd cannot run a command as the service. For the reason, run there: journalctl -u $unit" }
-    if ($lines[-1] -ne 'succeeded') { throw ($lines -join ' ') }
-    $lines | Select-Object -SkipLast 1
+    Get-Outcome @($lines | Select-Object -SkipLast 1) $lines[-1]
 }
 
-# Returns the paths that the service cannot read (r:PATH), or neither write nor create (w:PATH).
+# Returns for each path whether the service can read it (r:PATH), or write or create it (w:PATH): Yes, No or Unknown.
 function Step-Access {
-    if ($onWindows) { return @{ Denied = @() } }
-    $test = 'for a; do p=${a#?:}; while [ "${a%%:*}" = w ] && [ ! -e "$p" ]; do p=$(dirname -- "$p"); done; [ "-${a%%:*}" "$p" ] || printf "%s\n" "$a"; done'
-    @{ Denied = @(Invoke-AsService (@('sh', '-c', $test, 'sh') + $With.Paths)) }
+    if ($onWindows) {
+        # The session's account shows only what exists, and may be unable to reach a share at all.
+        $answers = foreach ($item in $With.Paths) {
+            $path = $item.Substring(2)
+            if ([IO.File]::Exists($path) -or [IO.Directory]::Exists($path)) { 'Yes' }
+            elseif ($item -match '^r:[A-Za-z]:') { 'No' }
+            else { 'Unknown' }
+        }
+        return @{ Answers = @($answers) }
+    }
+    $test = 'for a; do p=${a#?:}; while [ "${a%%:*}" = w ] && [ ! -e "$p" ]; do p=$(dirname -- "$p"); done; [ "-${a%%:*}" "$p" ] && echo Yes || echo No; done'
+    $outcome = Invoke-AsService (@('sh', '-c', $test, 'sh') + $With.Paths) -IsProbe $true
+    @{ Answers = @(if ($outcome.Problem) { $With.Paths | ForEach-Object { 'Unknown' } } else { $outcome.Lines }) }
 }
 
 # Returns lines that start with their time in seconds since 1970 if they are from the journal.

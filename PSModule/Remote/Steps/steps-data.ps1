@@ -19,67 +19,107 @@ function Step-Init {
 
 function Step-EndInit { @{ Lines = @(Receive-Program $KvSetup.Init) + ($KvSetup.Init.Errors.Result -split '\r?\n' -ne '') } }
 
-function Step-CheckSnapshot { $null = Receive-Program (Start-Node snapshot status "$stage/snapshot.db") }
+function Step-CheckSnapshot { Receive-Outcome (Start-Node snapshot status -w json "$stage/snapshot.db") }
 
-function Step-CheckData { @{ Findings = @(Receive-Program (Start-Node check --config "$settings/kvnode.yaml") -Success 0, 1) } }
+# With the member's settings, the check would also wait for its peers and its backup.
+function Step-CheckData {
+    $flags = @($With.Flags)
+    Receive-Outcome (Start-Tool check @flags "--data-dir=$($With.DataDirectory)" "--wal-dir=$($With.LogDirectory)")
+}
 
-# Gives the service the key and the folder of a backup. The folder takes effect at its next start.
+function Add-UnitLine([string] $Line) {
+    $lines = @(Read-Lines $backupUnit)
+    if ($lines -ccontains $Line) { return }
+    $null = [IO.Directory]::CreateDirectory([IO.Path]::GetDirectoryName($backupUnit))
+    Write-Lines $backupUnit ($lines + '[Service]', $Line)
+    Invoke-Program systemctl daemon-reload
+}
+
+function Set-Credentials([byte[]] $Bytes) {
+    Write-File "$settings/backup.credentials" $Bytes kvnode 600
+    $variable = "AWS_SHARED_CREDENTIALS_FILE=$settings/backup.credentials"
+    if (-not $onWindows) { return Add-UnitLine "Environment=$variable" }
+    $key = Get-Item 'HKLM:\SYSTEM\CurrentControlSet\Services\kvnode'
+    $others = @($key.GetValue('Environment') | Where-Object { $_ -and $_ -notlike 'AWS_SHARED_CREDENTIALS_FILE=*' })
+    Set-ItemProperty $key.PSPath Environment ([string[]] ($others + $variable)) -Type MultiString
+}
+
+# Gives the service the secrets and the folder of a backup. They take effect at its next start.
 function Step-AllowBackup {
     if ($With.BackupKey -and "$(Read-Bytes $With.BackupKeyFile)" -ne "$($With.BackupKey)") {
         # An older backup may need the previous key.
         if ([IO.File]::Exists($With.BackupKeyFile)) { [IO.File]::Copy($With.BackupKeyFile, "$($With.BackupKeyFile).$([datetime]::UtcNow.Ticks)") }
         Write-File $With.BackupKeyFile $With.BackupKey kvnode 600
     }
+    if ($With.Credentials) { Set-Credentials $With.Credentials }
     $folder = $With.BackupFolder
     if (-not $folder) { return }
     $isNew = $With.Creates -and -not (Get-ChildItem -LiteralPath $folder -Force -ErrorAction Ignore | Where-Object Name -NE lost+found)
     if ($onWindows) {
-        if ($isNew) { $null = [IO.Directory]::CreateDirectory($folder) }
-        if ($isNew -and $folder[1] -eq ':') { $null = Invoke-Program icacls.exe $folder /grant 'NT SERVICE\kvnode:(OI)(CI)M' }
+        # The check of the destination reports a failure.
+        if ($isNew) { $null = New-Item -ItemType Directory $folder -Force -ErrorAction Ignore }
+        if ($isNew -and $folder[1] -eq ':' -and [IO.Directory]::Exists($folder)) { $null = Invoke-Program icacls.exe $folder /grant 'NT SERVICE\kvnode:(OI)(CI)M' }
         return
     }
     # A share may deny root such changes. The check as the service decides.
     if ($isNew) { $null = Receive-Program (Start-Program ((Find-Program install), '--directory', '--mode=700', '--owner=kvnode', '--group=kvnode', $folder)) -Success 0, 1 }
-    $file, $line = '/etc/systemd/system/kvnode.service.d/kvnode-backup.conf', "ReadWritePaths=`"-$($folder -replace '["\\]', '\$0' -replace '%', '%%')`""
-    if ((Read-Lines $file) -cnotcontains $line) {
-        $null = [IO.Directory]::CreateDirectory([IO.Path]::GetDirectoryName($file))
-        [IO.File]::AppendAllText($file, "[Service]`n$line`n")
-        Invoke-Program systemctl daemon-reload
+    Add-UnitLine "ReadWritePaths=`"-$($folder -replace '["\\]', '\$0' -replace '%', '%%')`""
+}
+
+function Remove-LentFiles { 'key', 'credentials' | ForEach-Object { Remove-Path "$settings/lent.$_" } }
+
+# Runs kvnode with the service's access to a backup, and with secrets that the service may not have yet. Windows has no way to run a
+# command as the service, and uses the session's account.
+function Step-RunAsService {
+    $words, $variables = (@(Get-NodeCommand $programs) + $With.Arguments), @{}
+    try {
+        if ($With.Key) {
+            Write-File "$settings/lent.key" $With.Key kvnode 600
+            $words += "--backup-key-file=$settings/lent.key"
+        }
+        if ($With.Credentials) {
+            Write-File "$settings/lent.credentials" $With.Credentials kvnode 600
+            $variables.AWS_SHARED_CREDENTIALS_FILE = "$settings/lent.credentials"
+        }
+        if ($onWindows) { return Receive-Outcome (Start-Program $words $variables) }
+        # The temporary files may be as large as the data.
+        if ([IO.Directory]::Exists($With.DataDirectory)) { $variables.TMPDIR = $With.DataDirectory }
+        Invoke-AsService (@('env'; $variables.Keys | ForEach-Object { "$_=$($variables[$_])" }) + $words) $With.IsProbe
     }
+    finally { Remove-LentFiles }
 }
 
-# Runs "kvnode backup" with the service's access to the destination. Its temporary files may be as large as the data.
-function Step-Backup {
-    $variables = if (-not $onWindows -and [IO.Directory]::Exists($With.DataDirectory)) { 'env', "TMPDIR=$($With.DataDirectory)" }
-    @{ Lines = @(Invoke-AsService (@($variables; Get-NodeCommand $programs; 'backup') + $With.Arguments)) }
-}
-
-function Assert-SpaceForCopy($Files) {
-    foreach ($group in $Files | Group-Object { [IO.Path]::GetDirectoryName($_.FullName) }) {
-        $size = ($group.Group | ForEach-Object { if ($_.PSIsContainer) { $_.GetFiles('*', 'AllDirectories') } else { $_ } } | Measure-Object Length -Sum).Sum
-        # The node must still be able to start a log segment and write a snapshot.
-        $missing = [Math]::Ceiling(($size + 256MB - (Get-FreeSpace $group.Name)) / 1MB)
-        if ($missing -gt 0) { throw "a copy of the old data does not fit in $($group.Name). Free $missing MiB more, and run the command again" }
-    }
-}
-
-# Moves or copies the member's files to a subfolder, because their folder may be a mount point.
+# Moves the member's files to a subfolder, because their folder may be a mount point.
 function Step-SetAside {
     $files = @(
         if ($With.LogDirectory) { Get-ChildItem -LiteralPath $With.LogDirectory -File -ErrorAction Ignore }
         Get-ChildItem -LiteralPath $With.DataDirectory -Force -ErrorAction Ignore | Where-Object Name -Match '^member$|\.unfinished$')
-    if ($With.Copies) { Assert-SpaceForCopy $files }
+    $folder = ''
     foreach ($file in $files) {
-        $folder = [IO.Directory]::CreateDirectory("$([IO.Path]::GetDirectoryName($file.FullName))/$($With.Name)").FullName
-        if (-not $With.Copies) { Move-Item -LiteralPath $file.FullName -Destination $folder }
-        elseif ($onWindows) { Copy-Item -LiteralPath $file.FullName -Destination $folder -Recurse }
-        else { Invoke-Program cp --archive $file.FullName $folder }
+        $parent = [IO.Path]::GetDirectoryName($file.FullName)
+        $folder = [IO.Directory]::CreateDirectory("$parent/$($With.Name)").FullName
+        Move-Item -LiteralPath $file.FullName -Destination $folder
+        Sync-Path $folder, $parent
     }
     @{ Folder = $folder }
 }
 
-# An earlier recovery may have left the mark that turns force-new-cluster off.
-function Step-AllowForce { Remove-Path "$($With.DataDirectory)/member/forced" }
+# kvnode keeps the old files of each folder in a new subfolder. They are moved to where the step SetAside would put them.
+function Step-Salvage {
+    $member, $folder = [IO.Path]::GetFullPath("$($With.DataDirectory)/member"), "$($With.DataDirectory)/$($With.Name)"
+    $parents = @([IO.Directory]::GetDirectories($member)) + [IO.Path]::GetFullPath($With.LogDirectory) | Select-Object -Unique
+    $before = (Get-ChildItem -LiteralPath $parents -Directory).FullName
+    $null = Receive-Program (
+        Start-Tool salvage $With.DataDirectory "--wal-dir=$($With.LogDirectory)" --force-new-cluster "--bump-revision=$($With.Bump)")
+    $null = [IO.Directory]::CreateDirectory("$folder/member")
+    foreach ($kept in Get-ChildItem -LiteralPath $parents -Directory | Where-Object FullName -NotIn $before) {
+        $parent = $kept.Parent
+        $kept.MoveTo($(if ($parent.Parent.FullName -eq $member) { "$folder/member/$($parent.Name)" } else { "$($parent.FullName)/$($With.Name)" }))
+    }
+    # These describe the backup of the old cluster.
+    Get-ChildItem -LiteralPath $member -File -Filter backup* | Move-Item -Destination "$folder/member"
+    @{ Folder = $folder }
+}
 
 function Step-RemoveData {
     # The folder may be a mount point, and only the default one belongs entirely to the node.
@@ -88,8 +128,10 @@ function Step-RemoveData {
     Step-RemoveSettings
 }
 
-# The settings go last, because they name the cluster for a repeated run. The key of the backup stays, like the backup.
+# The settings go last, because they name the cluster for a repeated run. The key of a backup may be its last copy.
 function Step-RemoveSettings {
-    if (-not $onWindows) { Remove-Path /etc/systemd/system/kvnode.service.d/kvnode-backup.conf }
+    if (-not $onWindows) { Remove-Path $backupUnit }
+    if ($With.WithBackupKey) { Get-ChildItem -LiteralPath $settings -Filter backup.key* -ErrorAction Ignore | Remove-Item -Force }
+    Remove-Path "$settings/backup.credentials"
     foreach ($name in 'kv.key', 'ca.crt', 'identity', 'rotating', 'members', 'installed', 'installed.yaml', 'rejected.yaml', 'kvnode.yaml') { Remove-Path "$settings/$name" }
 }

@@ -25,7 +25,7 @@ function Step-NextKey {
 
 function Step-SetKey {
     Write-File "$settings/kv.key" $With.Key kvnode 600
-    [IO.File]::WriteAllText("$settings/rotating", '')
+    Write-Lines "$settings/rotating" ''
 }
 
 function Step-EndRotation { Remove-Path "$settings/rotating" }

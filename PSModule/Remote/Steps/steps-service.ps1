@@ -19,7 +19,7 @@ function Get-Installer { [scriptblock]::Create([IO.File]::ReadAllText("$stage/se
 # The copy of the settings is for the rollback of an edit.
 function Write-Installed([string] $Package) {
     Write-File "$settings/installed.yaml" (Read-Bytes "$settings/kvnode.yaml") root 600
-    [IO.File]::WriteAllLines("$settings/installed", [string[]] ($Package, (Get-Hash "$settings/kvnode.yaml")))
+    Write-Lines "$settings/installed" $Package, (Get-Hash "$settings/kvnode.yaml")
 }
 
 function Install-Service([string] $From, [string] $Config, [string] $Package) {
@@ -28,6 +28,7 @@ function Install-Service([string] $From, [string] $Config, [string] $Package) {
     Step-Stop
     $null = if ($onWindows) { & (Get-Installer) -From $From -Config $Config -NoStart }
     else { Invoke-Program bash "$stage/service/install-service.sh" --from $From --config $Config --no-start }
+    if ($onWindows) { Sync-Path "$settings/kvnode.yaml", "$settings/kv.key" }
     Step-AllowBackup
     if ($With.HasIdentity) { Step-InstallIdentity }
     Write-Installed $Package
@@ -41,14 +42,17 @@ function Step-Receive {
 
 function Step-Unpack {
     Add-Type -AssemblyName System.IO.Compression.FileSystem
-    [IO.Compression.ZipFile]::ExtractToDirectory("$stage/programs.zip", "$stage/programs")
+    $folder = "$stage/$($With.Folder)"
+    Remove-Path $folder
+    [IO.Compression.ZipFile]::ExtractToDirectory("$stage/programs.zip", $folder)
+    Remove-Path "$stage/programs.zip"
     foreach ($name in $With.Files.Keys) {
-        $path = "$stage/programs/$name"
-        if (-not [IO.File]::Exists($path)) { Write-Stage @{ "programs/$name" = Read-Bytes "$programs/$name" } }
+        $path = "$folder/$name"
+        if (-not [IO.File]::Exists($path)) { Write-Stage @{ "$($With.Folder)/$name" = Read-Bytes "$programs/$name" } }
         if ((Get-Hash $path) -ne $With.Files[$name]) { throw "$name changed while it was copied. Run the command again" }
         if (-not $onWindows -and $name -notmatch '\.[^/]*$') { Invoke-Program chmod 755 $path }
     }
-    try { @{ Version = Get-NodeVersion "$stage/programs" } }
+    try { @{ Version = Get-NodeVersion $folder } }
     catch { throw "the programs do not run here. Select others with -NodePath. $_" }
 }
 
@@ -96,7 +100,7 @@ function Step-WriteSettings {
 }
 
 function Step-Record {
-    [IO.File]::WriteAllLines("$settings/members", [string[]] $With.Members)
+    Write-Lines "$settings/members" $With.Members
     Write-File "$settings/ca.crt" $With.Authorities root 644
 }
 

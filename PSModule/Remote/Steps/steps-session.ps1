@@ -68,6 +68,7 @@ function Step-Open {
         catch [IO.IOException] { throw "another session is changing this machine ($lockFile is locked). Wait for it, and pass each machine only once" }
         while (Test-Update) { Start-Sleep -Milliseconds 300 }
         $job, $stage | ForEach-Object { Remove-Path $_ }
+        Remove-LentFiles
     }
 
     $service = Get-ServiceState

@@ -6,25 +6,34 @@ function Test-Update {
     try { [IO.File]::Open("$job/lock", 'Open', 'Write', 'None').Dispose(); $false } catch [IO.IOException] { $true }
 }
 
-function Test-Ready { (Step-Probe).Response -like 'HTTP/1.1 200*' }
-
-# Returns Ready, Exited or NotReady.
+# Returns Ready, Exited or NotReady. If the machine cannot probe its member, it asks the cmdlet.
 function Wait-Ready {
-    for ($clock = [Diagnostics.Stopwatch]::StartNew(); $clock.Elapsed.TotalSeconds -lt $With.Seconds; Start-Sleep -Milliseconds 300) {
-        if ((Get-ServiceState) -ne 'Running') { return 'Exited' }
-        if (Test-Ready) { return 'Ready' }
+    $question = "$job/question-$([guid]::NewGuid())"
+    try {
+        for ($clock = [Diagnostics.Stopwatch]::StartNew(); $clock.Elapsed.TotalSeconds -lt $With.Seconds; Start-Sleep -Milliseconds 300) {
+            if ((Get-ServiceState) -ne 'Running') { return 'Exited' }
+            $isReady = if ([IO.Directory]::Exists("$question/yes")) { 'Yes' } else { (Step-Probe).IsReady }
+            if ($isReady -eq 'Yes') { return 'Ready' }
+            if ($isReady -eq 'Unknown') { $null = [IO.Directory]::CreateDirectory($question) }
+        }
+        'NotReady'
     }
-    'NotReady'
+    finally { Remove-Path $question }
+}
+
+# Returns why the previous programs cannot read the data, or nothing.
+function Find-Obstacle {
+    $check = @(Get-NodeCommand "$job/previous/programs") + 'check', '--config', "$job/previous/kvnode.yaml"
+    if ($With.UnreadableDataLine) { return @(Receive-Program (Start-Program $check) -Success 0, 1) -match $With.UnreadableDataLine }
+    $report = Receive-Program (Start-Program ($check + '-w', 'json')) -Success 0, 1 | ConvertFrom-Json
+    ($report.checks | Where-Object { $_.topic -eq 'data' -and $_.grade -eq 'failed' }).text
 }
 
 # Returns to the previous settings, and to the previous programs if they can still read the data.
 function Undo-Update([hashtable] $Result) {
     Step-Stop
     Write-File "$settings/rejected.yaml" (Read-Bytes "$job/settings/kvnode.yaml") root 600
-    if ($With.Package -ne $With.PreviousPackage) {
-        $check = Start-Program (@(Get-NodeCommand "$job/previous/programs") + 'check', '--config', "$job/previous/kvnode.yaml")
-        $Result.Obstacle = "$(@(Receive-Program $check -Success 0, 1) -match '^failed +data in' -replace '^failed +')"
-    }
+    if ($With.Package -ne $With.PreviousPackage) { $Result.Obstacle = "$(Find-Obstacle)" }
     if ($Result.Obstacle) { Install-Service "$job/programs" "$job/previous" $With.Package }
     else { Install-Service "$job/previous/programs" "$job/previous" $With.PreviousPackage }
     Step-Start
@@ -37,7 +46,7 @@ function Step-Update {
     try {
         [IO.File]::WriteAllText("$job/started", '')
         # A member that was not ready has no state worth returning to.
-        $wasReady = Test-Ready
+        $wasReady = $With.WasReady
         if ($wasReady) { Copy-Item -LiteralPath $programs -Destination "$job/previous/programs" -Recurse }
         try {
             Install-Service "$job/programs" "$job/settings" $With.Package
@@ -70,13 +79,23 @@ function Step-BeginUpdate {
     $KvSetup.HasStage = $false
     if (-not $onWindows) { return Invoke-Program setsid --fork sh -c 'exec "$@" </dev/null >/dev/null 2>&1' sh @command }
     # Windows ends the children of a session together with it.
-    $started = Invoke-CimMethod -ClassName Win32_Process -MethodName Create -Arguments @{ CommandLine = $command -replace '.* .*', '"$0"' -join ' ' }
-    if ($started.ReturnValue) { throw "WMI cannot start PowerShell (error $($started.ReturnValue)). Allow that, and run the command again" }
+    $words = $command -replace '.* .*', '"$0"'
+    $started = Invoke-CimMethod -ClassName Win32_Process -MethodName Create -Arguments @{ CommandLine = "$words" } -ErrorAction Ignore
+    if ($started.ReturnValue -eq 0) { return }
+    # Defender can block processes from WMI.
+    $action = New-ScheduledTaskAction -Execute $words[0] -Argument "$($words | Select-Object -Skip 1)"
+    $options = New-ScheduledTaskSettingsSet -AllowStartIfOnBatteries -DontStopIfGoingOnBatteries -Priority 4
+    Register-ScheduledTask kvnode-update -Action $action -Settings $options -User SYSTEM -Force | Start-ScheduledTask
 }
 
-# Returns nothing while the update runs.
+# Returns no outcome while the update runs.
 function Step-EndUpdate {
-    if (Test-Update) { return }
+    if (Test-Update) {
+        $question = (Get-ChildItem -LiteralPath $job -Filter question-* -ErrorAction Ignore | Sort-Object CreationTimeUtc | Select-Object -Last 1).Name
+        if ($question -and $question -eq $With.Confirmed) { $null = [IO.Directory]::CreateDirectory("$job/$question/yes") }
+        return @{ Question = $question }
+    }
+    if ($onWindows) { Unregister-ScheduledTask kvnode-update -ErrorAction Ignore }
     $result = if ([IO.File]::Exists("$job/result.xml")) { Import-Clixml -LiteralPath "$job/result.xml" } else { @{ Outcome = 'the process of the update was killed, or did not start' } }
     Remove-Path $job
     if (-not $result.Log -and (Get-ServiceState) -ne 'Running') { Step-Start }

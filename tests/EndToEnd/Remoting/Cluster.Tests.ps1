@@ -114,7 +114,7 @@ Describe 'A cluster' {
         (Get-KvMember $failed).Status | Should -Be Unreachable
         Get-Failure KvNodeNotReady {
             $machines | Where-Object ComputerName -NE $failed | Update-KvCluster prod -Setting @{ 'max-txn-ops' = 200 } -NoSnapshot
-        } | Should -BeLike "${failed}: *would risk the quorum*Updated: none*"
+        } | Should -BeLike "${failed}: *would risk the quorum*Nothing was changed."
 
         # From here on, a busy machine causes no election.
         (Update-KvCluster prod $machines -Setting @{ 'election-timeout' = 10000; 'join-settle-time' = '1s' }).Changed[0] | Should -Be $failed

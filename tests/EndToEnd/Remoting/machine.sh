@@ -34,7 +34,7 @@ install_system() {
   write etc/group root:x:0: users:x:100:
   write etc/dotnet/install_location /opt/dotnet
   tuning=$(env | sed -nE '/^(DOTNET_(TC_|Tiered|EnableWrite|ThreadPool)|KVNODE_WARM_UP)/p' | xargs)
-  write etc/systemd/system.conf '[Manager]' "DefaultEnvironment=$tuning"
+  write etc/systemd/system.conf '[Manager]' "DefaultEnvironment=AWS_EC2_METADATA_DISABLED=true $tuning"
   write etc/systemd/journald.conf '[Journal]' ReadKMsg=no Audit= Storage=volatile
   write etc/ssh/sshd_config 'HostKey /etc/ssh/host' 'AuthorizedKeysFile /etc/ssh/user.pub' \
     "SetEnv POWERSHELL_TELEMETRY_OPTOUT=1 POWERSHELL_UPDATECHECK=Off $tuning" 'Subsystem powershell /opt/pwsh/pwsh -sshs -NoLogo'

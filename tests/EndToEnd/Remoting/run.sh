@@ -12,7 +12,7 @@ if [ -z "${MACHINES:-}" ]; then
   export MACHINES MACHINES_CGROUP MACHINES_PWSH
   trap 'rm -rf "$MACHINES"; find "$MACHINES_CGROUP" -type d -delete' EXIT
   mkdir "$MACHINES_CGROUP"
-  timeout --foreground --signal KILL 60m \
+  timeout --foreground --signal KILL 90m \
     unshare --net --pid --fork --kill-child --mount-proc --propagation private tests/EndToEnd/Remoting/run.sh "$@"
   exit
 fi

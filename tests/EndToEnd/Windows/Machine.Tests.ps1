@@ -25,7 +25,7 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
         $found = & $step Inspect $folders
         $opened.Service, $found.System, $found.HasData, ($found.DataSpace -gt 0) | Should -Be None, win-x64, $false, $true
         $null = & $step Listen @{ Ports = ([uri] $urls.PeerUrl).Port }
-        (& $step Reach @{ Urls = $urls.PeerUrl, $urls.ClientUrl; Milliseconds = 120000 }).Failures | Should -BeLike "$(([uri] $urls.ClientUrl).Authority) *"
+        (& $step Reach @{ Urls = $urls.PeerUrl, $urls.ClientUrl; Milliseconds = 120000 }).Failures.ForEach([bool]) | Should -Be $false, $true
         & $step StopListening
     }
 
@@ -33,11 +33,11 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
         [IO.Compression.ZipFile]::CreateFromDirectory("$artifacts/kvnode", "$TestDrive/programs.zip", 'NoCompression', $false)
         & $step Receive @{ Name = 'programs.zip'; Part = [IO.File]::ReadAllBytes("$TestDrive/programs.zip") }
         $hash = (Get-FileHash "$artifacts/kvnode/kvnode.exe").Hash
-        & $step Unpack @{ Files = @{ 'kvnode.exe' = $hash } }
+        & $step Unpack @{ Folder = 'programs'; Files = @{ 'kvnode.exe' = $hash } }
         $settings = [Text.Encoding]::UTF8.GetBytes(
             "data-dir: data`nlisten-client-urls: $($urls.ClientUrl)`nadvertise-client-urls: $($urls.ClientUrl)`nlisten-peer-urls: $($urls.PeerUrl)`n")
         $rules = @{ 'identities.yaml' = [Text.Encoding]::UTF8.GetBytes('issuers: []') }
-        (& $step Configure @{ IdentityFiles = $rules; Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Findings -match '^ok +data in' | Should -HaveCount 1
+        (& $step Configure @{ Flags = @(); IdentityFiles = $rules; Files = @{ 'settings/kvnode.yaml' = $settings; 'settings/check.yaml' = $settings } }).Lines -match '^ok +data in' | Should -HaveCount 1
         & $step Install @{ Installer = $installer; Package = 'first'; HasIdentity = $true }
         & $step Start
         Wait-Spec { Test-Port ([uri] $urls.ClientUrl).Port }
@@ -45,6 +45,18 @@ Describe 'The steps of Install-KvCluster' -Tag OnlyOnWine {
         $found = & $step Inspect $folders
         (& $step Status).Service, $found.HasData, $found.Package, $found.IsEdited, $found.Files['kvnode.exe'] | Should -Be Running, $true, first, $false, $hash
         $found.IdentityFiles['identities.yaml'] | Should -Be ([Convert]::ToBase64String($rules['identities.yaml']))
+    }
+
+    It 'tell a missing local folder from a share that the session cannot see' {
+        (& $step Access @{ Paths = "r:$env:ProgramData/kvnode/kvnode.yaml", 'r:C:\backup/cluster.json', 'r:\\localhost\none/cluster.json' }).Answers |
+            Should -Be Yes, No, Unknown
+    }
+
+    It 'give the service the credentials of a bucket' {
+        1, 2 | ForEach-Object { & $step AllowBackup @{ Credentials = [byte[]] $_ } }
+        (& $step Inspect $folders).Credentials | Should -Be 2
+        Get-ItemPropertyValue HKLM:/SYSTEM/CurrentControlSet/Services/kvnode Environment |
+            Should -Be "AWS_SHARED_CREDENTIALS_FILE=$env:ProgramData\kvnode/backup.credentials"
     }
 
     It 'remove the service, and then the data' {

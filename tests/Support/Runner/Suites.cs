@@ -33,6 +33,7 @@ internal sealed record Job(string Name, params string[] Command)
 /// <summary>The table of all suites.</summary>
 internal sealed class Suites(IReadOnlyList<Tier> chosen)
 {
+    private const string Remoting = "tests/EndToEnd/Remoting";
     private const string Wine = "tests/EndToEnd/Windows/Wine";
 
     private static readonly string[] Pwsh = ["dotnet", "pwsh", "-NoProfile", "-File"];
@@ -97,6 +98,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Live("interop", "Browser"),
         Live("interop", "Differential"),
         Live("standard extended interop", "Client.Tests"),
+        ("system remoting", Clusters, OnMachines("Remoting-short", "Install")),
 
         ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true, TunesNodes = false }),
         ("faults interop", Alone, Xunit("tests/EndToEnd/Compat", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
@@ -104,7 +106,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
         ("chart", Alone, Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")) with { IsRoot = true }),
-        ("remoting", Alone, new("Remoting", ["tests/EndToEnd/Remoting/run.sh", .. Pester, "-NoCluster", "tests/EndToEnd/Remoting"]) { IsRoot = true }),
+        ("remoting", Alone, OnMachines("Remoting", "Cluster", "Disasters", "Years")),
     ];
 
     public IEnumerable<Job> In(Phase phase) => from row in Table where row.Phase == phase && row.Tiers.Split(' ').Any(Has) select row.Job;
@@ -122,6 +124,12 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
     private static Job UnderWine(string folder, params string[] more) =>
         new($"{Path.GetFileName(folder)}-wine", [$"{Wine}/run.sh", Job.ReportFile, $"tests/{folder}", .. more]) { IsRoot = true };
+
+    private static Job OnMachines(string name, params string[] specs)
+    {
+        var files = specs.Select(spec => $"{Remoting}/{spec}.Tests.ps1");
+        return new(name, [$"{Remoting}/run.sh", .. Pester, "-NoCluster", .. files]) { IsRoot = true };
+    }
 
     private static string Named(string parts) => string.Join('|', parts.Split(' ').Select(part => $"FullyQualifiedName~{part}"));
 

@@ -4,6 +4,7 @@ using System.Collections;
 using Kv.PowerShell.Commands;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
+using Kv.PowerShell.Remote;
 
 namespace PSModule.Tests.Values;
 

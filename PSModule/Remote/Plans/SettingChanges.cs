@@ -9,7 +9,7 @@ using System.Text.RegularExpressions;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Commands;
+namespace Kv.PowerShell.Remote;
 
 internal static class SettingChanges
 {
@@ -28,9 +28,18 @@ internal static class SettingChanges
         foreach (DictionaryEntry entry in table ?? new Hashtable())
         {
             var key = entry.Key.ToString().TrimStart('-').ToLowerInvariant();
-            changes[key] = !Regex.IsMatch(key, @"^[a-z0-9-]+\z") ? throw Invalid(key, "it is not a flag of kvnode")
-                : IsManaged(key) ? throw Invalid(key, "the cmdlet manages members, addresses, certificates and the data directory")
-                : Text(key, entry.Value);
+            if (!Regex.IsMatch(key, @"^[a-z0-9-]+\z"))
+            {
+                throw Invalid(key, "it is not a flag of kvnode");
+            }
+
+            if (IsManaged(key))
+            {
+                throw Invalid(
+                    key, "the cmdlet manages members, addresses, certificates and the data directory");
+            }
+
+            changes[key] = Text(key, entry.Value);
         }
 
         return changes;

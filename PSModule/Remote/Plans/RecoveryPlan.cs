@@ -1,0 +1,294 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+
+namespace Kv.PowerShell.Remote;
+
+/// <summary>Replaces a cluster with one that has a new id and higher revisions. A restore names the source,
+/// and a repair takes the newest one.</summary>
+internal static class RecoveryPlan
+{
+    /// <summary>More than a cluster writes between its inspection and its stop.</summary>
+    public const long BumpDefault = 1_000_000_000;
+
+    /// <summary>A node must still be able to start a log segment and write a snapshot.</summary>
+    private const long SpareBytes = 256 * Require.Mebibyte;
+
+    private const long TicksPerMicrosecond = 10;
+
+    private static readonly DateTime RevisionEpoch = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+
+    public static Plan Restore(ClusterFacts facts, RecoveryRequest request)
+    {
+        var name = request.Snapshot ?? request.OldBackup(facts).Destination;
+        Require.That(
+            name is not null,
+            $"{facts.Machines.Names()}: no backup is configured. Specify -From or -SnapshotPath.",
+            KvErrorId.ParameterConflict);
+        var plan = Begin(facts, request) with
+        {
+            Action = $"Stop cluster '{facts.Name}', set its data aside, and restore {BackupTarget.Shown(name!)}",
+        };
+        if (SavedSource(facts, request) is not { } source)
+        {
+            // Only an installed service can read the source.
+            return plan with { IsProvisional = true };
+        }
+
+        if (source.Data.Revision is null)
+        {
+            var previous = request is { Snapshot: null, From: null }
+                ? source.Machine.Settings?.PreviousBackup
+                : null;
+            var advice = previous is null
+                ? null
+                : " This backup began with the last restore or repair. To repeat that, or to go back further, "
+                    + $"add -From '{BackupTarget.Shown(previous)}'.";
+            throw new RefusalException(
+                $"{source.Machine}: {source.Data.Problem?.TrimEnd('.')}.{advice}", KvErrorId.RestoreFailed);
+        }
+
+        return Replace(plan, facts, request, source, [source]);
+    }
+
+    public static Plan Repair(ClusterFacts facts, RecoveryRequest request)
+    {
+        MachineFacts[] survivors = [.. facts.Current.Where(m => m.HasData)];
+        Require.That(
+            survivors.Length > 0,
+            $"{facts.Machines.Names()}: no data was found. Add a session to a member that has its data, or "
+            + "run Restore-KvCluster.",
+            KvErrorId.QuorumLost);
+        if (facts.Ready.Length > 0)
+        {
+            // An interrupted run may already have brought the quorum back.
+            return InstallPlan.ForExisting(facts, request.Setup) with
+            {
+                Action = $"Install or start the members of cluster '{facts.Name}', which has a quorum",
+            };
+        }
+
+        Require.Ownership(facts);
+        Require.OneCluster(facts, survivors);
+        Require.That(
+            request.Force
+                || 2 * survivors.Count(m => facts.Voters.Contains(m.Address)) <= facts.Voters.Length,
+            $"{survivors.Names()}: a majority still has its data, so no write needs to be lost. Start it with "
+            + "Install-KvCluster. If its data is damaged, use -Force.");
+        var plan = Begin(facts, request) with
+        {
+            Action = $"Recover cluster '{facts.Name}' from the most recent data on {survivors.Names()} or in "
+                + "its backup, and lose the writes that are not in it",
+        };
+        List<Source> sources = [.. survivors.Select(m => new Source(m.Name, m, m.Data, IsSurvivor: true))];
+        var damaged = sources.Where(s => s.Data.Revision is null && !s.Machine.IsRunning)
+            .Select(s => $"{s.Name}: its data cannot be checked ({s.Data.Problem ?? "no result"}).").ToList();
+        Require.None(
+            damaged.Where(_ => !request.Force)
+                .Select(text => text + " Repair that, or use -Force to leave it out."),
+            KvErrorId.QuorumLost);
+        if (SavedSource(facts, request) is { } backup)
+        {
+            var isForeign = backup.Data.ClusterId is { } id
+                && survivors.Any(m => (m.Data.ClusterId ?? id) != id);
+            if (backup.Data.Revision is null || isForeign)
+            {
+                damaged.Add($"{backup.Machine}: the backup cannot be used "
+                    + $"({backup.Data.Problem ?? "it belongs to another cluster"}), so it is unknown whether it "
+                    + "has later writes. It stays available for Restore-KvCluster -From.");
+            }
+            else
+            {
+                sources.Add(backup);
+            }
+        }
+
+        plan = plan with { Warnings = [.. plan.Warnings, .. damaged] };
+        var newest = Newest([.. sources.Where(s => s.Data.Revision is not null)]);
+        var final = newest is null ? plan : Replace(plan, facts, request, newest, sources);
+
+        // Only a stopped member shows the end of its log, and only an installed service reads the backup.
+        if (survivors.Any(m => m.IsRunning) || !facts.Current.Any(m => m.IsInstalled))
+        {
+            return final with { Steps = [.. plan.Steps, new Step.Stop(facts.Machines)], IsProvisional = true };
+        }
+
+        Require.That(
+            newest is not null, "No survivor has usable data. Run Restore-KvCluster.", KvErrorId.QuorumLost);
+        return final;
+    }
+
+    private static Source? SavedSource(ClusterFacts facts, RecoveryRequest request) =>
+        facts.Source is { } read
+        ? new(
+            request.Snapshot ?? request.OldBackup(facts).ToString(),
+            facts.Machines.First(m => m.Index == read.Reader),
+            read.Data,
+            IsSurvivor: false)
+        : null;
+
+    /// <summary>Compares logs as an election does: a longer log of an earlier term ends with writes that were
+    /// never acknowledged. Sources that do not show their log compete by revision.</summary>
+    private static Source? Newest(Source[] sources) => sources
+        .Where(s => s.Data.LastTerm is not null)
+        .OrderByDescending(s => (s.Data.LastTerm, s.Data.LastIndex))
+        .Take(1)
+        .Concat(sources.Where(s => s.Data.LastTerm is null))
+        .OrderByDescending(s => (s.Data.Revision, s.IsSurvivor))
+        .FirstOrDefault();
+
+    /// <summary>Returns a plan that installs the missing machines.</summary>
+    private static Plan Begin(ClusterFacts facts, RecoveryRequest request)
+    {
+        var missing = request.Setup.Missing(facts);
+        Require.None(
+            from other in facts.Outsiders
+            where other.IsRunning
+            select $"{other.Host}: this member of '{facts.Name}' is still running. Add its session, or stop "
+                + "its service.");
+        List<string> warnings = [];
+        if (facts.Outsiders.Length > 0)
+        {
+            warnings.Add($"{facts.Outsiders.Select(o => o.Host).Names()}: these members do not respond, and "
+                + "are dropped. If they are only cut off, they continue with the old data. When they return, "
+                + "take them back with Install-KvCluster.");
+        }
+
+        var ignoring = facts.Current.Where(m => m.IsInstalled && request.Setup.IsIgnoredBy(m));
+        if (ignoring.Any())
+        {
+            warnings.Add(
+                $"{ignoring.Names()}: -Setting applies only to new machines. Use Update-KvCluster for these.");
+        }
+
+        // A returned machine then counts as a new one, also for a second plan.
+        Step[] steps = [new Step.Install(missing), new Step.SetAside(facts.Returned, "old-" + facts.Stamp)];
+        return new(
+            facts.Machines.Names(), string.Empty, steps) { Staged = missing, Warnings = [.. warnings] };
+    }
+
+    private static Plan Replace(
+        Plan plan, ClusterFacts facts, RecoveryRequest request, Source source, List<Source> candidates)
+    {
+        RequireSpace(facts, source, isSnapshot: request.Snapshot is not null);
+        var highest = facts.Machines.Select(m => m.Data).Concat(candidates.Select(s => s.Data))
+            .Max(data => data.Revision ?? 0);
+        var bump = request.Bump == 0
+            ? 0
+            : FirstRevision(facts, request, highest) - source.Data.Revision!.Value;
+        var (founder, folder, next) = (source.Machine, "old-" + facts.Stamp, request.NewBackup(facts));
+        MachineFacts[] others = [.. facts.Machines.Where(m => m != founder)];
+        List<Step> steps = [.. plan.Steps];
+        List<string> warnings = [.. plan.Warnings, .. source.Data.Warnings.Select(w => $"{founder}: {w}")];
+        List<string> notes =
+            [.. candidates.Select(s => s.Describe(highest, candidates.Count > 1 && s == source))];
+        if (request.Bump == 0)
+        {
+            warnings.Add(
+                "With -BumpRevision 0, revisions and fencing tokens repeat, and watches miss writes.");
+        }
+
+        var creator = CreatorOfBackup(facts, request);
+        if (next.Destination is not null)
+        {
+            notes.Add($"The new cluster will back up to {next}. -BackupTo selects another destination.");
+            steps.Add(new Step.AllowBackup(facts.Machines, next with { Destination = null }));
+            if (creator is not null)
+            {
+                MachineFacts[] creatorFirst = [.. facts.Machines.OrderBy(m => m != creator)];
+                steps.Add(new Step.PrepareBackup(creatorFirst, next, MayExist: false, IsRequired: false));
+            }
+        }
+
+        // All other data is set aside before the founder changes, so that a repeated run selects it again.
+        steps.Add(new Step.Stop(facts.Machines));
+        steps.Add(new Step.SetAside(source.IsSurvivor ? others : facts.Machines, folder));
+        var old = request.OldBackup(facts);
+        steps.Add(new Step.Edit(facts.Machines, (machine, settings) => next
+            .In(settings.WithPreviousBackup(old.Destination).Replacing(ClusterIds(facts)), machine)
+            .With("force-new-cluster", null)
+
+            // Among several hosts, only the one with the first name could create the cluster.
+            .With("join", machine == founder ? founder.Address : JoinHost.List(facts.Hosts))));
+        if (source.IsSurvivor)
+        {
+            steps.Add(new Step.Salvage(founder, folder, bump));
+            steps.Add(new Step.Start(facts.Machines));
+        }
+        else
+        {
+            string[] flags = request.Snapshot is null ? ["--from=" + old.Destination, .. request.Point] : [];
+            steps.Add(new Step.Start(facts.Machines));
+            steps.Add(new Step.Restore(founder, source.Name, flags, bump));
+        }
+
+        steps.Add(new Step.AwaitReady(facts.Machines));
+        steps.Add(new Step.Complete(facts.Machines, [.. facts.Machines.Select(m => m.Name)]));
+        if (next.Destination is not null)
+        {
+            steps.Add(new Step.AwaitRestorePoint(IsRequired: false));
+        }
+
+        return plan with { Steps = [.. steps], Warnings = [.. warnings], Notes = [.. notes] };
+    }
+
+    /// <summary>No machine may remember how far an earlier restore has raised the revision, but the clock
+    /// does: it counts microseconds, which no cluster outruns.</summary>
+    private static long FirstRevision(ClusterFacts facts, RecoveryRequest request, long highest) =>
+        request.Bump is { } bump
+            ? highest + bump
+            : Math.Max(highest + BumpDefault, (facts.Time - RevisionEpoch).Ticks / TicksPerMicrosecond);
+
+    /// <summary>Returns a machine that can prepare the new backup, or null. Next to a share that is not
+    /// mounted, it would be on a local disk.</summary>
+    private static MachineFacts? CreatorOfBackup(ClusterFacts facts, RecoveryRequest request)
+    {
+        var isUntried = request.BackupTo is not null || request.Credentials is not null;
+        return facts.Current.Where(m => isUntried || m.CanBackUp != Answer.No)
+            .OrderBy(m => m.CanBackUp != Answer.Yes).FirstOrDefault(m => m.IsInstalled);
+    }
+
+    /// <summary>A profile counts only if its members were found to be down.</summary>
+    private static IEnumerable<string> ClusterIds(ClusterFacts facts) => facts.Machines
+        .SelectMany(m => (string?[])[.. m.Settings?.ReplacedClusters ?? [], m.Data.ClusterId])
+        .Append(facts.Local.Members.Intersect(facts.Voters).Any() ? facts.Local.ClusterId : null)
+        .OfType<string>()
+        .Distinct();
+
+    /// <summary>The old data stays on the disks. Older releases do not report the size of a backup, for which
+    /// the current data then stands.</summary>
+    private static void RequireSpace(ClusterFacts facts, Source source, bool isSnapshot)
+    {
+        var size = source.IsSurvivor
+            ? source.Machine.DataBytes
+            : source.Data.SizeBytes ?? facts.Machines.Max(m => m.DataBytes);
+        Require.None(
+            from machine in facts.Machines
+            let copies = isSnapshot && machine == source.Machine ? 2 : 1
+            let missing = (copies * size) + SpareBytes - machine.DataSpace
+            where missing > 0
+            select $"{machine}: the data does not fit in {machine.DataDirectory} next to the old data. Free "
+                + $"{(missing / Require.Mebibyte) + 1} MiB more, for example in the folders old-*.");
+    }
+
+    /// <summary>A survivor, or a backup or snapshot with the machine that reads it.</summary>
+    private sealed record Source(string Name, MachineFacts Machine, DataFacts Data, bool IsSurvivor)
+    {
+        public string Describe(long highest, bool isChosen)
+        {
+            if (Data.Revision is not { } revision)
+            {
+                return $"{Name}: its revision is unknown.";
+            }
+
+            var time = Data.Time is null ? null : $" of {Data.Time}";
+            var loss = revision < highest
+                ? $"lacks the writes up to revision {highest}"
+                : "lacks no known write";
+            return $"{Name}: it has revision {revision}{time}, and {loss}."
+                + (isChosen ? " This is the most recent data." : null);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Kv.PowerShell.Local;
+
+namespace Kv.PowerShell.Remote;
+
+/// <summary>How to install machines that are new, were reinstalled, or return from a replaced
+/// cluster.</summary>
+/// <param name="Programs">Called only for machines that may need programs.</param>
+/// <param name="Changes">The values of -Setting.</param>
+/// <param name="DataDirectory">Null for that of a member.</param>
+internal sealed record SetupRequest(
+    Func<MachineFacts, ProgramOffer> Programs,
+    IReadOnlyDictionary<string, string?> Changes,
+    string? DataDirectory = null)
+{
+    public string? DataDirectoryOf(ClusterFacts facts, MachineFacts machine) =>
+        DataDirectory?.Replace('\\', '/').TrimEnd('/')
+        ?? (ModelFor(facts, machine) is { } model && model.System == machine.System
+            ? model.Settings!["data-dir"]
+            : null);
+
+    /// <summary>Returns the missing installations, unless something would make one fail.</summary>
+    public Installation[] Missing(ClusterFacts facts)
+    {
+        Require.Ownership(facts);
+        var complete = facts.Current.Where(m => m.IsInstalled).ToList();
+        var oldest = complete.Min(m => m.Version);
+        Installation[] missing = [.. facts.Machines.Except(complete).Select(m => InstallationOf(facts, m))];
+        Require.None(
+        [
+            .. Conflicts(facts),
+            .. missing.SelectMany(Require.Shortages),
+            .. from next in missing
+               where oldest is not null && next.Programs!.Version is { } version && version < oldest
+               select $"{next}: this computer has Kv {next.Programs!.Version}, but the cluster runs {oldest}. "
+                   + "Update the module, or specify -NodePath.",
+            .. facts.Obstacles,
+        ]);
+        return missing;
+    }
+
+    public bool IsIgnoredBy(MachineFacts machine) =>
+        Changes.Any(change => machine.Settings?[change.Key] != change.Value);
+
+    /// <summary>A new machine follows a member, preferably one with the same kind of paths.</summary>
+    private static MachineFacts? ModelFor(ClusterFacts facts, MachineFacts machine) => facts.Current
+        .Where(m => m.Settings is not null)
+        .OrderBy(m => (m.System != machine.System, !m.HasData, m.Package is null))
+        .FirstOrDefault();
+
+    private Installation InstallationOf(ClusterFacts facts, MachineFacts machine)
+    {
+        var model = ModelFor(facts, machine);
+        var keepsSettings = machine.Settings is not null && !facts.Returned.Contains(machine);
+        var settings = keepsSettings ? machine.Settings! : SettingsLike(model, facts, machine);
+        var backup = model?.Backup ?? BackupTarget.None;
+        return new(machine, Programs(machine), settings.With(Changes))
+        {
+            Key = facts.Current.Select(m => m.Key).FirstOrDefault(key => key is not null),
+            IdentityFiles = (model ?? machine).IdentityFiles,
+            Backup = keepsSettings ? backup with { Key = machine.Backup.Key ?? backup.Key } : backup,
+            Changes = [.. Changes.Keys],
+        };
+    }
+
+    private SettingsText SettingsLike(MachineFacts? model, ClusterFacts facts, MachineFacts machine)
+    {
+        var settings = model?.Settings!.Named(facts.Name) ?? SettingsText.OfCluster(facts.Name);
+        if (model?.Backup.Key is not null)
+        {
+            settings = model.Backup.In(settings, machine);
+        }
+
+        // A returning machine keeps its addresses and folders.
+        foreach (var key in settings.Keys.Union(machine.Settings?.Keys ?? []).Where(SettingChanges.IsManaged))
+        {
+            settings = settings.With(key, machine.Settings?[key]);
+        }
+
+        return settings.Joining(machine.Host, facts.Hosts.Concat(model?.RecordedMembers ?? []))
+            .With("data-dir", machine.Settings?["data-dir"] ?? DataDirectoryOf(facts, machine));
+    }
+
+    private static IEnumerable<string> Conflicts(ClusterFacts facts)
+    {
+        foreach (var same in facts.Machines.GroupBy(m => m.Address).Where(group => group.Count() > 1))
+        {
+            yield return $"{same.Names()}: they have the same host, {same.Key}. Specify different ones with "
+                + "-HostName, or remove a copy with Uninstall-KvCluster -RemoveData.";
+        }
+
+        var holder = facts.Current.FirstOrDefault(m => m.Key is not null);
+        foreach (var machine in facts.Current)
+        {
+            if (machine.Key is null && (machine.IsRunning || (holder is null && machine.HasData)))
+            {
+                yield return $"{machine}: the cluster key is missing. Copy kv.key from another member to "
+                    + $"{machine.SettingsFolder}.";
+            }
+            else if (machine.Key?.SequenceEqual(holder!.Key!) == false)
+            {
+                var (own, other) = (machine.RecordedMembers, holder!.RecordedMembers);
+                yield return own.Length > 0 && other.Length > 0 && !own.Intersect(other).Any()
+                    ? $"{machine}: it has a different key and different members than {holder}, so there are "
+                        + $"two clusters named '{facts.Name}'. {Require.KeepOne(facts)}"
+                    : $"{machine}: its cluster key differs from that of {holder}. Complete an interrupted "
+                        + "rotation with Update-KvClusterKey, or copy the current kv.key to both.";
+            }
+        }
+    }
+}

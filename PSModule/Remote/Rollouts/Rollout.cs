@@ -1,0 +1,257 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Remote;
+
+/// <summary>Applies the steps of a plan, and judges the result by new facts.</summary>
+internal sealed class Rollout(Fleet fleet)
+{
+    private readonly IConsole _console = fleet.Console;
+    private readonly MemberChanges _members = new(fleet);
+    private string? _snapshot;
+
+    /// <summary>The cluster after the plan; null if the plan leaves none.</summary>
+    public KvCluster? Cluster { get; private set; }
+
+    public BackupSetup Backup { get; } = new(fleet);
+
+    private MachineFacts[] All => [.. fleet.Machines.Select(m => m.Facts)];
+
+    public void Apply(Plan plan)
+    {
+        foreach (var step in plan.Steps)
+        {
+            Apply(step);
+        }
+
+        if (Cluster is not null)
+        {
+            Backup.WarnOfProblems();
+        }
+    }
+
+    private void Apply(Step step)
+    {
+        switch (step)
+        {
+            case Step.Install(var installations):
+                if (installations.Length > 0)
+                {
+                    _console.Begin($"Installing the service on {installations.Names()}");
+                    fleet.OnAll(installations, next => fleet[next.Machine].InstallAsync(next));
+                }
+
+                break;
+            case Step.Start(var machines):
+                fleet.On(machines, machine => machine.StartAsync());
+                break;
+            case Step.Stop(var machines):
+                _console.Begin("Stopping the members");
+                fleet.On(machines, machine => machine.StopAsync());
+                break;
+            case Step.AwaitReady(var machines):
+                fleet.WaitUntilReady(machines);
+                break;
+            case Step.Restart restart:
+                _members.Restart(restart);
+                break;
+            case Step.Edit(var machines, var change):
+                fleet.OnAll(machines, m => fleet[m].EditAsync(settings => change(m, settings)));
+                break;
+            case Step.SetAside(var machines, var folder):
+                MoveData(machines, machine => machine.SetAsideAsync(folder));
+                break;
+            case Step.Salvage(var survivor, var folder, var bump):
+                _console.Begin($"Recovering on {survivor}");
+                MoveData([survivor], machine => machine.SalvageAsync(folder, bump));
+                break;
+            case Step.Create(var machines, var password):
+                _console.Begin("Creating the cluster");
+                string[] hosts = [.. machines.Select(m => m.Address)];
+                fleet.On([machines[0]], m => m.BeginInitAsync(hosts, fleet.Timeout, password + "\n", []));
+                break;
+            case Step.Restore restore:
+                Restore(restore);
+                break;
+            case Step.SaveSnapshot(var machine, var path):
+                _console.Begin($"Saving a snapshot of {machine} to {path}");
+                Directory.CreateDirectory(fleet.Record.Folder);
+                _console.CreateFile(_snapshot = path, part =>
+                    _console.Await(fleet.AccessTo(machine).SaveSnapshotAsync(machine, part, fleet.Timeout)));
+                break;
+            case Step.SaveBackupKey(var path, var key):
+                Backup.SaveKey(path, key);
+                break;
+            case Step.PrepareBackup prepare:
+                Backup.Prepare(prepare);
+                break;
+            case Step.AllowBackup(var machines, var backup):
+                fleet.On(machines, machine => machine.AllowBackupAsync(backup));
+                break;
+            case Step.AwaitRestorePoint(var isRequired):
+                Backup.WaitForRestorePoint(isRequired);
+                break;
+            case Step.InstallIdentity(var machines):
+                fleet.On(machines, machine => machine.InstallIdentityAsync());
+                break;
+            case Step.AwaitIdentity(var files):
+                WaitForIdentity(files);
+                break;
+            case Step.Rotate rotate:
+                Rotate(rotate);
+                break;
+            case Step.RemoveMember removal:
+                _members.Remove(removal);
+                break;
+            case Step.Uninstall(var machines):
+                _console.Begin($"Uninstalling the service from {machines.Names()}");
+                fleet.On(machines, machine => machine.UninstallAsync());
+                break;
+            case Step.DeleteSettings(var machine, var withBackupKey):
+                fleet.On([machine], m => m.RemoveSettingsAsync(withBackupKey));
+                break;
+            case Step.DeleteData(var machines):
+                _console.Begin("Deleting the data");
+                fleet.On(machines, machine => machine.RemoveDataAsync());
+                fleet.Record.Remove(machines.Select(m => m.Address));
+                break;
+            case Step.Complete(var machines, var changed):
+                fleet.Machines.RemoveAll(machine => !machines.Any(m => m.Index == machine.Facts.Index));
+                Complete(changed);
+                break;
+            default:
+                throw new ArgumentException($"Unknown step {step.GetType().Name}.", nameof(step));
+        }
+    }
+
+    private void MoveData(MachineFacts[] machines, Func<Machine, Task<string>> move)
+    {
+        var folders = fleet.OnAll(machines.Select(m => fleet[m]), move);
+        foreach (var i in Enumerable.Range(0, folders.Length).Where(i => folders[i].Length > 0))
+        {
+            _console.Tell($"{machines[i]}: the old data is in {folders[i]}.");
+        }
+    }
+
+    private void Restore(Step.Restore step)
+    {
+        var founder = step.Founder;
+        _console.Begin($"Restoring on {founder}");
+        string[] flags = [.. step.Flags, $"--bump-revision={step.Bump}"];
+        fleet.On([founder], m => m.BeginInitAsync([founder.Address], fleet.Timeout, string.Empty, flags));
+        fleet.WaitUntilReady([founder]);
+        var (restored, warnings) = _console.Await(fleet[founder].EndInitAsync());
+        foreach (var warning in warnings)
+        {
+            _console.Warn(
+                $"{founder}: {warning.Replace("\"kvctl auth enable\"", "Enable-KvAuthentication")}");
+        }
+
+        var summary = restored?.Replace(founder.DataDirectory + "/restore.db", step.Source) ?? step.Source;
+        _console.Tell($"{founder}: restored {summary}.");
+    }
+
+    private void Complete(string[] changed)
+    {
+        var facts = fleet.Settle(new Inspection(fleet).OfMembers, now => now.Ready.Length == All.Length);
+        var ready = facts.Ready;
+        Require.OneCluster(facts with { Local = new() }, facts.Machines);
+        Require.None(
+            facts.Machines.Except(ready).Select(m => $"{m}: its member is no longer ready ({m.Problem})."),
+            KvErrorId.NodeNotReady);
+        string[] voters = [.. facts.Voters.OrderBy(host => host, StringComparer.Ordinal)];
+        var endpoints = voters.Select(host => Array.Find(ready, m => m.Address == host)?.Endpoint
+            ?? facts.Members.First(member => member.Address == host).ClientUrl).OfType<string>().ToArray();
+        var id = ready.Select(m => m.Data.ClusterId).FirstOrDefault(known => known is not null);
+        var authorities = fleet.AccessTo(ready[0]).Authorities;
+        fleet.Record.Save(
+            new(endpoints, id is null ? null : Convert.ToUInt64(id, 16), null), voters, authorities);
+        fleet.On(ready, machine => machine.RecordAsync(voters, authorities));
+        fleet.On(
+            ready,
+            m => m.EditAsync(settings => settings.Named(fleet.Name).With("join", JoinHost.List(voters))));
+        foreach (var host in voters.Except(facts.Hosts))
+        {
+            _console.Warn($"{host} is also a member, but was left out. If it is permanently lost, remove it "
+                + "with Remove-KvMachine.");
+        }
+
+        if (id is not null && facts.Local.ClusterId is { } previous && previous != id)
+        {
+            _console.Tell(
+                "The cluster has a new id. Give other computers a new profile from Export-KvProfile.");
+        }
+
+        Cluster = new(fleet.Name, endpoints, fleet.Record.AuthorityFile)
+        {
+            Changed = [.. _members.Restarted.Union(changed)],
+            SnapshotPath = _snapshot,
+        };
+    }
+
+    /// <summary>Only a service shows whether it has the rules, and reaches their issuers.</summary>
+    private void WaitForIdentity(IdentityFiles files)
+    {
+        _console.Begin("Waiting for the identity rules");
+        var metrics = fleet.Settle(
+            ReadMetrics, found => found.All(files.IsInUse) && !found.Any(IdentityFiles.HasProblem));
+        Require.None(All.Where((_, i) => !files.IsInUse(metrics[i]))
+            .Select(machine => $"{machine}: its member has not loaded the identity rules. See Get-KvLog."));
+        if (All.Where((_, i) => IdentityFiles.HasProblem(metrics[i])).Names() is { Length: > 0 } failing)
+        {
+            _console.Warn($"{failing}: the rules are in use, but the keys of an issuer cannot be read. "
+                + "Get-KvLog shows the reason.");
+        }
+    }
+
+    private void Rotate(Step.Rotate step)
+    {
+        var stage = step.From;
+        if (step.IsResumed)
+        {
+            Distribute(stage);
+        }
+
+        foreach (var command in step.Commands)
+        {
+            stage = new(_console.Await(fleet.Machines[0].NextKeyAsync(stage.Key, command)));
+            Distribute(stage);
+        }
+
+        if (step.Ends)
+        {
+            fleet.On(All, machine => machine.EndRotationAsync());
+        }
+
+        _console.Tell(
+            $"Give the clients {fleet.Record.AuthorityFile}, or a new profile from Export-KvProfile.");
+    }
+
+    /// <summary>Returns when all members have loaded the key, because members that are two steps apart cannot
+    /// connect.</summary>
+    private void Distribute(KeyStage stage)
+    {
+        var name = KeyPlan.Commands[(stage.Step + KeyStage.Count - 1) % KeyStage.Count];
+        foreach (var machine in All)
+        {
+            _console.Begin($"Step {name}: copying the key to {machine}");
+            fleet.On([machine], m => m.SetKeyAsync(stage.Key));
+        }
+
+        _console.Begin($"Step {name}: waiting for the members");
+        var metrics = fleet.Settle(ReadMetrics, found => found.All(stage.IsIn));
+        Require.None(
+            All.Where((_, i) => !stage.IsIn(metrics[i])).Select(machine =>
+                $"{machine}: the member has not loaded the key. Check Get-KvLog, and run the command again."),
+            KvErrorId.NodeNotReady);
+        fleet.WaitUntilReady(All);
+        Complete([.. All.Select(m => m.Name)]);
+    }
+
+    private string[] ReadMetrics() => fleet.OnAll(All, m => fleet.AccessTo(m).MetricsAsync(m));
+}

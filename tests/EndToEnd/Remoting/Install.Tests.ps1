@@ -1,0 +1,28 @@
+# The shortest life of a cluster, for every CI run.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    New-Machine a
+    $machine = New-PSSession -HostName a
+}
+
+AfterAll {
+    Get-PSSession | Remove-PSSession
+    Save-Journal a
+}
+
+Describe 'One machine' {
+    It 'is installed and updated' {
+        Copy-Program a
+        $null = Install-KvCluster short $machine -Credential $root | Connect-KvCluster
+        Set-KvKey greeting hello
+        $start = Get-Start a
+        $cluster = Update-KvCluster short $machine -Setting @{ 'max-txn-ops' = 200 }
+        $cluster.Changed | Should -Be a
+        $cluster.SnapshotPath | Should -Exist
+        Get-Start a | Should -Not -Be $start
+        "$env:MACHINES/a/etc/kvnode/kvnode.yaml" | Should -FileContentMatch '^max-txn-ops: 200'
+        $null = $cluster | Connect-KvCluster -Credential $root
+        Assert-Cluster a
+    }
+}
