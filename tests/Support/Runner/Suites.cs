@@ -71,6 +71,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Computed("standard extended long", "Simulation/Node.Simulation"),
         ("extended", Computing, Xunit("tests/Simulation/Core.Exhaustive")),
         ("standard long", Computing, Xunit("tests/Unit/Core.FSharp.Tests")),
+        ("standard", Computing, Xunit("tests/Unit/Deployment.Tests")),
         ("extended", Computing, Xunit("tests/Unit/Fuzz")),
         ("extended", Computing, Xunit("tests/Simulation/Core.Simulation") with { Variables = new() { ["KV_SIM_SEEDS"] = "500" } }),
         ("extended", Computing, Xunit("tests/Unit/Damage")),
