@@ -22,7 +22,7 @@ internal sealed class ClusterSpace(
         var state = store.State;
         var enforcesQuota = node.Policy.For(state).EnforcesQuota;
         var voters = state.Members.Where(member => !member.IsLearner).Select(rooms.Of).ToList();
-        var limit = SpaceLimit.Of(state, rooms.Own, voters, node.Options.Tuning.SegmentBytes);
+        var limit = SpaceLimit.Of(state, rooms.Own, voters);
         if (enforcesQuota && limit.Limits.Bytes != quota.Bytes)
         {
             node.Logger.QuotaOfCluster(limit.Limits.Bytes, limit.QuotaMember, quota.Own.Bytes);

@@ -49,6 +49,7 @@ internal sealed class ReplicatedStore(
     public StoreRoom Room => quota.RoomOf(State) with
     {
         Spare = IsLogFull ? -1 : values.Reserve.Spare,
+        SegmentBytes = values.Reserve.SegmentBytes,
         IsDedicated = values.Reserve.IsDedicated,
         IsSpent = IsLogFull || values.Reserve.IsSpent,
     };

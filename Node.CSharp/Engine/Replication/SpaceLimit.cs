@@ -29,9 +29,7 @@ internal sealed record SpaceLimit(StoreLimits Limits)
     public bool HasOtherMajority { get; private init; }
 
     /// <param name="self">This member, which may be a learner.</param>
-    /// <param name="segmentBytes">The log grows in steps of this size.</param>
-    public static SpaceLimit Of(
-        StoreState state, VoterRoom self, IReadOnlyList<VoterRoom> voters, long segmentBytes)
+    public static SpaceLimit Of(StoreState state, VoterRoom self, IReadOnlyList<VoterRoom> voters)
     {
         var (limits, smallest) = ((StoreLimits?)null, "");
         foreach (var voter in voters)
@@ -60,7 +58,7 @@ internal sealed record SpaceLimit(StoreLimits Limits)
             QuotaMember = smallest,
             Disk = disk,
             AdmittedBytes = Admitted(disk),
-            DiskBytes = SizeAt(disk, segmentBytes),
+            DiskBytes = SizeAt(disk, disk.Room?.SegmentBytes ?? 0),
             HasOtherMajority = connected.Count(voter => !voter.IsSelf && !voter.IsShort) > voters.Count / 2,
         };
     }

@@ -142,6 +142,7 @@ internal sealed record StoreLimits(
 /// <param name="Spare">Free bytes above the disk's reserve; negative if it is short, null if unknown.</param>
 /// <param name="IsDedicated">See <see cref="Snapshots.DiskReserve.IsDedicated"/>.</param>
 /// <param name="IsSpent">See <see cref="Snapshots.DiskReserve.IsSpent"/>.</param>
+/// <param name="SegmentBytes">The log grows in steps of this size.</param>
 internal sealed record StoreRoom(
     [property: JsonPropertyName("size")] long Size,
     [property: JsonPropertyName("quota")] long Quota,
@@ -149,7 +150,8 @@ internal sealed record StoreRoom(
     [property: JsonPropertyName("limits")] StoreLimits? Limits = null,
     [property: JsonPropertyName("spare")] long? Spare = null,
     [property: JsonPropertyName("dedicated")] bool IsDedicated = false,
-    [property: JsonPropertyName("spent")] bool IsSpent = false)
+    [property: JsonPropertyName("spent")] bool IsSpent = false,
+    [property: JsonPropertyName("segment")] long SegmentBytes = 0)
 {
     [JsonIgnore]
     public bool IsExceeded => Quota != 0 && Size >= Quota;

@@ -36,6 +36,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     private volatile Measurement? _last;
     private long _spentAt = long.MaxValue;
     private bool _wasDedicated;
+    private long _ownBytes;
     private long _snapshotBytes;
     private bool _wasFull;
 
@@ -68,6 +69,8 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     /// <summary>True if the disk holds little else than this member's files.</summary>
     public bool IsDedicated { get; private set; }
 
+    public long SegmentBytes => node.Options.Tuning.SegmentBytes;
+
     /// <summary>The size of the reserve.</summary>
     public static long BytesFor(NodeOptions options, long diskBytes, long snapshotBytes) =>
         diskBytes < DiskSpace.SizeMin
@@ -85,9 +88,10 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     public void CheckShare(long ownBytes)
     {
         var (free, size) = measure();
-        var isDedicated = size - free - ownBytes < size / ForeignShare;
+        var excess = size - free - ownBytes - (size / ForeignShare);
         // A file that is being deleted has no name, but still takes space.
-        (IsDedicated, _wasDedicated) = (isDedicated || _wasDedicated, isDedicated);
+        IsDedicated = excess < (_wasDedicated ? Math.Max(ownBytes, _ownBytes) : 0);
+        (_wasDedicated, _ownBytes) = (excess < 0, ownBytes);
     }
 
     /// <param name="snapshotBytes">The expected size of the next snapshot.</param>

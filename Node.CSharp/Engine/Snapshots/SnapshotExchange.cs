@@ -15,6 +15,8 @@ namespace Kv.Node.Engine.Snapshots;
 internal sealed class SnapshotExchange(
     NodeContext node, SnapshotStore store, IPeerNetwork network, Mailbox mailbox, Applier applier, LogSender log, Func<bool> isStalled)
 {
+    private static readonly TimeSpan RoomInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>The values of a transfer that broke off are kept this long for the next attempt.</summary>
     private static readonly TimeSpan ResumeTime = TimeSpan.FromMinutes(10);
 
@@ -25,6 +27,7 @@ internal sealed class SnapshotExchange(
     private readonly ConcurrentDictionary<ulong, bool> _replacing = new();
     private int _arriving;
     private long _endedAt;
+    private long _shortAt;
 
     /// <summary>True from the start of a transfer until Raft has processed its state.</summary>
     public bool IsReceiving => Volatile.Read(ref _arriving) > 0 || !_received.IsEmpty;
@@ -32,7 +35,10 @@ internal sealed class SnapshotExchange(
     /// <summary>Null to accept every snapshot that can be written.</summary>
     public ISnapshotRoom? Room { get; set; }
 
-    private bool LacksRoom => Room is { IsHopeless: true };
+    /// <summary>Also true for a while after a snapshot did not fit, which the leader would repeat at
+    /// once.</summary>
+    private bool LacksRoom => Room is { IsHopeless: true }
+        || (Volatile.Read(ref _shortAt) is not 0 and var at && node.Clock.GetElapsedTime(at) < RoomInterval);
 
     /// <summary>Gives up the values of a transfer that was not repeated. Called periodically.</summary>
     public void Expire()
@@ -108,6 +114,11 @@ internal sealed class SnapshotExchange(
         catch (Exception problem) when (problem is InvalidDataException or EndOfStreamException or DiskFailureException { IsShortage: true })
         {
             node.Logger.SnapshotRefused(message.From.ToString("x"), problem.Message);
+            if (problem is DiskFailureException)
+            {
+                Volatile.Write(ref _shortAt, node.Clock.GetTimestamp());
+            }
+
             return false;
         }
         catch (StorageException failure)

@@ -33,7 +33,16 @@ internal sealed class SnapshotSubsystem
         CheckReserve();
         CheckShare();
 
-        void CheckReserve() => Reserve.Check(Keeper.FileBytesFor(pipeline.Applier.State), Keeper.IsSaving);
+        void CheckReserve()
+        {
+            var wasShort = Reserve.IsShort;
+            Reserve.Check(Keeper.FileBytesFor(pipeline.Applier.State), Keeper.IsSaving);
+            if (Reserve.IsShort && !wasShort)
+            {
+                // If another program has filled the disk, the cluster must not wait for this member.
+                CheckShare();
+            }
+        }
 
         void CheckShare() => Reserve.CheckShare(storage.Disk.BytesIn(DataDirectory.Own(node.Options)));
     }

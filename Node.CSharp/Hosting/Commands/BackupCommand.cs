@@ -56,7 +56,8 @@ internal static class BackupCommand
                 System.Console.Out.Write(Help);
                 return Task.FromResult(0);
             case var other:
-                throw new OptionsException($"unknown command \"{other}\" for kvnode backup: expected list, status, verify, keys or init");
+                throw new OptionsException($"unknown command \"{other}\" for kvnode backup: "
+                    + "expected list, status, verify, keys or init");
         }
     }
 

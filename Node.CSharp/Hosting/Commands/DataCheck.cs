@@ -78,6 +78,11 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
                 member, state, [.. FindWarnings(member, state, values).Append(other).OfType<string>()]);
         }
 
+        if (report.FreeBytes == 0)
+        {
+            throw new DataDirectoryException("the disk is full, so a new member cannot create its files");
+        }
+
         if (plan is StartPlan.Join)
         {
             await NodeHost.NewJoiner(options, search, NullLogger.Instance).SurveyAsync(token);

@@ -26,7 +26,7 @@ public sealed class SpaceLimitTests
             .Select((disk, place) => Parse(disk) with { IsSelf = place == 0 })
             .ToList();
 
-        var limit = SpaceLimit.Of(StoreState.CreateJoining(1, []), voters[0], voters, segmentBytes: 0);
+        var limit = SpaceLimit.Of(StoreState.CreateJoining(1, []), voters[0], voters);
 
         Assert.Equal((first, admitted), (limit.Disk!.Name, limit.AdmittedBytes));
         Assert.Equal(hasOtherMajority, limit.HasOtherMajority);
