@@ -11,6 +11,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 
 namespace Kv.PowerShell.Client;
 
@@ -118,7 +119,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         Set(handler, nameof(HttpClientHandler.AllowAutoRedirect), false);
         Set(handler, nameof(HttpClientHandler.UseCookies), false);
         Set(handler, nameof(HttpClientHandler.UseProxy), options.Proxy is not null);
-        Set(handler, nameof(HttpClientHandler.Proxy), options.Proxy is null ? null : new WebProxy(options.Proxy));
+        Set(handler, nameof(HttpClientHandler.Proxy), ProxyOf(options.Proxy));
         // Each watch and each wait for a lock has a connection, so any limit would block the other requests.
         Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), int.MaxValue);
         var proof = options is { ClientIdentity: { } own, Credential: null, Token: null }
@@ -129,6 +130,12 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         client.DefaultRequestHeaders.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
         return client;
     }
+
+    /// <summary>Keeps the password out of the URL, which the errors of .NET quote.</summary>
+    private static WebProxy? ProxyOf(Uri? url) =>
+        EnvironmentProxy.Parse(url?.OriginalString ?? "") is { } proxy
+        ? new(proxy.Url) { Credentials = proxy.Login }
+        : null;
 
     private HttpClientHandler CreateHandler()
     {

@@ -35,7 +35,7 @@ internal sealed class IdentityFiles
             if (content.Length > BytesMax)
             {
                 throw new IOException(
-                    $"{path} exceeds {BytesMax >> 20} MiB, which is the most that a node reads.");
+                    $"{path} exceeds {BytesMax >> 20} MiB, the maximum size.");
             }
 
             Contents[name] = content;

@@ -9,8 +9,9 @@ namespace Kv.Node.Net;
 /// quote.</summary>
 internal sealed class EnvironmentProxy : IWebProxy, ICredentials
 {
-    private readonly ProxyAddress? _https = Read("HTTPS_PROXY") ?? Read("ALL_PROXY");
-    private readonly ProxyAddress? _http = Read("HTTP_PROXY") ?? Read("ALL_PROXY");
+    // .NET prefers the names in lower case, and Go those in upper case.
+    private readonly ProxyAddress? _https = Read("https_proxy") ?? Read("all_proxy");
+    private readonly ProxyAddress? _http = Read("http_proxy") ?? Read("all_proxy");
 
     private EnvironmentProxy() => Credentials = this;
 
@@ -21,11 +22,13 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
         new EnvironmentProxy() is var proxy && (proxy._https ?? proxy._http) is not null ? proxy : null;
 
     /// <summary>Returns null if the variable has no valid proxy.</summary>
-    public static ProxyAddress? Read(string variable)
+    public static ProxyAddress? Read(string variable) => Parse(Variable(variable));
+
+    public static ProxyAddress? Parse(string text)
     {
-        var text = Variable(variable);
         var end = text.IndexOf("://", StringComparison.Ordinal);
         var (scheme, rest) = end < 0 ? ("http", text) : (text.Substring(0, end), text.Substring(end + 3));
+        scheme = scheme == "socks5h" ? "socks5" : scheme;
         // People rarely escape the characters of a password.
         var at = rest.LastIndexOf('@');
         if (!Uri.TryCreate($"{scheme}://{rest.Substring(at + 1)}", UriKind.Absolute, out var url))
@@ -65,7 +68,10 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
 
     public Uri? GetProxy(Uri destination) => (destination.Scheme == "https" ? _https : _http)?.Url;
 
-    public bool IsBypassed(Uri host) => GetProxy(host) is null || IsExempt(host.DnsSafeHost, host.Port);
+    /// <summary>As in .NET, the entry .corp also exempts the host corp.</summary>
+    public bool IsBypassed(Uri host) => GetProxy(host) is null
+        || IsExempt(host.DnsSafeHost, host.Port, Variable("no_proxy"))
+        || IsExempt("." + host.DnsSafeHost, host.Port, Variable("no_proxy"));
 
     public NetworkCredential? GetCredential(Uri uri, string authType)
     {
@@ -93,14 +99,10 @@ internal sealed class EnvironmentProxy : IWebProxy, ICredentials
             .All(bit => ((bytes[bit / 8] ^ other[bit / 8]) & (0x80 >> (bit % 8))) == 0);
     }
 
-    private static string Variable(string name)
-    {
-        var value = Environment.GetEnvironmentVariable(name);
-        value = string.IsNullOrEmpty(value)
-            ? Environment.GetEnvironmentVariable(name.ToLowerInvariant())
-            : value;
-        return value?.Trim() ?? "";
-    }
+    private static string Variable(string name) =>
+        new[] { name, name.ToLowerInvariant(), name.ToUpperInvariant() }
+            .Select(spelling => Environment.GetEnvironmentVariable(spelling)?.Trim())
+            .FirstOrDefault(value => !string.IsNullOrEmpty(value)) ?? "";
 }
 
 /// <summary>A proxy's URL without credentials, and the credentials.</summary>

@@ -118,6 +118,12 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
         AuthUserChangePasswordRequest request, Caller caller, CallToken token)
     {
         var hash = await passwords.ChooseHashAsync(request.Password, request.HashedPassword, token);
+        if (request is { MustTakeEffect: true, Name: Names.RootUser, Password: "", HashedPassword: "" })
+        {
+            throw new EtcdException(
+                StatusCode.InvalidArgument, "auth: an empty password would lock root out");
+        }
+
         if (request.MustTakeEffect && (request.Password + request.HashedPassword).Length > 0)
         {
             var state = await ReadAsync(auth => auth.CheckRoot(caller), token);
@@ -126,7 +132,7 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
                 throw new EtcdException(
                     StatusCode.FailedPrecondition,
                     "auth: this user was created without a password and cannot get one: "
-                    + "delete it and add it again");
+                    + "delete it, and add it again with its roles");
             }
         }
 

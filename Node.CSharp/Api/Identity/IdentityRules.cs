@@ -104,6 +104,15 @@ internal sealed class IdentityRules(string path)
             return "also admits the pipelines of other repositories: add prj_id, def_id and rpo_id";
         }
 
+        // GitLab and GitHub on a company's own servers let others take a name that was given up.
+        var values = claims.SelectMany(claim => claim.Values.Select(value => (claim.Name, Value: value)));
+        if (values.Any(one => one is ("sub", var sub) && sub.Split(':')[0] is "repo" or "project_path"
+                || one is ("project_id" or "repository_id", var id) && id.Contains('/'))
+            && !values.Any(one => one.Value.All(char.IsAsciiDigit)))
+        {
+            return "identifies a repository only by its name: add its numeric id";
+        }
+
         return names.Any(name => name == "sub" || name.EndsWith("id", StringComparison.OrdinalIgnoreCase))
             ? null
             : "has neither sub nor an id: make sure that no stranger can get a token with these claims";

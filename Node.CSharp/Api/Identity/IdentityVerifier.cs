@@ -137,8 +137,9 @@ internal sealed class IdentityVerifier(IdentityFile file, TimeProvider clock) : 
             return latest;
         }
 
-        var reason = latest?.WithId(keyId).Length > 0 ? "the signature is invalid"
-            : isFresh ? $"kid is {Claims.Quote(keyId)}, which is not among the issuer's keys"
+        Require(latest?.WithId(keyId) is null or [], "the signature is invalid");
+        var reason = isFresh
+            ? $"kid is {Claims.Quote(keyId)}, which is not among the issuer's keys"
             : $"kid is {Claims.Quote(keyId)}, which is unknown, "
                 + "and the issuer's keys cannot be refreshed now";
         // Without fresh keys, a refusal could end the watches of healthy clients.

@@ -560,7 +560,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
             // Waiting cannot fix a wrong password, scheme or certificate. Only those errors of an endpoint recommend an action.
             var isFinal = results.Any(static r => r.Failure is null or KvAuthorizationException)
-                || results.All(static r => r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null });
+                || (_identity?.Problem is null && results.All(static r =>
+                    r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
             var left = Math.Max(WaitSec, retry < MaximumRetryCount ? OperationTimeoutSeconds : 0) - elapsed.Elapsed.TotalSeconds;
             if (isFinal || left <= 0)
             {
@@ -579,6 +580,11 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             if (failures.Find(static f => f is KvAuthorizationException) is { } refusal)
             {
                 throw refusal;
+            }
+
+            if (_identity?.Problem is { } problem)
+            {
+                throw KvLogin.WithoutToken(problem);
             }
 
             throw new KvConnectionException(

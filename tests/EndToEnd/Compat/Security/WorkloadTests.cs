@@ -89,6 +89,7 @@ public sealed class WorkloadTests : IDisposable
         await _cluster.StartAsync();
         using var client = Connect();
         Assert.Contains("was created without a password", (await SetPasswordAsync("pw")).Error);
+        Assert.Contains("would lock root out", (await SetPasswordAsync("", "root")).Error);
         await _cluster.AsRootAsync("user delete deploy", "user add deploy:pw");
 
         await SetPasswordAsync("");
@@ -101,9 +102,26 @@ public sealed class WorkloadTests : IDisposable
         async Task<bool> WorksAsync(string password) =>
             (await LogInAsync(client, "deploy", password)).Status == HttpStatusCode.OK;
 
-        Task<CommandResult> SetPasswordAsync(string password) => KvCtl.TryWithInputAsync(
+        Task<CommandResult> SetPasswordAsync(string password, string user = "deploy") =>
+            KvCtl.TryWithInputAsync(
             password + "\n",
-            [.. _cluster.Flags, "--user=root:pw", "user", "passwd", "deploy", "--interactive=false"]);
+            [.. _cluster.Flags, "--user=root:pw", "user", "passwd", user, "--interactive=false"]);
+    }
+
+    [Fact]
+    public async Task Connecting_with_a_wait_outlasts_a_request_that_gets_no_token()
+    {
+        await _cluster.StartAsync();
+        var since = new Lazy<DateTime>(() => DateTime.UtcNow);
+        Issuer.Fault = _ => DateTime.UtcNow < since.Value.AddSeconds(5) ? (503, "") : null;
+
+        var shell = await Command.TryAsync("dotnet", Job, Pwsh.Arguments($$"""
+            $env:ETCDCTL_CACERT, $env:ETCDCTL_AUDIENCE = '{{_cluster.AuthorityFile}}', '{{TestIssuer.Audience}}'
+            $limits = @{ WaitSec = 120; OperationTimeoutSeconds = 3; ConnectionTimeoutSeconds = 3 }
+            (Connect-KvCluster {{_cluster.Nodes[0].ClientUrl}} -User deploy -Identity github @limits).UserName
+            """));
+
+        Assert.Equal(("", "deploy"), (shell.Error, shell.Output.Trim()));
     }
 
     [Fact]

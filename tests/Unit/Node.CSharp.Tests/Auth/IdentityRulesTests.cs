@@ -34,6 +34,9 @@ public sealed class IdentityRulesTests
     [InlineData("vstoken.dev.azure.com/1", "sub: 'p://a/b/c', rpo_ref: main", "other repositories")]
     [InlineData("api.bitbucket.org/2.0/workspaces/a", "repositoryUuid: '{1}'", "^$")]
     [InlineData("gitlab.example.test", "project_path: a/b", "neither sub nor an id")]
+    [InlineData("gitlab.example.test", "project_id: a/b", "only by its name")]
+    [InlineData("github.example.test", "sub: 'repo:a/b:ref:main'", "only by its name")]
+    [InlineData("github.example.test", "sub: 'repo:a/b:ref:main', repository_id: 7", "^$")]
     public void The_rules_of_other_issuers_load_and_weak_ones_cause_a_warning(
         string url, string rule, string warning)
     {

@@ -30,6 +30,16 @@ public sealed class EnvironmentProxyTests
         Assert.Equal(("http://proxy:3128/", password), ($"{proxy.Url}", proxy.Login?.Password));
     }
 
+    [Fact]
+    [Trait("Needs", "linux")]
+    public void The_requested_spelling_of_a_variable_comes_first()
+    {
+        Environment.SetEnvironmentVariable("both_proxy", "socks5h://lower:1");
+        Environment.SetEnvironmentVariable("BOTH_PROXY", "upper:1");
+        Assert.Equal("socks5://lower:1/", $"{EnvironmentProxy.Read("both_proxy")!.Url}");
+        Assert.Equal("http://upper:1/", $"{EnvironmentProxy.Read("BOTH_PROXY")!.Url}");
+    }
+
     [Theory]
     [InlineData("proxy 'http://anna:p@ss@proxy:3128/' failed", "proxy 'http://***@proxy:3128/' failed")]
     [InlineData("https://a:2379 refuses anna@example.test", "https://a:2379 refuses anna@example.test")]
