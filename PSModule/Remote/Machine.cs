@@ -14,17 +14,16 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
 {
     private static readonly int ConnectMilliseconds = (int)NetworkChecks.ConnectTimeout.TotalMilliseconds;
 
-    /// <summary>The data of the stopped member, which takes long to read.</summary>
-    private DataFacts? _data;
-
     /// <summary>The service and the files, without the state of the member.</summary>
     public MachineFacts Facts { get; private set; } = facts;
 
     /// <summary>The release of the programs that wait for their installation, or null.</summary>
     public Version? StagedVersion { get; private set; }
 
-    /// <summary>The release that reads and repairs the data.</summary>
-    public Version? ToolVersion { get => field ?? Facts.Version; private set; }
+    /// <summary>Whether the machine has programs that can describe and repair its data.</summary>
+    public bool HasTools => ToolVersion is not null && new NodeOutput(ToolVersion).IsJson;
+
+    private Version? ToolVersion { get => field ?? Facts.Version; set; }
 
     /// <summary>Gets the rights of an administrator, and reads the settings, whose host takes precedence.
     /// Unless it is read-only, it also locks and inspects the machine.</summary>
@@ -55,7 +54,6 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
             LogDirectory = settings?["wal-dir"] ?? "member/wal",
             BackupKeyFile = settings?["backup-key-file"],
         }).ConfigureAwait(false);
-        _data = null;
         Facts = WithService(found) with
         {
             Settings = settings,
@@ -84,7 +82,8 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
 
     /// <summary>Updates the state of the service. Fails if kvnode init has failed.</summary>
     public async Task RefreshAsync() =>
-        Facts = WithService(await session.RunAsync("Status").ConfigureAwait(false));
+        Facts = WithService(
+            await session.RunAsync("Status", new { Facts.LogDirectory }).ConfigureAwait(false));
 
     public Task<Answer> IsReadyAsync() =>
         GetAsync<Answer>(
@@ -110,18 +109,14 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
 
     public Task<string> ReadLogTailAsync() => GetAsync<string>("LogTail", "Text");
 
+    /// <summary>Reads all data of the stopped member.</summary>
     public async Task<DataFacts> ReadDataAsync()
     {
-        if (_data is null && Facts.HasData && ToolVersion is not null)
-        {
-            var output = new NodeOutput(ToolVersion);
-            var run = await RunProgramAsync(
-                "CheckData",
-                new { Facts.DataDirectory, Facts.LogDirectory, output.Flags }).ConfigureAwait(false);
-            _data = output.Check(run.Lines).ToData();
-        }
-
-        return _data ?? new();
+        var run = await RunProgramAsync("CheckData", new { Facts.DataDirectory, Facts.LogDirectory })
+            .ConfigureAwait(false);
+        return new NodeOutput(ToolVersion)
+            .Check(run.Lines)
+            .ToData() with { ClusterId = Facts.Data.ClusterId };
     }
 
     /// <summary>Reads the uploaded snapshot.</summary>
@@ -180,7 +175,7 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
         var text = await GetAsync<string>("Unpack", "Version", with).ConfigureAwait(false);
         if (asTools)
         {
-            (ToolVersion, _data) = (ProgramPackage.VersionIn(text), null);
+            ToolVersion = ProgramPackage.VersionIn(text);
         }
         else
         {
@@ -229,6 +224,7 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
     {
         HasService = found.Get<string>("Service") != "None",
         IsRunning = found.Get<string>("Service") == "Running",
+        Data = new() { ClusterId = found.Find<string>("ClusterId") },
     };
 
     private async Task<SettingsText?> ReadSettingsAsync() =>

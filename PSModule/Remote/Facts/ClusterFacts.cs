@@ -49,7 +49,7 @@ internal sealed record ClusterFacts(string Name, MachineFacts[] Machines)
 
             var known = Current.SelectMany(m => m.Members ?? [.. m.RecordedMembers.Select(At)]).ToList();
             var all = known.Count > 0 ? known : Local.Members.Select(At);
-            return [.. all.GroupBy(member => member.Address).Select(same => same.First())];
+            return [.. all.GroupBy(m => m.Address).OrderBy(same => same.Key).Select(same => same.First())];
 
             static MemberFacts At(string host) =>
                 new(JoinHost.Parse(host), JoinHost.Parse(host).ClientUrl.GetLeftPart(UriPartial.Authority));

@@ -26,7 +26,7 @@ internal sealed class Inspection(Fleet fleet)
         {
             Machines = fleet.OnAll(fleet.Machines, machine => machine.Facts.IsRunning
                 ? AskAsync(machine, access[machine])
-                : ReadStoppedAsync(machine)),
+                : Task.FromResult(machine.Facts with { IsReady = Answer.No, Problem = "it is stopped" })),
         };
         var caller = facts.Current.Where(m => m.IsRunning).Select(m => access[fleet[m]]).FirstOrDefault();
         var others = facts.Members.Where(member => !facts.Hosts.Contains(member.Address));
@@ -69,14 +69,15 @@ internal sealed class Inspection(Fleet fleet)
                 : machine),
     };
 
-    /// <summary>Adds the source of a recovery, and the members that only the machines reach.</summary>
+    /// <summary>Adds all sources of a recovery, and the members that only the machines reach.</summary>
     public ClusterFacts ForRecovery(ClusterFacts facts, RecoveryRequest request)
     {
         var silent = facts.Outsiders.Where(o => !o.IsRunning).Select(o => JoinHost.Parse(o.Host)).ToList();
         var failures = fleet.OnAll(fleet.Machines, m => m.ReachAsync([.. silent.Select(h => h.PeerUrl)]));
         var reached = silent.Where((_, i) => failures.Any(failure => failure[i].Length == 0));
-        facts = WithBackups(facts) with
+        facts = facts with
         {
+            Machines = fleet.OnAll(WithBackups(facts).Machines, WithDataAsync),
             Outsiders = Array.ConvertAll(facts.Outsiders, other => other with
             {
                 IsRunning = other.IsRunning || reached.Any(host => host.ToString() == other.Host),
@@ -112,12 +113,10 @@ internal sealed class Inspection(Fleet fleet)
         return fleet.Console.Await(fleet[reader].ReadSnapshotAsync());
     }
 
-    private static async Task<MachineFacts> ReadStoppedAsync(Machine machine) => machine.Facts with
-    {
-        IsReady = Answer.No,
-        Problem = "its service is not running",
-        Data = await machine.ReadDataAsync().ConfigureAwait(false),
-    };
+    private async Task<MachineFacts> WithDataAsync(MachineFacts machine) =>
+        machine is { HasData: true, IsRunning: false } && fleet[machine].HasTools
+            ? machine with { Data = await fleet[machine].ReadDataAsync().ConfigureAwait(false) }
+            : machine;
 
     private static async Task<MachineFacts> AskAsync(Machine machine, ClusterAccess? access)
     {

@@ -18,8 +18,6 @@ internal sealed record CheckReport
 
     public string? Backup { get; init; }
 
-    public string? ClusterId { get; init; }
-
     public long? Revision { get; init; }
 
     public ulong? LastTerm { get; init; }
@@ -28,7 +26,6 @@ internal sealed record CheckReport
 
     public DataFacts ToData() => new()
     {
-        ClusterId = ClusterId,
         Revision = Revision,
         LastTerm = LastTerm,
         LastIndex = LastIndex,
@@ -78,7 +75,6 @@ internal sealed class NodeOutput(Version? release)
         {
             Checks = checks,
             UnknownKeys = [.. Matches("(?<=unrecognized key \")[^\"]+", lines)],
-            ClusterId = Matches(@"(?<= of cluster )\w+(?=, log up to)", lines).FirstOrDefault(),
             Backup = backup is null ? null : backup.Grade == "ok" ? "found" : "unreadable",
         };
     }

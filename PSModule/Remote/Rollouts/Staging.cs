@@ -53,9 +53,7 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         Copy([.. fleet.Machines.Where(LacksTools)], asTools: true);
         return !fleet.Machines.Any(LacksTools);
 
-        static bool LacksTools(Machine machine) =>
-            machine.Facts.HasData
-                && (machine.ToolVersion is null || !new NodeOutput(machine.ToolVersion).IsJson);
+        static bool LacksTools(Machine machine) => machine.Facts.HasData && !machine.HasTools;
     }
 
     private void Copy(Machine[] machines, bool asTools)

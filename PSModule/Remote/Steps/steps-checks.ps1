@@ -30,6 +30,7 @@ function Step-Inspect {
     $stored = Get-ChildItem -LiteralPath "$data/member" -Recurse -File -ErrorAction Ignore | Where-Object Extension -NotIn .wal, .tmp
     @{
         Service = Get-ServiceState
+        ClusterId = Read-ClusterId $log
         System = if ($onWindows) { "win-$env:PROCESSOR_ARCHITECTURE" -replace 'AMD64', 'x64' } else { "linux-$([Runtime.InteropServices.RuntimeInformation]::OSArchitecture)" }
         # The service cannot read home directories.
         Runtimes = @(if (Find-Program dotnet) { Invoke-Program dotnet --list-runtimes }) -notmatch '\[(/root/|/home/|.:\\Users\\)'

@@ -23,8 +23,7 @@ function Step-CheckSnapshot { Receive-Outcome (Start-Node snapshot status -w jso
 
 # With the member's settings, the check would also wait for its peers and its backup.
 function Step-CheckData {
-    $flags = @($With.Flags)
-    Receive-Outcome (Start-Tool check @flags "--data-dir=$($With.DataDirectory)" "--wal-dir=$($With.LogDirectory)")
+    Receive-Outcome (Start-Tool check -w json "--data-dir=$($With.DataDirectory)" "--wal-dir=$($With.LogDirectory)")
 }
 
 function Add-UnitLine([string] $Line) {

@@ -144,7 +144,7 @@ Describe 'A cluster of Kv <_>' -ForEach '0.3.0', '0.4.0' {
         Get-PSSession | Remove-PSSession
         New-Machine a b
         'a', 'b' | ForEach-Object { cp -r "$previous/kvnode" "$env:MACHINES/$_/local/lib" }
-        @{ Credential = $root; Setting = $quick } | Export-Clixml "$TestDrive/arguments.xml"
+        @{ Credential = $root; Setting = $release -eq '0.3.0' ? @{} : $quick } | Export-Clixml "$TestDrive/arguments.xml"
         Invoke-Shell "Import-Module '$previous/Kv'; `$with = Import-Clixml '$TestDrive/arguments.xml'
             `$null = New-PSSession -HostName a | Install-KvCluster $name @with -ErrorAction Stop"
         $null = New-PSSession -HostName a, b

@@ -17,8 +17,7 @@ public sealed class NodeOutputTests
 
         Assert.Equal(
             ["configuration", "listen", "backup", "data"], report.Checks.Select(check => check.Topic));
-        Assert.Equal(
-            ("backup-too", "unreadable", "2e"), (report.UnknownKeys[0], report.Backup, report.ClusterId));
+        Assert.Equal(("backup-too", "unreadable"), (report.UnknownKeys[0], report.Backup));
     }
 
     [Fact]

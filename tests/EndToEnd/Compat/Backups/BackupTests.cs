@@ -229,6 +229,9 @@ public sealed class BackupTests : BackupTestBase
         Assert.Contains("ok: the log and all snapshots (1)", await KvNodeAsync("backup", "verify", backup), StringComparison.Ordinal);
         Assert.Contains("\"count\":\"2\"", await KvNodeAsync("backup", "keys", backup), StringComparison.Ordinal);
         Assert.Contains("already contains a backup", (await TryKvNodeAsync("backup", "init", backup)).Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"hasBackup\":true", (await TryKvNodeAsync("backup", "init", backup, "-w=json")).Output);
+        Assert.Matches(@"^cluster \w+, revision \d+ of ", await KvNodeAsync("backup", "status", backup));
 
         Directory.Move(backup, backup + ".deleted");
         await WhenMissingAsync(node);
