@@ -39,18 +39,20 @@ internal sealed class FullMembers(
             return message;
         }
 
-        if (IsPaused)
+        var left = snapshots.Reserve.EntryBytesLeft;
+        if (IsPaused || (left < 0 && snapshots.Reserve.ExpectsEntries))
         {
             return null;
         }
 
-        var (entries, count, left) = (append.Entries, 0, snapshots.Reserve.EntryBytesLeft);
+        var (entries, count, bytes) = (append.Entries, 0, 0L);
         do
         {
-            left -= entries[count++].Data.Length;
+            bytes += entries[count++].Data.Length;
         }
-        while (left >= 0 && count < entries.Length);
+        while (bytes <= left && count < entries.Length);
 
+        snapshots.Reserve.Expect(bytes);
         if (count == entries.Length)
         {
             return message;

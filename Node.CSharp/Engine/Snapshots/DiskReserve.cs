@@ -35,6 +35,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     private long _bytes;
     private volatile Measurement? _last;
     private long _spentAt = long.MaxValue;
+    private long _expectedUpTo;
     private bool _wasDedicated;
     private long _ownBytes;
     private long _snapshotBytes;
@@ -60,11 +61,14 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
         ? Math.Max(Math.Min(0, spare), spare - (CopiesMax * (logged() - before)))
         : null;
 
-    /// <summary>The size of the entries that still fit.</summary>
-    public long EntryBytesLeft => Volatile.Read(ref _spentAt) - logged();
+    /// <summary>The size of the entries that still fit after the expected ones.</summary>
+    public long EntryBytesLeft => Volatile.Read(ref _spentAt) - Math.Max(logged(), _expectedUpTo);
+
+    /// <summary>True if entries are on their way to the log.</summary>
+    public bool ExpectsEntries => _expectedUpTo > logged();
 
     /// <summary>True if further entries would take the space that a snapshot needs.</summary>
-    public bool IsSpent => EntryBytesLeft < 0;
+    public bool IsSpent => Volatile.Read(ref _spentAt) < logged();
 
     /// <summary>True if the disk holds little else than this member's files.</summary>
     public bool IsDedicated { get; private set; }
@@ -84,6 +88,10 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     public bool HasRoomFor(long snapshotBytes) =>
         measure() is var (free, size) && free >= BytesFor(node.Options, size, snapshotBytes);
 
+    /// <summary>Counts entries before the log has them, because many appends can arrive at once. Raft may
+    /// reject them, so the next check forgets them.</summary>
+    public void Expect(long bytes) => _expectedUpTo = Math.Max(logged(), _expectedUpTo) + bytes;
+
     /// <param name="ownBytes">The size of this member's files.</param>
     public void CheckShare(long ownBytes)
     {
@@ -100,7 +108,7 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     {
         var position = logged();
         var (free, size) = measure();
-        _snapshotBytes = snapshotBytes;
+        (_snapshotBytes, _expectedUpTo) = (snapshotBytes, 0);
         _bytes = BytesFor(node.Options, size, isSaving && !_isShort ? 0 : snapshotBytes);
         // A snapshot in progress will still take its part.
         var spare = Math.Min(

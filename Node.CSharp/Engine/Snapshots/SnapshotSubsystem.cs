@@ -30,8 +30,8 @@ internal sealed class SnapshotSubsystem
         node.Timers.DiskWork.Every(EngineTimers.DiskInterval, Exchange.Expire);
         node.Timers.DiskWork.Every(EngineTimers.DiskInterval, CheckReserve);
         node.Timers.DiskWork.Every(DiskReserve.ShareInterval, CheckShare);
-        CheckReserve();
         CheckShare();
+        CheckReserve();
 
         void CheckReserve()
         {

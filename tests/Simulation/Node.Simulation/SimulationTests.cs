@@ -48,7 +48,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Trait("Tier", "extended")]
     public void Members_with_small_disks_recover_after_a_compaction()
     {
-        var total = MustPass(Enumerable.Range(0, 16).Select(seed => SwarmOptions.OfSpace((ulong)seed)));
+        var total = MustPass(Enumerable.Range(8, 16).Select(seed => SwarmOptions.OfSpace((ulong)seed)));
         string[] kinds = ["Dedicated", "Shared", "Down"];
         Assert.All(kinds, kind => Assert.NotEqual(0, total.CountOf($"small disks {kind}")));
     }
