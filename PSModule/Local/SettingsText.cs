@@ -15,6 +15,7 @@ internal sealed class SettingsText(string text)
     private const string ClusterComment = "# Cluster: ";
     private const string BackupComment = "# Backup before the last restore: ";
     private const string ReplacedComment = "# Clusters that this one replaces: ";
+    private const string RecoveryComment = "# A restore or repair is in progress.\n";
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
 
     /// <summary>A key with its value, including indented lines and list items.</summary>
@@ -32,6 +33,8 @@ internal sealed class SettingsText(string text)
     /// <summary>The ids of the clusters before each restore or repair.</summary>
     public string[] ReplacedClusters => Regex.Match(text, $"^{ReplacedComment}(.+)", Options).Groups[1].Value
         .Split([' '], StringSplitOptions.RemoveEmptyEntries);
+
+    public bool IsRecovering => text.Contains(RecoveryComment);
 
     public IEnumerable<string> Keys => Entry.Matches(text).Cast<Match>().Select(static entry => entry.Groups["key"].Value);
 
@@ -67,6 +70,9 @@ internal sealed class SettingsText(string text)
 
     public SettingsText Replacing(IEnumerable<string> ids) =>
         WithComment(ReplacedComment, string.Join(" ", ids));
+
+    public SettingsText Recovering(bool isInProgress) =>
+        new(text.Replace(RecoveryComment, null) + (isInProgress ? RecoveryComment : null));
 
     /// <summary>Sets a key, or removes it if the value is null.</summary>
     public SettingsText With(string key, string? value) => value is not null && this[key] == value ? this : new(

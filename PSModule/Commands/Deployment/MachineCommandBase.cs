@@ -154,7 +154,7 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
         var checksFirst = plan.Staged.Any(next => next.IsUpdate || next.Changes.Length > 0);
         Stage(fleet, checksFirst ? plan.Staged : []);
         Array.ForEach(plan.Notes, fleet.Console.Tell);
-        if (!isConfirmed && !ShouldProcess(plan.Target, plan.Action))
+        if (!isConfirmed && !(ShouldProcess(plan.Target, plan.Action) && Confirms(plan)))
         {
             return null;
         }
@@ -173,6 +173,12 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
     private protected static KvNodeException Invalid(string message) =>
         new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
+
+    /// <summary>Asks a plan's own question when a cmdlet with high impact would ask.</summary>
+    private bool Confirms(Plan plan) => plan.Question is null
+        || MyInvocation.BoundParameters.ContainsKey("Confirm")
+        || LanguagePrimitives.Equals(ConfirmImpact.None, GetVariableValue("ConfirmPreference"))
+        || ShouldContinue(plan.Question, "Confirm");
 
     private object? RunOnMachines()
     {

@@ -52,8 +52,8 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
     public string? BackupTo { get; set; }
 
     /// <summary>Continues this far above the highest known revision, and compacts the history, so that
-    /// watchers and caches read everything again. By default, at least 1,000,000,000, and above any earlier
-    /// restore. 0 keeps the saved revision and history.</summary>
+    /// watchers and caches read everything again. Only the default also exceeds earlier restores that no
+    /// machine remembers. 0 keeps the saved revision and history.</summary>
     [Parameter]
     [ValidateRange(0, 1L << 60)]
     public long BumpRevision { get; set; } = RecoveryPlan.BumpDefault;
@@ -74,10 +74,11 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
             Snapshot = snapshot?.Name,
             From = From,
             Point = [.. new BackupPoint(At, Revision, null, AllowPartial).Flags()],
+            IsExactPoint = (At is not null || Revision > 0) && !AllowPartial,
             BackupTo = BackupTo,
             Key = FindKey(fleet),
             Credentials = BackupTarget.CredentialsOf(BackupCredential),
-            Bump = MyInvocation.BoundParameters.ContainsKey(nameof(BumpRevision)) ? BumpRevision : null,
+            Bump = BumpRevision,
         };
         var first = PlanFor(inspection.ForSetup(request.Setup, settles: false));
         return Recover(fleet, first, () => PlanFor(inspection.OfMembers()));

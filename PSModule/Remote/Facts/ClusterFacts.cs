@@ -32,6 +32,9 @@ internal sealed record ClusterFacts(string Name, MachineFacts[] Machines)
 
     public MachineFacts[] Current => [.. Machines.Except(Returned)];
 
+    /// <summary>True if a restore or repair was interrupted.</summary>
+    public bool IsRecovering => Current.Any(m => m.Settings is { IsRecovering: true });
+
     public MachineFacts[] Ready => [.. Current.Where(m => m.IsReady == Answer.Yes)];
 
     /// <summary>The members as a ready one lists them; null if none does.</summary>
@@ -71,19 +74,21 @@ internal sealed record ClusterFacts(string Name, MachineFacts[] Machines)
         return Array.Find(Outsiders, o => o.Host == host) is { } other ? other.Problem : "it was not checked";
     }
 
+    /// <summary>During a repair, the survivor lists its own cluster as replaced.</summary>
     private static bool Replaces(MachineFacts machine, MachineFacts old) =>
-        (machine.Data.ClusterId, old.Data.ClusterId) is ({ } id, { } oldId)
-        && machine.Settings?.ReplacedClusters is { } replaced
-        && replaced.Contains(oldId)
-        && !replaced.Contains(id);
+        old.Data.ClusterId is { } id
+        && machine.Data.ClusterId != id
+        && machine.Settings?.ReplacedClusters.Contains(id) == true
+        && old.Settings?.ReplacedClusters.Contains(id) != true;
 }
 
 /// <summary>A member without a session. It is ready if it has no problem. It counts as running if this
 /// computer or a machine reaches it, which does not show that it is down otherwise.</summary>
 internal sealed record Outsider(string Host, bool IsRunning, string? Problem);
 
-/// <summary>A backup or snapshot, and the machine that has read it.</summary>
-internal sealed record SourceFacts(int Reader, DataFacts Data);
+/// <summary>A backup or snapshot, and the machine that has read it. The address is null unless it is
+/// another than the requested one.</summary>
+internal sealed record SourceFacts(int Reader, DataFacts Data, string? Address = null);
 
 /// <summary>What this computer remembers about the cluster.</summary>
 internal sealed record LocalFacts

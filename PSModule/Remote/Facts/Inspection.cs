@@ -91,14 +91,33 @@ internal sealed class Inspection(Fleet fleet)
             return facts;
         }
 
-        var data = request.Snapshot is { } path ? ReadSnapshot(reader, path) : ReadBackup();
-        return facts with { Source = new(reader.Index, data) };
+        var source = request.Snapshot is { } path
+            ? new(reader.Index, ReadSnapshot(reader, path))
+            : ReadBackup(reader, backup, request, facts.IsRecovering);
+        return facts with { Source = source };
+    }
 
-        DataFacts ReadBackup()
+    /// <summary>A point before the last restore or repair is in the backup of that time. So is the
+    /// latest state if that command was interrupted.</summary>
+    private SourceFacts ReadBackup(
+        MachineFacts reader, BackupTarget backup, RecoveryRequest request, bool isRepeated)
+    {
+        fleet.Console.Begin("Reading the backup");
+        var data = Read(backup);
+        if (data.Revision is null
+            && request.From is null
+            && (request.IsExactPoint || isRepeated)
+            && reader.Settings?.PreviousBackup is { } previous
+            && Read(backup with { Destination = previous }) is { Revision: not null } earlier)
         {
-            fleet.Console.Begin("Reading the backup");
-            return fleet.Console.Await(fleet[reader].ReadBackupAsync(backup, request.Point));
+            var warning = $"{backup} lacks this point ({data.Problem}), so it comes from the backup before.";
+            return new(reader.Index, earlier with { Warnings = [warning, .. earlier.Warnings] }, previous);
         }
+
+        return new(reader.Index, data);
+
+        DataFacts Read(BackupTarget from) =>
+            fleet.Console.Await(fleet[reader].ReadBackupAsync(from, request.Point));
     }
 
     private DataFacts ReadSnapshot(MachineFacts reader, string path)

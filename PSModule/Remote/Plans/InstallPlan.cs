@@ -44,6 +44,10 @@ internal static class InstallPlan
     public static Plan ForExisting(ClusterFacts facts, SetupRequest request)
     {
         var missing = request.Missing(facts);
+        Require.That(
+            facts.Current.Any(m => m.HasData),
+            $"{facts.Current.Names()}: the current cluster has no data there. Run Restore-KvCluster.",
+            KvErrorId.QuorumLost);
         MachineFacts[] stopped = [.. facts.Current.Where(m => !m.IsRunning)];
         if (facts.Ready.Length > 0)
         {
@@ -75,8 +79,22 @@ internal static class InstallPlan
         var plan = changed.Length > 0
             ? new Plan(changed.Names(), $"Install or start members of cluster '{facts.Name}'", steps)
             : new Plan(facts.Machines.Names(), $"Wait for cluster '{facts.Name}'", steps);
-        return plan with { Staged = missing, Warnings = [.. Warnings(facts, request, missing)] };
+        var serving = facts.Returned.Where(m => m.IsReady != Answer.No).Names();
+        return plan with
+        {
+            Staged = missing,
+            Warnings = [.. ReturnWarnings(facts), .. Warnings(facts, request, missing)],
+            Question = serving.Length > 0
+                ? $"The old cluster on {serving} may still serve clients. Stop it, and set its data aside?"
+                : null,
+        };
     }
+
+    public static IEnumerable<string> ReturnWarnings(ClusterFacts facts) =>
+        from machine in facts.Returned
+        let revision = machine.Data.Revision is { } known ? $" up to revision {known}" : null
+        select $"{machine}: a restore or repair has replaced its cluster. Its data{revision} is set aside, "
+            + "including any writes that it has accepted since.";
 
     /// <summary>A new cluster would hide a loss, or compete with members that have no session.</summary>
     private static string? SignOfEarlierCluster(ClusterFacts facts)
@@ -126,13 +144,6 @@ internal static class InstallPlan
         {
             yield return $"This creates a new, empty cluster '{facts.Name}' on {facts.Machines.Names()}. To "
                 + "add machines to an existing one, also pass a session to one of its members.";
-        }
-
-        if (facts.Returned.Length > 0)
-        {
-            yield return $"{facts.Returned.Names()}: a restore or repair has replaced their cluster. They "
-                + $"join the current one on {facts.Current.Where(m => m.HasData).Names()}. Their data is set "
-                + "aside, including any writes that they have accepted since.";
         }
 
         var different = facts.Current

@@ -17,6 +17,9 @@ internal sealed record Plan(string Target, string Action, Step[] Steps)
     /// <summary>Lines to show before the confirmation.</summary>
     public string[] Notes { get; init; } = [];
 
+    /// <summary>A confirmation for a command that usually needs none; or null.</summary>
+    public string? Question { get; init; }
+
     /// <summary>What the steps need in the machines' temporary folders.</summary>
     public Installation[] Staged { get; init; } = [];
 

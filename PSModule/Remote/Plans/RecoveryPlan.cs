@@ -16,6 +16,9 @@ internal static class RecoveryPlan
     /// <summary>A node must still be able to start a log segment and write a snapshot.</summary>
     private const long SpareBytes = 256 * Require.Mebibyte;
 
+    /// <summary>One second, in revisions.</summary>
+    private const long LeadMin = 1_000_000;
+
     private const long TicksPerMicrosecond = 10;
 
     private static readonly DateTime RevisionEpoch = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
@@ -27,6 +30,7 @@ internal static class RecoveryPlan
             name is not null,
             $"{facts.Machines.Names()}: no backup is configured. Specify -From or -SnapshotPath.",
             KvErrorId.ParameterConflict);
+        Require.SameAsProfile(facts, facts.Current);
         var plan = Begin(facts, request) with
         {
             Action = $"Stop cluster '{facts.Name}', set its data aside, and restore {BackupTarget.Shown(name!)}",
@@ -57,7 +61,7 @@ internal static class RecoveryPlan
     {
         MachineFacts[] survivors = [.. facts.Current.Where(m => m.HasData)];
         Require.That(
-            survivors.Length > 0,
+            survivors.Length > 0 || facts.IsRecovering,
             $"{facts.Machines.Names()}: no data was found. Add a session to a member that has its data, or "
             + "run Restore-KvCluster.",
             KvErrorId.QuorumLost);
@@ -79,8 +83,8 @@ internal static class RecoveryPlan
             + "Install-KvCluster. If its data is damaged, use -Force.");
         var plan = Begin(facts, request) with
         {
-            Action = $"Recover cluster '{facts.Name}' from the most recent data on {survivors.Names()} or in "
-                + "its backup, and lose the writes that are not in it",
+            Action = $"Recover cluster '{facts.Name}' from the newest survivor or "
+                + "backup, and lose the writes that are not in it",
         };
         List<Source> sources = [.. survivors.Select(m => new Source(m.Name, m, m.Data, IsSurvivor: true))];
         var damaged = sources.Where(s => s.Data.Revision is null && !s.Machine.IsRunning)
@@ -148,14 +152,13 @@ internal static class RecoveryPlan
             where other.IsRunning
             select $"{other.Host}: this member of '{facts.Name}' is still running. Add its session, or stop "
                 + "its service.");
-        List<string> warnings = [];
-        if (facts.Outsiders.Length > 0)
-        {
-            warnings.Add($"{facts.Outsiders.Select(o => o.Host).Names()}: these members do not respond, and "
-                + "are dropped. If they are only cut off, they continue with the old data. When they return, "
-                + "take them back with Install-KvCluster.");
-        }
-
+        List<string> warnings =
+        [
+            .. from other in facts.Outsiders
+               select $"{other.Host}: this member does not respond, and is dropped. If it is only cut off, it "
+                   + "continues with the old data. When it returns, take it back with Install-KvCluster.",
+        ];
+        warnings.AddRange(InstallPlan.ReturnWarnings(facts));
         var ignoring = facts.Current.Where(m => m.IsInstalled && request.Setup.IsIgnoredBy(m));
         if (ignoring.Any())
         {
@@ -182,36 +185,40 @@ internal static class RecoveryPlan
         MachineFacts[] others = [.. facts.Machines.Where(m => m != founder)];
         List<Step> steps = [.. plan.Steps];
         List<string> warnings = [.. plan.Warnings, .. source.Data.Warnings.Select(w => $"{founder}: {w}")];
-        List<string> notes =
-            [.. candidates.Select(s => s.Describe(highest, candidates.Count > 1 && s == source))];
-        if (request.Bump == 0)
+        var isCompared = candidates.Count > 1 && candidates.All(s => s.Data.Revision is not null);
+        List<string> notes = [.. candidates.Select(s => s.Describe(highest, isCompared && s == source))];
+        if (request.Bump != BumpDefault)
         {
-            warnings.Add(
-                "With -BumpRevision 0, revisions and fencing tokens repeat, and watches miss writes.");
+            warnings.Add("With this -BumpRevision, revisions and fencing tokens may repeat.");
         }
 
-        var creator = CreatorOfBackup(facts, request);
         if (next.Destination is not null)
         {
-            notes.Add($"The new cluster will back up to {next}. -BackupTo selects another destination.");
-            steps.Add(new Step.AllowBackup(facts.Machines, next with { Destination = null }));
-            if (creator is not null)
+            notes.Add($"The new backup will be in {next}. -BackupTo selects another destination.");
+            if (CreatorOfBackup(facts, request) is { } creator)
             {
+                // A broken destination must not block a recovery, but a wrong argument should.
+                var replacesKey = request.Credentials is not null
+                    && BackupPlan.CredentialsIn(facts) is not null;
+                var isRequired = request.BackupTo is not null || replacesKey;
                 MachineFacts[] creatorFirst = [.. facts.Machines.OrderBy(m => m != creator)];
-                steps.Add(new Step.PrepareBackup(creatorFirst, next, MayExist: false, IsRequired: false));
+                steps.Add(new Step.PrepareBackup(creatorFirst, next, MayExist: false, isRequired));
             }
+            else
+            {
+                warnings.AddRange(BackupPlan.Warnings(facts.Current.Where(m => m.IsInstalled)));
+            }
+
+            steps.Add(new Step.AllowBackup(facts.Machines, next with { Destination = null }));
         }
 
-        // All other data is set aside before the founder changes, so that a repeated run selects it again.
+        // In this order, a repeated run selects the same founder, and does not take it for a returned
+        // machine.
+        var old = request.OldBackup(facts);
         steps.Add(new Step.Stop(facts.Machines));
         steps.Add(new Step.SetAside(source.IsSurvivor ? others : facts.Machines, folder));
-        var old = request.OldBackup(facts);
-        steps.Add(new Step.Edit(facts.Machines, (machine, settings) => next
-            .In(settings.WithPreviousBackup(old.Destination).Replacing(ClusterIds(facts)), machine)
-            .With("force-new-cluster", null)
-
-            // Among several hosts, only the one with the first name could create the cluster.
-            .With("join", machine == founder ? founder.Address : JoinHost.List(facts.Hosts))));
+        steps.Add(new Step.Edit([founder], NewSettings));
+        steps.Add(new Step.Edit(others, NewSettings));
         if (source.IsSurvivor)
         {
             steps.Add(new Step.Salvage(founder, folder, bump));
@@ -232,14 +239,28 @@ internal static class RecoveryPlan
         }
 
         return plan with { Steps = [.. steps], Warnings = [.. warnings], Notes = [.. notes] };
+
+        SettingsText NewSettings(MachineFacts machine, SettingsText settings)
+        {
+            // The destination of an interrupted attempt may be empty.
+            var wasRead = request.Snapshot is null && facts.Source?.Data.Revision is not null;
+            settings = settings.WithPreviousBackup(wasRead || !facts.IsRecovering ? old.Destination : null);
+
+            // Among several hosts, only the one with the first name could create the cluster.
+            return next.In(settings, machine).Replacing(ClusterIds(facts)).Recovering(true)
+                .With("force-new-cluster", null)
+                .With("join", machine == founder ? founder.Address : JoinHost.List(facts.Hosts));
+        }
     }
 
     /// <summary>No machine may remember how far an earlier restore has raised the revision, but the clock
-    /// does: it counts microseconds, which no cluster outruns.</summary>
-    private static long FirstRevision(ClusterFacts facts, RecoveryRequest request, long highest) =>
-        request.Bump is { } bump
-            ? highest + bump
-            : Math.Max(highest + BumpDefault, (facts.Time - RevisionEpoch).Ticks / TicksPerMicrosecond);
+    /// does: it counts microseconds, which no cluster outruns. So the default exceeds it only if it is
+    /// behind.</summary>
+    private static long FirstRevision(ClusterFacts facts, RecoveryRequest request, long highest)
+    {
+        var clock = (facts.Time - RevisionEpoch).Ticks / TicksPerMicrosecond;
+        return request.Bump == BumpDefault && clock > highest + LeadMin ? clock : highest + request.Bump;
+    }
 
     /// <summary>Returns a machine that can prepare the new backup, or null. Next to a share that is not
     /// mounted, it would be on a local disk.</summary>
@@ -254,6 +275,7 @@ internal static class RecoveryPlan
     private static IEnumerable<string> ClusterIds(ClusterFacts facts) => facts.Machines
         .SelectMany(m => (string?[])[.. m.Settings?.ReplacedClusters ?? [], m.Data.ClusterId])
         .Append(facts.Local.Members.Intersect(facts.Voters).Any() ? facts.Local.ClusterId : null)
+        .Append(facts.Source?.Data.ClusterId)
         .OfType<string>()
         .Distinct();
 
@@ -280,14 +302,18 @@ internal static class RecoveryPlan
         {
             if (Data.Revision is not { } revision)
             {
-                return $"{Name}: its revision is unknown.";
+                return $"{Name}: its revision is unknown{(Machine.IsRunning ? " until it has stopped" : null)}.";
             }
 
             var time = Data.Time is null ? null : $" of {Data.Time}";
-            var loss = revision < highest
-                ? $"lacks the writes up to revision {highest}"
-                : "lacks no known write";
-            return $"{Name}: it has revision {revision}{time}, and {loss}."
+            var loss = (highest - revision) switch
+            {
+                0 => "no known write",
+                1 => "one later revision",
+                < LeadMin and var count => $"{count} later revisions",
+                _ => "all later writes",
+            };
+            return $"{Name}: it has revision {revision}{time}, and lacks {loss}."
                 + (isChosen ? " This is the most recent data." : null);
         }
     }

@@ -15,6 +15,9 @@ internal sealed record RecoveryRequest(SetupRequest Setup)
     /// <summary>The flags of kvnode that select a point of the backup.</summary>
     public string[] Point { get; init; } = [];
 
+    /// <summary>Whether these name a time or a revision, and allow no losses.</summary>
+    public bool IsExactPoint { get; init; }
+
     public string? BackupTo { get; init; }
 
     /// <summary>Keys of the backup in addition to the machines' own.</summary>
@@ -22,7 +25,7 @@ internal sealed record RecoveryRequest(SetupRequest Setup)
 
     public byte[]? Credentials { get; init; }
 
-    public long? Bump { get; init; }
+    public long Bump { get; init; } = RecoveryPlan.BumpDefault;
 
     public bool Force { get; init; }
 
@@ -38,7 +41,8 @@ internal sealed record RecoveryRequest(SetupRequest Setup)
         var keys = installed is null || Key is null
             ? installed ?? Key
             : Encoding.UTF8.GetBytes(string.Join("\n", lines) + "\n");
-        return new(From ?? Configured(facts), keys, Credentials ?? BackupPlan.CredentialsIn(facts));
+        var address = facts.Source?.Address ?? From ?? Configured(facts);
+        return new(address, keys, Credentials ?? BackupPlan.CredentialsIn(facts));
     }
 
     /// <summary>Returns the backup of the new cluster, which cannot continue the old one.</summary>

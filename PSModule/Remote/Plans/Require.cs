@@ -83,8 +83,8 @@ internal static class Require
         NoForcedStart(facts);
         That(
             facts.Returned.Length == 0,
-            $"{facts.Returned.Names()}: a restore or repair has replaced their cluster, and the current one "
-            + $"is on {facts.Current.Names()}. Take them back with Install-KvCluster and the same sessions.");
+            $"{facts.Returned.Names()}: a restore or repair has replaced this cluster, and the current one "
+            + $"is on {facts.Current.Names()}. Run Install-KvCluster with the same sessions.");
         OneCluster(facts, facts.Machines);
     }
 
@@ -101,17 +101,24 @@ internal static class Require
         That(
             clusters.Count < 2,
             $"The machines run different clusters named '{facts.Name}': {list}. {KeepOne(facts)}");
+        SameAsProfile(facts, machines);
+    }
 
-        // If a machine of the profile has another cluster now, the profile is the outdated one.
+    /// <summary>Refuses machines of another cluster than the profile's, unless the profile is the outdated
+    /// one: its cluster was replaced, or its machines have another one now.</summary>
+    public static void SameAsProfile(ClusterFacts facts, MachineFacts[] machines)
+    {
         var local = facts.Local;
-        if (clusters.FirstOrDefault() is { } found && local.ClusterId is { } id && id != found.Key)
+        var found = Array.FindAll(machines, m => m.Data.ClusterId is not null);
+        if (found.Length > 0 && local.ClusterId is { } id)
         {
             That(
-                found.Any(
-                    m => local.Endpoints.Contains(m.Endpoint) || m.Settings!.ReplacedClusters.Contains(id)),
-                $"{found.Names()}: this is cluster {found.Key}, but the profile '{facts.Name}' has {id} at "
-                + $"{local.Endpoints.Names()}. If that was restored without these machines, take them back "
-                + "with Install-KvCluster and sessions to both. If it no longer exists, delete "
+                found.Any(m => m.Data.ClusterId == id
+                    || local.Endpoints.Contains(m.Endpoint)
+                    || m.Settings?.ReplacedClusters.Contains(id) == true),
+                $"{found.Names()}: this is cluster {found[0].Data.ClusterId}, but the profile '{facts.Name}' "
+                + $"has {id} at {local.Endpoints.Names()}. If that was restored without these machines, take "
+                + "them back with Install-KvCluster and sessions to both. If it no longer exists, delete "
                 + $"{local.ProfileFile}.");
         }
     }

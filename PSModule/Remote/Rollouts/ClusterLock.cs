@@ -20,8 +20,9 @@ internal sealed class ClusterLock(KvClient client, LeaseKeeper keeper) : IDispos
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Waits for the lock. The hosts without a session are for the error.</summary>
-    public static ClusterLock Take(Fleet fleet, ClusterFacts facts, IEnumerable<string> unlocked)
+    /// <summary>Waits for the lock. Returns null, with a warning about the hosts without a session, if the
+    /// cluster grants no lease: an update may be the way out of that.</summary>
+    public static ClusterLock? Take(Fleet fleet, ClusterFacts facts, IEnumerable<string> unlocked)
     {
         // The command's own members will restart, and may have the JSON API turned off.
         var endpoints = facts.Members.Where(member => facts.ProblemOf(member.Address) is null)
@@ -35,10 +36,17 @@ internal sealed class ClusterLock(KvClient client, LeaseKeeper keeper) : IDispos
         catch (KvException failure)
         {
             client.Dispose();
-            throw new RefusalException(IsTaken(failure)
-                ? $"Another command is still changing cluster '{fleet.Name}'. Run this one again later."
-                : $"{unlocked.Names()}: another command could stop these members, because the cluster cannot "
-                    + $"be locked ({failure.Message.TrimEnd('.')}). Add their sessions.");
+            Require.That(
+                !IsTaken(failure),
+                $"Another command is still changing cluster '{fleet.Name}'. Run this one again later.");
+            if (failure.Code is not (KvStatusCode.ResourceExhausted or KvStatusCode.Unimplemented))
+            {
+                throw;
+            }
+
+            fleet.Console.Warn($"The cluster cannot be locked ({failure.Message.TrimEnd('.')}). Make sure "
+                + $"that nobody restarts {unlocked.Names()} now.");
+            return null;
         }
     }
 

@@ -174,7 +174,8 @@ internal sealed class Rollout(Fleet fleet)
         fleet.On(ready, machine => machine.RecordAsync(voters, authorities));
         fleet.On(
             ready,
-            m => m.EditAsync(settings => settings.Named(fleet.Name).With("join", JoinHost.List(voters))));
+            m => m.EditAsync(settings =>
+                settings.Named(fleet.Name).Recovering(false).With("join", JoinHost.List(voters))));
         foreach (var host in voters.Except(facts.Hosts))
         {
             _console.Warn($"{host} is also a member, but was left out. If it is permanently lost, remove it "

@@ -62,6 +62,14 @@ Describe 'A cluster with a bucket' {
         $second.Stop | Should -BeGreaterThan $first.Ready
     }
 
+    It 'is updated through one machine under NOSPACE' {
+        $null = Update-KvCluster ops (Get-Machine c) -NoSnapshot -Setting @{ 'quota-backend-bytes' = 1; 'quota-auto-clear' = $false }
+        Wait-Spec { -not (New-KvLease 5 -ErrorAction Ignore) }
+        $null = Update-KvCluster ops (Get-Machine c) -NoSnapshot -Setting @{ 'quota-backend-bytes' = $null; 'quota-auto-clear' = $null } -WarningVariable warned
+        "$warned" | Should -BeLike '*cannot be locked*'
+        Wait-Spec { New-KvLease 5 -ErrorAction Ignore }
+    }
+
     It 'rolls back on a machine that cannot probe its own member' {
         'table ip wall { chain in { type filter hook input priority 0; iif lo tcp dport 2379 reject with tcp reset; }; }' | ssh b nft -f -
         Get-Failure KvNodeExited { Update-KvCluster ops (Get-Machine b) -NoSnapshot -Setting @{ 'listen-metrics-urls' = 'http://0.0.0.0:22' } } |
@@ -82,8 +90,10 @@ Describe 'A cluster with a bucket' {
         Wait-Backup
         'b', 'c' | ForEach-Object { ssh $_ systemctl stop kvnode }
         2, 3 | ForEach-Object { ssh a ip route delete blackhole 192.0.2.$_ }
-        $null = Repair-KvCluster ops (Get-Machine a) -InformationVariable told | Connect-KvCluster -Credential $root
-        "$told" | Should -BeLike "a: *lacks the writes up to revision $seen. s3://*most recent*"
+        # The first run is interrupted when no machine has data.
+        $told = Repair-KvCluster ops (Get-Machine a) -Verbose 4>&1 6>&1 | Where-Object { "$_" -match 'lacks|^Restoring' } | Select-Object -First 3
+        "$told" | Should -BeLike 'a: *lacks 2 later revisions. s3://*most recent*Restoring on a'
+        $null = Repair-KvCluster ops (Get-Machine a) | Connect-KvCluster -Credential $root
         Test-KvKey recent | Should -BeTrue
         Get-Revision | Should -BeGreaterThan $seen
         Wait-Backup
@@ -158,7 +168,7 @@ Describe 'A cluster of Kv <_>' -ForEach '0.3.0', '0.4.0' {
         foreach ($command in 'Repair-KvCluster', 'Restore-KvCluster') {
             $null = & $command $name (Get-Machine a) | Connect-KvCluster -Credential $root
             Assert-Cluster a
-            Get-Revision | Should -BeGreaterThan ($seen + 1e9)
+            Get-Revision | Should -BeGreaterThan ($seen + 1e6)
             $seen = Get-Revision
             Wait-Backup
         }

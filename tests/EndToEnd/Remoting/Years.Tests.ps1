@@ -250,7 +250,7 @@ Describe 'A cluster that runs for years' {
         $machine = New-PSSession -HostName c
         $null = Restore-KvCluster years $machine -From '/mnt/share/my kv' -At $load.Time | Connect-KvCluster -Credential $root
         Assert-Cluster c
-        Get-Failure KvRestoreFailed { Restore-KvCluster years $machine -At $load.Time } | Should -BeLike "*add -From '/mnt/share/my kv'*"
+        Get-Failure KvRestoreFailed { Restore-KvCluster years $machine -At 2001-01-01 } | Should -BeLike "*add -From '/mnt/share/my kv'*"
     }
 
     It 'continues a backup that was turned off' {

@@ -125,6 +125,8 @@ internal static class Given
         "ahead" => With(m, "stopped") with { Data = Log(Revision + 10) },
         "deposed" => With(m, "stopped") with { Data = Log(Revision + 20, term: 1) },
         "damaged" => With(m, "stopped") with { Data = new() { Problem = "bad checksum" } },
+        "emptied" => With(m, "stopped") with { HasData = false, Data = new() },
+        "interrupted" => m with { Settings = m.Settings!.Replacing([Id]).Recovering(true) },
         "new" or "wiped" => Empty(m.Index, m.Name),
         "other" or "returned" => Member(m.Index, m.Name, [m.Name]) with
         {

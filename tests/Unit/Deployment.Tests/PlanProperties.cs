@@ -8,7 +8,7 @@ public sealed class PlanProperties
     private static readonly string[] States =
     [
         "ready", "leader", "waiting", "stopped", "ahead", "deposed", "damaged", "unknown", "new", "wiped",
-        "other", "other+stopped", "returned", "returned+stopped", "away", "lost", "lost",
+        "other", "other+stopped", "returned", "returned+stopped", "away", "lost", "lost", "emptied",
     ];
 
     private static readonly string[] Extras = ["", "", "", "", "+older", "+newer", "+full", "+unmounted"];

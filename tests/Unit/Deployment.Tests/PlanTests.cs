@@ -12,6 +12,7 @@ public sealed class PlanTests
     [InlineData("ready ready ready", "^$")]
     [InlineData("ready ready stopped new", "^Install d; Start c, d$")]
     [InlineData("ready returned returned+stopped", "^Install b, c; SetAside b, c; Start b, c$")]
+    [InlineData("emptied returned", "^refused a: .*Restore-KvCluster")]
     [InlineData("ready other", "^refused .*1 on a; 2 on b")]
     [InlineData("stopped other+stopped", "^refused .*different clusters")]
     [InlineData("waiting wiped wiped", "^refused b, c: .*Repair-KvCluster")]
@@ -76,6 +77,8 @@ public sealed class PlanTests
     [InlineData("deposed stopped lost lost lost", 90L, "Salvage b")]
     [InlineData("deposed lost lost", 101L, "Restore a")]
     [InlineData("returned stopped lost lost", 90L, "Salvage b")]
+    [InlineData("emptied+interrupted", 90L, "Restore a$")]
+    [InlineData("stopped+interrupted emptied+interrupted lost", 90L, "Salvage a")]
     [InlineData("waiting wiped lost", 90L, "^Install b; Stop a, b$")]
     [InlineData("ready ready stopped", 90L, "^Start c$")]
     [InlineData("waiting away away", 90L, "^refused b: .*still running")]
@@ -90,7 +93,7 @@ public sealed class PlanTests
     [Fact]
     public void A_repair_shows_what_each_source_would_lose() => Assert.Equal(
         [
-            "a: it has revision 100, and lacks the writes up to revision 130.",
+            "a: it has revision 100, and lacks 30 later revisions.",
             "/mnt/kv: it has revision 130, and lacks no known write. This is the most recent data.",
         ],
         RecoveryPlan.Repair(Cluster("waiting lost lost").WithSource(130), Recovery).Notes[..2]);
@@ -99,6 +102,7 @@ public sealed class PlanTests
     [InlineData("ready ready", 5L, "^PrepareBackup a; Stop a, b; SetAside a, b; Start a, b; Restore a$")]
     [InlineData("unmounted", 5L, "^Stop a; SetAside a; Start a; Restore a$")]
     [InlineData("unmounted ready", 5L, "^PrepareBackup b;")]
+    [InlineData("returned emptied", 5L, "Restore b$")]
     [InlineData("new", 5L, "^Install a$")]
     [InlineData("ready", null, "^refused a: gone")]
     [InlineData("ready full", 5L, "^refused b: the data does not fit")]
@@ -117,6 +121,31 @@ public sealed class PlanTests
         var facts = Cluster("damaged").WithSource(5);
         Assert.Equal(60_000_000, BumpOf(facts with { Time = facts.Time.AddMinutes(1) }) - BumpOf(facts));
     }
+
+    [Fact]
+    public void Quick_restores_do_not_get_ahead_of_the_clock()
+    {
+        var facts = Cluster("ready").WithSource(5);
+        var first = 5 + BumpOf(facts);
+        facts.Machines[0] = facts.Machines[0] with { Data = new() { Revision = first } };
+        Assert.Equal(first + 10_000_000, 5 + BumpOf(facts with { Time = facts.Time.AddSeconds(10) }));
+    }
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("/mnt/typed", true)]
+    public void Only_a_given_destination_must_work(string? destination, bool isRequired)
+    {
+        var plan = RecoveryPlan.Restore(
+            Cluster("ready").WithSource(5), Recovery with { BackupTo = destination });
+        Assert.Equal(isRequired, plan.Steps.OfType<Step.PrepareBackup>().Single().IsRequired);
+    }
+
+    [Theory]
+    [InlineData("ready returned", true)]
+    [InlineData("ready returned+stopped", false)]
+    public void Stopping_a_revived_cluster_needs_a_confirmation(string machines, bool asks) =>
+        Assert.Equal(asks, InstallPlan.For(Cluster(machines), Setup, "pw").Question is not null);
 
     [Theory]
     [InlineData(0, 0)]
@@ -193,7 +222,7 @@ public sealed class PlanTests
         }
     }
 
-    private static long BumpOf(ClusterFacts facts, long? given = null) =>
+    private static long BumpOf(ClusterFacts facts, long given = RecoveryPlan.BumpDefault) =>
         RecoveryPlan.Restore(facts, Recovery with { Bump = given }).Steps.OfType<Step.Restore>()
             .Single().Bump;
 }
