@@ -49,7 +49,8 @@ internal static partial class Log
         this ILogger logger, string cluster, string member, string dropped, ulong entries);
 
     [LoggerMessage(214, LogLevel.Warning,
-        "the store uses {Bytes} bytes, and has reached its quota of {Quota}: raised the alarm NOSPACE; {Advice}")]
+        "the store uses {Bytes} bytes, and has reached its quota of {Quota}: "
+        + "raised the alarm NOSPACE; {Advice}")]
     public static partial void QuotaExceeded(this ILogger logger, long bytes, long quota, string advice);
 
     [LoggerMessage(238, LogLevel.Warning,

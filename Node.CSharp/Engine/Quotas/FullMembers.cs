@@ -34,6 +34,12 @@ internal sealed class FullMembers(
     /// <returns>Null if none does.</returns>
     public Message? Admit(Message message)
     {
+        // Such a leader is about to hand over, and forwarded writes could fill its disk before that.
+        if (message.Body.IsPropose && replication.Store.DeclinesEntries)
+        {
+            return null;
+        }
+
         if (message.Body is not MessageBody.Append { Entries.Length: > 0 } append || IsNeeded)
         {
             return message;

@@ -253,7 +253,9 @@ internal sealed class S3Store : IBackupStore
         is HttpRequestException
         or AmazonServiceException { ErrorCode: "SlowDown" }
         or AmazonServiceException
-            { StatusCode: HttpStatusCode.TooManyRequests or >= HttpStatusCode.BadGateway };
+        {
+            StatusCode: HttpStatusCode.TooManyRequests or >= HttpStatusCode.BadGateway,
+        };
 
     private async Task<T> TryAsync<T>(string operation, string name, Func<Task<T>> work)
     {

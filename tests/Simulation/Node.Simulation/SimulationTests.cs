@@ -48,7 +48,9 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Trait("Tier", "extended")]
     public void Members_with_small_disks_recover_after_a_compaction()
     {
-        var total = MustPass(Enumerable.Range(8, 16).Select(seed => SwarmOptions.OfSpace((ulong)seed)));
+        // The last two send a burst of appends, and of forwarded writes, to a member that is almost full.
+        int[] seeds = [.. Enumerable.Range(0, 14), 22, 130];
+        var total = MustPass(seeds.Select(seed => SwarmOptions.OfSpace((ulong)seed)));
         string[] kinds = ["Dedicated", "Shared", "Down"];
         Assert.All(kinds, kind => Assert.NotEqual(0, total.CountOf($"small disks {kind}")));
     }
