@@ -54,7 +54,8 @@ internal sealed record BackupTarget(string? Destination, byte[]? Key, byte[]? Cr
         if (secret.Length == 0 || (id + secret).Any(char.IsControl))
         {
             throw new RefusalException(
-                "-BackupCredential needs the id of an access key as its user, and the secret as its password.",
+                "-BackupCredential needs the id of an access key as its user, "
+                + "and the secret as its password.",
                 KvErrorId.ParameterConflict);
         }
 

@@ -48,7 +48,14 @@ internal sealed partial class Machine
     /// <summary>Gives the service the secrets and the folder of a backup, from its next start on.</summary>
     public Task AllowBackupAsync(BackupTarget backup, bool creates = false) => session.RunAsync(
         "AllowBackup",
-        new { BackupFolder = backup.Folder, BackupKey = backup.Key, Facts.BackupKeyFile, backup.Credentials, creates });
+        new
+        {
+            BackupFolder = backup.Folder,
+            BackupKey = backup.Key,
+            Facts.BackupKeyFile,
+            backup.Credentials,
+            creates,
+        });
 
     /// <summary>Prepares a destination, and returns why that failed, or null.</summary>
     public async Task<string?> InitBackupAsync(BackupTarget backup, bool mayExist)

@@ -114,9 +114,8 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
     {
         var run = await RunProgramAsync("CheckData", new { Facts.DataDirectory, Facts.LogDirectory })
             .ConfigureAwait(false);
-        return new NodeOutput(ToolVersion)
-            .Check(run.Lines)
-            .ToData() with { ClusterId = Facts.Data.ClusterId };
+        var data = new NodeOutput(ToolVersion).Check(run.Lines).ToData();
+        return data with { ClusterId = Facts.Data.ClusterId };
     }
 
     /// <summary>Reads the uploaded snapshot.</summary>

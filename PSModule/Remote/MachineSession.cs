@@ -74,7 +74,8 @@ internal sealed class MachineSession(PSSession session, TimeSpan timeout, Cancel
         if (limit.IsCancellationRequested)
         {
             throw Failure(
-                $"the step {step} timed out. Check the machine or raise -TimeoutSec, and run the command again");
+                $"the step {step} timed out. Check the machine or raise -TimeoutSec, "
+                + "and run the command again");
         }
 
         return await running.ConfigureAwait(false);

@@ -612,8 +612,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
         if (_target.Profile?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
         {
-            throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, FormattableString.Invariant(
-                $"The profile is for cluster {id:x}, but its endpoints belong to {answers[0].Header?.ClusterId:x}.")
+            throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData,
+                $"The profile is for cluster {id:x}, but its endpoints belong to "
+                + $"{answers[0].Header?.ClusterId:x}."
                 + " If the cluster was restored or repaired, run Export-KvProfile on the computer that did "
                 + "that, and Import-KvProfile -Force here.");
         }

@@ -155,9 +155,8 @@ internal sealed class Inspection(Fleet fleet)
         // The member may have started in the meantime.
         facts = await FromHereAsync().ConfigureAwait(false);
         var state = local == Answer.Yes ? "is ready" : "may be ready";
-        return facts.IsReady == Answer.Unknown
-            ? facts with { Problem = $"its member {state}, but this computer cannot use it ({facts.Problem})" }
-            : facts;
+        var problem = $"its member {state}, but this computer cannot use it ({facts.Problem})";
+        return facts.IsReady == Answer.Unknown ? facts with { Problem = problem } : facts;
 
         Task<MachineFacts> FromHereAsync() => access?.DescribeAsync(machine.Facts)
             ?? Task.FromResult(machine.Facts with { Problem = "its key or its programs are damaged" });

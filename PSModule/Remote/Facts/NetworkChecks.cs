@@ -26,7 +26,8 @@ internal static class NetworkChecks
         })).ConfigureAwait(false);
         var median = clocks.OrderBy(clock => clock.Min).ElementAt(clocks.Length / 2);
         return from clock in clocks
-               where clock.Min - median.Max > ClockDifferenceMax || median.Min - clock.Max > ClockDifferenceMax
+               where clock.Min - median.Max > ClockDifferenceMax
+                   || median.Min - clock.Max > ClockDifferenceMax
                let seconds = (long)(clock.Min - median.Min).Duration().TotalSeconds
                select $"{clock.Machine}: its clock differs from that of {median.Machine} by {seconds} s. "
                    + "Synchronize the clocks with NTP.";

@@ -21,8 +21,8 @@ internal static class KeyPlan
             KvErrorId.NodeNotReady);
         Require.None(
             from host in Require.MemberList(facts).Select(member => member.Address).Except(facts.Hosts)
-            select $"{host}: without the new key, this member would be locked out. Add its session, or remove "
-                + "it with Remove-KvMachine.");
+            select $"{host}: without the new key, this member would be locked out. Add its session, "
+                + "or remove it with Remove-KvMachine.");
         var stages = facts.Machines.ToDictionary(m => m, m => new KeyStage(m.Key!));
         var ahead = facts.Machines.OrderByDescending(m => stages[m].Rank).First();
         var stage = stages[ahead];

@@ -33,7 +33,8 @@ internal static class RecoveryPlan
         Require.SameAsProfile(facts, facts.Current);
         var plan = Begin(facts, request) with
         {
-            Action = $"Stop cluster '{facts.Name}', set its data aside, and restore {BackupTarget.Shown(name!)}",
+            Action = $"Stop cluster '{facts.Name}', set its data aside, "
+                + $"and restore {BackupTarget.Shown(name!)}",
         };
         if (SavedSource(facts, request) is not { } source)
         {
@@ -48,8 +49,8 @@ internal static class RecoveryPlan
                 : null;
             var advice = previous is null
                 ? null
-                : " This backup began with the last restore or repair. To repeat that, or to go back further, "
-                    + $"add -From '{BackupTarget.Shown(previous)}'.";
+                : " This backup began with the last restore or repair. To repeat that, "
+                    + $"or to go back further, add -From '{BackupTarget.Shown(previous)}'.";
             throw new RefusalException(
                 $"{source.Machine}: {source.Data.Problem?.TrimEnd('.')}.{advice}", KvErrorId.RestoreFailed);
         }
@@ -79,8 +80,8 @@ internal static class RecoveryPlan
         Require.That(
             request.Force
                 || 2 * survivors.Count(m => facts.Voters.Contains(m.Address)) <= facts.Voters.Length,
-            $"{survivors.Names()}: a majority still has its data, so no write needs to be lost. Start it with "
-            + "Install-KvCluster. If its data is damaged, use -Force.");
+            $"{survivors.Names()}: a majority still has its data, so no write needs to be lost. "
+            + "Start it with Install-KvCluster. If its data is damaged, use -Force.");
         var plan = Begin(facts, request) with
         {
             Action = $"Recover cluster '{facts.Name}' from the newest survivor or "
@@ -100,8 +101,8 @@ internal static class RecoveryPlan
             if (backup.Data.Revision is null || isForeign)
             {
                 damaged.Add($"{backup.Machine}: the backup cannot be used "
-                    + $"({backup.Data.Problem ?? "it belongs to another cluster"}), so it is unknown whether it "
-                    + "has later writes. It stays available for Restore-KvCluster -From.");
+                    + $"({backup.Data.Problem ?? "it belongs to another cluster"}), so it is unknown "
+                    + "whether it has later writes. It stays available for Restore-KvCluster -From.");
             }
             else
             {
@@ -116,7 +117,8 @@ internal static class RecoveryPlan
         // Only a stopped member shows the end of its log, and only an installed service reads the backup.
         if (survivors.Any(m => m.IsRunning) || !facts.Current.Any(m => m.IsInstalled))
         {
-            return final with { Steps = [.. plan.Steps, new Step.Stop(facts.Machines)], IsProvisional = true };
+            Step[] steps = [.. plan.Steps, new Step.Stop(facts.Machines)];
+            return final with { Steps = steps, IsProvisional = true };
         }
 
         Require.That(
@@ -155,21 +157,23 @@ internal static class RecoveryPlan
         List<string> warnings =
         [
             .. from other in facts.Outsiders
-               select $"{other.Host}: this member does not respond, and is dropped. If it is only cut off, it "
-                   + "continues with the old data. When it returns, take it back with Install-KvCluster.",
+               select $"{other.Host}: this member does not respond, and is dropped. If it is only cut off, "
+                   + "it continues with the old data. When it returns, take it back with Install-KvCluster.",
         ];
         warnings.AddRange(InstallPlan.ReturnWarnings(facts));
         var ignoring = facts.Current.Where(m => m.IsInstalled && request.Setup.IsIgnoredBy(m));
         if (ignoring.Any())
         {
             warnings.Add(
-                $"{ignoring.Names()}: -Setting applies only to new machines. Use Update-KvCluster for these.");
+                $"{ignoring.Names()}: -Setting applies only to new machines. "
+                + "Use Update-KvCluster for these.");
         }
 
         // A returned machine then counts as a new one, also for a second plan.
         Step[] steps = [new Step.Install(missing), new Step.SetAside(facts.Returned, "old-" + facts.Stamp)];
         return new(
-            facts.Machines.Names(), string.Empty, steps) { Staged = missing, Warnings = [.. warnings] };
+            facts.Machines.Names(), string.Empty, steps)
+        { Staged = missing, Warnings = [.. warnings] };
     }
 
     private static Plan Replace(
@@ -302,7 +306,7 @@ internal static class RecoveryPlan
         {
             if (Data.Revision is not { } revision)
             {
-                return $"{Name}: its revision is unknown{(Machine.IsRunning ? " until it has stopped" : null)}.";
+                return $"{Name}: its revision is unknown" + (Machine.IsRunning ? " until it stops." : ".");
             }
 
             var time = Data.Time is null ? null : $" of {Data.Time}";

@@ -14,7 +14,13 @@ internal static class RemovalPlan
     {
         Require.Ownership(all);
         var leaving = all.Machines.FirstOrDefault(m => IsName(m.Name) || IsHost(m.Host));
-        var facts = all with { Machines = [.. all.Current.Where(m => m != leaving)] };
+        var facts = all with
+        {
+            Machines = [.. all.Current.Where(m => m != leaving)],
+
+            // Of two clusters, the user may give up the one in the profile.
+            Local = leaving?.Data.ClusterId == all.Local.ClusterId ? new() : all.Local,
+        };
         Require.That(
             facts.Machines.Length > 0,
             $"{name}: no other machine has a session. Add those that stay, or run Uninstall-KvCluster.");
@@ -106,8 +112,8 @@ internal static class RemovalPlan
         var action = $"Uninstall cluster '{facts.Name}'"
             + (removesData ? " and permanently delete its data" : ", but keep its data");
         Step[] deletion = removesData ? [new Step.DeleteData(facts.Machines)] : [];
-        var warning = $"The cluster stays installed on {others.Names()}. Uninstalled members count toward its "
-            + "quorum until Remove-KvMachine removes them.";
+        var warning = $"The cluster stays installed on {others.Names()}. Uninstalled members count "
+            + "toward its quorum until Remove-KvMachine removes them.";
         return new(facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion])
         {
             Warnings = others.Count > 0 ? [warning] : [],

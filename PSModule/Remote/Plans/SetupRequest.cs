@@ -34,8 +34,8 @@ internal sealed record SetupRequest(
             .. missing.SelectMany(Require.Shortages),
             .. from next in missing
                where oldest is not null && next.Programs!.Version is { } version && version < oldest
-               select $"{next}: this computer has Kv {next.Programs!.Version}, but the cluster runs {oldest}. "
-                   + "Update the module, or specify -NodePath.",
+               select $"{next}: this computer has Kv {next.Programs!.Version}, but the cluster runs "
+                   + $"{oldest}. Update the module, or specify -NodePath.",
             .. facts.Obstacles,
         ]);
         return missing;

@@ -77,7 +77,8 @@ internal static class UpdatePlan
         };
     }
 
-    public static Installation InstallationOf(MachineFacts machine, UpdateRequest request, bool keepsPrograms) =>
+    public static Installation InstallationOf(
+        MachineFacts machine, UpdateRequest request, bool keepsPrograms) =>
         new(
             machine,
             keepsPrograms ? null : request.Programs(machine),
@@ -163,7 +164,8 @@ internal static class UpdatePlan
     private static IEnumerable<string> Warnings(ClusterFacts facts, UpdateRequest request)
     {
         var keeping = facts.Machines.Where(m => !request.RestartsAll && KeepsPrograms(m, request));
-        if (keeping.FirstOrDefault(m => request.Programs(m).Version is { } own && own < m.Version) is { } newer)
+        if (keeping.FirstOrDefault(m => request.Programs(m).Version is { } own && own < m.Version)
+            is { } newer)
         {
             yield return $"The machines keep Kv {newer.Version}, because this computer has only "
                 + $"{request.Programs(newer).Version}. To downgrade, specify -NodePath.";

@@ -25,7 +25,8 @@ internal sealed class BackupSetup(Fleet fleet)
         Directory.CreateDirectory(fleet.Record.Folder);
         _console.CreateFile(path, part => File.WriteAllBytes(part, key));
         _console.Warn(
-            $"Keep a copy of {path} in a safe place. Without it, the backup is lost together with the machines.");
+            $"Keep a copy of {path} in a safe place. "
+            + "Without it, the backup is lost together with the machines.");
     }
 
     public void Prepare(Step.PrepareBackup step)

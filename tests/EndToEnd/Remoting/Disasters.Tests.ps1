@@ -62,14 +62,6 @@ Describe 'A cluster with a bucket' {
         $second.Stop | Should -BeGreaterThan $first.Ready
     }
 
-    It 'is updated through one machine under NOSPACE' {
-        $null = Update-KvCluster ops (Get-Machine c) -NoSnapshot -Setting @{ 'quota-backend-bytes' = 1; 'quota-auto-clear' = $false }
-        Wait-Spec { -not (New-KvLease 5 -ErrorAction Ignore) }
-        $null = Update-KvCluster ops (Get-Machine c) -NoSnapshot -Setting @{ 'quota-backend-bytes' = $null; 'quota-auto-clear' = $null } -WarningVariable warned
-        "$warned" | Should -BeLike '*cannot be locked*'
-        Wait-Spec { New-KvLease 5 -ErrorAction Ignore }
-    }
-
     It 'rolls back on a machine that cannot probe its own member' {
         'table ip wall { chain in { type filter hook input priority 0; iif lo tcp dport 2379 reject with tcp reset; }; }' | ssh b nft -f -
         Get-Failure KvNodeExited { Update-KvCluster ops (Get-Machine b) -NoSnapshot -Setting @{ 'listen-metrics-urls' = 'http://0.0.0.0:22' } } |
@@ -114,6 +106,14 @@ Describe 'A cluster with a bucket' {
         ssh c 'test -d /var/lib/kvnode/data/old-*/member'
         (Select-String ^backup-to "$env:MACHINES/[abc]/etc/kvnode/kvnode.yaml").Line | Select-Object -Unique | Should -HaveCount 1
         { Connect-KvCluster "$TestDrive/old.kvprofile" -Credential $root } | Should -Throw '*Export-KvProfile*'
+    }
+
+    It 'is updated through one machine under NOSPACE' {
+        $null = Update-KvCluster ops (Get-Machine a) -NoSnapshot -Setting @{ 'quota-backend-bytes' = 100KB }
+        Wait-Spec { try { Set-KvKey filler ('x' * 2KB) -ErrorAction Stop } catch { Get-KvAlarm } }
+        $null = Update-KvCluster ops (Get-Machine a) -NoSnapshot -Setting @{ 'quota-backend-bytes' = $null } -WarningVariable warned
+        "$warned" | Should -BeLike '*cannot be locked*'
+        Wait-Spec { -not (Get-KvAlarm) }
     }
 
     It 'removes a dead machine whose session hangs, and the secrets of a live one' {

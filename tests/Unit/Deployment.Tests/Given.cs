@@ -42,7 +42,10 @@ internal static class Given
     /// vain.</summary>
     public static ClusterFacts WithSource(this ClusterFacts facts, long? revision) =>
         facts.Current.FirstOrDefault(m => m.IsInstalled) is { } reader
-            ? facts with { Source = new(reader.Index, revision is { } at ? Log(at) : new() { Problem = "gone" }) }
+            ? facts with
+            {
+                Source = new(reader.Index, revision is { } at ? Log(at) : new() { Problem = "gone" }),
+            }
             : facts;
 
     /// <summary>Returns the steps that change machines, or the refusal.</summary>

@@ -30,7 +30,8 @@ public sealed class PlanTests
 
         Assert.Equal(
             [(backup, "/mnt/kv"), (backup, "/mnt/kv")],
-            InstallPlan.For(facts, Setup, "pw").Staged.Select(next => (next.Backup, next.Settings["backup-to"])));
+            InstallPlan.For(facts, Setup, "pw").Staged
+                .Select(next => (next.Backup, next.Settings["backup-to"])));
     }
 
     [Theory]

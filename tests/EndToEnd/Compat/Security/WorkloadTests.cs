@@ -116,7 +116,8 @@ public sealed class WorkloadTests : IDisposable
         Issuer.Fault = _ => DateTime.UtcNow < since.Value.AddSeconds(5) ? (503, "") : null;
 
         var shell = await Command.TryAsync("dotnet", Job, Pwsh.Arguments($$"""
-            $env:ETCDCTL_CACERT, $env:ETCDCTL_AUDIENCE = '{{_cluster.AuthorityFile}}', '{{TestIssuer.Audience}}'
+            $env:ETCDCTL_CACERT = '{{_cluster.AuthorityFile}}'
+            $env:ETCDCTL_AUDIENCE = '{{TestIssuer.Audience}}'
             $limits = @{ WaitSec = 120; OperationTimeoutSeconds = 3; ConnectionTimeoutSeconds = 3 }
             (Connect-KvCluster {{_cluster.Nodes[0].ClientUrl}} -User deploy -Identity github @limits).UserName
             """));
