@@ -13,7 +13,7 @@ internal sealed record IssuerRules(
 /// ignoring it could widen access.</summary>
 internal sealed class IdentityRules(string path)
 {
-    /// <summary>The issuers that give a token to anybody, with the claims that no stranger can have. Names do
+    /// <summary>The issuers that give a token to anyone, with the claims that no stranger can have. Names do
     /// not count there, because a stranger can register one that its owner has released.</summary>
     private static readonly Dictionary<string, string[]> PublicIssuers = new()
     {

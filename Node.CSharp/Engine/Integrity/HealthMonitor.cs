@@ -79,7 +79,7 @@ internal sealed class HealthMonitor(
         CheckDisk();
         CheckData();
         CheckProgress();
-        var isDiskFull = _shortage is not null || store.DeclinesEntries;
+        var isDiskFull = _shortage is not null || store.IsTooFullToLead;
         if (Handover.IsNeeded(loop.State, isDiskFull, isDamaged: IsFenced))
         {
             _handingOver.Start(transfer.HandOverAsync);

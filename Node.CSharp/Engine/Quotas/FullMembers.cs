@@ -34,19 +34,14 @@ internal sealed class FullMembers(
     /// <returns>Null if none does.</returns>
     public Message? Admit(Message message)
     {
-        // Such a leader is about to hand over, and forwarded writes could fill its disk before that.
-        if (message.Body.IsPropose && replication.Store.DeclinesEntries)
-        {
-            return null;
-        }
-
         if (message.Body is not MessageBody.Append { Entries.Length: > 0 } append || IsNeeded)
         {
             return message;
         }
 
+        // A snapshot that waits for one entry must not let in all that arrive before it is applied.
         var left = snapshots.Reserve.EntryBytesLeft;
-        if (IsPaused || (left < 0 && snapshots.Reserve.ExpectsEntries))
+        if (IsPaused || (left < 0 && snapshots.Reserve.HasNewEntries))
         {
             return null;
         }

@@ -60,6 +60,9 @@ internal sealed class ReplicatedStore(
     /// <summary>True if this member falls behind to keep the space that it needs to recover.</summary>
     public bool DeclinesEntries => values.Reserve.IsSpent && !quota.IsNeeded;
 
+    /// <summary>A leader cannot decline entries, so it has to leave earlier.</summary>
+    public bool IsTooFullToLead => DeclinesEntries || (values.Reserve.IsOverrun && !quota.IsNeeded);
+
     private bool IsLogFull => log.Shortage is { IsForWantOfRoom: true };
 
     private bool IsDiskFull => values.Reserve.IsFull || quota.FullMember is not null;

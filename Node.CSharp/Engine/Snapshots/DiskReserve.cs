@@ -21,6 +21,10 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     /// <summary>The part of the reserve for entries that other members have admitted.</summary>
     private const long EntryShare = 4;
 
+    /// <summary>The same on a shared disk. Nobody waits for it, so entries and their copies always use up
+    /// their part.</summary>
+    private const long SharedEntryShare = EntryShare * CopiesMax;
+
     /// <summary>Other files, and the file system's own needs, may take this part of a dedicated
     /// disk.</summary>
     private const long ForeignShare = 5;
@@ -64,11 +68,14 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     /// <summary>The size of the entries that still fit after the expected ones.</summary>
     public long EntryBytesLeft => Volatile.Read(ref _spentAt) - Math.Max(logged(), _expectedUpTo);
 
-    /// <summary>True if entries are on their way to the log.</summary>
-    public bool ExpectsEntries => _expectedUpTo > logged();
+    /// <summary>True if entries have arrived since the last check.</summary>
+    public bool HasNewEntries => _expectedUpTo > 0;
 
     /// <summary>True if further entries would take the space that a snapshot needs.</summary>
     public bool IsSpent => Volatile.Read(ref _spentAt) < logged();
+
+    /// <summary>True if entries used up their room on a shared disk between the last two checks.</summary>
+    public bool IsOverrun { get; private set; }
 
     /// <summary>True if the disk holds little else than this member's files.</summary>
     public bool IsDedicated { get; private set; }
@@ -114,7 +121,9 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
         var spare = Math.Min(
             free - _bytes, isSaving && Spare is >= 0 and var before ? before : long.MaxValue);
         _last = _bytes == 0 ? null : new(spare, position);
-        var entryBytes = BytesFor(node.Options, size, snapshotBytes: 0) / EntryShare;
+        IsOverrun = IsSpent && !IsDedicated;
+        var share = IsDedicated ? EntryShare : SharedEntryShare;
+        var entryBytes = BytesFor(node.Options, size, snapshotBytes: 0) / share;
         var spentAt = _bytes == 0 ? long.MaxValue
             : free < _bytes ? Math.Min(_spentAt, position + entryBytes)
             : position + entryBytes + (spare / CopiesMax);

@@ -48,11 +48,12 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Trait("Tier", "extended")]
     public void Members_with_small_disks_recover_after_a_compaction()
     {
-        // The last two send a burst of appends, and of forwarded writes, to a member that is almost full.
-        int[] seeds = [.. Enumerable.Range(0, 14), 22, 130];
+        // The last four send a burst of appends or forwarded writes to a member that is almost full.
+        int[] seeds = [.. Enumerable.Range(0, 12), 22, 68, 130, 146];
         var total = MustPass(seeds.Select(seed => SwarmOptions.OfSpace((ulong)seed)));
         string[] kinds = ["Dedicated", "Shared", "Down"];
         Assert.All(kinds, kind => Assert.NotEqual(0, total.CountOf($"small disks {kind}")));
+        Assert.Equal(0, total.CountOf("dedicated disks overrun"));
     }
 
     public static TheoryData<string> Hardships => [.. Enum.GetNames<Hardship>()[1..]];

@@ -44,8 +44,14 @@ internal sealed class SpaceRun(World world)
 
             var mustStop = kind == SmallDisk.Dedicated;
             var entry = _chance.Pick([.. world.Members.Where(member => mustStop || member != small)]);
-            Require(
-                Fill(entry, small.Disk.Size) == mustStop, $"writes stop only for a dedicated disk ({kind})");
+            if (Fill(entry, small.Disk.Size) != mustStop)
+            {
+                // A burst can be faster than the member's reports. It then falls behind, and must recover.
+                var isOverrun = mustStop && small.Engine?.Store.Room.IsSpent == true;
+                Require(isOverrun, $"writes stop only for a dedicated disk ({kind})");
+                world.Observers.Statistics.Count("dedicated disks overrun");
+            }
+
             if (_chance.Permille(300))
             {
                 small.Kill(cutsPower: true);
