@@ -170,6 +170,9 @@ public sealed class RecoveryTests : IAsyncLifetime
                 async () => await RefusalAsync("more", 400) == "etcdserver: mvcc: database space exceeded",
                 "writes are refused on a full disk");
             await RunAsync(RecoveryPage.Sections[Section][0]);
+            await Eventually.Holds(
+                async () => string.IsNullOrEmpty(await RefusalAsync("more", 1)),
+                "the node notices the space");
 
             Assert.Equal("etcdserver: mvcc: database space exceeded", await RefusalAsync("garbage", 400));
             Assert.Contains("NOSPACE", await MustAsync(0, "kvctl --endpoints http://n1:2379 alarm list"), StringComparison.Ordinal);
