@@ -1,10 +1,10 @@
 using Kv.Node.Diagnostics;
-using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Recording;
+using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Engine;
 

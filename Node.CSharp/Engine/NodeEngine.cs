@@ -49,9 +49,10 @@ internal sealed class NodeEngine : IAsyncDisposable
     {
         (_storage, _network) = (storage, network);
         var (identity, clock) = (storage.Identity, host.Clock);
+        var times = new TimeIndex(storage.Times, clock, logger);
         Context = new NodeContext(identity.MemberId, identity.ClusterId, options, host, metrics, logger, OnFault, _stopping.Token)
         {
-            AppendTimes = storage.Backup is null ? null : new AppendTimes(clock),
+            AppendTimes = storage.Backup is null ? null : times.Entries,
             Recorder = storage.Recording is { } files
                 ? new Recorder(files, RecordingIdentityOf(identity, options, clock), clock, logger, new FaultBarrier("recorder", metrics, clock, logger))
                 : null,
@@ -61,7 +62,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _pipeline = new(Context, storage, network, repair, () => _etcd!.IsUnproven());
         _snapshots = new(Context, storage, network, peers, _pipeline, () => Raft.State);
         _values = new(Context, storage, peers, repair, _pipeline, _snapshots, PublishAgain);
-        _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values);
+        _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values, times);
         Leases = new LeaseSubsystem(Context, _pipeline, _replication).Keeper;
         AutoCompactor.Schedule(Context, Store, Leadership, RevisionTimes);
         _quotas = new(Context, network, _replication, _snapshots);
@@ -129,7 +130,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     public BackupKeeper? Backups => _backups.Keeper;
 
     /// <summary>Records when each revision was the latest on this member.</summary>
-    public RevisionTimes RevisionTimes => _replication.RevisionTimes;
+    public RevisionTimes RevisionTimes => _replication.Times.Revisions;
 
     public RosterKeeper Roster => _membership.Roster;
 

@@ -48,7 +48,7 @@ internal sealed partial class NodeStorage
             State = state,
             HardState = default,
             Entries = [],
-            RevisionTimes = RevisionTimesFile.Open(disk, DataDirectory.RevisionTimes(options)),
+            Times = TimesFile.Open(disk, DataDirectory.Times(options), identity.ClusterId),
             Recording = OpenRecording(options, disk),
         };
     }

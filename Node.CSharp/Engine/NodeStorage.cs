@@ -43,7 +43,7 @@ internal sealed partial class NodeStorage : IDisposable
 
     public Roster Roster { get; init; } = Roster.Empty;
 
-    public required RevisionTimesFile RevisionTimes { get; init; }
+    public required TimesFile Times { get; init; }
 
     /// <summary>Where the cluster is backed up; null for no backup.</summary>
     public IBackupStore? Backup { get; set; }
@@ -118,7 +118,7 @@ internal sealed partial class NodeStorage : IDisposable
     {
         Log.Dispose();
         Values.Close();
-        RevisionTimes.Dispose();
+        Times.Dispose();
         Backup?.Dispose();
     }
 
@@ -179,7 +179,7 @@ internal sealed partial class NodeStorage : IDisposable
                 HardState = recovered.HardState,
                 Entries = entries,
                 Roster = member.Roster,
-                RevisionTimes = OpenTimes(options, disk, logger),
+                Times = OpenTimes(options, disk, recovered.Identity.ClusterId, logger),
                 Recording = OpenRecording(options, disk),
             };
         }
@@ -193,9 +193,9 @@ internal sealed partial class NodeStorage : IDisposable
     private static RecordingFiles? OpenRecording(NodeOptions options, IDisk disk) =>
         options.RecorderBytes > 0 ? new RecordingFiles(disk, DataDirectory.Recorder(options), options.RecorderBytes) : null;
 
-    private static RevisionTimesFile OpenTimes(NodeOptions options, IDisk disk, ILogger logger)
+    private static TimesFile OpenTimes(NodeOptions options, IDisk disk, ulong clusterId, ILogger logger)
     {
-        var times = RevisionTimesFile.Open(disk, DataDirectory.RevisionTimes(options));
+        var times = TimesFile.Open(disk, DataDirectory.Times(options), clusterId);
         if (times.Damage is { } damage)
         {
             logger.RevisionTimesDamaged(damage);

@@ -27,13 +27,14 @@ internal static class DataDirectory
     /// <summary>How far the weekly check of the values has come.</summary>
     public static string Scrub(NodeOptions options) => Path.Combine(options.DataDir, Member, "scrub");
 
-    public static string RevisionTimes(NodeOptions options) => Path.Combine(options.DataDir, Member, "times");
+    public static string Times(NodeOptions options) => Path.Combine(options.DataDir, Member, "times");
 
     /// <summary>The id of the cluster's backup.</summary>
     public static string Backup(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup");
 
-    /// <summary>When log entries were written, for the backup.</summary>
-    public static string BackupTimes(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup-times");
+    /// <summary>Releases before 0.5.0 kept the times of log entries here.</summary>
+    public static string OldBackupTimes(NodeOptions options) =>
+        Path.Combine(options.DataDir, Member, "backup-times");
 
     public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
 

@@ -5,6 +5,7 @@ using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
+using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Engine.Backups;
 
@@ -37,7 +38,7 @@ internal sealed class BackupKeeper : IDisposable
     private readonly NodeContext _node;
     private readonly ReplicatedStore _store;
     private readonly Leadership _leadership;
-    private readonly TimeMarkFile _marks;
+    private readonly TimeIndex _times;
     private readonly BackupIdentity _identity;
     private readonly BackupPeers _peers;
     private readonly TimedReads _reads;
@@ -62,14 +63,15 @@ internal sealed class BackupKeeper : IDisposable
     private readonly LogPin _confirmed;
 
     public BackupKeeper(
-        NodeContext node, ReplicationSubsystem replication, IBackupStore destination, AppliedLog log, BackupIdentity identity, TimeMarkFile marks, LogPins pins)
+        NodeContext node, ReplicationSubsystem replication, IBackupStore destination, AppliedLog log,
+        BackupIdentity identity, LogPins pins)
     {
         // Nothing that gets this context can stop the node.
         node = node with { OnFault = Fail };
-        (_node, _store, _leadership, _identity, _marks) = (node, replication.Store, replication.Leadership, identity, marks);
+        (_node, _store, _leadership, _identity) = (node, replication.Store, replication.Leadership, identity);
+        _times = replication.Times;
         _barrier = node.NewBarrier("backup");
         _barrier.Run(identity.Load);
-        _barrier.Run(() => node.AppendTimes!.Load(marks));
         _confirmed = pins.AddBackup(log, node.Options.Backup.BacklogBytes, _barrier);
         _failures = new BackupFailures(node, _barrier);
         _peers = new BackupPeers(node, _store, _leadership, replication.Calls, identity);
@@ -139,7 +141,7 @@ internal sealed class BackupKeeper : IDisposable
         _timing.Start(TimeEntriesAsync);
 
         // While uploads work, times reach the backup within seconds, and a sync would only compete with the log's.
-        _node.AppendTimes!.Save(_marks, syncs: Age > 2 * _node.Options.BackupUploadInterval);
+        _times.SaveEntries(syncs: Age > 2 * _node.Options.BackupUploadInterval);
     });
 
     /// <summary>Uploads the last entries before the node stops. Every member does so, because the uploader may have stopped before it
@@ -160,7 +162,7 @@ internal sealed class BackupKeeper : IDisposable
     /// <summary>Call this when no more entries are appended.</summary>
     public void Dispose()
     {
-        _barrier.Run(() => _node.AppendTimes!.Save(_marks, syncs: true));
+        _barrier.Run(() => _times.SaveEntries(syncs: true));
         _finishing.Dispose();
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Engine.Backups;
 

@@ -2,7 +2,6 @@ using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Storage;
-using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Engine.Backups;
 
@@ -18,8 +17,9 @@ internal sealed class BackupSubsystem
 
         var log = pipeline.OpenLog();
         var own = new BackupIdentity(node.ClusterId, storage.Disk, DataDirectory.Backup(node.Options), log);
-        var marks = new TimeMarkFile(storage.Disk, DataDirectory.BackupTimes(node.Options));
-        Keeper = new BackupKeeper(node, replication, destination, log, own, marks, pins);
+        var oldTimes = DataDirectory.OldBackupTimes(node.Options);
+        node.NewBarrier("backup").Run(() => replication.Times.Import(storage.Disk, oldTimes));
+        Keeper = new BackupKeeper(node, replication, destination, log, own, pins);
         node.Timers.DiskWork.Every(BackupKeeper.CheckInterval, Keeper.Check);
     }
 

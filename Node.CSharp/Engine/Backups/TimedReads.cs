@@ -1,6 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Storage.Backups;
+using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Engine.Backups;
 

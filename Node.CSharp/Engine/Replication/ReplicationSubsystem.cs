@@ -17,29 +17,27 @@ internal sealed class ReplicationSubsystem
 {
     private readonly NodeContext _node;
     private readonly PipelineSubsystem _pipeline;
-    private readonly RevisionRecorder _revisions;
     private readonly List<IDisposable> _workers = [];
     private IDisposable? _recorderThread;
 
     public ReplicationSubsystem(
         NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, SnapshotExchange snapshots,
-        ValueSubsystem values)
+        ValueSubsystem values, TimeIndex times)
     {
-        (_node, _pipeline, Values) = (node, pipeline, values);
+        (_node, _pipeline, Values, Times) = (node, pipeline, values, times);
         Leadership = new Leadership(node, new LeadershipHistory(NameOf, node.Clock));
         var restored = RaftMachine.Restore(NewRaftOptions(storage.State), storage.HardState, storage.State.Mark, storage.Entries);
         Raft = new RaftLoop(node, restored, pipeline, snapshots, network, Leadership);
         Quota = new StoreQuota(node.Options, storage.Values.Space, node.Logger);
         Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values, pipeline.Log, Raft);
         Calls = new PeerCalls(node, Store, Leadership, peers);
-        _revisions = new RevisionRecorder(storage.RevisionTimes, node.Clock, node.Logger);
         var v2 = new V2Keeper(node, Store);
 
         Leadership.Changed += (role, term, _) => v2.OnLeadership(role, term);
         Leadership.Changed += OnLeadership;
         pipeline.Applier.Applying += v2.OnApplying;
         node.Timers.Housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
-        node.Timers.DiskWork.Every(RevisionRecorder.Interval, RecordRevision);
+        node.Timers.DiskWork.Every(TimeIndex.Interval, RecordRevision);
     }
 
     public Leadership Leadership { get; }
@@ -54,7 +52,7 @@ internal sealed class ReplicationSubsystem
 
     public PeerCalls Calls { get; }
 
-    public RevisionTimes RevisionTimes => _revisions.Times;
+    public TimeIndex Times { get; }
 
     /// <summary>Starts the threads. Call this before the timers start.</summary>
     public void Start()
@@ -87,7 +85,7 @@ internal sealed class ReplicationSubsystem
         _node.Recorder?.Finish();
         _recorderThread?.Dispose();
         _node.Recorder?.Dispose();
-        _revisions.Flush();
+        Times.Flush();
     }
 
     private string NameOf(ulong id) =>
@@ -121,7 +119,7 @@ internal sealed class ReplicationSubsystem
         // Without a leader this member may lag behind, and would record old revisions as new.
         if (Leadership.Leader != 0)
         {
-            _revisions.Record(Store.State.Revision);
+            Times.Record(Store.State.Revision);
         }
     }
 }

@@ -122,7 +122,8 @@ internal sealed class SalvageCommand
     {
         var (saved, lostKeys) = (remains.Values.Revision, remains.Values.LostKeys.Count);
         var missing = remains.HasAllEntries ? $"Missing: {lostKeys} keys and {remains.Values.LostCount - lostKeys} earlier values."
-            : RevisionTimesFile.ReadNewest(_disk, DataDirectory.RevisionTimes(_options)) is { } newest && newest.Revision > saved
+            : TimesFile.ReadNewest(_disk, DataDirectory.Times(_options)) is { } newest
+                && newest.Revision > saved
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"Missing: revisions {saved + 1} to {newest.Revision}, and writes after {DateTimeOffset.FromUnixTimeMilliseconds(newest.Time):yyyy-MM-dd HH:mm:ss} UTC, if there were any.")

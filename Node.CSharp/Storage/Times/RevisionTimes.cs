@@ -7,9 +7,8 @@ namespace Kv.Node.Storage.Times;
 /// (while the node was stopped or had no leader) are treated as unknown.</remarks>
 internal sealed class RevisionTimes
 {
-    /// <summary>Maximum number of points: enough for a day and a half with a change every second, or longer with
-    /// fewer changes. Older points are thinned out.</summary>
-    public const int PointsMax = 131_072;
+    /// <summary>Older points are thinned out.</summary>
+    public const int PointsMax = TimeIndex.SecondsMax;
 
     /// <summary>Maximum time in milliseconds between two samples for which the revision between them is considered
     /// known.</summary>
@@ -86,19 +85,19 @@ internal sealed class RevisionTimes
 
     /// <summary>Deletes points that are later than the current time. The clock was ahead when they were recorded, so
     /// they would assign a wrong revision to the time until then.</summary>
-    /// <returns>The remaining points; null if none was deleted.</returns>
-    public IReadOnlyList<RevisionPoint>? ForgetAfter(long time)
+    /// <returns>False if none was deleted.</returns>
+    public bool ForgetAfter(long time)
     {
         lock (_lock)
         {
             var kept = FirstAfter(time);
             if (_points.Count == 0 || _points[^1].Time - time <= GapMax)
             {
-                return null;
+                return false;
             }
 
             _points.RemoveRange(kept, _points.Count - kept);
-            return [.. _points];
+            return true;
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class TimesSubject : Subject
     {
         var random = new Random(5);
         var (time, revision) = (Start, 1L);
-        using (var file = RevisionTimesFile.Open(_disk, FilePath))
+        using (var file = TimesFile.Open(_disk, FilePath))
         {
             for (var i = 0; i < points; i++)
             {
@@ -74,7 +74,7 @@ internal sealed class TimesSubject : Subject
     /// <summary>The results for every half second.</summary>
     private long?[] Answers(IDisk disk, out string? told)
     {
-        using var file = RevisionTimesFile.Open(disk, FilePath);
+        using var file = TimesFile.Open(disk, FilePath);
         told = file.Damage;
         var times = new RevisionTimes(file.Points);
         return [.. Enumerable.Range(0, (int)((_end - Start) / StepMs)).Select(i => times.At(Start + (i * StepMs)))];

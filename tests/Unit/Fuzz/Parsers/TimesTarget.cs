@@ -18,7 +18,7 @@ internal sealed class TimesTarget() : Target("times")
     public override IEnumerable<byte[]> Corpus()
     {
         var disk = new MemoryDisk();
-        using (var file = RevisionTimesFile.Open(disk, FilePath))
+        using (var file = TimesFile.Open(disk, FilePath))
         {
             yield return disk[FilePath].Content();
             file.Append([.. Enumerable.Range(1, 12).Select(i => new RevisionPoint(1_700_000_000_000 + (i * 1_000), i / 3))]);
@@ -44,7 +44,7 @@ internal sealed class TimesTarget() : Target("times")
         disk.Put(FilePath, input);
         RevisionPoint[] points;
         string? damage;
-        using (var file = RevisionTimesFile.Open(disk, FilePath))
+        using (var file = TimesFile.Open(disk, FilePath))
         {
             (points, damage) = ([.. file.Points], file.Damage);
             var times = new RevisionTimes(points);
@@ -61,7 +61,7 @@ internal sealed class TimesTarget() : Target("times")
             }
         }
 
-        using var again = RevisionTimesFile.Open(disk, FilePath);
+        using var again = TimesFile.Open(disk, FilePath);
         OracleException.Require(again.Damage is null && again.Points.Take(points.Length).SequenceEqual(points), "reading the file again has a different result");
         return damage is null ? Answer.Accepted($"{points.Length}") : Answer.Refused(damage);
     }

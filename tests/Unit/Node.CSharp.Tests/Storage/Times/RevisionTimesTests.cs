@@ -16,6 +16,60 @@ public sealed class RevisionTimesTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
+    [Fact]
+    public void Revisions_and_entries_share_one_bounded_file()
+    {
+        const int Seconds = (2 * TimeIndex.SecondsMax) + 1_000;
+        var clock = new JumpingClock();
+        List<TimeMark> recent;
+        using (var file = TimesFile.Open(new PhysicalDisk(), FilePath, clusterId: 7))
+        {
+            var index = new TimeIndex(file, clock, NullLogger.Instance);
+            for (var second = 1u; second <= Seconds; second++)
+            {
+                clock.Pass(TimeIndex.Interval);
+                index.Record(second);
+                foreach (var entry in (ulong[])[2 * second, (2 * second) + 1])
+                {
+                    index.Entries.Add(new TimeMark(second, entry, entry, 3));
+                    index.SaveEntries(syncs: false);
+                }
+            }
+
+            recent = index.Entries.After(2 * (Seconds - 100_000));
+        }
+
+        Assert.Equal([FilePath], Directory.GetFiles(_directory.Root));
+        Assert.InRange(new FileInfo(FilePath).Length, 1, 10_000_000);
+        using (var file = TimesFile.Open(new PhysicalDisk(), FilePath, clusterId: 7))
+        {
+            var index = new TimeIndex(file, clock, NullLogger.Instance);
+            Assert.Null(file.Damage);
+            Assert.Equal(100_001, recent.Count);
+            Assert.Equal(recent, index.Entries.After(2 * (Seconds - 100_000)));
+        }
+
+        using var salvaged = TimesFile.Open(new PhysicalDisk(), FilePath, clusterId: 8);
+        Assert.Equal(
+            (null, 0, Seconds), (salvaged.Damage, salvaged.Marks.Count, salvaged.Points[^1].Revision));
+    }
+
+    [Fact]
+    public void The_backup_times_of_release_0_4_are_imported()
+    {
+        var (disk, old) = (new PhysicalDisk(), Path.Combine(_directory.Root, "backup-times"));
+        File.WriteAllBytes(old, Convert.FromHexString(
+            "bdac386b0000000001000000000000000300000000000000010000000000000070a1d943"));
+        using (var file = TimesFile.Open(disk, FilePath))
+        {
+            new TimeIndex(file, TimeProvider.System, NullLogger.Instance).Import(disk, old);
+        }
+
+        using var again = TimesFile.Open(disk, FilePath);
+        Assert.Equal([new TimeMark(1_798_876_349, 1, 3, 1)], again.Marks);
+        Assert.False(File.Exists(old));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -23,13 +77,13 @@ public sealed class RevisionTimesTests : IDisposable
     {
         var (disk, reads) = (new FaultDisk(), 0);
         RevisionPoint[] points = [new(1_000, 2), new(2_000, 3)];
-        using (var written = RevisionTimesFile.Open(disk, "/data/times"))
+        using (var written = TimesFile.Open(disk, "/data/times"))
         {
             written.Append(points);
         }
 
         disk.OnRead = bytes => bytes[0] ^= (byte)(++reads == misread ? 1 : 0);
-        using var file = RevisionTimesFile.Open(disk, "/data/times");
+        using var file = TimesFile.Open(disk, "/data/times");
 
         Assert.Null(file.Damage);
         Assert.Equal(points, file.Points);
@@ -74,7 +128,7 @@ public sealed class RevisionTimesTests : IDisposable
         Record(clock, Enumerable.Range(0, Seconds).Select(second => (long)second));
 
         Assert.InRange(new FileInfo(FilePath).Length, 0, 3_300_000);
-        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        using var file = TimesFile.Open(new PhysicalDisk(), FilePath);
         var times = new RevisionTimes(file.Points);
         Assert.Equal(Seconds - 100_000, times.At(start + ((Seconds - 100_000) * 1_000L)));
         for (var second = 1; second < Seconds; second += 997)
@@ -89,16 +143,16 @@ public sealed class RevisionTimesTests : IDisposable
     public void Recording_resumes_if_the_clock_was_ahead_from_the_beginning()
     {
         var clock = new JumpingClock();
-        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
-        var recorder = new RevisionRecorder(file, clock, NullLogger.Instance);
+        using var file = TimesFile.Open(new PhysicalDisk(), FilePath);
+        var recorder = new TimeIndex(file, clock, NullLogger.Instance);
         recorder.Record(1);
         clock.Set(TimeSpan.FromDays(-400));
         recorder.Record(2);
-        Assert.Equal(1, Assert.Single(recorder.Times.ToArray()).Revision);
+        Assert.Equal(1, Assert.Single(recorder.Revisions.ToArray()).Revision);
 
         clock.Pass(TimeSpan.FromHours(1));
         recorder.Record(3);
-        Assert.Equal(3, Assert.Single(recorder.Times.ToArray()).Revision);
+        Assert.Equal(3, Assert.Single(recorder.Revisions.ToArray()).Revision);
     }
 
     [Fact]
@@ -111,7 +165,7 @@ public sealed class RevisionTimesTests : IDisposable
         clock.Advance(TimeSpan.FromMinutes(5));
         Record(clock, [9, 9]);
 
-        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        using var file = TimesFile.Open(new PhysicalDisk(), FilePath);
         var times = new RevisionTimes(file.Points);
         for (var i = 0; i < seen.Length; i++)
         {
@@ -127,27 +181,27 @@ public sealed class RevisionTimesTests : IDisposable
     {
         var clock = new JumpingClock();
         var start = clock.GetUtcNow().ToUnixTimeMilliseconds();
-        using (var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath))
+        using (var file = TimesFile.Open(new PhysicalDisk(), FilePath))
         {
-            var recorder = new RevisionRecorder(file, clock, NullLogger.Instance);
+            var recorder = new TimeIndex(file, clock, NullLogger.Instance);
             Sample(recorder, 5);
             clock.Set(TimeSpan.FromHours(2));
             Sample(recorder, 5);
             clock.Set(TimeSpan.FromHours(-2));
             Sample(recorder, 5);
             Sample(recorder, 8);
-            Check(recorder.Times);
+            Check(recorder.Revisions);
             recorder.Flush();
         }
 
-        using var again = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        using var again = TimesFile.Open(new PhysicalDisk(), FilePath);
         Assert.Null(again.Damage);
         Check(new RevisionTimes(again.Points));
 
-        void Sample(RevisionRecorder recorder, long revision)
+        void Sample(TimeIndex recorder, long revision)
         {
             recorder.Record(revision);
-            clock.Pass(RevisionRecorder.Interval);
+            clock.Pass(TimeIndex.Interval);
         }
 
         void Check(RevisionTimes times) => Assert.Equal(
@@ -168,7 +222,7 @@ public sealed class RevisionTimesTests : IDisposable
         }
 
         Record(clock, [4, 5]);
-        using var again = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        using var again = TimesFile.Open(new PhysicalDisk(), FilePath);
         Assert.Equal(length > 20 ? [1, 4, 5] : [4, 5], again.Points.Select(point => point.Revision));
     }
 
@@ -179,13 +233,13 @@ public sealed class RevisionTimesTests : IDisposable
         var bytes = File.ReadAllBytes(FilePath);
         bytes[8 + 20 + 3] ^= 1;
         File.WriteAllBytes(FilePath, bytes);
-        using (var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath))
+        using (var file = TimesFile.Open(new PhysicalDisk(), FilePath))
         {
             Assert.Equal([1L, 3L], file.Points.Select(point => point.Revision));
             Assert.Contains($"{FilePath} is damaged at offset 28: 1 records", file.Damage, StringComparison.Ordinal);
         }
 
-        using var again = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        using var again = TimesFile.Open(new PhysicalDisk(), FilePath);
         Assert.Equal([1L, 3L], again.Points.Select(point => point.Revision));
         Assert.Null(again.Damage);
     }
@@ -197,19 +251,19 @@ public sealed class RevisionTimesTests : IDisposable
         var bytes = File.ReadAllBytes(FilePath);
         bytes[7] ^= 2;
         File.WriteAllBytes(FilePath, bytes);
-        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
+        using var file = TimesFile.Open(new PhysicalDisk(), FilePath);
         Assert.Empty(file.Points);
         Assert.Contains("will be recreated", file.Damage, StringComparison.Ordinal);
     }
 
     private void Record(ManualClock clock, IEnumerable<long> revisions)
     {
-        using var file = RevisionTimesFile.Open(new PhysicalDisk(), FilePath);
-        var recorder = new RevisionRecorder(file, clock, NullLogger.Instance);
+        using var file = TimesFile.Open(new PhysicalDisk(), FilePath);
+        var recorder = new TimeIndex(file, clock, NullLogger.Instance);
         foreach (var revision in revisions)
         {
             recorder.Record(revision);
-            clock.Advance(RevisionRecorder.Interval);
+            clock.Advance(TimeIndex.Interval);
         }
 
         recorder.Flush();
