@@ -126,14 +126,16 @@ internal static class RecoveryPlan
         return final;
     }
 
-    private static Source? SavedSource(ClusterFacts facts, RecoveryRequest request) =>
-        facts.Source is { } read
-        ? new(
-            request.Snapshot ?? request.OldBackup(facts).ToString(),
-            facts.Machines.First(m => m.Index == read.Reader),
-            read.Data,
-            IsSurvivor: false)
-        : null;
+    private static Source? SavedSource(ClusterFacts facts, RecoveryRequest request)
+    {
+        if (facts.Source is not { } read)
+        {
+            return null;
+        }
+
+        var name = request.Snapshot ?? request.OldBackup(facts).ToString();
+        return new(name, facts.Machines.First(m => m.Index == read.Reader), read.Data, IsSurvivor: false);
+    }
 
     /// <summary>Compares logs as an election does: a longer log of an earlier term ends with writes that were
     /// never acknowledged. Sources that do not show their log compete by revision.</summary>
@@ -171,9 +173,11 @@ internal static class RecoveryPlan
 
         // A returned machine then counts as a new one, also for a second plan.
         Step[] steps = [new Step.Install(missing), new Step.SetAside(facts.Returned, "old-" + facts.Stamp)];
-        return new(
-            facts.Machines.Names(), string.Empty, steps)
-        { Staged = missing, Warnings = [.. warnings] };
+        return new(facts.Machines.Names(), string.Empty, steps)
+        {
+            Staged = missing,
+            Warnings = [.. warnings],
+        };
     }
 
     private static Plan Replace(
@@ -251,7 +255,7 @@ internal static class RecoveryPlan
             settings = settings.WithPreviousBackup(wasRead || !facts.IsRecovering ? old.Destination : null);
 
             // Among several hosts, only the one with the first name could create the cluster.
-            return next.In(settings, machine).Replacing(ClusterIds(facts)).Recovering(true)
+            return next.In(settings, machine).Replacing(ClusterIds(facts, source)).Recovering(true)
                 .With("force-new-cluster", null)
                 .With("join", machine == founder ? founder.Address : JoinHost.List(facts.Hosts));
         }
@@ -276,10 +280,10 @@ internal static class RecoveryPlan
     }
 
     /// <summary>A profile counts only if its members were found to be down.</summary>
-    private static IEnumerable<string> ClusterIds(ClusterFacts facts) => facts.Machines
+    private static IEnumerable<string> ClusterIds(ClusterFacts facts, Source source) => facts.Machines
         .SelectMany(m => (string?[])[.. m.Settings?.ReplacedClusters ?? [], m.Data.ClusterId])
         .Append(facts.Local.Members.Intersect(facts.Voters).Any() ? facts.Local.ClusterId : null)
-        .Append(facts.Source?.Data.ClusterId)
+        .Append(source.Data.ClusterId)
         .OfType<string>()
         .Distinct();
 
