@@ -47,6 +47,13 @@ internal static class NodeHost
     /// <param name="onFailure">Called with the reason if the exit code is 1.</param>
     public static async Task<int> RunAsync(LoadedOptions loaded, StopSignals stop, Action? onReady = null, Action<string>? onFailure = null)
     {
+        // This changes the environment, which is safe only before other threads read it.
+        var hasData = File.Exists(DataDirectory.Roster(loaded.Options));
+        if (OperatingSystem.IsLinux() && NodeTls.TrustsOnlyClusterKey(loaded.Options, hasData))
+        {
+            SystemAuthorities.Hide();
+        }
+
         var warmUp = WarmUp.IsNative || Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
             ? Task.FromResult(Task.CompletedTask)
             : Task.Run(() => WarmUp.RunAsync(new NodeMetrics(), OperatingSystem.IsLinux()));
@@ -271,8 +278,13 @@ internal static class NodeHost
             // The client port and the end of the warm-up leave further objects.
             await warmUp.Unwrap().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             stop.ThrowIfCancellationRequested();
-            WarmUp.PromoteObjects();
-            await HeapGuard.CollectWhileIdleAsync(stop);
+            if (!WarmUp.IsNative)
+            {
+                WarmUp.PromoteObjects();
+            }
+
+            await MemoryReturn.RunAsync(
+                () => node.Engine.Store.State.MemoryBytes, options.ElectionTimeout / 3, stop);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

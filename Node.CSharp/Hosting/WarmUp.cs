@@ -122,7 +122,7 @@ internal static class WarmUp
         const long TinyHeapBytes = 32 << 20;
         if (IsNative && GC.GetTotalMemory(forceFullCollection: false) < TinyHeapBytes)
         {
-            // Also return the memory that the start has used, because this build is for small machines.
+            // Also return the memory that the start has used.
             HeapGuard.Shrink();
             return;
         }

@@ -231,6 +231,16 @@ internal sealed record NodeTls(TlsSource? Clients, TlsSource? Peers)
     public static NodeTls Open(NodeOptions options, ILogger logger) =>
         new(TlsSource.OfClients(options, logger), TlsSource.OfPeers(options, logger));
 
+    /// <summary>True if the node never needs the system's authorities, because it only connects to holders of
+    /// its cluster key.</summary>
+    /// <param name="hasData">A node that waits to join may be told to restore from a bucket.</param>
+    public static bool TrustsOnlyClusterKey(NodeOptions options, bool hasData) =>
+        options.ClientTls.UsesClusterKey
+        && options.PeerTls.UsesClusterKey
+        && options is { IdentityFile: "", EnableDistributedTracing: false, Discovery.IsConfigured: false }
+        && !options.Backup.To.Contains("://", StringComparison.Ordinal)
+        && (hasData || !options.Joins);
+
     /// <summary>Returns a warning for each setting that lets others act as members.</summary>
     public IEnumerable<string> FindRisks(NodeOptions options) =>
         new[] { SharedAuthority.AdmitsClients(options, this) ? SharedAuthority.Warning : null, ClusterKey.FindExposure(options.ClusterKeyFile) }

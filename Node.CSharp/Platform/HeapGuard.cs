@@ -7,9 +7,17 @@ namespace Kv.Node.Platform;
 internal static class HeapGuard
 {
     /// <summary>Smaller heaps are compacted quickly, and the runtime collects them often enough.</summary>
-    private const long LargeBytes = 256L << 20;
+    public const long LargeBytes = 256L << 20;
 
-    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(5);
+    public static GCMemoryInfo LastFullCollection
+    {
+        get
+        {
+            var background = GC.GetGCMemoryInfo(GCKind.Background);
+            var blocking = GC.GetGCMemoryInfo(GCKind.FullBlocking);
+            return background.Index > blocking.Index ? background : blocking;
+        }
+    }
 
     /// <summary>Call this ten times a second.</summary>
     public static HeapAdvice Check()
@@ -23,8 +31,7 @@ internal static class HeapGuard
             return default;
         }
 
-        var (background, blocking) = (GC.GetGCMemoryInfo(GCKind.Background), GC.GetGCMemoryInfo(GCKind.FullBlocking));
-        var (full, young) = (background.Index > blocking.Index ? background : blocking, GC.GetGCMemoryInfo(GCKind.Ephemeral));
+        var (full, young) = (LastFullCollection, GC.GetGCMemoryInfo(GCKind.Ephemeral));
         var heap = new HeapSizes(
             Limit: GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
             Size: (young.Index > full.Index ? young : full).HeapSizeBytes,
@@ -39,23 +46,8 @@ internal static class HeapGuard
         return heap.Advice;
     }
 
-    /// <summary>Collects young objects early while the process is nearly idle, until the token is cancelled. Otherwise the garbage
-    /// of heartbeats would fill their whole budget of 16 MB.</summary>
-    public static async Task CollectWhileIdleAsync(CancellationToken token)
-    {
-        using var timer = new PeriodicTimer(IdleInterval);
-        var idle = new IdleGarbage();
-        while (await timer.WaitForNextTickAsync(token))
-        {
-            if (idle.NeedsCollection(GC.GetTotalAllocatedBytes()) && GC.GetTotalMemory(forceFullCollection: false) < LargeBytes)
-            {
-                GC.Collect(0);
-            }
-        }
-    }
-
     /// <summary>Starts a collection of the whole heap in the background.</summary>
-    private static void Collect() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+    public static void Collect() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
 
     /// <summary>True if a start can afford to wait for a collection of the whole heap.</summary>
     /// <param name="liveBytes">Approximate size of what remains.</param>
@@ -63,24 +55,6 @@ internal static class HeapGuard
 
     /// <summary>Frees all garbage, and returns its memory to the operating system.</summary>
     public static void Shrink() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-}
-
-/// <summary>Decides when an idle process has enough garbage for a collection.</summary>
-internal sealed class IdleGarbage
-{
-    /// <summary>An idle process allocates less than this between two calls.</summary>
-    private const long IdleBytes = 512 << 10;
-
-    private long _previous;
-    private long _collected;
-
-    /// <param name="allocated">Total bytes since the start of the process.</param>
-    public bool NeedsCollection(long allocated)
-    {
-        var isDue = allocated - _previous < IdleBytes && allocated - _collected >= IdleBytes;
-        (_previous, _collected) = (allocated, isDue ? allocated : _collected);
-        return isDue;
-    }
 }
 
 /// <param name="Defragment">Copy the state in small steps, so that the gaps between its objects merge.</param>

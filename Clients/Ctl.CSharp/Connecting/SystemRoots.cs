@@ -1,12 +1,12 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Client.Transport;
+using Kv.Node.Platform;
 
 namespace Kv.Ctl.Connecting;
 
-/// <summary>On Linux, .NET loads all of the system's authorities even if it must not trust them. That takes most of a command's time.</summary>
-internal static partial class SystemRoots
+/// <summary>On Linux, loading the system's authorities would take most of a command's time.</summary>
+internal static class SystemRoots
 {
     /// <summary>Where distributions keep them.</summary>
     private static readonly string[] Bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
@@ -19,12 +19,7 @@ internal static partial class SystemRoots
             return settings;
         }
 
-        foreach (var name in new[] { "SSL_CERT_FILE", "SSL_CERT_DIR" })
-        {
-            // This makes .NET copy the environment, and child processes get that copy.
-            Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name));
-            _ = SetForLibraries(name, "/dev/null", overwrite: 1);
-        }
+        SystemAuthorities.Hide();
 
         // Some companies install their intermediate authorities there.
         var issuers = new Lazy<X509Certificate2Collection>(Read);
@@ -50,7 +45,4 @@ internal static partial class SystemRoots
 
         return [.. found.Where(one => one.Subject != one.Issuer)];
     }
-
-    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SetForLibraries(string name, string value, int overwrite);
 }

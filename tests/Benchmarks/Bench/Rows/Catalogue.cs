@@ -22,6 +22,8 @@ internal static class Catalogue
         Secure("tls-connect", "new connection with a certificate", [Cpu("each", 1.2)], cluster => new Repeated(_ => LightLoads.Connections(cluster)), Login.Certificate),
         Secure("tls-command", "put by kvctl or etcdctl", [new("CPU ms of the command", "F1", Target.RatioAtMost(1.2))], cluster => new Repeated(_ => OtherClients.Ctl(cluster)), Login.Certificate),
         new("tls-steady", "TLS: 200 puts/s from the start, then none", 0, WhileSteady, contender => new Repeated(_ => LightLoads.Steady(contender))) { Pace = Pace.Slow, RunsMax = 1 },
+        Fresh("tls-start", "start until ready", OfStart, LightLoads.Start),
+        Fresh("tls-burst", "150,000 puts, then a compaction", OfBurst, LightLoads.Burst) with { RunsMax = 1 },
         new("tls-kubernetes", "TLS: Kubernetes' mix, 100 clients", 0, OfSecureMix, SecureMix) { Pace = Pace.Slow },
         new("tls-growth", "TLS: ten times the keys, one node", 0, WithMoreKeys, contender => new Repeated(_ => LightLoads.Growth(contender))) { Pace = Pace.Slow, RunsMax = 1 },
         new("put", "put, 1,000 clients", 1, Calls("puts/s", 5, Target.RatioAtMost(0.5)), PutOnOne),
@@ -56,14 +58,22 @@ internal static class Catalogue
         new("CPU ms, Set-KvKey", "F2"),
     ];
 
+    private static Measure[] OfStart => [new("CPU ms of a member", "N0", Target.RatioAtMost(2))];
+
+    private static Measure[] OfBurst =>
+    [
+        new("MB memory of a member", "N0", Target.RatioAtMost(1.5)),
+        new("MB memory 30 s later", "N0", Target.RatioAtMost(1.2)),
+    ];
+
     private static Measure[] WhileSteady =>
     [
-        Cpu("put in first 10 s", 1),
-        Cpu("put after 30 s", 0.6),
+        Cpu("put in first 10 s", 0.5),
+        Cpu("put after 30 s", 0.5),
         new("p50, ms", "F2"),
         new("KB written each", "F1"),
-        Cpu("idle second", 0.5),
-        new("MB memory of a member", "N0", Target.RatioAtMost(2)),
+        Cpu("idle second", 0.33),
+        new("MB memory of a member", "N0", Target.RatioAtMost(1.2)),
     ];
 
     private static Measure[] OfSecureMix =>
@@ -163,6 +173,12 @@ internal static class Catalogue
     /// <summary>A row for the recommended setup: three members with TLS and a login.</summary>
     private static Row Secure(string name, string work, Measure[] measures, Func<Cluster, Experiment> begin, Login login = Login.Password) =>
         new(name, "TLS: " + work, 3, measures, contender => begin(contender.Shared(3, login))) { Login = login, Pace = Pace.Slow };
+
+    private static Row Fresh(string name, string work, Measure[] measures, Func<Contender, double[]> run) =>
+        new(name, "TLS: " + work, 0, measures, contender => new Repeated(_ => run(contender)))
+        {
+            Pace = Pace.Slow,
+        };
 
     private static KubernetesMix SecureMix(Contender contender)
     {

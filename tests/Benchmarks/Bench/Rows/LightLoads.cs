@@ -30,6 +30,31 @@ internal static class LightLoads
         return [first.CpuMicroseconds, later.CpuMicroseconds, later.P50, written / 1e3 / later.Latencies.Length, idle.CpuTime.TotalMicroseconds / idle.Seconds, memory];
     }
 
+    /// <summary>Returns the CPU milliseconds of a member until the cluster is ready.</summary>
+    public static double[] Start(Contender contender)
+    {
+        using var cluster = contender.Fresh(3, Login.Certificate);
+        return [cluster.CpuTimeOfStart.TotalMilliseconds / cluster.Members.Count];
+    }
+
+    /// <summary>Returns a member's memory at the end of a burst, and a while after its compaction.</summary>
+    public static double[] Burst(Contender contender)
+    {
+        using var cluster = contender.Fresh(3, Login.Password);
+        using var poller = new Poller();
+        // Only root may compact.
+        cluster.Security!.LogIn(cluster.Members, "root");
+        Connection[] connections = [.. cluster.Members.Select(member => poller.Connect(member.Client))];
+        KeyFiller.Fill(poller, connections, 'b', 10_000, times: 15);
+        var busy = cluster.MegabytesEach;
+        var put = new PutRequest { Key = Text.Of("b") };
+        var last = BlockingCall.Ask(poller, connections[0], Paths.Put, put, PutResponse.Parser).Header;
+        var compaction = new CompactionRequest { Revision = last.Revision };
+        BlockingCall.Ask(poller, connections[0], Paths.Compact, compaction, CompactionResponse.Parser);
+        Thread.Sleep(TimeSpan.FromSeconds(30));
+        return [busy, cluster.MegabytesEach];
+    }
+
     /// <summary>Returns the cost of a connection with one serializable get.</summary>
     public static double[] Connections(Cluster cluster) => [CostOf(cluster, () =>
     {

@@ -50,6 +50,9 @@ internal sealed class Cluster : IDisposable
     /// <summary>The CPU time of all members so far.</summary>
     public TimeSpan CpuTime => Members.Aggregate(TimeSpan.Zero, (sum, member) => sum + member.CpuTime);
 
+    /// <summary>The CPU time of all members until they were ready.</summary>
+    public TimeSpan CpuTimeOfStart { get; private set; }
+
     public long WrittenBytes => Members.Sum(member => member.WrittenBytes);
 
     /// <summary>The mean resident memory of the members.</summary>
@@ -64,6 +67,7 @@ internal sealed class Cluster : IDisposable
         }
 
         WaitUntilReady();
+        CpuTimeOfStart = CpuTime;
         Security?.EnableLogins(Members);
     }
 
