@@ -14,6 +14,9 @@ internal static class Rpc
 
     public static Method<RangeRequest, RangeResponse> Range => Get(ref field, "etcdserverpb.KV");
     public static Method<PutRequest, PutResponse> Put => Get(ref field, "etcdserverpb.KV");
+    public static Method<RangeRequest, RangeStreamResponse> RangeStream =>
+        Get(ref field, "etcdserverpb.KV", MethodType.ServerStreaming);
+
     public static Method<DeleteRangeRequest, DeleteRangeResponse> DeleteRange => Get(ref field, "etcdserverpb.KV");
     public static Method<TxnRequest, TxnResponse> Txn => Get(ref field, "etcdserverpb.KV");
     public static Method<CompactionRequest, CompactionResponse> Compact => Get(ref field, "etcdserverpb.KV");

@@ -42,6 +42,7 @@ internal static class CommandTree
             new RoleGrantCommand(), new RoleRevokeCommand())),
         ("identity", () => new IdentityCommand()),
         ("version", () => new VersionCommand()),
+        ("options", () => new OptionsCommand()),
         ("help", () => new HelpCommand()),
         ("completion", () => new CommandGroup(
             "completion", "Prints a script that completes commands and flags in a shell.", new CompletionCommand("bash"),

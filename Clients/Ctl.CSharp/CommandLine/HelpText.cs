@@ -39,6 +39,11 @@ internal static class HelpText
             List(output, own.Select(Describe));
         }
 
+        WriteGlobal(root, output);
+    }
+
+    public static void WriteGlobal(Command root, Out output)
+    {
         output.Line("GLOBAL OPTIONS:");
         List(output, root.Options.Select(Describe));
         output.Flush();

@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -18,6 +19,8 @@ internal sealed class GetCommand : CtlCommand
     private readonly Flag<bool> _countOnly = Flag.Switch("count-only", "Get only the number of keys.");
     private readonly Flag<bool> _valueOnly = Flag.Switch("print-value-only", "Print only the values, in the format simple.");
     private readonly Flag<bool> _raw = Flag.Switch("raw", "Print only the value, without a line break after it. Fails if there is no such key.");
+    private readonly Flag<bool> _stream =
+        Flag.Switch("stream", "Receive a large result in parts. Needs kvnode or etcd 3.7.");
     private readonly Flag<long> _createMin = Flag.Number("min-create-rev", "Skip keys created before this revision.");
     private readonly Flag<long> _createMax = Flag.Number("max-create-rev", "Skip keys created after this revision.");
     private readonly Flag<long> _modifiedMin = Flag.Number("min-mod-rev", "Skip keys last changed before this revision.");
@@ -26,7 +29,7 @@ internal sealed class GetCommand : CtlCommand
     public GetCommand()
         : base("get", "Prints keys and their values.", "[options] <key> [range_end]") => Add(
             _consistency, _order, _sortBy, _limit, _prefix, _fromKey, _revision, _asOf, _keysOnly, _countOnly, _valueOnly, _raw,
-            _createMin, _createMax, _modifiedMin, _modifiedMax);
+            _stream, _createMin, _createMax, _modifiedMin, _modifiedMax);
 
     public override string Details => """
         In JSON, keys and values are in base64. To decode them:
@@ -82,7 +85,9 @@ internal sealed class GetCommand : CtlCommand
             request.Revision = await RevisionTimes.FindAsync(connection, time);
         }
 
-        var response = await connection.ReadAsync(Rpc.Range, request);
+        var response = run.Get(_stream)
+            ? await StreamAsync(run, connection, request)
+            : await connection.ReadAsync(Rpc.Range, request);
         if (run.Get(_raw))
         {
             PrintRaw(run, response);
@@ -92,6 +97,45 @@ internal sealed class GetCommand : CtlCommand
         run.Print(request.CountOnly && run.Format == OutputFormat.Simple
             ? Reply.Of(response, response.Header, output => output.Line($"{response.Count}"))
             : KeyReplies.Of(response, !run.Get(_valueOnly)));
+    }
+
+    /// <summary>Returns what is left to print. The simple format prints keys as they arrive; the others start
+    /// with the header, which arrives last.</summary>
+    private Task<RangeResponse> StreamAsync(Invocation run, Connection connection, RangeRequest request)
+    {
+        var printsParts = run.Format == OutputFormat.Simple && !run.Get(_raw);
+        var policy = new CallPolicy(IsRepeatable: true, run.Unlimited);
+        return connection.RunAsync(request, ReceiveAsync, policy, CancellationToken.None);
+
+        async Task<RangeResponse> ReceiveAsync(RangeRequest range, MemberChannel member, CallOptions options)
+        {
+            var (rest, hasPrinted) = (new RangeResponse(), false);
+            using var call = member.Invoker.AsyncServerStreamingCall(Rpc.RangeStream, null, options, range);
+            try
+            {
+                await foreach (var part in call.ResponseStream.ReadAllAsync())
+                {
+                    rest.MergeFrom(part.RangeResponse);
+                    if (printsParts && rest.Kvs.Count > 0)
+                    {
+                        hasPrinted = true;
+                        run.Print(KeyReplies.Of(rest, !run.Get(_valueOnly)));
+                        rest.Kvs.Clear();
+                    }
+                }
+            }
+            catch (Exception problem)
+                when (hasPrinted && problem is RpcException or OperationCanceledException)
+            {
+                // Another attempt would print the first keys again.
+                var reason = problem is RpcException failure
+                    ? member.Explain(failure.Status)
+                    : problem.Message;
+                throw new CtlException(ExitCode.Error, $"the output is incomplete: {reason}", problem);
+            }
+
+            return rest;
+        }
     }
 
     private static void PrintRaw(Invocation run, RangeResponse response)

@@ -14,3 +14,14 @@ internal sealed class HelpCommand() : CtlCommand("help", "Shows the help of a co
         return Task.CompletedTask;
     }
 }
+
+internal sealed class OptionsCommand() : CtlCommand("options", "Shows the flags that all commands take.")
+{
+    public override IReadOnlyList<OutputFormat> Missing => [];
+
+    public override Task RunAsync(Invocation run)
+    {
+        HelpText.WriteGlobal(CommandTree.Create(new GlobalFlags(), []), run.Output);
+        return Task.CompletedTask;
+    }
+}

@@ -1,11 +1,12 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using Harness;
 using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
 namespace Kv.Ctl.Tests;
 
-/// <summary>What etcdctl does not have.</summary>
+/// <summary>What etcdctl 3.5 does not have.</summary>
 [Collection(OneByOne.Name)]
 public sealed class ExtraTests(TwoStores servers)
 {
@@ -24,6 +25,36 @@ public sealed class ExtraTests(TwoStores servers)
         Assert.Equal("", await _ctl.RunAsync("diff", before, before, "--prefix=extra/"));
         Assert.Contains("invalid time \"yesterday-ish\"", (await _ctl.TryAsync("get", "extra/a", "--as-of=yesterday-ish")).Error, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task A_streamed_range_prints_the_same_as_a_plain_one()
+    {
+        var value = new string('v', 400_000);
+        using var json = new JsonClient(servers.KvUrl);
+        for (var i = 0; i < 12; i++)
+        {
+            var key = JsonClient.Base64($"streamed/{i}");
+            await json.PostAsync("/v3/kv/put", $$"""{"key":"{{key}}","value":"{{value}}"}""");
+        }
+
+        foreach (var flag in new[] { "--limit=11", "--count-only", "--write-out=json" })
+        {
+            string[] get = ["get", "streamed/", "--prefix", flag];
+            Assert.Equal(await ReadAsync(get), await ReadAsync([.. get, "--stream"]));
+        }
+
+        Assert.Equal("12\n", await _ctl.RunAsync("del", "streamed/", "--prefix"));
+        var sorted = await _ctl.TryAsync("get", "a", "--stream", "--sort-by=VALUE");
+        Assert.Contains("range stream serves key order only", sorted.Error, StringComparison.Ordinal);
+
+        // The lease of another test may expire in between.
+        async Task<string> ReadAsync(string[] words) =>
+            Regex.Replace(await _ctl.RunAsync(words), "\"revision\":[0-9]+", "");
+    }
+
+    [Fact]
+    public async Task Options_lists_the_global_flags() =>
+        Assert.Contains("--auth-jwt-token", await _ctl.RunAsync("options"), StringComparison.Ordinal);
 
     [Fact]
     public async Task Suggestions_are_commands_flags_values_and_keys()
