@@ -1,13 +1,27 @@
 #!/usr/bin/env bash
-# Builds kvnode and kvctl as native programs for this system, in artifacts/kvnode-native. They need no .NET, and an idle node needs
-# half the memory. Requires clang or gcc.
+# Builds the native kvnode, which releases ship for Linux, and kvctl. They need no .NET. Requires clang or gcc.
+# usage: build-native.sh [DIR [RID [dotnet publish options...]]]     (default: artifacts/kvnode-native, for this system)
+#   KV_SYSROOT=DIR   link with the C library in DIR/usr/lib64, so that the programs run on systems older than this one
 set -euo pipefail
+[[ ${1:-} != -* ]] || { sed -n '3,4s/^# //p' "$0" >&2; exit 2; }
+[ $# = 0 ] || dir=$(mkdir -p "$1" && cd "$1" && pwd)
 cd "$(dirname "$0")/.."
-compiler=$(command -v clang || command -v gcc) || { echo "build-native.sh: install clang or gcc first" >&2; exit 1; }
+dir=${dir:-artifacts/kvnode-native} rid=${2:-}
+compilers=(clang gcc)
+# Stack traces name their methods without debug symbols, which would take a quarter of the time.
+options=(-c Release -v quiet --nologo -p:AsNative=true -p:NativeDebugSymbols=false)
+# With another C library, clang no longer finds libgcc.
+[ -z "${KV_SYSROOT:-}" ] || compilers=(gcc)
+if [ "$rid-$(uname -m)" = linux-arm64-x86_64 ]; then
+  compilers=(aarch64-linux-gnu-gcc)
+  options+=(-p:ObjCopyName=aarch64-linux-gnu-objcopy)
+fi
+compiler=$(command -v "${compilers[@]}" | sed -n 1p) || { echo "build-native.sh: install ${compilers[*]: -1} first" >&2; exit 1; }
 . scripts/dev/compilers.sh
-dir=artifacts/kvnode-native
 echo "building the native kvnode and kvctl; this takes several minutes"
-dotnet publish Node.CSharp/Node.CSharp.csproj -c Release -o $dir -v quiet --nologo -p:AsNative=true -p:CppCompilerAndLinker="$compiler"
-scripts/dev/publish-kvctl.sh $dir "" --self-contained
-rm -f $dir/*.{dbg,json,xml}
+scripts/dev/publish-kvctl.sh "$dir" "$rid" --self-contained
+# The SDK does not link again when only the C library has changed.
+rm -f Node.CSharp/bin/native/Release/*/*/native/kvnode
+dotnet publish Node.CSharp/Node.CSharp.csproj -o "$dir" "${options[@]}" -p:CppCompilerAndLinker="$compiler" ${rid:+-r "$rid"} "${@:3}"
+rm -f "$dir"/{kvnode.staticwebassets.endpoints.json,Kv.*.xml}
 echo "built $dir/kvnode and $dir/kvctl"

@@ -3,13 +3,15 @@
 # module and, optionally, container images. release.sh turns them into a release.
 # usage: package.sh [--image] [RID...]      RIDs as linux-x64 (default), linux-arm64, linux-musl-x64, win-x64, osx-arm64, osx-x64
 #   --image  create an x64 image for docker load, and with linux-arm64 a second one, based on Microsoft's .NET image (or KV_BASE_IMAGE)
+#   On Linux with gcc, this machine's RID gets the native kvnode, and so does linux-arm64 with KV_SYSROOT_ARM64. For the portable
+#   build, append -portable to the RID.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 image=no rids=()
 for argument in "$@"; do
   case $argument in
     --image) image=yes ;;
-    -*) sed -n '4,5s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
+    -*) sed -n '4,7s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
     *) rids+=("$argument") ;;
   esac
 done
@@ -26,12 +28,33 @@ case $(tar --version) in
 esac
 dotnet tool restore --ignore-failed-sources >/dev/null
 
+is_native() { # RID
+  [ "${KV_NATIVE:-}" != 0 ] && getconf GNU_LIBC_VERSION &>/dev/null && command -v gcc >/dev/null || return 1
+  case $1-$(uname -m) in
+    linux-x64-x86_64 | linux-arm64-aarch64) ;;
+    linux-arm64-x86_64) [ -n "${KV_SYSROOT_ARM64:-}" ] ;;
+    *) return 1 ;;
+  esac
+}
+
+build_native() ( # directory, RID, dotnet publish options...
+  [ "$2" != linux-arm64 ] || export KV_SYSROOT=${KV_SYSROOT_ARM64:-${KV_SYSROOT:-}}
+  scripts/build-native.sh "$@"
+)
+
 for rid in "${rids[@]}"; do
   name=kvnode-$version-$rid
   rm -rf "artifacts/$name"
-  dotnet publish $project "${quiet[@]}" -r "$rid" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
-  scripts/dev/publish-kvctl.sh "artifacts/$name" "$rid" --self-contained
-  cp -R README.md CHANGELOG.md docs deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
+  if is_native "$rid"; then
+    build_native "artifacts/$name" "$rid"
+  else
+    echo "building the portable kvnode for ${rid%-portable}"
+    dotnet publish $project "${quiet[@]}" -r "${rid%-portable}" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
+    scripts/dev/publish-kvctl.sh "artifacts/$name" "${rid%-portable}" --self-contained
+  fi
+  cp deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
+  # The manual, with the files that it links to.
+  tar -cf - {README,CHANGELOG,ARCHITECTURE,CONTRIBUTING,scripts/README}.md docs deploy PSModule/Help/*.md | tar -xf - -C "artifacts/$name"
   tar -C artifacts -czf "$packages/$name.tar.gz" "${tar_options[@]}" "$name"
   echo "created $packages/$name.tar.gz"
   if [[ $rid == win-* ]]; then
@@ -43,12 +66,15 @@ for rid in "${rids[@]}"; do
 done
 
 pack_image() { # RID, file name
-  rm -rf artifacts/kvctl
-  scripts/dev/publish-kvctl.sh artifacts/kvctl "$1"
-  dotnet publish $project "${quiet[@]}" -t:PublishContainer -r "$1" -p:UseCurrentRuntimeIdentifier=false \
-    -p:ClientDirectory="$PWD/artifacts/kvctl" \
-    ${KV_BASE_IMAGE:+-p:ContainerBaseImage="$KV_BASE_IMAGE"} \
-    -p:ContainerArchiveOutputPath="$PWD/$packages/$2"
+  local options=(-t:PublishContainer -p:ContainerArchiveOutputPath="$PWD/$packages/$2" ${KV_BASE_IMAGE:+-p:ContainerBaseImage="$KV_BASE_IMAGE"})
+  rm -rf artifacts/image
+  if is_native "$1"; then
+    build_native artifacts/image "$1" "${options[@]}"
+  else
+    scripts/dev/publish-kvctl.sh artifacts/image "$1"
+    dotnet publish $project "${quiet[@]}" "${options[@]}" -r "$1" -p:UseCurrentRuntimeIdentifier=false -o artifacts/image
+  fi
+  rm -r artifacts/image
   echo "created $packages/$2"
 }
 if [ $image = yes ]; then

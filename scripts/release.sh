@@ -13,7 +13,7 @@ if [ "${1:-}" = --tag ]; then
   shift 2
 fi
 [[ " $*" != *' -'* ]] || { echo "$usage" >&2; exit 2; }
-[ $# -gt 0 ] || set -- linux-x64 linux-arm64 linux-musl-x64 win-x64 osx-arm64 osx-x64
+[ $# -gt 0 ] || set -- linux-{x64,arm64}{,-portable} linux-musl-x64 win-x64 osx-arm64 osx-x64
 [ "$(uname -sm)" = 'Linux x86_64' ] || fail "this needs Linux on x64; scripts/package.sh creates single packages on any system"
 
 tools=$PWD/artifacts/release-tools new=artifacts/release.new
@@ -25,6 +25,7 @@ check_glibc() { # archive
   local file needed
   tar -C "$work" -xzf "$1"
   for file in "$work"/*/{kvnode,kvctl,*.so}; do
+    [ -e "$file" ] || continue
     needed=$(readelf --version-info "$file" | sed -nE 's/.*GLIBC_2\.([0-9]+).*/\1/p' | sort -n | tail -n 1)
     ((needed <= 28)) || fail "${file#"$work/"} needs glibc 2.$needed, but must run on 2.28; use Microsoft's build of the SDK"
   done
@@ -33,13 +34,17 @@ check_glibc() { # archive
 
 rm -rf artifacts/release $new
 scripts/dev/install.sh release
+if [[ " $* " == *' linux-arm64 '* ]]; then
+  scripts/dev/install.sh arm64
+  export KV_SYSROOT_ARM64=$PWD/artifacts/arm64/aarch64-conda-linux-gnu/sysroot
+fi
 KV_SYSROOT=$tools/x86_64-conda-linux-gnu/sysroot scripts/package.sh --image "$@"
 
 mkdir $new
 prefix=artifacts/packages/kvnode-$version
 cp artifacts/packages/*."$version".nupkg "$prefix-image.tar" $new
 for rid; do
-  case $rid in linux-x64 | linux-arm64) check_glibc "$prefix-$rid.tar.gz" ;; esac
+  case $rid in linux-x64* | linux-arm64*) check_glibc "$prefix-$rid.tar.gz" ;; esac
   case $rid in
     win-*) cp "$prefix-$rid.zip" $new ;;
     linux-arm64) cp "$prefix-$rid.tar.gz" "$prefix-image-arm64.tar" $new ;;

@@ -54,7 +54,9 @@ jobs:
         # The containers have no .NET, and AlmaLinux 8 has glibc 2.28.
         include:
           - { system: linux-x64, runner: ubuntu-24.04, container: 'almalinux:8', setup: dnf install -y tar gzip }
+          - { system: linux-x64-portable, runner: ubuntu-24.04, container: 'almalinux:8', setup: dnf install -y tar gzip }
           - { system: linux-arm64, runner: ubuntu-24.04-arm, container: 'almalinux:8', setup: dnf install -y tar gzip }
+          - { system: linux-arm64-portable, runner: ubuntu-24.04-arm, container: 'almalinux:8', setup: dnf install -y tar gzip }
           - { system: linux-musl-x64, runner: ubuntu-24.04, container: 'alpine:3', setup: apk add libstdc++ libssl3 }
           - { system: win-x64, runner: windows-latest }
           - { system: osx-arm64, runner: macos-latest }

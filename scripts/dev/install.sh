@@ -10,9 +10,10 @@
 #   compiler    a C compiler; as root or with sudo
 #   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
 #   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
+#   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 set -euo pipefail
-usage=$(sed -n '3,13s/^# //p' "$0")
+usage=$(sed -n '3,14s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -111,6 +112,11 @@ install_kubernetes() {
 install_release() {
   install_compiler
   [ -x artifacts/release-tools/bin/helm ] || from_conda_forge artifacts/release-tools kubernetes-helm=4 sysroot_linux-64=2.28
+}
+
+install_arm64() {
+  packages gcc-aarch64-linux-gnu
+  [ -d artifacts/arm64/aarch64-conda-linux-gnu ] || from_conda_forge artifacts/arm64 sysroot_linux-aarch64=2.28
 }
 
 install_clients() {

@@ -17,7 +17,7 @@ public sealed class SharedServer : ICollectionFixture<SharedServer>, IAsyncLifet
     public async Task InitializeAsync()
     {
         // The package copies the node to this place.
-        var source = Path.GetDirectoryName(Tools.KvNode)!;
+        var source = Tools.Portable;
         var folder = Directory.CreateDirectory(Path.Combine(AppContext.BaseDirectory, "kvnode")).FullName;
         foreach (var file in Directory.GetFiles(source).Where(file => Path.GetExtension(file) is ".dll" or ".json"))
         {

@@ -16,6 +16,9 @@ internal static class Tools
     public static string KvNode => Find(
         "KVNODE", Path.Combine(Root, "artifacts/kvnode/kvnode" + Extension), "run scripts/build.sh");
 
+    /// <summary>The folder of the portable build, whichever node is under test.</summary>
+    public static string Portable { get; } = Path.Combine(Root, "artifacts/kvnode");
+
     /// <summary>The kvctl next to the node.</summary>
     public static string KvCtl => Path.Combine(Path.GetDirectoryName(KvNode)!, "kvctl" + Extension);
 

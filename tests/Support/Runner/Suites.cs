@@ -40,10 +40,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private static readonly string[] Pester =
         [.. Pwsh, "scripts/dev/test-module.ps1", "-NoBuild", "-ResultPath", Job.ReportFile];
 
-    /// <summary>The native build can differ where code uses reflection or libraries.</summary>
-    private static readonly string NativeTests = Named(
-        ".AuthReferenceTests. .BackupTests. .BackupHistoryTests. .BackupStoreTests. .ClusterKeyTests. .ConfigFileTests. .DiscoveryTests. "
-        + ".JsonReferenceTests. .MetricsTests. .ObservingTests. .ReplayTests. .SnapshotTests. .TlsTests. .WorkloadTests.");
+    /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
+    private static readonly string[] NativeTiers = ["standard", "extended", "faults", "interop", "system"];
 
     /// <summary>Tiers that need only the SDK compile nothing to native code.</summary>
     private string[] BuildPrograms =>
@@ -91,15 +89,12 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("windows", Clusters, UnderWine("EndToEnd/Ctl.CSharp.Tests")),
         ("windows", Clusters, UnderWine("Unit/Node.CSharp.Tests")),
         ("windows", Clusters, UnderWine("Simulation/Node.Simulation", "-method", "*.A_seed_is_*", "-method", "*.Seeds_that_once_failed_pass")),
-        ("native", Clusters, Xunit("tests/EndToEnd/Compat", "-native", NativeTests) with
-        {
-            IsRoot = true, Variables = new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") },
-        }),
         Live("standard extended interop", "Ctl.CSharp.Tests"),
         Live("interop", "Browser"),
         Live("interop", "Differential"),
         Live("standard extended interop", "Client.Tests"),
         ("system remoting", Clusters, OnMachines("Remoting-short", "Install")),
+        ("native", Clusters, OnMachines("Remoting-builds", "Builds")),
 
         ("system", Alone, Xunit("tests/EndToEnd/Torture", "", Of("system")) with { IsRoot = true, TunesNodes = false }),
         ("faults interop", Alone, Xunit("tests/EndToEnd/Compat", "-alone", $"{Of("faults interop")}&Runs=alone", "xUnit.ParallelizeTestCollections=false")),
@@ -110,7 +105,20 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("remoting", Alone, OnMachines("Remoting", "Cluster", "Disasters", "Years")),
     ];
 
-    public IEnumerable<Job> In(Phase phase) => from row in Table where row.Phase == phase && row.Tiers.Split(' ').Any(Has) select row.Job;
+    public IEnumerable<Job> In(Phase phase)
+    {
+        var jobs = from row in Table where row.Phase == phase && row.Tiers.Split(' ').Any(Has) select row.Job;
+        return Has("native") && phase >= Clusters ? OnNativeBuild(phase).Concat(jobs) : jobs;
+    }
+
+    private static IEnumerable<Job> OnNativeBuild(Phase phase) =>
+        from job in new Suites([.. NativeTiers.SelectMany(Tier.Named)]).In(phase)
+        select job with
+        {
+            Name = $"{job.Name}-native",
+            Queue = $"{job.Queue}-native",
+            Variables = new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") },
+        };
 
     /// <summary>Runs tests of a built project. A test that hangs is reported by name, and ends only its suite.</summary>
     private static Job Xunit(string project, string suffix = "", string? filter = null, params string[] settings) => new(Path.GetFileName(project) + suffix,
@@ -131,8 +139,6 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         var files = specs.Select(spec => $"{Remoting}/{spec}.Tests.ps1");
         return new(name, [$"{Remoting}/run.sh", .. Pester, "-NoCluster", .. files]) { IsRoot = true };
     }
-
-    private static string Named(string parts) => string.Join('|', parts.Split(' ').Select(part => $"FullyQualifiedName~{part}"));
 
     private static string Threads(int minimum) => $"xUnit.MaxParallelThreads={Math.Max(minimum, Environment.ProcessorCount)}";
 

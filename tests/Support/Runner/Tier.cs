@@ -27,8 +27,9 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("remoting", 35, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
         new("chart", 10, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
-        new("packages", 10, "the release for this machine", "etcd system release", "Tier=packages"),
-        new("native", 10, "tests of the native build", "conda etcd compiler clients system"),
+        new("packages", 15, "the release for this machine", "etcd system release", "Tier=packages"),
+        new("native", 35, "all end-to-end suites with the native build",
+            "conda etcd compiler clients system machines"),
         new("windows", 15, "tests of the Windows build under Wine", "wine"),
         new("mutants", 10, "planted bugs, which the simulators must find"),
     ];

@@ -19,18 +19,44 @@ public sealed class PackageTests : IDisposable
     [Fact]
     public async Task Packages_hold_a_program_that_runs()
     {
-        var archive = Only("kvnode-*-linux-x64.tar.gz");
-        await Command.RunAsync("tar", "-C", _directory, "-xzf", archive);
-        var unpacked = Path.Combine(_directory, Path.GetFileName(archive)[..^".tar.gz".Length]);
+        var unpacked = await UnpackAsync("linux-x64");
         await InstalledServiceRuns(unpacked);
         await ToolRuns(Path.GetFileName(unpacked).Split('-')[1]);
         await ModuleRuns();
         await ImageRuns();
     }
 
+    [Theory]
+    [InlineData("linux-x64")]
+    [InlineData("linux-x64-portable")]
+    public Task Three_nodes_from_the_archive_keep_their_keys_through_a_kill(string system) =>
+        Command.RunAsync(
+            Path.Combine(Tools.Scripts, "dev/check-archive.sh"), Only($"kvnode-*-{system}.tar.gz"));
+
     [Fact]
-    public Task Three_nodes_from_the_archive_keep_their_keys_through_a_kill() =>
-        Command.RunAsync(Path.Combine(Tools.Scripts, "dev/check-archive.sh"), Only("kvnode-*-linux-x64.tar.gz"));
+    public async Task The_installer_switches_between_the_builds()
+    {
+        var (native, portable) = (await UnpackAsync("linux-x64"), await UnpackAsync("linux-x64-portable"));
+        var root = Path.Combine(_directory, "root");
+        foreach (var build in new[] { portable, native, portable })
+        {
+            await Command.RunAsync($"{build}/install-service.sh", "--root", root);
+            await Command.RunAsync($"{root}/usr/local/bin/kvnode", "--version");
+            Assert.Equal(build == native, Directory.GetFiles($"{root}/usr/local/lib/kvnode", "*.dll") is []);
+        }
+    }
+
+    [Fact]
+    public async Task The_manual_links_only_to_files_in_the_archive()
+    {
+        var pages = Directory.GetFiles(await UnpackAsync("linux-x64"), "*.md", SearchOption.AllDirectories);
+        Assert.NotEmpty(pages);
+        Assert.Empty(
+            from page in pages
+            from link in Regex.Matches(File.ReadAllText(page), @"\]\(([\w./-]+)[#)]")
+            where !Path.Exists(Path.Combine(Path.GetDirectoryName(page)!, link.Groups[1].Value))
+            select $"{page}: {link.Groups[1]}");
+    }
 
     [Fact]
     public async Task Every_file_has_a_checksum()
@@ -40,6 +66,13 @@ public sealed class PackageTests : IDisposable
             Directory.GetFiles(Packages).Select(Path.GetFileName).Except(["SHA256SUMS"]).Select(name => $"{name}: OK").Order(),
             verified.TrimEnd().Split('\n').Order());
         Assert.Contains("kv/templates/members.yaml", await Command.RunAsync("tar", "-tf", Only("kv-*.tgz")), StringComparison.Ordinal);
+    }
+
+    private async Task<string> UnpackAsync(string system)
+    {
+        var archive = Only($"kvnode-*-{system}.tar.gz");
+        await Command.RunAsync("tar", "-C", _directory, "-xzf", archive);
+        return Path.Combine(_directory, Path.GetFileName(archive)[..^".tar.gz".Length]);
     }
 
     /// <summary>Installs the archive to a directory, then runs the command of the unit with the generated

@@ -1,22 +1,21 @@
 #!/usr/bin/env bash
 # Builds a release for PackageTests. The base of the container image comes from a local registry, so that no other is needed.
-# usage: make-packages.sh [RID...]     (default: linux-x64)
+# usage: make-packages.sh [RID...]     (default: both builds for linux-x64)
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
+[ $# -gt 0 ] || set -- linux-x64 linux-x64-portable
 work=$(mktemp -d)
 trap 'kill ${registry:-} 2>/dev/null || true; rm -rf "$work"' EXIT
 
-# Build the base image from this machine: the libraries for .NET, .NET itself, and the user of Microsoft's images.
+# Build the base image from this machine: the libraries that .NET needs but not .NET itself, and the user of Microsoft's images.
 base=$work/base
 dotnet=$(dirname "$(readlink -f "$(command -v dotnet)")")
-mkdir -p "$base"/{dev,etc,home/app,proc,tmp,usr/{bin,lib,lib64,share/dotnet}}
+mkdir -p "$base"/{dev,etc,home/app,proc,tmp,usr/{bin,lib,lib64}}
 ln -s usr/{lib,lib64} "$base"
 # Package names differ between distributions, so the linker lists the files.
 mapfile -t libraries < <(/sbin/ldconfig -p | awk '$1 ~ /^lib(ssl\.so\.3|(dl|pthread|rt)\.so\.[0-9])$/ { print $NF }')
 { printf '%s\n' "${libraries[@]}"; ldd "$dotnet/dotnet" "${libraries[@]}" | grep -oP '/\S+(?= \()'; } |
   sort -u | xargs cp -L --parents -t "$base"
-cp -R "$dotnet"/{dotnet,host,shared} "$base/usr/share/dotnet/"
-ln -s ../share/dotnet/dotnet "$base/usr/bin/dotnet"
 echo 'app:x:1654:1654::/home/app:/bin/sh' >"$base/etc/passwd"
 chmod 1777 "$base/tmp"
 tar -C "$base" --owner=0 --group=0 --exclude=./home/app -cf "$work/base.tar" .
@@ -26,4 +25,4 @@ port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0));
 python3 "$here/registry.py" "$port" "$work/base.tar" 2>/dev/null &
 registry=$!
 until (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do sleep 0.1; done
-KV_BASE_IMAGE=localhost:$port/base:latest "$here/../../../../scripts/release.sh" "${@:-linux-x64}"
+KV_BASE_IMAGE=localhost:$port/base:latest "$here/../../../../scripts/release.sh" "$@"

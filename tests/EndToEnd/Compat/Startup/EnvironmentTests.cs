@@ -140,10 +140,23 @@ public sealed class EnvironmentTests
     [Fact]
     public async Task The_garbage_collector_is_set_up_for_short_pauses()
     {
-        var settings = JsonNode.Parse(await File.ReadAllTextAsync($"{Tools.KvNode}.runtimeconfig.json"))!["runtimeOptions"]!["configProperties"]!;
+        var text = await File.ReadAllTextAsync($"{Tools.Portable}/kvnode.runtimeconfig.json");
+        var settings = JsonNode.Parse(text)!["runtimeOptions"]!["configProperties"]!;
 
         Assert.False((bool)settings["System.GC.Server"]!);
         Assert.Equal(16 << 20, (int)settings["System.GC.Gen0MaxBudget"]!);
+    }
+
+    [Fact]
+    public async Task A_variable_selects_the_server_collector()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        (node.Environment["DOTNET_gcServer"], node.Environment["DOTNET_PROCESSOR_COUNT"]) = ("1", "2");
+        await node.Start().WhenReadyAsync();
+
+        var threads = await Command.RunAsync("sh", "-c", $"cat /proc/{node.Process!.Pid}/task/*/comm; true");
+        Assert.Contains("Server GC", threads, StringComparison.Ordinal);
     }
 
     /// <summary>On a starved machine, a thread with a lower priority stands still for seconds, and a collection waits for it.</summary>
