@@ -64,10 +64,19 @@ public interface IKvClient
     /// <summary>Waits for a lock. Callers get it in order of arrival, and it is not reentrant.</summary>
     Task<KvLock> LockAsync(string name, CancellationToken cancellationToken = default);
 
+    /// <summary>Waits for a lock, and tells other clients who needs it and why.</summary>
+    Task<KvLock> LockAsync(string name, KvLockHolder holder, CancellationToken cancellationToken = default) =>
+        LockAsync(name, cancellationToken);
+
     /// <summary>Waits for a lock, and returns null if the time runs out behind another holder. With zero, it acquires only a free
     /// lock.</summary>
     /// <exception cref="KvUnavailableException">The cluster was unavailable for the whole time.</exception>
     Task<KvLock?> TryLockAsync(string name, TimeSpan timeout, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="TryLockAsync(string, TimeSpan, CancellationToken)"/>
+    Task<KvLock?> TryLockAsync(
+        string name, TimeSpan timeout, KvLockHolder holder, CancellationToken cancellationToken = default) =>
+        TryLockAsync(name, timeout, cancellationToken);
 
     /// <summary>Waits to become the leader of an election: a lock with a value, such as the leader's address.</summary>
     Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default);

@@ -136,11 +136,27 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <inheritdoc/>
-    public Task<KvLock> LockAsync(string name, CancellationToken cancellationToken = default) => CampaignAsync(name, default, cancellationToken);
+    public Task<KvLock> LockAsync(string name, CancellationToken cancellationToken = default) =>
+        LockAsync(name, new KvLockHolder(), cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<KvLock> LockAsync(
+        string name, KvLockHolder holder, CancellationToken cancellationToken = default) =>
+        (await TryLockAsync(name, Timeout.InfiniteTimeSpan, holder, cancellationToken)
+            .ConfigureAwait(false))!;
 
     /// <inheritdoc/>
     public Task<KvLock?> TryLockAsync(string name, TimeSpan timeout, CancellationToken cancellationToken = default) =>
-        new LockWait(_connection, Ranges.Key(name), ByteString.Empty, _lockSeconds, timeout).RunAsync(cancellationToken);
+        TryLockAsync(name, timeout, new KvLockHolder(), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<KvLock?> TryLockAsync(
+        string name, TimeSpan timeout, KvLockHolder holder, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(holder);
+        var wait = new LockWait(_connection, Ranges.Key(name), holder.ToValue(), _lockSeconds, timeout);
+        return wait.RunAsync(cancellationToken);
+    }
 
     /// <inheritdoc/>
     public async Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default) =>

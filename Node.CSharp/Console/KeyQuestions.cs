@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
@@ -231,41 +232,71 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
     {
         var state = store.State;
         List<Contender> contenders = [];
-        Dictionary<ByteString, long> oldest = [];
+        Dictionary<ByteString, long> lastHolders = [];
         var now = node.Clock.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var lease in state.Leases.Take(LeasesMax))
         {
             var end = new QueueKeys(ByteString.Empty).KeyOf(lease.Id);
             foreach (var key in state.LeaseKeys(lease.Id))
             {
-                if (key.Span.EndsWith(end.Span) && IsWithin(key.Span, question.Key, question.RangeEnd) && MayRead(state, caller, key) && state.Get(key, 0) is { } row)
+                var slash = key.Span.LastIndexOf((byte)'/');
+                var id = key.Span[(slash + 1)..].TrimStart((byte)'-');
+                if (slash < 0
+                    || !long.TryParse(id, NumberStyles.HexNumber, null, out _)
+                    || !IsWithin(key.Span, question.Key, question.RangeEnd)
+                    || !MayRead(state, caller, key)
+                    || state.Get(key, 0) is not { } row)
                 {
-                    var name = ByteString.CopyFrom(key.Span[..^end.Length]);
-                    if (!oldest.TryGetValue(name, out var first))
-                    {
-                        oldest[name] = first = OldestIn(state, new QueueKeys(name));
-                    }
-
-                    var (age, isExact) = revisions.AgeOf(row.CreateRevision, now);
-                    var value = await store.Values.ReadAsync(row, token);
-                    contenders.Add(new Contender(
-                        key.ToArray(), RowFacts.Of(row)!, row.CreateRevision, value[..Math.Min(value.Length, ValueMax)].ToArray(),
-                        IsHolder: row.CreateRevision == first, age / 1_000, isExact));
+                    continue;
                 }
+
+                // A lock that outlives its process keeps its key when it moves to another lease.
+                var note = LockNote.Parse(await NoteOfAsync(row, token));
+                if (note is null && !key.Span.EndsWith(end.Span))
+                {
+                    continue;
+                }
+
+                var name = ByteString.CopyFrom(key.Span[..slash]);
+                if (!lastHolders.TryGetValue(name, out var last))
+                {
+                    lastHolders[name] = last = await LastHolderAsync(state, new QueueKeys(name), token);
+                }
+
+                var (age, isExact) = revisions.AgeOf(row.CreateRevision, now);
+                var value = note is null
+                    ? await store.Values.ReadAsync(row, token)
+                    : Encoding.UTF8.GetBytes(note.ToString());
+                contenders.Add(new Contender(
+                    key.ToArray(), RowFacts.Of(row)!, row.CreateRevision,
+                    value[..Math.Min(value.Length, ValueMax)].ToArray(),
+                    IsHolder: row.CreateRevision <= last, age / 1_000, isExact));
             }
         }
 
         return new QueuesAnswer(contenders, IsWhole: state.LeaseCount <= LeasesMax);
     }
 
-    /// <summary>Returns the revision that created the first key of a queue. Clients wait for any older key below the name, even
-    /// one that does not belong to the lock.</summary>
-    private static long OldestIn(StoreState state, QueueKeys queue)
+    /// <summary>Returns the revision that created the key of a queue's last holder. Clients wait for any
+    /// older key below the name, even one that does not belong to the lock.</summary>
+    private async Task<long> LastHolderAsync(StoreState state, QueueKeys queue, CancellationToken token)
     {
-        var (error, reply) = state.Range(queue.First);
+        var oldest = queue.First;
+        oldest.Limit = LockNote.HoldersMax;
+        var (error, reply) = state.Range(oldest);
         StoreErrors.ThrowIfAny(error);
-        return reply.Rows[0].CreateRevision;
+        List<int?> limits = [];
+        foreach (var row in reply.Rows.TakeWhile((_, at) => at == 0 || at < limits[0]))
+        {
+            var rest = row.Key[queue.Prefix.Length..].ToArray();
+            limits.Add(LockNote.LimitIn(rest, await NoteOfAsync(row, token)));
+        }
+
+        return reply.Rows[LockNote.CountHolders(limits) - 1].CreateRevision;
     }
+
+    private async ValueTask<byte[]> NoteOfAsync(Row row, CancellationToken token) =>
+        row.ValueLength > LockNote.BytesMax ? [] : (await store.Values.ReadAsync(row, token)).ToArray();
 
     private static bool MayRead(StoreState state, Caller caller, ReadOnlyMemory<byte> key)
     {

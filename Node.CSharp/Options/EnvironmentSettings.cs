@@ -28,6 +28,7 @@ internal static class EnvironmentSettings
         warnings.AddRange(environment.Keys
             .Where(name => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
             .Where(name => !known.Contains(name))
+            .Where(name => !name.StartsWith(LockNote.VariablePrefix, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
             .Select(name => $"unrecognized environment variable {name}"));
         return settings;

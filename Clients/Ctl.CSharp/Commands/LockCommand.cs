@@ -7,9 +7,10 @@ namespace Kv.Ctl.Commands;
 internal sealed class LockCommand : CtlCommand
 {
     private readonly Flag<long> _life = Flag.Number("ttl", "Seconds after which the lock is released if kvctl or its connection fails.", 10);
+    private readonly Flag<string> _reason = Flag.Text("reason", "Why you need the lock, for those who wait.");
 
     public LockCommand()
-        : base("lock", "Acquires a lock.", "<lockname> [-- program arguments...]") => Add(_life);
+        : base("lock", "Acquires a lock.", "<lockname> [-- program arguments...]") => Add(_life, _reason);
 
     public override string Details => """
         Without a program, the lock is held until Ctrl+C. With a program, it is held while the program
@@ -30,7 +31,8 @@ internal sealed class LockCommand : CtlCommand
         var isHeld = false;
         try
         {
-            var held = await claim.AcquireAsync(ByteString.Empty, stop.Token) ?? throw Expired();
+            var holder = new KvLockHolder { Reason = run.Get(_reason) };
+            var held = await claim.AcquireAsync(holder.ToValue(), stop.Token) ?? throw Expired();
             isHeld = true;
             if (run.Words.Length > 1)
             {
@@ -38,6 +40,8 @@ internal sealed class LockCommand : CtlCommand
                 return;
             }
 
+            // Scripts expect etcdctl's output, which has no value.
+            held.Kvs[0].Value = ByteString.Empty;
             run.Print(KeyReplies.Of(held));
             await claim.WhenLostAsync(stop.Token);
             throw Expired();

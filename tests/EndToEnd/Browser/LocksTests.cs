@@ -66,6 +66,26 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         await Expect(page.Column("State")).ToHaveTextAsync(["holds"]);
     });
 
+    [Fact]
+    public Task It_names_all_holders() => Chromium.VisitAsync(store.Page("locks?prefix=patch"), async page =>
+    {
+        // As for a lock with an owner, the keys are not named after the lease.
+        var lease = await GrantAsync(6);
+        foreach (var machine in "abc")
+        {
+            var note = $"kv-lock; machine={machine}; user=anna; process=pwsh 7; max=2; reason=<b>x%3B";
+            await store.CallAsync("/v3/kv/put", new()
+            {
+                ["key"] = JsonClient.Base64($"patch/{machine}"),
+                ["value"] = JsonClient.Base64(note),
+                ["lease"] = lease,
+            });
+        }
+
+        await Expect(page.Column("State")).ToHaveTextAsync(["holds", "holds", "waits (#1)"]);
+        await Expect(page.Column("Client").First).ToContainTextAsync("anna on a (pwsh 7): <b>x; · lease 6");
+    });
+
     private async Task<string> GrantAsync(int id) =>
         (string)(await store.CallAsync("/v3/lease/grant", new() { ["ID"] = $"{id}", ["TTL"] = "6000" }))["ID"]!;
 

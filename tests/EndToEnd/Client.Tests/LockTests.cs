@@ -24,6 +24,16 @@ public sealed class LockTests(SharedServer server)
     }
 
     [Fact]
+    public async Task A_lock_names_its_holder()
+    {
+        await using var held = await _kv.LockAsync(
+            "named", new KvLockHolder { User = "anna", Reason = "a;b" });
+        Assert.Matches(
+            $"^kv-lock; machine=.+; user=anna; process=.+ {Environment.ProcessId}; since=.+Z; reason=a%3Bb$",
+            (await _kv.GetAsync(held.Key))!.Value.ToString());
+    }
+
+    [Fact]
     public async Task A_waiter_whose_key_is_deleted_joins_the_queue_again()
     {
         var first = await _kv.LockAsync("again");

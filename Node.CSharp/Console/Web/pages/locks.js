@@ -70,7 +70,10 @@ export async function show(element, parameters, signal) {
 
   function draw() {
     const clients = [...queues].sort(([a], [b]) => byName.compare(label(a), label(b)))
-      .flatMap(([name, queue]) => queue.map((client, at) => ({ name, client, at, place: queue[0].isHolder ? at : at + 1 })));
+      .flatMap(([name, queue]) => {
+        const holders = queue.filter(client => client.isHolder).length;
+        return queue.map((client, at) => ({ name, client, at, place: at + 1 - holders }));
+      });
     more.hidden = clients.length <= shownMax;
     updateTable(list, clients.slice(0, shownMax).map(({ name, client, at, place }) => ({
       id: `${client.key} ${client.createRevision} ${client.value}`,
@@ -119,7 +122,7 @@ export async function show(element, parameters, signal) {
   }
 }
 
-/** Names a client. Candidates in elections have a value; for locks, the cluster knows only the lease. */
+/** Names a client. For etcd's own locks, the cluster knows only the lease. */
 function describe({ value, row }) {
   return value ? `“${label(atob(value))}” (lease ${hex(row.lease)})` : `the client with lease ${hex(row.lease)}`;
 }

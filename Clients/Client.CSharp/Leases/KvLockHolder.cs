@@ -1,0 +1,29 @@
+using Google.Protobuf;
+
+namespace Kv.Client;
+
+/// <summary>What others see about a client that holds or waits for a lock. Each text is cut after 200
+/// characters.</summary>
+public sealed class KvLockHolder
+{
+    /// <summary>By default, the variable KV_LOCK_MACHINE or this machine's name.</summary>
+    public string? Machine { get; init; }
+
+    /// <summary>By default, the variable KV_LOCK_USER or the user of this process.</summary>
+    public string? User { get; init; }
+
+    /// <summary>By default, the variable KV_LOCK_PROCESS or the name and id of this process.</summary>
+    public string? Process { get; init; }
+
+    /// <summary>Why the client needs the lock. By default, the variable KV_LOCK_REASON.</summary>
+    public string? Reason { get; init; }
+
+    internal ByteString ToValue()
+    {
+        var note = LockNote.OfProcess(Reason);
+        note.Machine = Machine ?? note.Machine;
+        note.User = User ?? note.User;
+        note.Process = Process ?? note.Process;
+        return ByteString.CopyFrom(note.ToBytes());
+    }
+}
