@@ -28,12 +28,12 @@ internal static class ConcurrencyCalls
     public static Task<PlainResponse> ResignAsync(this KvClient client, LeaderKey leader, KvCall call) =>
         client.SendAsync<PlainResponse>("/v3/election/resign", new ElectionRequest { Leader = leader }, true, call);
 
-    /// <summary>Joins the queue of a lock or election only if it is empty. Returns whether the lease is first
-    /// in the queue, so that the waiting call returns at once.</summary>
-    public static async Task<bool> TryEnterAsync(
+    /// <summary>Joins the queue of a lock or election only if it is empty. Returns the rival, or null
+    /// if the lease is first in the queue, so that the waiting call returns at once.</summary>
+    public static async Task<LockQueue?> TryEnterAsync(
         this KvClient client, string name, byte[] value, long lease, KvCall call)
     {
-        var oldest = Oldest(name);
+        var oldest = LockQueue.Oldest(name, 1);
         var own = new PutRequest { Key = KvText.Encode($"{name}/{lease:x}"), Value = value, Lease = lease };
         var request = new TxnRequest
         {
@@ -43,15 +43,17 @@ internal static class ConcurrencyCalls
             Failure = [new RequestOp { Range = oldest }],
         };
         var response = await client.TxnAsync(request, call).ConfigureAwait(false);
-        return response.Succeeded || response.Responses[0].Range!.Kvs[0].Key.SequenceEqual(own.Key);
+        var first = response.Succeeded ? null : response.Responses[0].Range!.Kvs[0];
+        return first is null || first.Key.SequenceEqual(own.Key) ? null : new LockQueue(name, [first]);
     }
 
-    /// <summary>Reads the oldest key of a lock or election, if there is one; null if it cannot be read.</summary>
-    public static async Task<KeyValue[]?> FirstInQueueAsync(this KvClient client, string name, KvCall call)
+    /// <summary>Reads the oldest keys of a lock or election; null if they cannot be read.</summary>
+    public static async Task<KeyValue[]?> FirstInQueueAsync(
+        this KvClient client, string name, int count, KvCall call)
     {
         try
         {
-            return (await client.RangeAsync(Oldest(name), call).ConfigureAwait(false)).Kvs;
+            return (await client.RangeAsync(LockQueue.Oldest(name, count), call).ConfigureAwait(false)).Kvs;
         }
         catch (KvException)
         {
@@ -59,16 +61,19 @@ internal static class ConcurrencyCalls
         }
     }
 
-    private static RangeRequest Oldest(string name)
+    /// <summary>Runs an operation if a key still has its place in the queue. This is safe to
+    /// repeat.</summary>
+    public static Task<TxnResponse> IfQueuedAsync(
+        this KvClient client, KeyValue row, RequestOp operation, KvCall call)
     {
-        var queue = KeyRange.Prefix(name + "/");
-        return new()
+        var request = new TxnRequest
         {
-            Key = queue.Start,
-            RangeEnd = queue.End,
-            SortTarget = "CREATE",
-            SortOrder = "ASCEND",
-            Limit = 1,
+            Compare = [new() { Target = "CREATE", Key = row.Key, CreateRevision = row.CreateRevision }],
+            Success = [operation],
         };
+        return client.SendAsync<TxnResponse>("/v3/kv/txn", request, true, call);
     }
+
+    public static Task<TxnResponse> LeaveQueueAsync(this KvClient client, KeyValue row, KvCall call) =>
+        client.IfQueuedAsync(row, new RequestOp { DeleteRange = new() { Key = row.Key } }, call);
 }

@@ -9,12 +9,15 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class KvCall(TimeSpan timeout, CancellationToken stop)
 {
-    private readonly ConcurrentQueue<KvNote> _notes = new();
+    private ConcurrentQueue<KvNote> _notes = new();
 
     public TimeSpan Timeout { get; } = timeout;
 
     /// <summary>Canceled when the user stops the command, but not at the deadline.</summary>
     public CancellationToken Stop { get; } = stop;
+
+    /// <summary>Returns a part of this call, with its own time limit.</summary>
+    public KvCall Within(TimeSpan limit) => new(limit, Stop) { _notes = _notes };
 
     public void Verbose(string text) => _notes.Enqueue(new KvNote(KvNoteKind.Verbose, text));
 

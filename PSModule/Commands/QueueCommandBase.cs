@@ -36,6 +36,11 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     /// <summary>The value of this client's key in the queue.</summary>
     private protected virtual byte[] QueuedValue => [];
 
+    /// <summary>The time to live of the lease that this session renews.</summary>
+    private protected virtual TimeSpan SessionLife => TimeToLive;
+
+    private protected virtual int HoldersMax => 1;
+
     /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says
     /// otherwise.</summary>
     private protected void Require(string name, Action acquire)
@@ -66,7 +71,8 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
             try
             {
                 var limit = deadline.Left < Used.OperationTimeout ? deadline.Left : Used.OperationTimeout;
-                var keeper = unused = Send((client, call) => LeaseKeeper.GrantAsync(client, TimeToLive, call), limit);
+                var keeper = unused = Send(
+                    (client, call) => LeaseKeeper.GrantAsync(client, SessionLife, call), limit);
                 mayRetry |= !NoWait;
                 var won = Acquire(name, keeper.Lease.Id, request, late, deadline.Left, keeper);
                 unused = null;
@@ -90,9 +96,12 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         string name, long lease, Func<KvClient, long, KvCall, Task<T>> request, string late, TimeSpan? limit = null, LeaseKeeper? keeper = null)
     {
         Session.FlushWrites();
-        if (NoWait && !Send((client, call) => client.TryEnterAsync(name, QueuedValue, lease, call)))
+        if (NoWait
+            && HoldersMax == 1
+            && Send((client, call) => client.TryEnterAsync(name, QueuedValue, lease, call)) is { } rivals)
         {
-            throw new KvBusyException($"'{name}' is held by another client.")
+            rivals.RequireLimit(HoldersMax);
+            throw new KvBusyException($"'{name}' is held by {rivals.DescribeHolders()}.")
             {
                 Endpoint = Used.CurrentEndpoint,
             };
@@ -103,13 +112,15 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         var call = new KvCall(time, end.Token);
         var waiting = request(Used.Client, lease, call);
+        using var progress = new ProgressBar(this, $"Waiting for '{Printable.Line(name)}'", 0);
         KeyValue? previous = null;
+        string? shown = null;
         try
         {
             var turns = 0;
             for (var pause = RetryPause; Task.WaitAny([waiting], pause) < 0; pause = CheckInterval)
             {
-                var reading = Used.Client.FirstInQueueAsync(name, new KvCall(CheckInterval, end.Token));
+                var reading = Used.Client.FirstInQueueAsync(name, HoldersMax, new(CheckInterval, end.Token));
                 var queue = Task.WaitAny(waiting, reading) == 1 ? Wait(reading) : null;
                 var first = queue?.FirstOrDefault();
                 if (first is { Lease: 0 } && first.CreateRevision != previous?.CreateRevision)
@@ -124,16 +135,24 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
                     throw new KvTimeoutException("The member stopped responding.");
                 }
 
+                if (RivalsIn(name, queue, lease) is { } holders && holders != shown)
+                {
+                    shown = holders;
+                    progress.Show($"held by {holders}");
+                    WriteInformation($"Waiting for '{Printable.Line(name)}', held by {holders}", []);
+                }
+
                 previous = first;
+                WriteNotes(call);
             }
 
             return Wait(waiting);
         }
-        catch (KvTimeoutException failure)
+        catch (KvTimeoutException failure) when (failure is not KvBusyException)
         {
-            if (deadline.Left < RetryPause && IsBusy(name, lease, previous))
+            if (deadline.Left < RetryPause && FindRivals(name, lease, shown) is { } holders)
             {
-                throw new KvBusyException($"{late} Another client holds it.") { Endpoint = failure.Endpoint };
+                throw new KvBusyException($"{late} It is held by {holders}.") { Endpoint = failure.Endpoint };
             }
 
             throw new KvTimeoutException($"{late} The cluster did not respond.", failure)
@@ -149,12 +168,19 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         }
     }
 
-    /// <summary>Returns whether the cluster responds, and another client is first in the queue or was at the
-    /// last check. The caller's time is up, so this gets only a part of a request's limit.</summary>
-    private bool IsBusy(string name, long lease, KeyValue? previous)
+    private static string? RivalsIn(string name, KeyValue[]? oldest, long lease) =>
+        oldest is { Length: > 0 } && oldest[0].Lease != lease
+            ? new LockQueue(name, oldest).DescribeHolders()
+            : null;
+
+    /// <summary>Names the other clients that are first in the queue, or were at the last check. Returns null
+    /// if there are none, or the cluster does not respond. The caller's time is up, so this gets only a part
+    /// of a request's limit.</summary>
+    private string? FindRivals(string name, long lease, string? previous)
     {
         var limit = TimeSpan.FromTicks(Used.OperationTimeout.Ticks / 5);
-        return Send((client, call) => client.FirstInQueueAsync(name, call), limit) is { } queue
-            && queue.Append(previous).Any(first => first is not null && first.Lease != lease);
+        return Send((client, call) => client.FirstInQueueAsync(name, HoldersMax, call), limit) is { } queue
+            ? RivalsIn(name, queue, lease) ?? previous
+            : null;
     }
 }

@@ -17,6 +17,7 @@ public sealed class ValidateTimeToLiveAttribute : ValidateArgumentsAttribute
             return;
         }
 
-        throw new ValidationMetadataException("The time to live must be more than 0 and at most 9,000,000,000 seconds.");
+        throw new ValidationMetadataException(
+            "The time must be more than 0 and at most 9,000,000,000 seconds.");
     }
 }

@@ -39,6 +39,9 @@ internal sealed class RangeRequest
     [JsonProperty("min_mod_revision")]
     public long MinModRevision { get; set; }
 
+    [JsonProperty("max_create_revision")]
+    public long MaxCreateRevision { get; set; }
+
     public RangeRequest Clone() => (RangeRequest)MemberwiseClone();
 }
 

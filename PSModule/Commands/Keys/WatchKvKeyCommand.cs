@@ -23,6 +23,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     private const string ByRange = KeySelectionCommandBase.ByRange;
 
     private readonly List<KeyRange> _ranges = [];
+    private ChangeBurst? _burst;
     private int _emitted;
 
     /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
@@ -87,6 +88,13 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     [Parameter]
     public SwitchParameter AsJson { get; set; }
 
+    /// <summary>Collects changes until there is none for this time, or for at most ten times as long. Then
+    /// emits one array with the last change of each key.</summary>
+    [Parameter]
+    [SecondsTransformation]
+    [ValidateTimeToLive]
+    public TimeSpan? QuietPeriod { get; set; }
+
     private ValueForm Form => AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
 
     private protected override void Take() => Try(Key, () =>
@@ -123,6 +131,12 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     private protected override void Finish()
     {
         var producers = new List<Func<OutputQueue, CancellationToken, Task>>();
+        if (QuietPeriod is { } quiet && _ranges.Count > 0)
+        {
+            _burst = new ChangeBurst(quiet);
+            producers.Add(_burst.TickAsync);
+        }
+
         foreach (var range in _ranges)
         {
             try
@@ -142,7 +156,9 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
             }
         }
 
-        Pump(producers, item => Emit(() => new KvChange((WatchEvent)item, Form)));
+        Pump(producers, item => item is WatchEvent change
+            ? Emit(() => new KvChange(change, Form))
+            : !_burst!.IsOver || Write(_burst.Take()));
     }
 
     /// <summary>Emits the current keys, and returns their revision.</summary>
@@ -178,8 +194,14 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
             return true;
         }
 
+        _burst?.Add(WithOrigin(change));
+        return _burst is not null || Write(change);
+    }
+
+    private bool Write(object output)
+    {
         _emitted++;
-        WriteObject(change);
+        WriteObject(output);
         return First == 0 || _emitted < First;
     }
 

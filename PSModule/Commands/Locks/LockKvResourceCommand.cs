@@ -1,4 +1,9 @@
+using System;
+using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -8,12 +13,31 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvLock))]
 public sealed class LockKvResourceCommand : LockCommandBase
 {
+    /// <summary>A pipeline that is canceled while it waits must not block others for its whole
+    /// time.</summary>
+    private static readonly TimeSpan WaitingLife = TimeSpan.FromSeconds(60);
+
     /// <summary>An existing lease for the lock, which this cmdlet does not renew. By default, a new lease that is renewed until
     /// the lock is released.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfLease)]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long LeaseId { get; set; }
+
+    /// <summary>Keeps the lock for -TimeToLive, even if this process ends. Any process can extend or release
+    /// it with this name, such as that of a pipeline run or a machine.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    [ValidateLength(1, LockNote.LengthMax)]
+    public string? Owner { get; set; }
+
+    /// <summary>Fails with KvLeaseLost if -Owner no longer holds the lock, instead of acquiring it
+    /// again.</summary>
+    [Parameter]
+    public SwitchParameter Resume { get; set; }
+
+    private protected override TimeSpan SessionLife =>
+        Owner is not null && TimeToLive > WaitingLife ? WaitingLife : TimeToLive;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -25,9 +49,75 @@ public sealed class LockKvResourceCommand : LockCommandBase
 
         Require(Name, () =>
         {
-            var held = Take(LeaseId);
+            var held = Owner is null && !Resume ? Take(LeaseId) : TakeForOwner();
             ClaimOwner.Monitor(held.Claim);
             WriteObject(held);
         });
+    }
+
+    private protected override LockNote NewNote()
+    {
+        var note = base.NewNote();
+        note.Owner = Owner;
+        return note;
+    }
+
+    private KvLock TakeForOwner()
+    {
+        if (Owner is null || LeaseId != 0 || !MyInvocation.BoundParameters.ContainsKey(nameof(TimeToLive)))
+        {
+            throw new KvValueException(
+                KvErrorId.ParameterConflict,
+                ErrorCategory.InvalidArgument,
+                "A lock that outlives its process needs -Owner and -TimeToLive, and takes no -LeaseId.");
+        }
+
+        if (Extend() is { } resumed)
+        {
+            return resumed;
+        }
+
+        // Unless its key has moved to the owner's lease, it ends with this one.
+        var waited = Resume ? null : Take(0);
+        try
+        {
+            if (waited is not null && Extend() is { } held)
+            {
+                return held;
+            }
+        }
+        finally
+        {
+            waited?.Claim.Release(WriteVerbose, Stop);
+        }
+
+        throw new KvValueException(
+            KvErrorId.LeaseLost,
+            ErrorCategory.ResourceUnavailable,
+            $"'{Owner}' does not hold the lock '{Name}'. It may have expired or been released.");
+    }
+
+    /// <summary>Moves the owner's key to a new lease. Returns null if the owner is no holder.</summary>
+    private KvLock? Extend()
+    {
+        var oldest = LockQueue.Oldest(Name, LockNote.HoldersMax);
+        var queue = new LockQueue(Name, Send((client, call) => client.RangeAsync(oldest, call)).Kvs);
+        if (queue.OwnedBy(Owner!).Intersect(queue.Holders).FirstOrDefault() is not { } own)
+        {
+            return null;
+        }
+
+        if (!Resume || MyInvocation.BoundParameters.ContainsKey(nameof(MaxHolders)))
+        {
+            queue.RequireLimit(MaxHolders);
+        }
+
+        var note = LockNote.Parse(own.Value)!;
+        note.Reason = Reason ?? note.Reason;
+        var lease = Send((client, call) => client.LeaseGrantAsync(TimeToLive, 0, call)).Id;
+        var put = new RequestOp { Put = new() { Key = own.Key, Value = note.ToBytes(), Lease = lease } };
+        var moved = Send((client, call) => client.IfQueuedAsync(own, put, call));
+        var key = new LockKey { Key = own.Key, Header = moved.Header };
+        return moved.Succeeded ? new KvLock(Used.Client, Name, key, lease, null) : null;
     }
 }

@@ -1,6 +1,8 @@
+using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -20,6 +22,26 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     [Parameter(Mandatory = true, ParameterSetName = "LockKey", ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     public string[] LockKey { get; set; } = [];
+
+    /// <summary>Holders or waiting clients from Get-KvLock.</summary>
+    [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Claim", ValueFromPipeline = true)]
+    [ValidateNotNull]
+    public KvLockClaim[] Claim { get; set; } = [];
+
+    /// <summary>Releases claims from Get-KvLock without asking.</summary>
+    [Parameter(ParameterSetName = "Claim")]
+    public SwitchParameter Force { get; set; }
+
+    /// <summary>The name of a lock that has an owner.</summary>
+    [Parameter(
+        Mandatory = true, Position = 0, ParameterSetName = "Owner", ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    public string? Name { get; set; }
+
+    /// <summary>The name that was given to Lock-KvResource -Owner.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Owner")]
+    [ValidateNotNullOrEmpty]
+    public string? Owner { get; set; }
 
     private protected override bool FollowsInput => true;
 
@@ -44,5 +66,42 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
                 Send((client, call) => client.UnlockAsync(KvText.Encode(key), call));
             }
         });
+        ForEach(Claim, ReleaseClaim);
+        if (Owner is not null && ShouldProcess($"lock '{Name}' of '{Owner}'", "Release"))
+        {
+            Try(Name, ReleaseOwned);
+        }
+    }
+
+    private void ReleaseClaim(KvLockClaim claim)
+    {
+        // With -Confirm, ShouldProcess asks.
+        var isDecided = Force || MyInvocation.BoundParameters.ContainsKey("Confirm");
+        var question = $"Release {claim} in {Used}? A holder may not notice, and may keep working.";
+        if (!ShouldProcess(claim.ToString(), "Release")
+            || !(isDecided || ShouldContinue(Printable.Text(question), "Release a lock")))
+        {
+            return;
+        }
+
+        if (!Send((client, call) => client.LeaveQueueAsync(claim.Row, call)).Succeeded)
+        {
+            WriteWarning($"Nothing was released, because {claim} has already ended.");
+        }
+    }
+
+    private void ReleaseOwned()
+    {
+        var rows = Send((client, call) => client.RangeAsync(LockQueue.Oldest(Name!), call)).Kvs;
+        var owned = new LockQueue(Name!, rows).OwnedBy(Owner!).ToList();
+        if (owned.Count == 0)
+        {
+            WriteWarning($"'{Owner}' does not hold the lock '{Name}'. It may have expired.");
+        }
+
+        foreach (var row in owned)
+        {
+            Send((client, call) => client.LeaveQueueAsync(row, call));
+        }
     }
 }

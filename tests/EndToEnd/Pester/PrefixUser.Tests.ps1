@@ -37,6 +37,14 @@ Describe 'The user of a prefix' {
         $rows.LeaseId | Should -Be $own.LeaseId, $shared.LeaseId
     }
 
+    It 'shares, lists and releases a lock' {
+        'a', 'b' | ForEach-Object { $null = Lock-KvResource web -MaxHolders 2 -Owner $_ -TimeToLive 1h }
+        (Get-KvLock web).Owner | Should -Be a, b
+        Unlock-KvResource web -Owner a
+        Get-KvLock web | Unlock-KvResource -Force
+        Get-KvLock web | Should -BeNullOrEmpty
+    }
+
     It 'syncs a file that spans two prefixes' {
         Set-KvKey web/a 1
         Set-Content $TestDrive/two.json '{ "app": { "a": 1 }, "web": { "a": 1 } }'

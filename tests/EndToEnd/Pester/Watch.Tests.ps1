@@ -190,3 +190,12 @@ Describe 'A watch of many keys' {
         (Watch-KvKey $keys -FromRevision $from -First 70 | Get-KvKey).Key | Sort-Object | Should -Be ($keys | Sort-Object)
     }
 }
+
+Describe 'A quiet period' {
+    It 'emits one array with the last change of each key' {
+        $first = (Set-KvKey burst/a 1 -PassThru).ModRevision
+        Set-KvKey burst/b 2
+        Set-KvKey burst/a 3
+        Watch-KvKey burst/ -Prefix -FromRevision $first -QuietPeriod 1 -First 1 | ForEach-Object { "$($_.Value)" } | Should -Be '2 3'
+    }
+}

@@ -75,17 +75,19 @@ public sealed class FailoverTests
         Assert.Single(working.Requests, static r => r.Path == "/v3/kv/put");
     }
 
-    [Fact]
-    public async Task A_write_that_may_have_been_received_is_not_repeated()
+    [Theory]
+    [InlineData("Set-KvKey a b", "/v3/kv/put")]
+    [InlineData("Update-KvKey a { 'new' }", "/v3/kv/txn")]
+    public async Task A_write_that_may_have_been_received_is_not_repeated(string script, string path)
     {
-        await using var failing = new FakeGateway(static r =>
-            r.Path == "/v3/kv/put" ? new FakeReply { Lines = [], IsDropped = true } : FakeGateway.Healthy(r));
+        await using var failing = new FakeGateway(r =>
+            r.Path == path ? new FakeReply { Lines = [], IsDropped = true } : FakeGateway.Healthy(r));
         await using var working = new FakeGateway(Answer);
         using var shell = Connect(failing, working);
-        var result = shell.Run("Set-KvKey a b");
+        var result = shell.Run(script);
         Assert.Equal(KvErrorId.EndpointUnavailable, result.ErrorId);
         Assert.Contains("unknown", result.Errors[0].ToString());
-        Assert.DoesNotContain(working.Requests, static r => r.Path == "/v3/kv/put");
+        Assert.DoesNotContain(working.Requests, r => r.Path == path);
     }
 
     [Fact]

@@ -27,7 +27,7 @@ public sealed class StopTests
     [InlineData("Get-KvKey a -AsOf ([DateTime]::Now)", "/kv/revision")]
     [InlineData("Get-KvBackup", "/kv/backup")]
     [InlineData("Invoke-KvTransaction -Then (New-KvOperation Get a)", "/v3/kv/txn")]
-    [InlineData("Lock-KvResource a", "/v3/lock/lock")]
+    [InlineData("Lock-KvResource a", "/v3/kv/txn")]
     [InlineData("Enter-KvElection a", "/v3/election/campaign")]
     [InlineData("Save-KvSnapshot ([System.IO.Path]::GetTempFileName()) -Force", "/v3/maintenance/snapshot")]
     [InlineData("Measure-KvPerformance", "/v3/kv/put")]

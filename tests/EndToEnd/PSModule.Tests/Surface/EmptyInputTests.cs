@@ -18,6 +18,8 @@ namespace PSModule.Tests.Surface;
 [Trait("Needs", "linux")]
 public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
 {
+    private const string LockKey = "eC8x";
+    private const string LockRead = $$"""{"response_range":{"kvs":[{"key":"{{LockKey}}"}] } }""";
     private const string Row = """{"key":"eA==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}""";
 
     private const string Inputs = "$null, '', @(), @($null), @('')";
@@ -144,6 +146,7 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
             nameof(KvRow) => "Get-KvKey x",
             nameof(KvMember) => "Get-KvMember",
             nameof(KvLock) => "Lock-KvResource x",
+            nameof(KvLockClaim) => "Get-KvLock x",
             nameof(KvCandidacy) => "Enter-KvElection x",
             _ when type == typeof(KvOperationType) => "'Put'",
             _ when type.IsEnum => $"'{Enum.GetNames(type)[0]}'",
@@ -157,7 +160,8 @@ public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
         "/v3/maintenance/status" or "/v3/maintenance/alarm" or "/v3/lease/revoke" => FakeGateway.Healthy(request),
         "/v3/kv/range" => Reply($$""" "kvs":[{{Row}}],"count":"1" """),
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),
-        "/v3/lock/lock" => Reply(""" "key":"eA==" """),
+        "/v3/kv/txn" when request.Body.Contains(LockKey, StringComparison.Ordinal) =>
+            Reply($""" "responses":[{LockRead},{LockRead}] """),
         "/v3/election/campaign" => Reply(""" "leader":{"name":"eA==","key":"eA==","rev":"4","lease":"1"} """),
         "/v3/cluster/member/list" => Reply($$""" "members":[{"ID":"2","name":"x","clientURLs":["{{_gateway.Url}}"]}] """),
         _ => FakeReply.Error(403, 7, "etcdserver: permission denied"),

@@ -1,0 +1,34 @@
+using System.Management.Automation;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>Lists the clients that hold a lock or wait for it.</summary>
+[Cmdlet(VerbsCommon.Get, "KvLock")]
+[OutputType(typeof(KvLockClaim))]
+public sealed class GetKvLockCommand : KvConnectedCommandBase
+{
+    /// <summary>The names of the locks. No wildcards.</summary>
+    [Parameter(
+        Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
+    [NameTransformation]
+    public string[] Name { get; set; } = [];
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord() => ForEach(Name, name =>
+    {
+        var rows = Send((client, call) => client.RangeAsync(LockQueue.Oldest(name), call)).Kvs;
+        if (rows.Length == 0 && name.Contains("*"))
+        {
+            WriteWarning($"No lock has the exact name '{name}'. The web console lists all locks.");
+        }
+
+        var queue = new LockQueue(name, rows);
+        for (var at = 0; at < rows.Length; at++)
+        {
+            WriteObject(new KvLockClaim(name, queue.Rows[at], isHolder: at < queue.Holders.Length));
+        }
+    });
+}

@@ -1,0 +1,43 @@
+# Tests Update-KvKey.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $null = Connect-SpecCluster
+}
+
+Describe 'Update-KvKey' {
+    It 'passes $null for a missing key, and runs again after a conflict' {
+        $seen = [Collections.Generic.List[object]]::new()
+        $row = Update-KvKey count { $seen.Add($_); if ($null -eq $_) { Set-KvKey count 7 }; [int] $_ + 1 } -PassThru
+        $seen | Should -Be $null, 7
+        $row.Value | Should -Be 8
+    }
+
+    It 'keeps the lease, and does not write an equal value' {
+        $before = Set-KvKey leased a -TimeToLive 600 -PassThru
+        (Update-KvKey leased { $_ } -PassThru).ModRevision | Should -Be $before.ModRevision
+        ($before | Update-KvKey -ScriptBlock { 'b' } -PassThru).LeaseId | Should -Be $before.LeaseId
+    }
+
+    It 'turns <Before> into <After>' -ForEach @(
+        @{ Before = '{"a":1,"b":[2]}'; After = '{"a":2,"b":[2]}'; Change = { $_.a++; $_ } }
+        @{ Before = '[1]'; After = '[1,2]'; Change = { $_ + 2 } }
+        @{ Before = '[]'; After = '["a"]'; Change = { $_ + 'a' } }
+        @{ Before = '[1,2]'; After = '[2]'; Change = { $_ -ne 1 } }
+        @{ Before = '[1]'; After = '[]'; Change = { , @($_ -ne 1) } }
+        @{ Before = '[[1,2]]'; After = '[[1,2]]'; Change = { $_ } }
+        @{ Before = '[null,1]'; After = '[null,1,2]'; Change = { $_ + 2 } }
+        @{ Before = 'true'; After = 'false'; Change = { -not $_ } }
+    ) {
+        Set-KvKey json $Before
+        Update-KvKey json $Change -AsJson
+        (Get-KvKey json).Value | Should -BeExactly $After
+    }
+
+    It 'writes nothing for {<_>}' -ForEach { }, { $null }, { 1; 2 }, { [int] $_ + 1; 5 }, { Write-Error broken; 5 } {
+        Set-KvKey kept text
+        $change, $ErrorActionPreference = $_, 'Continue'
+        { Update-KvKey kept $change -ErrorAction Stop } | Should -Throw
+        (Get-KvKey kept).Value | Should -Be text
+    }
+}
