@@ -48,7 +48,8 @@ Describe 'Twenty contenders' -Tag Extended, Unix {
         try {
             Wait-Spec { @(Get-Item $TestDrive/*.log).Count -eq 20 }
             Wait-Progress
-            Stop-Process -Force -Id (Get-KvNode (Wait-SpecSuccess { (Get-KvMember | Where-Object IsLeader)[0].Name })).ProcessId
+            $leader = Wait-SpecSuccess { (Get-KvMember | Where-Object IsLeader)[0].Name }
+            Stop-Process -Force -Id (Get-KvNode $leader).Pid
             foreach ($victim in $processes[0, 1]) {
                 Wait-Progress
                 Set-Content $TestDrive/hang-$($victim.Id) ''

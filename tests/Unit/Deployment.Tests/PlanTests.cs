@@ -94,7 +94,7 @@ public sealed class PlanTests
     [Fact]
     public void A_repair_does_not_claim_to_replace_the_cluster_of_a_foreign_backup()
     {
-        var facts = Cluster("waiting lost lost").WithSource(130);
+        var facts = Cluster("stopped lost lost").WithSource(130);
         facts = facts with { Source = new(0, facts.Source!.Data with { ClusterId = "f00" }) };
         var (machines, change) = RecoveryPlan.Repair(facts, Recovery).Steps.OfType<Step.Edit>().First();
         Assert.Equal([machines[0].Data.ClusterId!], change(machines[0], new("")).ReplacedClusters);
