@@ -1,4 +1,4 @@
-// The deep scenarios. docs/guarantees.md lists them with their bounds.
+// The deep scenarios. docs/internals/checker.md lists them with their bounds.
 [<RequireQualifiedAccess>]
 module Kv.Core.Exhaustive.Scenarios
 
