@@ -55,6 +55,22 @@ internal static class JsonObjects
     /// <exception cref="KvValueException">The value is nested deeper.</exception>
     public static string Format(object? value, int depth) => ToToken(value, depth).ToString(Formatting.None);
 
+    /// <summary>Gives the numbers that a change has kept their original digits, of which a double has only
+    /// 17.</summary>
+    public static string KeepNumbers(string original, string changed)
+    {
+        const string Tokens = """
+            "(?>[^"\\]+|\\.)*"|(?<number>-?[0-9]+[.eE][0-9eE+-]+)
+            """;
+        var literals = Regex.Matches(original, Tokens).Cast<Match>()
+            .Select(static token => token.Groups["number"].Value)
+            .Where(static text => Number.IsMatch(text))
+            .GroupBy(static text => Format(Parse(text), depth: 0))
+            .ToDictionary(static same => same.Key, static same => new Queue<string>(same));
+        return Regex.Replace(changed, Tokens, token =>
+            literals.TryGetValue(token.Value, out var left) && left.Count > 0 ? left.Dequeue() : token.Value);
+    }
+
     private static object? ToObject(JToken token)
     {
         switch (token)

@@ -35,6 +35,10 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 
+    /// <summary>What the script receives instead of $null if the key does not exist.</summary>
+    [Parameter]
+    public object? Default { get; set; }
+
     /// <summary>Parses the current value as JSON, and stores the new one as JSON.</summary>
     [Parameter]
     public SwitchParameter AsJson { get; set; }
@@ -75,6 +79,12 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
         {
             var current = Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault();
             var value = Compute(current);
+            if (AsJson && current is not null)
+            {
+                var (before, after) = (KvText.Decode(current.Value), KvText.Decode(value));
+                value = KvText.Encode(JsonObjects.KeepNumbers(before, after));
+            }
+
             if (current is not null && value.SequenceEqual(current.Value))
             {
                 return current;
@@ -106,7 +116,8 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
 
     private byte[] Compute(KeyValue? current)
     {
-        var value = current is null ? null : KvValue.Read(current.Value, Form, Key);
+        var stored = current?.Value ?? (Default is null ? null : KvValue.Write(Default, AsJson, Depth));
+        var value = stored is null ? null : KvValue.Read(stored, Form, Key);
 
         // A script that continued after an error would return a wrong value.
         List<PSVariable> variables = [new("_", value), new("ErrorActionPreference", ActionPreference.Stop)];

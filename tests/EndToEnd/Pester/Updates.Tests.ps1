@@ -27,11 +27,17 @@ Describe 'Update-KvKey' {
         @{ Before = '[1]'; After = '[]'; Change = { , @($_ -ne 1) } }
         @{ Before = '[[1,2]]'; After = '[[1,2]]'; Change = { $_ } }
         @{ Before = '[null,1]'; After = '[null,1,2]'; Change = { $_ + 2 } }
+        @{ Before = '[1234567890.123456789,"1.1",1.10,1e3]'; After = '[1234567890.123456789,"1.1",1.10,1e3,2.5]'; Change = { $_ + 2.5 } }
         @{ Before = 'true'; After = 'false'; Change = { -not $_ } }
     ) {
         Set-KvKey json $Before
         Update-KvKey json $Change -AsJson
         (Get-KvKey json).Value | Should -BeExactly $After
+    }
+
+    It 'starts a list from its default' {
+        foreach ($name in 'a', 'b') { Update-KvKey hosts { $_ + $name } -AsJson -Default @() }
+        (Get-KvKey hosts).Value | Should -Be '["a","b"]'
     }
 
     It 'writes nothing for {<_>}' -ForEach { }, { $null }, { 1; 2 }, { [int] $_ + 1; 5 }, { Write-Error broken; 5 } {
