@@ -55,6 +55,7 @@ Describe 'The recipes' {
     }
 
     It 'number builds and read flags' {
+        Set-KvKey flags/other on
         "$(./4.ps1)" | Should -Be 'build 1 False'
         Set-KvKey flags/signing $true
         "$(./4.ps1)" | Should -Be 'build 2 True'
@@ -70,7 +71,7 @@ Describe 'The recipes' {
 
     It 'pass keys as the environment' -Tag Unix {
         Set-KvKey env/RECIPE_HOST 'a b;$c'
-        ./7.ps1 printenv RECIPE_HOST | Should -BeExactly 'a b;$c'
+        ./7.ps1 bash -p -c 'echo $RECIPE_HOST' | Should -BeExactly 'a b;$c'
         $env:RECIPE_HOST = $null
     }
 
@@ -88,7 +89,7 @@ Describe 'The recipes' {
             Set-KvKey app/old 1
             ./5.ps1 -To spec 6> $null | ForEach-Object { "$_" } | Should -Be 'Added app/new', 'Removed app/old'
             (Get-KvKey app/*).Key | Should -Be app/old
-            ./5.ps1 -To spec -Apply 6> $null
+            1..2 | ForEach-Object { ./5.ps1 -To spec -Apply 6> $null }
             (Get-KvKey app/*).Key | Should -Be app/new
             ./5.ps1 -To spec -Undo 6> $null
             (Get-KvKey app/*).Key | Should -Be app/old
