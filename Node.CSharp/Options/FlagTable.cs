@@ -170,7 +170,7 @@ internal static partial class FlagTable
             o => UrlList.Show(o.ListenMetricsUrls)),
         Text("metrics", Logging, "basic|extensive", "extensive also includes the duration of calls.",
             (o, v) => o with { Metrics = v }, o => o.Metrics),
-        Boolean("enable-pprof", Logging, "No effect. Use dotnet-trace and dotnet-counters for profiling.",
+        Boolean("enable-pprof", Logging, "No effect. Use dotnet-trace with the portable build for profiling.",
             (o, v) => o with { EnablePprof = v }, o => o.EnablePprof),
         Text("log-level", Logging, "LEVEL", "debug, info, warn, error, panic or fatal.",
             (o, v) => o with

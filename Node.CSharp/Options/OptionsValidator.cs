@@ -51,7 +51,7 @@ internal static class OptionsValidator
 
         if (options.EnablePprof)
         {
-            warnings.Add("--enable-pprof has no effect: use dotnet-trace, dotnet-counters and dotnet-dump for profiling");
+            warnings.Add("--enable-pprof has no effect: use dotnet-trace with the portable build");
         }
 
         if (options.EnableLogRotation && !options.LogOutputs.Any(NodeOptions.IsLogFile))

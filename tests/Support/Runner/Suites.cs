@@ -43,6 +43,9 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
     private static readonly string[] NativeTiers = ["standard", "extended", "faults", "interop", "system"];
 
+    private static Dictionary<string, string> NativeNode =>
+        new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") };
+
     /// <summary>Tiers that need only the SDK compile nothing to native code.</summary>
     private string[] BuildPrograms =>
         OperatingSystem.IsWindows() ? [.. Pwsh, "scripts/build.ps1"]
@@ -59,7 +62,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         // All builds of the programs share intermediate files.
         ("product", Computing, new("programs", BuildPrograms)),
         ("packages", Computing, new("release", "tests/EndToEnd/Compat/Packaging/make-packages.sh") { Queue = "programs" }),
-        ("native", Computing, new("native-programs", "scripts/build-native.sh") { Queue = "programs" }),
+        ("native chart", Computing, new("native-programs", "scripts/build-native.sh") { Queue = "programs" }),
         ("windows", Computing, new("windows-programs", $"{Wine}/build.sh") { Queue = "programs" }),
         ("mutants", Computing, new("planted-bugs", "tests/Simulation/Mutants/build.sh")),
         ("mutants", Computing, Mutants("Node.Simulation")),
@@ -101,7 +104,11 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         // These mostly wait for leases, so several classes run side by side.
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
-        ("chart", Alone, Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")) with { IsRoot = true }),
+        ("chart", Alone, Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")) with
+        {
+            IsRoot = true,
+            Variables = NativeNode,
+        }),
         ("remoting", Alone, OnMachines("Remoting", "Cluster", "Disasters", "Years")),
     ];
 
@@ -117,7 +124,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         {
             Name = $"{job.Name}-native",
             Queue = $"{job.Queue}-native",
-            Variables = new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") },
+            Variables = NativeNode,
         };
 
     /// <summary>Runs tests of a built project. A test that hangs is reported by name, and ends only its suite.</summary>

@@ -26,7 +26,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("long", 3, "long variants, and the properties with a random seed", Filter: "Tier=long"),
         new("remoting", 35, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
-        new("chart", 10, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
+        new("chart", 15, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
         new("packages", 15, "the release for this machine", "etcd system release", "Tier=packages"),
         new("native", 35, "all end-to-end suites with the native build",
             "conda etcd compiler clients system machines"),
