@@ -44,7 +44,7 @@ public sealed class ExtraTests(TwoStores servers)
         }
 
         Assert.Equal("12\n", await _ctl.RunAsync("del", "streamed/", "--prefix"));
-        var sorted = await _ctl.TryAsync("get", "a", "--stream", "--sort-by=VALUE");
+        var sorted = await _ctl.TryAsync("get", "a", "--stream", "--order=DESCEND");
         Assert.Contains("range stream serves key order only", sorted.Error, StringComparison.Ordinal);
 
         // The lease of another test may expire in between.

@@ -29,7 +29,7 @@ public sealed class LoginRenewalTests
         using var observer = ctl.Open(Root, "elect", "--listen", "job");
         Assert.Equal("PUT\tcopy/key\tbefore", await watch.LineAsync());
         Assert.Equal(await holder.LineAsync(), await observer.LineAsync());
-        Assert.Equal("", await observer.LineAsync());
+        Assert.StartsWith("kv-lock; ", await observer.LineAsync(), StringComparison.Ordinal);
         using var waiter = ctl.Open(Root, "elect", "job", "next");
         await Eventually.Holds(async () => await ctl.RunAsync(Root, "get", "job/", "--prefix", "--count-only") == "2\n", "it waits");
 
