@@ -97,7 +97,7 @@ public sealed class PlanTests
         var facts = Cluster("stopped lost lost").WithSource(130);
         facts = facts with { Source = new(0, facts.Source!.Data with { ClusterId = "f00" }) };
         var (machines, change) = RecoveryPlan.Repair(facts, Recovery).Steps.OfType<Step.Edit>().First();
-        Assert.Equal([machines[0].Data.ClusterId!], change(machines[0], new("")).ReplacedClusters);
+        Assert.Equal(["0", "1"], change(machines[0], new("")).ReplacedClusters);
     }
 
     [Fact]
