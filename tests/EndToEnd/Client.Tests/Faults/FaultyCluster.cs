@@ -18,6 +18,8 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
 
     internal string Endpoints => _cluster.Endpoints;
 
+    internal string ConnectionString => _direct.ConnectionString;
+
     private string SnapshotFile => Path.Combine(_cluster.Directory, "snapshot.db");
 
     public async Task InitializeAsync()

@@ -14,7 +14,8 @@ public sealed class PackageTests(PackageTests.Application application, FaultyClu
     {
         using var http = new HttpClient();
         var urls = Ports.Free(3).Select(port => $"http://127.0.0.1:{port}").ToList();
-        var instances = urls.ConvertAll(url => application.Start($"--urls={url}", $"--ConnectionStrings:kv=Endpoints={cluster.Endpoints};User=root;Password=pw"));
+        var instances = urls.ConvertAll(
+            url => application.Start($"--urls={url}", $"--ConnectionStrings:kv={cluster.ConnectionString}"));
         await Task.WhenAll(instances.Select(instance => instance.WhenLoggedAsync("Application started")));
         await Eventually.Holds(() => Count("instance leads") > 0, "an instance leads");
 
