@@ -22,6 +22,11 @@ if (EnvironmentProxy.Find() is { } proxy)
 
 try
 {
+    if (WarmUp.IsNative && !OperatingSystem.IsWindows())
+    {
+        CollectorSettings.Apply();
+    }
+
     args = args switch
     {
         ["help", .. var command] => [.. command, "--help"],

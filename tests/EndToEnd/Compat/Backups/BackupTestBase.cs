@@ -50,7 +50,7 @@ public abstract partial class BackupTestBase : IDisposable
     /// <summary>Runs a command that may use only 128 MB of memory for its objects. A restore has 14 MB of them at a time, but near
     /// its limit, the runtime sometimes fails to reuse the memory of large arrays.</summary>
     private protected static Task<CommandResult> TryKvNodeAsync(params string[] arguments) => Command.TryAsync(
-        Tools.KvNode, new Dictionary<string, string>(ObjectStore.Credentials()) { ["DOTNET_GCHeapHardLimit"] = "8000000" }, arguments);
+        Tools.KvNode, new Dictionary<string, string>(ObjectStore.Credentials()) { ["DOTNET_GCHeapHardLimit"] = "0x8000000" }, arguments);
 
     private protected static string? OldestLogOf(Node node) => Directory.EnumerateFiles(node.DataDirectory, "*.wal", SearchOption.AllDirectories).Min();
 

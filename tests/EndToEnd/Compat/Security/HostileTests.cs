@@ -62,7 +62,7 @@ public sealed class HostileTests
     private static async Task<TestCluster> StartAsync(int memoryMax)
     {
         var cluster = TestCluster.Plan(1);
-        cluster.Nodes[0].Environment["DOTNET_GCHeapHardLimit"] = $"{memoryMax:X}";
+        cluster.Nodes[0].Environment["DOTNET_GCHeapHardLimit"] = $"0x{memoryMax:X}";
         await cluster.StartAllAsync();
         return cluster;
     }

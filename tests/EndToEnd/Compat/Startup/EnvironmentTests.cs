@@ -147,12 +147,14 @@ public sealed class EnvironmentTests
         Assert.Equal(16 << 20, (int)settings["System.GC.Gen0MaxBudget"]!);
     }
 
-    [Fact]
-    public async Task A_variable_selects_the_server_collector()
+    [Theory]
+    [InlineData("DOTNET_gcServer", "1")]
+    [InlineData("COMPlus_gcServer", "0x1")]
+    public async Task A_variable_selects_the_server_collector(string name, string value)
     {
         using var cluster = TestCluster.Plan(1);
         var node = cluster.Nodes[0];
-        (node.Environment["DOTNET_gcServer"], node.Environment["DOTNET_PROCESSOR_COUNT"]) = ("1", "2");
+        (node.Environment[name], node.Environment["DOTNET_PROCESSOR_COUNT"]) = (value, "2");
         await node.Start().WhenReadyAsync();
 
         var threads = await Command.RunAsync("sh", "-c", $"cat /proc/{node.Process!.Pid}/task/*/comm; true");

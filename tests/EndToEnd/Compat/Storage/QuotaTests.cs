@@ -168,7 +168,7 @@ public sealed class QuotaTests : IDisposable
         const int PutsAtOnce = 100;
         using var server = await SingleServer.StartAsync(
             Tools.KvNode, Path.Combine(_directory.FullName, "small"),
-            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{LimitBytes:X}", ["ETCD_QUOTA_BACKEND_BYTES"] = quota });
+            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{LimitBytes:X}", ["ETCD_QUOTA_BACKEND_BYTES"] = quota });
         var written = 0;
 
         // Small values have the greatest relative overhead.
@@ -194,7 +194,7 @@ public sealed class QuotaTests : IDisposable
     {
         using var server = await SingleServer.StartAsync(
             Tools.KvNode, Path.Combine(_directory.FullName, "small"),
-            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{768 << 20:X}", ["ETCD_QUOTA_BACKEND_BYTES"] = "1G" });
+            new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{768 << 20:X}", ["ETCD_QUOTA_BACKEND_BYTES"] = "1G" });
         var value = ByteString.CopyFrom(new byte[500_000]);
         for (var i = 0; i < 1_600; i++)
         {
@@ -220,7 +220,7 @@ public sealed class QuotaTests : IDisposable
     {
         const int Keys = 64_000;
         using var server = await SingleServer.StartAsync(
-            Tools.KvNode, Path.Combine(_directory.FullName, "small"), new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"{192 << 20:X}" });
+            Tools.KvNode, Path.Combine(_directory.FullName, "small"), new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = $"0x{192 << 20:X}" });
         var all = new RangeRequest { Key = ByteString.CopyFromUtf8("k"), RangeEnd = ByteString.CopyFromUtf8("l") };
         static RequestOp Put(int i) => new() { RequestPut = new() { Key = ByteString.CopyFromUtf8($"k{i}") } };
         async Task<TxnResponse> TxnAsync(IEnumerable<RequestOp> operations) => await server.Client.Kv.TxnAsync(new() { Success = { operations } });
