@@ -47,6 +47,9 @@ internal static class ConcurrencyCalls
         return first is null || first.Key.SequenceEqual(own.Key) ? null : new LockQueue(name, [first]);
     }
 
+    public static async Task<LockQueue> ReadQueueAsync(this KvClient client, string name, KvCall call) =>
+        new(name, (await client.RangeAsync(LockQueue.Oldest(name), call).ConfigureAwait(false)).Kvs);
+
     /// <summary>Reads the oldest keys of a lock or election; null if they cannot be read.</summary>
     public static async Task<KeyValue[]?> FirstInQueueAsync(
         this KvClient client, string name, int count, KvCall call)

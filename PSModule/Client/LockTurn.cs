@@ -27,6 +27,7 @@ internal sealed class LockTurn(KvClient client, string name, byte[] note, int li
         RequestOp[] reads =
         [
             new() { Range = new() { Key = key } },
+            // More than the holders, because the keys of other clients may come first, and state no limit.
             new() { Range = LockQueue.Oldest(name, LockNote.HoldersMax) },
         ];
         var join = new TxnRequest

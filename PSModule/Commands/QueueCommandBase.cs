@@ -96,6 +96,7 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         string name, long lease, Func<KvClient, long, KvCall, Task<T>> request, string late, TimeSpan? limit = null, LeaseKeeper? keeper = null)
     {
         Session.FlushWrites();
+        // With a single holder, a refused attempt need not write anything.
         if (NoWait
             && HoldersMax == 1
             && Send((client, call) => client.TryEnterAsync(name, QueuedValue, lease, call)) is { } rivals)

@@ -19,14 +19,13 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
-        var rows = Send((client, call) => client.RangeAsync(LockQueue.Oldest(name), call)).Kvs;
-        if (rows.Length == 0 && name.Contains("*"))
+        var queue = Send((client, call) => client.ReadQueueAsync(name, call));
+        if (queue.Rows.Length == 0 && name.Contains("*"))
         {
             WriteWarning($"No lock has the exact name '{name}'. The web console lists all locks.");
         }
 
-        var queue = new LockQueue(name, rows);
-        for (var at = 0; at < rows.Length; at++)
+        for (var at = 0; at < queue.Rows.Length; at++)
         {
             WriteObject(new KvLockClaim(name, queue.Rows[at], isHolder: at < queue.Holders.Length));
         }

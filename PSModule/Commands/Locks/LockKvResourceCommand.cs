@@ -100,8 +100,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
     /// <summary>Moves the owner's key to a new lease. Returns null if the owner is no holder.</summary>
     private KvLock? Extend()
     {
-        var oldest = LockQueue.Oldest(Name, LockNote.HoldersMax);
-        var queue = new LockQueue(Name, Send((client, call) => client.RangeAsync(oldest, call)).Kvs);
+        var queue = Send((client, call) => client.ReadQueueAsync(Name, call));
         if (queue.OwnedBy(Owner!).Intersect(queue.Holders).FirstOrDefault() is not { } own)
         {
             return null;

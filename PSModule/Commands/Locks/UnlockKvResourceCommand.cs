@@ -92,8 +92,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
 
     private void ReleaseOwned()
     {
-        var rows = Send((client, call) => client.RangeAsync(LockQueue.Oldest(Name!), call)).Kvs;
-        var owned = new LockQueue(Name!, rows).OwnedBy(Owner!).ToList();
+        var owned = Send((client, call) => client.ReadQueueAsync(Name!, call)).OwnedBy(Owner!).ToList();
         if (owned.Count == 0)
         {
             WriteWarning($"'{Owner}' does not hold the lock '{Name}'. It may have expired.");
