@@ -8,13 +8,15 @@ namespace Kv.Node.Engine.Backups;
 internal sealed class EntryTimes(IEnumerable<TimeMark> marks)
 {
     private readonly Dictionary<ulong, TimeMark[]> _byTerm =
-        marks.GroupBy(mark => mark.LeaderTerm).ToDictionary(term => term.Key, term => term.OrderBy(mark => mark.First).ToArray());
+        marks.GroupBy(mark => mark.LeaderTerm)
+            .ToDictionary(term => term.Key, term => term.OrderBy(mark => mark.First).ToArray());
 
     /// <summary>True if a leader's time did not fit this member's clock.</summary>
     public bool IsSkewed { get; private set; }
 
     /// <param name="previous">The latest time in the backup.</param>
-    /// <returns>No second if the time is unknown. A time in the future is; one that is too early is not, because the previous one may be wrong.</returns>
+    /// <returns>No second if the time is unknown. A time in the future is; one that is too early is not,
+    /// because the previous one may be wrong.</returns>
     public (long? Second, bool IsEstimated) SecondOf(EntryView entry, long previous, long now)
     {
         var (second, isEstimated) = (Find(entry.Term, entry.Index), false);

@@ -2,10 +2,12 @@ using Kv.Core.Raft;
 
 namespace Kv.Node.Storage.Times;
 
-/// <summary>Remembers in which second log entries were written, also across restarts. Entries carry no time of their own.</summary>
-/// <remarks>The leader notes the time after a write has arrived and before it is acknowledged. So a state with all entries before a
-/// second contains every write that was acknowledged by then, and none that started later. The time at which a follower receives an
-/// entry is only an upper bound, because it may be catching up.</remarks>
+/// <summary>Remembers in which second log entries were written, also across restarts. Entries carry no time
+/// of their own.</summary>
+/// <remarks>The leader notes the time after a write has arrived and before it is acknowledged. So a state
+/// with all entries before a second contains every write that was acknowledged by then, and none that started
+/// later. The time at which a follower receives an entry is only an upper bound, because it may be catching
+/// up.</remarks>
 internal sealed class AppendTimes(TimeProvider clock)
 {
     private const int TrimCount = TimeIndex.SecondsMax / 8;
@@ -22,7 +24,8 @@ internal sealed class AppendTimes(TimeProvider clock)
     /// <summary>Notes the time of the entries that this member appends. Called by the Raft loop.</summary>
     public void Note(Entry[] entries, bool isLeader)
     {
-        var mark = new TimeMark(clock.GetUtcNow().ToUnixTimeSeconds(), entries[0].Index, entries[^1].Index, entries[^1].Term);
+        var mark = new TimeMark(
+            clock.GetUtcNow().ToUnixTimeSeconds(), entries[0].Index, entries[^1].Index, entries[^1].Term);
         lock (_lock)
         {
             _arrived = (mark, mark.Second == _arrived.Latest.Second ? _arrived.Earlier : _arrived.Latest);
@@ -33,7 +36,8 @@ internal sealed class AppendTimes(TimeProvider clock)
         }
     }
 
-    /// <summary>Returns the last entry that this member had before the current second; zeros if that is unknown.</summary>
+    /// <summary>Returns the last entry that this member had before the current second; zeros if that is
+    /// unknown.</summary>
     public (ulong Index, ulong Term) ArrivedBefore(long second)
     {
         lock (_lock)

@@ -12,7 +12,8 @@ internal sealed class TimeIndex(TimesFile file, TimeProvider clock, ILogger logg
 
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Interval in milliseconds at which a point is written to the file even if the revision has not changed.</summary>
+    /// <summary>Interval in milliseconds at which a point is written to the file even if the revision has not
+    /// changed.</summary>
     private const long IdleWrite = 60_000;
 
     /// <summary>A time before all points counts as wrong for this long. After that, the points do.</summary>

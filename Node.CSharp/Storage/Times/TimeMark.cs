@@ -4,13 +4,15 @@ namespace Kv.Node.Storage.Times;
 
 /// <summary>The second in which some log entries were written.</summary>
 /// <param name="Second">Seconds since 1970.</param>
-/// <param name="LeaderTerm">The term in which a member appended them as the leader, or one of the constants.</param>
+/// <param name="LeaderTerm">The term in which a member appended them as the leader, or one of the
+/// constants.</param>
 internal readonly record struct TimeMark(long Second, ulong First, ulong Last, ulong LeaderTerm)
 {
     /// <summary>The member found them by reading.</summary>
     public const ulong Read = 0;
 
-    /// <summary>They arrived during the read at the beginning of the second, and may belong to the previous one.</summary>
+    /// <summary>They arrived during the read at the beginning of the second, and may belong to the previous
+    /// one.</summary>
     public const ulong Estimated = long.MaxValue;
 
     public const int Bytes = 4 * sizeof(long);

@@ -35,7 +35,8 @@ internal sealed class TimesFile : IDisposable
     /// <summary>The marks in the file when it was opened.</summary>
     public IReadOnlyList<TimeMark> Marks { get; private set; } = [];
 
-    /// <summary>A description of damage found when the file was opened, for the log; null if there was none.</summary>
+    /// <summary>A description of damage found when the file was opened, for the log; null if there was
+    /// none.</summary>
     public string? Damage { get; private set; }
 
     /// <summary>True if the file has a quarter more records than the memory, and is due for a
@@ -45,7 +46,8 @@ internal sealed class TimesFile : IDisposable
     /// <summary>"KVTIMES" and the format version.</summary>
     private static ReadOnlySpan<byte> Header => "KVTIMES\x01"u8;
 
-    /// <summary>Opens or creates the file. Rewrites it if it contains many more points than are kept in memory.</summary>
+    /// <summary>Opens or creates the file. Rewrites it if it contains many more points than are kept in
+    /// memory.</summary>
     /// <param name="clusterId">Salvaged data continues as a new cluster, for which the marks of the old log
     /// are wrong.</param>
     public static TimesFile Open(IDisk disk, string path, ulong clusterId = 0)
@@ -136,10 +138,12 @@ internal sealed class TimesFile : IDisposable
     private static void AddChecksum(Span<byte> record) =>
         BinaryPrimitives.WriteUInt32LittleEndian(record[^4..], Crc32C.Append(0, record[..^4]));
 
-    private static bool TryRead(ReadOnlySpan<byte> record, List<RevisionPoint> before, out RevisionPoint point)
+    private static bool TryRead(
+        ReadOnlySpan<byte> record, List<RevisionPoint> before, out RevisionPoint point)
     {
         point = new RevisionPoint(
-            BinaryPrimitives.ReadInt64LittleEndian(record), BinaryPrimitives.ReadInt64LittleEndian(record[8..]));
+            BinaryPrimitives.ReadInt64LittleEndian(record),
+            BinaryPrimitives.ReadInt64LittleEndian(record[8..]));
         return IsIntact(record)
             && (before.Count == 0 || (point.Time > before[^1].Time && point.Revision >= before[^1].Revision));
     }
