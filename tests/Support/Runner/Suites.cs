@@ -79,6 +79,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("extended", Computing, Xunit("tests/Unit/Checking.Tests")),
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
 
+        ("remoting", Clusters, OnMachines("Remoting", "Cluster", "Disasters", "Years")),
         Live("interop", "Compat", "-interop"),
         Live("system packages", "Compat", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
@@ -109,7 +110,6 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
             IsRoot = true,
             Variables = NativeNode,
         }),
-        ("remoting", Alone, OnMachines("Remoting", "Cluster", "Disasters", "Years")),
     ];
 
     public IEnumerable<Job> In(Phase phase)
