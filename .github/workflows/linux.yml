@@ -58,7 +58,7 @@ jobs:
       matrix:
         tier: [standard, extended, faults, interop, system, long, remoting, chart, packages, native, windows, mutants]
     env:
-      KV_TEST_SEED: ${{ github.run_number }}
+      TEST_SEED: ${{ github.run_number }}
     steps:
       - uses: actions/checkout@v5
         with:

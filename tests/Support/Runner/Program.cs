@@ -23,11 +23,11 @@ if (!OperatingSystem.IsLinux() && (programs.Length > 0 || names.Contains("mutant
 Console.WriteLine(
     $"This takes about {Tier.MinutesOf(names)} minutes on two cores, including the first build.");
 if (tiers.Any(tier => tier.Name == "long")
-    && Environment.GetEnvironmentVariable("KV_TEST_SEED") is null or "")
+    && Environment.GetEnvironmentVariable("TEST_SEED") is null or "")
 {
     var seed = $"{Random.Shared.Next()}";
-    Environment.SetEnvironmentVariable("KV_TEST_SEED", seed);
-    Console.WriteLine($"To repeat this run, set KV_TEST_SEED={seed}");
+    Environment.SetEnvironmentVariable("TEST_SEED", seed);
+    Console.WriteLine($"To repeat this run, set TEST_SEED={seed}");
 }
 
 var suites = new Suites(tiers);

@@ -1,4 +1,4 @@
-// Gives all properties a fixed seed, so that a run can be repeated. KV_TEST_SEED replaces it.
+// Gives all properties a fixed seed, so that a run can be repeated. TEST_SEED replaces it.
 module Kv.Core.Tests.Seeding
 
 open System
@@ -7,7 +7,7 @@ open FsCheck.FSharp
 open FsCheck.Xunit
 
 let private seed () : uint64 =
-    match Environment.GetEnvironmentVariable "KV_TEST_SEED" with
+    match Environment.GetEnvironmentVariable "TEST_SEED" with
     | null
     | "" -> 1UL
     | text -> uint64 text
