@@ -22,9 +22,9 @@ if (EnvironmentProxy.Find() is { } proxy)
 
 try
 {
-    if (WarmUp.IsNative && !OperatingSystem.IsWindows())
+    if (WarmUp.IsNative && OperatingSystem.IsLinux())
     {
-        CollectorSettings.Apply();
+        RuntimeVariables.Apply();
     }
 
     args = args switch

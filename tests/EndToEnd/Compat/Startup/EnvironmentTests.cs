@@ -161,6 +161,25 @@ public sealed class EnvironmentTests
         Assert.Contains("Server GC", threads, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_variable_enables_crash_dumps()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        var dump = Path.Combine(node.DataDirectory, "dump");
+        node.Environment["DOTNET_DbgEnableMiniDump"] = "1";
+        node.Environment["DOTNET_DbgMiniDumpType"] = "1";
+        node.Environment["DOTNET_DbgMiniDumpName"] = dump;
+        await node.Start().WhenReadyAsync();
+
+        await Command.RunAsync("sh", "-c", $"kill -SEGV {node.Process!.Pid}");
+
+        await Eventually.Holds(
+            () => node.Process.Log.Contains("Dump successfully written", StringComparison.Ordinal),
+            "the dump is written");
+        Assert.True(File.Exists(dump));
+    }
+
     /// <summary>On a starved machine, a thread with a lower priority stands still for seconds, and a collection waits for it.</summary>
     [Fact]
     public async Task All_threads_have_the_same_priority()
