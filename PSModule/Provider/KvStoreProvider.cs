@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
@@ -99,12 +100,12 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         return [.. found];
     }
 
-    /// <summary>Adds a trailing slash for an empty child. PowerShell then treats the path as the root of a drive, and not as an
-    /// item with the same name in the parent.</summary>
+    /// <summary>Appends the system's separator for an empty child. Only then does PowerShell treat the path
+    /// as the root of a drive, and not as an item with the same name in the parent.</summary>
     protected override string MakePath(string parent, string child)
     {
         var path = KvPath.Join(KvPath.Names(parent).Concat(KvPath.Names(child)));
-        return child.Length == 0 && path.Length > 0 ? path + KvPath.Separator : path;
+        return child.Length == 0 && path.Length > 0 ? path + Path.DirectorySeparatorChar : path;
     }
 
     /// <summary>Keeps a leading slash. The result follows the name of a drive, and without the slash it would be relative to the
@@ -112,9 +113,20 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     protected override string GetParentPath(string path, string? root)
     {
         var names = KvPath.Names(path);
-        return names.Length == KvPath.Names(root).Length
-            ? string.Empty
-            : (path[0] is KvPath.Separator or '\\' ? "/" : string.Empty) + KvPath.Join(KvPath.Parent(names));
+        if (names.Length == KvPath.Names(root).Length)
+        {
+            return string.Empty;
+        }
+
+        var parent = KvPath.Join(KvPath.Parent(names));
+        if (path[0] is KvPath.Separator or '\\')
+        {
+            return KvPath.Separator + parent;
+        }
+
+        // On Windows, PowerShell writes a path and the drive's root with backslashes, and then takes parents
+        // until both are equal.
+        return path.Contains("/") ? parent : parent.Replace(KvPath.Separator, Path.DirectorySeparatorChar);
     }
 
     /// <inheritdoc/>

@@ -264,6 +264,19 @@ Describe 'A new drive' -Tag Extended {
         { Set-Location nothing } | Should -Throw
     }
 
+    It 'can have a prefix of several folders' {
+        $null = Connect-KvCluster $endpoints -Drive kv -Prefix root/a/b/
+        Set-Content kv:/c/d/e 1
+        (Get-KvKey root/ -Prefix).Key | Should -Be root/a/b/c/d/e
+        (Get-Item kv:/c/*/e).Value | Should -Be '1'
+        Set-Location kv:/c/d
+        Get-Content e | Should -Be '1'
+        Set-Location ../..
+        (Get-CurrentPath), (Get-ChildItem).Name | Should -BeExactly kv:/, c
+        Remove-Item c -Recurse -Force
+        Get-Count | Should -Be 0
+    }
+
     It 'needs an unused name' {
         { Connect-KvCluster $endpoints -Drive Variable } | Should -Throw -ErrorId 'DriveAlreadyExists,*'
         { Connect-KvCluster $endpoints -Prefix a/ } | Should-FailOnce KvParameterConflict
