@@ -26,8 +26,6 @@ public sealed class SituationTests : IDisposable
     [InlineData("restore.unfinished", "refuse", "failed", "was interrupted")]
     [InlineData("salvage-replace.unfinished", "refuse", "failed", "was interrupted")]
     [InlineData("forced without data", "refuse", "failed", "requires the data directory of a member")]
-    [InlineData("hosts of two clusters", "refuse", "failed", "the hosts belong to different clusters")]
-    [InlineData("hosts of another cluster", "recover", "warning", "--join lists another one")]
     [InlineData("silent members", null, "warning", "no other member in --initial-cluster responded")]
     public async Task The_check_and_the_start_agree(
         string situation, string? start, string grade, string text)
@@ -56,6 +54,14 @@ public sealed class SituationTests : IDisposable
                 grade == "failed" ? $"{finding["text"]}" : text, node.Log, StringComparison.Ordinal);
         }
     }
+
+    /// <summary>These situations need TLS.</summary>
+    [Theory]
+    [Trait("Wine", "unsupported")]
+    [InlineData("hosts of two clusters", "refuse", "failed", "the hosts belong to different clusters")]
+    [InlineData("hosts of another cluster", "recover", "warning", "--join lists another one")]
+    public Task They_also_agree_about_joining(string situation, string start, string grade, string text) =>
+        The_check_and_the_start_agree(situation, start, grade, text);
 
     [Fact]
     public async Task The_report_has_the_facts_of_a_stopped_member_and_guesses_none_of_a_running_one()

@@ -23,9 +23,10 @@ trap clean_up EXIT
 
 # Without the overrides, Wine offers to download Mono and Gecko.
 WINEDLLOVERRIDES=mscoree,mshtml= "$wine/wine64" wineboot --init
-# Wine has no ICU, and sometimes drops a connection when a pool thread exits. Services get their variables from the registry.
+# Wine has no ICU, and sometimes drops a connection when a pool thread exits. It loses the AVX-512 registers of a
+# thread that the garbage collector suspends, which corrupts data. Services get their variables from the registry.
 for variable in DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_ThreadsToKeepAlive=1000 \
-  'DOTNET_ROOT=C:\Program Files\dotnet'; do
+  DOTNET_EnableAVX512=0 'DOTNET_ROOT=C:\Program Files\dotnet'; do
   "$wine/wine64" reg add 'HKLM\System\CurrentControlSet\Control\Session Manager\Environment' /v "${variable%=*}" /d "${variable#*=}" /f >/dev/null
 done
 # Shut down: after the first boot, new services are found only intermittently.

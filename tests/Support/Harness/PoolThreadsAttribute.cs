@@ -1,10 +1,7 @@
 using System.Reflection;
-using Kv.Node.Tests;
 using Xunit.Sdk;
 
-[assembly: PoolThreads]
-
-namespace Kv.Node.Tests;
+namespace Harness;
 
 /// <summary>Continues tests on the thread pool under Wine and Windows. xunit starts a new thread after each await, and Wine reports
 /// the end of a stream if data arrives just as the thread that began the read exits.</summary>
