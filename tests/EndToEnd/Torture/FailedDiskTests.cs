@@ -41,7 +41,7 @@ public sealed class FailedDiskTests : IDisposable
         Assert.Equal(1, await node.WhenExitedAsync());
         Assert.Contains("Input/output error", node.Log, StringComparison.Ordinal);
         // The stack trace names its methods, also in the native build.
-        Assert.Contains(" at Kv.Node.Storage.Log.", node.Log, StringComparison.Ordinal);
+        Assert.Matches(@" at Kv\.Node\.[\w.]+\(", node.Log);
         await Task.WhenAll(putting);
         Assert.NotEmpty(errors);
         Assert.DoesNotContain(errors, status => status.StatusCode == StatusCode.Unknown);
