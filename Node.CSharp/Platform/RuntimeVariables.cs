@@ -57,7 +57,7 @@ internal static partial class RuntimeVariables
             return;
         }
 
-        if (corrections.All(variable => SetVariable(variable.Key, variable.Value, overwrite: 1) == 0))
+        if (corrections.All(variable => NativeEnvironment.TrySet(variable.Key, variable.Value)))
         {
             _ = Execute(GetAuxiliaryValue(StartedPath), [.. Environment.GetCommandLineArgs(), null]);
         }
@@ -91,10 +91,6 @@ internal static partial class RuntimeVariables
 
     [LibraryImport("libc", EntryPoint = "getauxval")]
     private static partial nint GetAuxiliaryValue(nuint type);
-
-    [LibraryImport(
-        "libc", EntryPoint = "setenv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SetVariable(string name, string value, int overwrite);
 
     [LibraryImport(
         "libc", EntryPoint = "execv", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

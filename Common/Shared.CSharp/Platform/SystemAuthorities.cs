@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 
 namespace Kv.Node.Platform;
@@ -6,7 +5,7 @@ namespace Kv.Node.Platform;
 /// <summary>On Linux, .NET parses all of the system's certificate authorities before it builds its first
 /// chain, even if it must not trust them.</summary>
 [SupportedOSPlatform("linux")]
-internal static partial class SystemAuthorities
+internal static class SystemAuthorities
 {
     /// <summary>Hides them from this process for good. Call this before the first use of TLS.</summary>
     public static void Hide()
@@ -15,10 +14,7 @@ internal static partial class SystemAuthorities
         {
             // This makes .NET copy the environment, and child processes get that copy.
             Environment.SetEnvironmentVariable(name, Environment.GetEnvironmentVariable(name));
-            _ = SetForLibraries(name, "/dev/null", overwrite: 1);
+            _ = NativeEnvironment.TrySet(name, "/dev/null");
         }
     }
-
-    [LibraryImport("libc", EntryPoint = "setenv", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int SetForLibraries(string name, string value, int overwrite);
 }
