@@ -24,7 +24,7 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
         "del k/{f} --prev-kv", "del none", "lease grant 600", "lease grant 600 -w simple", "put leased-{f} 1 --lease={lease}", "lease timetolive {lease}",
         "lease timetolive {lease} --keys", "lease list", "lease keep-alive {lease} --once", "lease revoke {lease}", "lease timetolive {lease}",
         "put w-{f} 1", "watch w-{f} --rev=3 --prev-kv -- false",
-        "member add l --learner --peer-urls=http://127.0.0.1:1", "member list -w simple",
+        "member add l --learner --peer-urls={peer}", "member list -w simple",
         "member remove {learner}", "member list", "mem li --hex", "endpoint health", "endpoint status", "endpoint hashkv --rev=5", "alarm list",
         "auth status", "role add r-{f}", "role grant-permission r-{f} read a", "role grant-permission r-{f} write a b",
         "role grant-permission r-{f} readwrite k --prefix", "role grant-permission r-{f} read z --from-key", "role get r-{f}", "role list",
@@ -37,14 +37,15 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
     [
         // Flags before their command
         "--prefix=true --limit 1 get k", "--rev 3 --prefix=true get simple", "--prev-kv=true put simple again", "endpoint --cluster health",
-        "member --peer-urls http://127.0.0.1:1 --learner=true add l", "member list", "member remove {learner}",
+        "member --peer-urls {peer} --learner=true add l", "member list", "member remove {learner}",
 
         // Words that parsers of command lines give a meaning, and an empty key
         "put  x", "get  --prefix --limit=1", "put a:b c=d=", "get a:b", "put @a [b]", "get @a", "put flag --prev-kv true", "get --limit 1 -w=simple flag",
         "put nothing --ignore-value", "put a v --lease=77", "get k/a k/t", "get k --prefix --print-value-only", "get k --prefix --sort-by=VALUE --order=DESCEND",
         "get k --prefix --sort-by=CREATE", "get --prefix --rev=3 simple", "get simple --rev=99999", "get simple --consistency=s",
         "txn |create(\"x\") = \"0\"\nversion(\"x\") < \"1\"\n\nget \"k\"\n\n\n", "txn |\nput d 1\nput d 2\n\n\n", "txn -i |\nget simple\n\n\n", "del k/ --prefix --prev-kv",
-        "lease revoke 99", "lease keep-alive --once 99", "member add l --learner --peer-urls=http://127.0.0.1:1", "member promote {learner}",
+        "lease revoke 99", "lease keep-alive --once 99",
+        "member add l --learner --peer-urls={peer}", "member promote {learner}",
         "member remove {learner}", "member remove {learner}", "move-leader 77", "endpoint health --cluster", "endpoint hashkv --cluster --rev=5", "alarm disarm",
         "defrag", "defrag --cluster", "compaction 3", "compaction 3", "compaction 99999", "get simple --rev=2", "watch simple --rev=2",
         "auth enable", "role add r", "role add r", "role grant-permission nobody read a", "role get nobody",
@@ -71,6 +72,8 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
         "user add", "user add :x", "user delete", "user get", "user list x", "user grant-role a", "user revoke-role a", "auth enable x", "snapshot save",
         "check perf --load=z", "check datascale --load=z", "--cert= get a",
     ];
+
+    private int _commandCount;
 
     [Fact]
     public async Task Every_command_prints_the_same_as_etcdctl()
@@ -106,6 +109,9 @@ public sealed partial class EtcdctlComparisonTests(Servers servers) : IClassFixt
 
     private async Task CompareAsync(Pair pair, string command, string format, StringBuilder mistakes)
     {
+        // etcd derives a member's id from its URL and the current second, and refuses a removed member's id.
+        var peer = $"http://127.0.{++_commandCount / 256}.{_commandCount % 256}:1";
+        command = command.Replace("{peer}", peer, StringComparison.Ordinal);
         var parts = command.Replace("{f}", format, StringComparison.Ordinal).Split('|', 2);
         var (line, input) = (parts[0].TrimEnd(), parts.ElementAtOrDefault(1) ?? "");
         var running = RunEtcdctlAsync(input, pair.Etcdctl.Arguments(line, format));
