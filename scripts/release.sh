@@ -24,7 +24,7 @@ trap 'rm -rf "$work" $new' EXIT
 check_glibc() { # archive
   local file needed
   tar -C "$work" -xzf "$1"
-  for file in "$work"/*/{kvnode,kvctl,*.so}; do
+  for file in "$work"/*/{kvnode,kvctl,createdump,*.so}; do
     [ -e "$file" ] || continue
     needed=$(readelf --version-info "$file" | sed -nE 's/.*GLIBC_2\.([0-9]+).*/\1/p' | sort -n | tail -n 1)
     ((needed <= 28)) || fail "${file#"$work/"} needs glibc 2.$needed, but must run on 2.28; use Microsoft's build of the SDK"

@@ -11,9 +11,6 @@ internal static partial class RuntimeVariables
     /// <summary>AT_EXECFN: the path as it was started, so that the process keeps a link's name.</summary>
     private const nuint StartedPath = 31;
 
-    /// <summary>The only type of crash dump that the native runtime can write.</summary>
-    private const string FullDump = "4";
-
     [GeneratedRegex("^(DOTNET|COMPlus)_")]
     private static partial Regex Prefix { get; }
 
@@ -69,11 +66,6 @@ internal static partial class RuntimeVariables
 
     private static string Correct(string setting, string value, Action<string> warn)
     {
-        if (setting == "DbgMiniDumpType")
-        {
-            return FullDump;
-        }
-
         if (!NumericSetting.IsMatch(setting) || Number.Match(value) is not { Success: true } number)
         {
             return value;

@@ -42,6 +42,7 @@ public sealed class PackageTests : IDisposable
         {
             await Command.RunAsync($"{build}/install-service.sh", "--root", root);
             await Command.RunAsync($"{root}/usr/local/bin/kvnode", "--version");
+            Assert.True(File.Exists($"{root}/usr/local/lib/kvnode/createdump"));
             Assert.Equal(build == native, Directory.GetFiles($"{root}/usr/local/lib/kvnode", "*.dll") is []);
         }
     }
@@ -173,6 +174,8 @@ public sealed class PackageTests : IDisposable
         {
             await Command.RunAsync("tar", "-C", root, "-xf", Blob(layer!));
         }
+
+        Assert.True(File.Exists($"{root}/app/createdump"));
 
         // Every container engine provides this device.
         await Command.RunAsync("mknod", "-m", "666", Path.Combine(root, "dev/urandom"), "c", "1", "9");

@@ -172,7 +172,8 @@ public sealed class EnvironmentTests
         node.Environment["DOTNET_DbgMiniDumpName"] = dump;
         await node.Start().WhenReadyAsync();
 
-        await Command.RunAsync("sh", "-c", $"kill -SEGV {node.Process!.Pid}");
+        // This is how systemd's watchdog stops a node.
+        await Command.RunAsync("kill", "-ABRT", $"{node.Process!.Pid}");
 
         await Eventually.Holds(
             () => node.Process.Log.Contains("Dump successfully written", StringComparison.Ordinal),
