@@ -8,8 +8,8 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 dir=${dir:-artifacts/kvnode-native} rid=${2:-}
 compilers=(clang gcc)
-# Stack traces name their methods without debug symbols, which would take a quarter of the time.
-options=(-c Release -v quiet --nologo -p:AsNative=true -p:NativeDebugSymbols=false)
+# Only crash dumps need the debug symbols, so they stay in Node.CSharp/bin.
+options=(-c Release -v quiet --nologo -p:AsNative=true -p:CopyOutputSymbolsToPublishDirectory=false)
 # With another C library, clang no longer finds libgcc.
 [ -z "${KV_SYSROOT:-}" ] || compilers=(gcc)
 if [ "$rid-$(uname -m)" = linux-arm64-x86_64 ]; then

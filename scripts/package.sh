@@ -44,9 +44,10 @@ build_native() ( # directory, RID, dotnet publish options...
 
 for rid in "${rids[@]}"; do
   name=kvnode-$version-$rid
-  rm -rf "artifacts/$name"
+  rm -rf "artifacts/$name" "$packages/$name.dbg.gz"
   if is_native "$rid"; then
     build_native "artifacts/$name" "$rid"
+    gzip -nc Node.CSharp/bin/native/Release/*/"$rid"/native/kvnode.dbg >"$packages/$name.dbg.gz"
   else
     echo "building the portable kvnode for ${rid%-portable}"
     dotnet publish $project "${quiet[@]}" -r "${rid%-portable}" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"

@@ -50,6 +50,7 @@ for rid; do
     linux-arm64) cp "$prefix-$rid.tar.gz" "$prefix-image-arm64.tar" $new ;;
     *) cp "$prefix-$rid.tar.gz" $new ;;
   esac
+  [ ! -e "$prefix-$rid.dbg.gz" ] || cp "$prefix-$rid.dbg.gz" $new
 done
 "$tools/bin/helm" package deploy/helm/kv --app-version "$version" --destination $new >/dev/null
 (cd $new && sha256sum -- *) >"$work/SHA256SUMS"

@@ -1,4 +1,4 @@
-// Gives DOTNET_DbgEnableMiniDump the same effect in the native build as in the portable one. The native
+// Implements DOTNET_DbgEnableMiniDump for the native build: a fatal signal writes one dump. The native
 // runtime misses most fatal signals, such as the SIGABRT of systemd's watchdog, writes only full dumps, and
 // does not find createdump through a link or the PATH.
 //

@@ -23,7 +23,7 @@ public sealed class PackageTests : IDisposable
         await InstalledServiceRuns(unpacked);
         await ToolRuns(Path.GetFileName(unpacked).Split('-')[1]);
         await ModuleRuns();
-        await ImageRuns();
+        await ImageRuns(unpacked);
     }
 
     [Theory]
@@ -45,6 +45,19 @@ public sealed class PackageTests : IDisposable
             Assert.True(File.Exists($"{root}/usr/local/lib/kvnode/createdump"));
             Assert.Equal(build == native, Directory.GetFiles($"{root}/usr/local/lib/kvnode", "*.dll") is []);
         }
+    }
+
+    [Fact]
+    public async Task The_symbols_belong_to_the_native_program_and_name_its_methods()
+    {
+        var unpacked = await UnpackAsync("linux-x64");
+        var symbols = $"{unpacked}/kvnode.dbg";
+        File.Copy(Only("kvnode-*-linux-x64.dbg.gz"), $"{symbols}.gz");
+        await Command.RunAsync("gunzip", $"{symbols}.gz");
+
+        Assert.Equal(await BuildIdAsync($"{unpacked}/kvnode"), await BuildIdAsync(symbols));
+        Assert.Contains("NodeHost__RunAsync", await Command.RunAsync(
+            "sh", "-c", "nm \"$0\" | grep NodeHost", symbols), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -162,7 +175,7 @@ public sealed class PackageTests : IDisposable
 
     /// <summary>Runs the image like a container engine: with its layers, user, directory, variables and entry point, and the
     /// operator's flags.</summary>
-    private async Task ImageRuns()
+    private async Task ImageRuns(string unpacked)
     {
         var image = Path.Combine(_directory, "image");
         var root = Path.Combine(_directory, "container");
@@ -176,6 +189,7 @@ public sealed class PackageTests : IDisposable
         }
 
         Assert.True(File.Exists($"{root}/app/createdump"));
+        Assert.Equal(await BuildIdAsync($"{unpacked}/kvnode"), await BuildIdAsync($"{root}/app/kvnode"));
 
         // Every container engine provides this device.
         await Command.RunAsync("mknod", "-m", "666", Path.Combine(root, "dev/urandom"), "c", "1", "9");
@@ -207,6 +221,9 @@ public sealed class PackageTests : IDisposable
         string Blob(JsonNode descriptor) => Path.Combine(image, "blobs", ((string)descriptor["digest"]!).Replace(':', '/'));
         static JsonNode Read(string path) => JsonNode.Parse(File.ReadAllText(path))!;
     }
+
+    private static Task<string> BuildIdAsync(string file) =>
+        Command.RunAsync("sh", "-c", "LC_ALL=C readelf --notes \"$0\" | grep 'Build ID'", file);
 
     private static string Only(string pattern) =>
         Directory.Exists(Packages) && Directory.GetFiles(Packages, pattern) is [var one]
