@@ -8,10 +8,21 @@ namespace Kv.PowerShell.Provider;
 public sealed class KvDrive : PSDriveInfo
 {
     internal KvDrive(PSDriveInfo drive, string root, KvConnection connection)
-        : base(drive.Name, drive.Provider, root, drive.Description, drive.Credential) => Connection = connection;
+        : base(drive.Name, drive.Provider, WithSlash(root), drive.Description, drive.Credential)
+    {
+        Root = root;
+        Connection = connection;
+    }
+
+    /// <summary>The path of the drive's prefix.</summary>
+    public new string Root { get; }
 
     /// <summary>The connection of the drive.</summary>
     public KvConnection Connection { get; internal set; }
+
+    /// <summary>PowerShell cuts the root's text off the start of a path on the drive. Without the slash, the
+    /// root app would turn kv:/apps into kv:/s, and kv:/app into the whole drive.</summary>
+    private static string WithSlash(string root) => root.Length == 0 ? root : root + KvPath.Separator;
 }
 
 /// <summary>Additional parameters of New-PSDrive.</summary>

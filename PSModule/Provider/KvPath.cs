@@ -88,6 +88,10 @@ internal static class KvPath
         return name.ToString();
     }
 
+    /// <summary>Another spelling of the same name.</summary>
+    public static string FullyEscaped(string name) =>
+        name == EmptyName ? name : Escape + BitConverter.ToString(ToKey(name)).Replace('-', Escape);
+
     /// <summary>The key prefixes to read for a pattern. Patterns are case-insensitive but keys are not, so there may be several,
     /// in key order; they are shortened to limit their number.</summary>
     public static List<byte[]> Beginnings(string pattern)
@@ -106,6 +110,13 @@ internal static class KvPath
         }
 
         return starts.ConvertAll(KvText.Encode);
+    }
+
+    /// <summary>Returns whether ".." leads above the start of a path.</summary>
+    public static bool LeavesRoot(string[] names)
+    {
+        // No name is empty, so this one marks the start.
+        return Resolve([string.Empty, .. names]).FirstOrDefault() is not "";
     }
 
     /// <summary>Resolves "." and ".." in a path.</summary>

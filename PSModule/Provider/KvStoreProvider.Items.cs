@@ -293,7 +293,7 @@ public sealed partial class KvStoreProvider
     /// the command's arguments.</summary>
     private void RequireOneCluster()
     {
-        var command = (InvocationInfo?)Engine.Get(Engine.Get(this, "Context")!, "MyInvocation");
+        var command = Command;
         var paths = (command?.BoundParameters ?? [])
             .Where(static argument => argument.Key is "Path" or "LiteralPath" or "Destination")
             .SelectMany(static argument => LanguagePrimitives.ConvertTo<string[]>(argument.Value) ?? []);
@@ -315,8 +315,8 @@ public sealed partial class KvStoreProvider
     private void Transfer(string path, string target, bool recurse, bool isMove)
     {
         var source = Probe(path);
-        var (from, to) = (KvPath.ToKey(path), KvPath.ToKey(target));
-        List<(byte[] From, byte[] To)> pairs = source.Row is null ? [] : [(from, to)];
+        var (from, to) = (KvPath.ToFolder(path), KvPath.ToFolder(target));
+        List<(byte[] From, byte[] To)> pairs = source.Row is { } own ? [(own.Key, KvPath.ToKey(target))] : [];
         if (recurse && source.IsFolder)
         {
             // The transactions read the values.

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
@@ -43,6 +42,9 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
+    private InvocationInfo? Command =>
+        (InvocationInfo?)Engine.Get(Engine.Get(this, "Context")!, "MyInvocation");
+
     /// <inheritdoc/>
     public void Dispose() => _stop.Cancel();
 
@@ -52,9 +54,10 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     /// <summary>Uses the root as the prefix of all keys on the drive, such as /registry or app/.</summary>
     protected override PSDriveInfo? NewDrive(PSDriveInfo drive)
     {
-        if (drive is KvDrive)
+        if (drive is KvDrive own)
         {
-            return drive;
+            // PowerShell has resolved the root against the current location, which may be on another drive.
+            return new KvDrive(own, own.Root, own.Connection);
         }
 
         try
@@ -100,46 +103,6 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         return [.. found];
     }
 
-    /// <summary>Appends the system's separator for an empty child. Only then does PowerShell treat the path
-    /// as the root of a drive, and not as an item with the same name in the parent.</summary>
-    protected override string MakePath(string parent, string child)
-    {
-        var path = KvPath.Join(KvPath.Names(parent).Concat(KvPath.Names(child)));
-        return child.Length == 0 && path.Length > 0 ? path + Path.DirectorySeparatorChar : path;
-    }
-
-    /// <summary>Keeps a leading slash. The result follows the name of a drive, and without the slash it would be relative to the
-    /// current location.</summary>
-    protected override string GetParentPath(string path, string? root)
-    {
-        var names = KvPath.Names(path);
-        if (names.Length == KvPath.Names(root).Length)
-        {
-            return string.Empty;
-        }
-
-        var parent = KvPath.Join(KvPath.Parent(names));
-        if (path[0] is KvPath.Separator or '\\')
-        {
-            return KvPath.Separator + parent;
-        }
-
-        // On Windows, PowerShell writes a path and the drive's root with backslashes, and then takes parents
-        // until both are equal.
-        return path.Contains("/") ? parent : parent.Replace(KvPath.Separator, Path.DirectorySeparatorChar);
-    }
-
-    /// <inheritdoc/>
-    protected override string GetChildName(string path) => KvPath.Names(path).LastOrDefault() ?? string.Empty;
-
-    /// <inheritdoc/>
-    protected override string NormalizeRelativePath(string path, string basePath)
-    {
-        var names = KvPath.Resolve(KvPath.Names(path));
-        var from = KvPath.Resolve(KvPath.Names(basePath));
-        return KvPath.Join(names.Take(from.Length).SequenceEqual(from) ? names.Skip(from.Length) : names);
-    }
-
     /// <summary>Reads the item at a path. The root of a drive is always a folder.</summary>
     private ItemProbe Probe(string path)
     {
@@ -166,9 +129,6 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         var connection = (PSDriveInfo as KvDrive)?.Connection ?? KvSession.Current?.Default;
         return base.ShouldProcess(Printable.Text($"{target} in {connection}"), Printable.Text(action));
     }
-
-    private bool IsRoot(string path) =>
-        KvPath.Names(path).SequenceEqual(KvPath.Names(PSDriveInfo?.Root ?? string.Empty));
 
     private T Send<T>(Func<KvClient, KvCall, Task<T>> request)
     {

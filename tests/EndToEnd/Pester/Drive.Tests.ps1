@@ -277,6 +277,71 @@ Describe 'A new drive' -Tag Extended {
         Get-Count | Should -Be 0
     }
 
+    Context 'with the prefix <Prefix>' -ForEach @(
+        @{ Prefix = 'root/'; Folders = 'c/', 'c/d/', 'roots/' }
+        @{ Prefix = 'root/a/'; Folders = 'c/', 'c/d/', 'root/', 'root/ab/' }
+    ) {
+        BeforeEach {
+            $null = Connect-KvCluster $endpoints -Drive kv -Prefix $Prefix
+            foreach ($folder in $Folders + '') { Set-KvKey "$Prefix${folder}x" "${folder}x" }
+        }
+
+        It 'resolves absolute and relative paths in every folder' {
+            (Get-PSDrive kv).Root | Should -BeExactly $Prefix.TrimEnd('/')
+            (Get-Item kv:/).PSParentPath | Should -BeNullOrEmpty
+            foreach ($folder in $Folders) {
+                Set-Location "kv:/$folder"
+                Get-CurrentPath | Should -BeExactly "kv:/$folder".TrimEnd('/')
+                foreach ($path in "kv:/${folder}x", "kv:/${folder}x*".Replace('/', '\'), 'x', './x*') {
+                    Get-Content $path | Should -BeExactly "${folder}x"
+                }
+                Resolve-Path ../x -Relative | Should -BeExactly ../x
+                Get-Content ../x | Should -BeExactly ($folder -replace '\w+/$', 'x')
+            }
+        }
+
+        It 'accepts a whole key as a path, unless a folder has the name of the prefix' {
+            Set-Location kv:/
+            Get-Content (Get-Item x) | Should -BeExactly x
+            if ($PSVersionTable.PSVersion -ge '7.4') {
+                Resolve-Path kv:/c/x -Relative -RelativeBasePath kv:/ | Should -BeExactly ./c/x
+            }
+            Set-KvKey "$Prefix${Prefix}x" twin
+            Get-Content "kv:/${Prefix}x" | Should -BeExactly twin
+            Set-Location "kv:/$Prefix"
+            Get-Content * | Should -BeExactly twin
+            Get-Content ../x | Should -BeExactly ($Prefix -replace '\w+/$', 'x')
+
+            Set-Location kv:/
+            Remove-Item "kv:/$Prefix" -Recurse -Force
+            Get-Count | Should -Be ($Folders.Count + 1)
+        }
+
+        It 'removes nothing for a path outside the drive' {
+            { Remove-Item kv:/../missing -Recurse -Force -ErrorAction Continue } | Should -Throw '*outside the drive*'
+            Get-Count | Should -Be ($Folders.Count + 1)
+        }
+    }
+
+    It 'refuses a path outside a drive without a prefix' {
+        $null = Connect-KvCluster $endpoints -Drive kv
+        { Get-Item kv:/root/../../missing -ErrorAction Continue } | Should -Throw '*outside the drive*'
+    }
+
+    It 'does not take its prefix from the current location' {
+        Set-KvKey root/a/x 1
+        Set-Location kv:/a
+        $null = Connect-KvCluster $endpoints -Drive whole
+        Get-ChildItem whole:/ -Name | Should -Contain root
+    }
+
+    It 'copies all keys of a drive without a prefix into a folder' {
+        Set-KvKey root/x 1
+        $null = Connect-KvCluster $endpoints -Drive kv
+        Copy-Item kv:/ kv:/root/copy -Recurse
+        (Get-KvKey root/copy/root/x).Value | Should -Be '1'
+    }
+
     It 'needs an unused name' {
         { Connect-KvCluster $endpoints -Drive Variable } | Should -Throw -ErrorId 'DriveAlreadyExists,*'
         { Connect-KvCluster $endpoints -Prefix a/ } | Should-FailOnce KvParameterConflict
