@@ -5,8 +5,7 @@ namespace Kv.Client.Transport;
 /// <summary>Checks that a member belongs to the cluster of a profile.</summary>
 internal static class ClusterCheck
 {
-    /// <summary>Marks calls that must not open a connection, which may lead to another cluster. Servers
-    /// ignore it.</summary>
+    /// <summary>Marks calls that may use only a checked connection. Servers ignore it.</summary>
     public const string Header = "kv-cluster-checked";
 
     /// <returns>The headers for calls to the member.</returns>

@@ -89,5 +89,5 @@ internal sealed class Dialer(ClientSettings settings, Endpoint endpoint)
     }
 }
 
-/// <summary>An endpoint did not accept a connection, so no request was sent.</summary>
+/// <summary>The request was not sent, because it had no usable connection.</summary>
 internal sealed class DialException(string message) : IOException(message);

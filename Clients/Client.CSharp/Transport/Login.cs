@@ -21,6 +21,8 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
 
     private readonly Lock _gate = new();
     private volatile Task<Headers>? _headers;
+    private volatile string? _token;
+    private volatile bool _isClusterChecked;
 
     public bool CanRenew => settings is { User.Length: > 0, Token.Length: 0 };
 
@@ -84,12 +86,34 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
         }
     }
 
+    /// <summary>A login does not outlive its connection. The next one may lead to another cluster, or to a
+    /// restored etcd, which does not reject the token but waits for the log to reach that login.</summary>
+    public void NoteNewConnection()
+    {
+        _token = null;
+        _isClusterChecked = false;
+        Forget();
+    }
+
+    /// <summary>Returns whether a header of the request comes from an earlier login.</summary>
+    public bool IsOutdated(string header, HttpRequestMessage request) => header switch
+    {
+        "token" => CanRenew && request.Headers.NonValidated[header].ToString() != _token,
+        ClusterCheck.Header => !_isClusterChecked,
+        _ => false,
+    };
+
     private async Task<Headers> OpenAsync()
     {
         var headers = CanRenew ? await AuthenticateAsync().ConfigureAwait(false) : Headers.Of(settings.Token);
-        return settings.ClusterId is null
-            ? headers
-            : await ClusterCheck.RunAsync(settings, member, headers).ConfigureAwait(false);
+        _token = headers.Plain.GetValue("token");
+        if (settings.ClusterId is not null)
+        {
+            headers = await ClusterCheck.RunAsync(settings, member, headers).ConfigureAwait(false);
+            _isClusterChecked = true;
+        }
+
+        return headers;
     }
 
     private async Task<Headers> AuthenticateAsync()

@@ -38,6 +38,9 @@ internal sealed class MemberChannel : IDisposable
             AllowAutoRedirect = false,
             UseCookies = false,
             ConnectCallback = DialAsync,
+            // The only callback after a request has its connection, and before any of it is sent.
+            RequestHeaderEncodingSelector = (header, request) =>
+                Login.IsOutdated(header, request) ? throw new DialException(Login.Outdated) : null,
             KeepAlivePingDelay = settings.KeepAliveTime > KeepAliveMin ? settings.KeepAliveTime : KeepAliveMin,
             KeepAlivePingTimeout = settings.KeepAliveTimeout > PingTimeoutMin ? settings.KeepAliveTimeout : PingTimeoutMin,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
@@ -136,19 +139,12 @@ internal sealed class MemberChannel : IDisposable
 
     private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken stop)
     {
-        // A token does not outlive its connection: a restored etcd would not reject it, but wait until its log is as long as at
-        // that login.
-        Login.Forget();
-        var headers = context.InitialRequestMessage.Headers;
-        if ((Login.CanRenew && headers.Contains("token")) || headers.Contains(ClusterCheck.Header))
-        {
-            throw new DialException(Login.Outdated);
-        }
-
         _isDialing = true;
         try
         {
-            return await new Dialer(_settings, Endpoint).DialAsync(Sockets, stop).ConfigureAwait(false);
+            var stream = await new Dialer(_settings, Endpoint).DialAsync(Sockets, stop).ConfigureAwait(false);
+            Login.NoteNewConnection();
+            return stream;
         }
         finally
         {

@@ -53,9 +53,11 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
             "the key is mirrored");
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     [Trait("Tier", "extended")]
-    public async Task The_check_needs_no_permission_and_is_repeated_for_a_new_connection()
+    public async Task The_check_needs_no_permission_and_is_repeated_for_a_new_connection(bool probeOpensIt)
     {
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
         await cluster.StartAllAsync();
@@ -78,7 +80,19 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         node.Wipe();
         await node.Start("--initial-cluster-token=another").WhenReadyAsync();
         var refusal = await Assert.ThrowsAsync<Kv.Client.KvException>(
-            () => connection.ReadAsync(Kv.Client.Transport.Rpc.MemberList, new()));
+            () => connection.RunAsync(
+                probeOpensIt,
+                async (probesFirst, member, options) =>
+                {
+                    if (probesFirst)
+                    {
+                        await member.ProbeAsync();
+                    }
+
+                    return await member.CallAsync(Kv.Client.Transport.Rpc.MemberList, new(), options);
+                },
+                new(IsRepeatable: true),
+                CancellationToken.None));
         Assert.Contains(WayOut, refusal.Message, StringComparison.Ordinal);
     }
 
