@@ -6,7 +6,13 @@ using Kv.Node.Hosting.Commands;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Platform.CrashDumps;
 using Kv.Node.Protocol;
+
+if (WarmUp.IsNative && args is [CrashReporter.Argument, var processId, var baseAddress])
+{
+    return new CrashReporter(processId, baseAddress).Run();
+}
 
 // .NET cannot verify certificates without a home directory, which a dynamic user of systemd may lack.
 if (!OperatingSystem.IsWindows() && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")))

@@ -1,41 +1,41 @@
-// Implements DOTNET_DbgEnableMiniDump for the native build: a fatal signal writes one dump. The native
-// runtime misses most fatal signals, such as the SIGABRT of systemd's watchdog, writes only full dumps, and
-// does not find createdump through a link or the PATH.
-//
-// This is C because a signal handler cannot run managed code, and must work while the runtime hangs.
+// Records a crash with two child processes: createdump implements DOTNET_DbgEnableMiniDump, and a second
+// instance of this program turns addresses into method names. The native runtime itself writes only full
+// dumps, and does not find createdump through a link or the PATH.
 #define _GNU_SOURCE
+#include "crash-dumps.h"
+
 #include <errno.h>
+#include <execinfo.h>
 #include <libgen.h>
-#include <pthread.h>
+#include <poll.h>
 #include <signal.h>
-#include <spawn.h>
-#include <stdatomic.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 enum { NORMAL = 1, WITH_HEAP, TRIAGE, FULL };
-enum { SIGNAL_STACK_BYTES = 64 * 1024 };
+enum { DUMP_SECONDS_MAX = 1800, REPORT_SECONDS_MAX = 30 };
+enum { WALKED_STACK_BYTES = 64 * 1024 };
 
-struct thread_start {
-    void *(*function)(void *);
-    void *argument;
-    char signal_stack[SIGNAL_STACK_BYTES];
+// Enough for a stack of 8 MiB.
+enum { FRAMES_MAX = 512 * 1024 };
+
+struct frame {
+    uintptr_t caller, return_address;
 };
 
-static const int fatal_signals[] = { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP, 0 };
+// The linker defines these at the program's base address, and around its managed code.
+extern char __ehdr_start[], __start___managedcode[], __stop___managedcode[];
 
-// The command is built at startup, because the heap may be corrupt after a crash.
-static char *command[24];
-static int command_length;
-static char process_text[16], thread_text[16], signal_text[16];
-
-// After a stack overflow, the handler needs a stack of its own.
-static bool has_signal_stacks;
+static void *addresses[FRAMES_MAX];
+static char *dump_command[24];
+static int dump_command_length;
+static char process_text[16], thread_text[16], signal_text[16], base_text[24];
 
 static long number(const char *variable)
 {
@@ -45,7 +45,7 @@ static long number(const char *variable)
 
 static void add(char *argument)
 {
-    command[command_length++] = argument;
+    dump_command[dump_command_length++] = argument;
 }
 
 static void add_option(char *option, char *value)
@@ -63,7 +63,7 @@ static void add_switch(char *option, bool is_on)
     }
 }
 
-static bool build_command(long type)
+static bool build_dump_command(void)
 {
     char *program = realpath("/proc/self/exe", NULL);
     char *tool = NULL;
@@ -75,6 +75,7 @@ static bool build_command(long type)
         return false;
     }
 
+    long type = number("DOTNET_DbgMiniDumpType");
     add(tool);
     add_switch("--normal", type == NORMAL);
     add_switch("--withheap", type == WITH_HEAP);
@@ -94,108 +95,148 @@ static bool build_command(long type)
     return true;
 }
 
-static void write_dump(int signal_number)
+// Drops the message if nothing reads the log, because the process must still exit.
+static void print(const char *message)
 {
-    snprintf(process_text, sizeof process_text, "%d", getpid());
-    snprintf(thread_text, sizeof thread_text, "%d", (int)syscall(SYS_gettid));
-    snprintf(signal_text, sizeof signal_text, "%d", signal_number);
+    if (poll(&(struct pollfd){ .fd = STDERR_FILENO, .events = POLLOUT }, 1, 0) > 0) {
+        TEMP_FAILURE_RETRY(write(STDERR_FILENO, message, strlen(message)));
+    }
+}
+
+// The runtime prints the stack itself before it aborts.
+static bool needs_trace(struct crash crash)
+{
+    return crash.is_overflow || crash.signal_number != SIGABRT;
+}
+
+static bool has_managed_frame(int count)
+{
+    for (int i = 0; i < count; i++) {
+        if (addresses[i] >= (void *)__start___managedcode && addresses[i] < (void *)__stop___managedcode) {
+            return true;
+        }
+    }
+
+    return false;
+}
+
+// backtrace() continues from the signal's registers, but stops in the runtime's own code, which has only
+// frame pointers. These move the registers past that code.
+static int walk_stack(struct crash crash)
+{
+    mcontext_t *registers = crash.registers;
+    while (true) {
+        int count = backtrace(addresses, FRAMES_MAX);
+        uintptr_t next = registers->FRAME_POINTER;
+        bool is_on_stack = next >= (uintptr_t)registers->STACK_POINTER && next < crash.stack_end;
+        if (has_managed_frame(count) || !is_on_stack) {
+            return count;
+        }
+
+        struct frame frame = *(struct frame *)next;
+        registers->INSTRUCTION_POINTER = frame.return_address;
+        registers->FRAME_POINTER = frame.caller;
+        registers->STACK_POINTER = next + sizeof frame;
+    }
+}
+
+// The child walks the stack, because a corrupt one can make the walk crash or hang.
+static void execute_reporter(struct crash crash)
+{
+    // The system's own core dump still needs the original registers.
+    mcontext_t original = *crash.registers;
+    size_t count = needs_trace(crash) ? walk_stack(crash) : 0;
+    *crash.registers = original;
+
+    close(STDIN_FILENO);
+    if (memfd_create("stack", 0) == STDIN_FILENO
+        && pwrite(STDIN_FILENO, addresses, count * sizeof *addresses, 0) >= 0) {
+        execl("/proc/self/exe", "kvnode", REPORTER_ARGUMENT, process_text, base_text, NULL);
+    }
+}
+
+static void execute_createdump(struct crash crash)
+{
+    snprintf(signal_text, sizeof signal_text, "%d", crash.signal_number);
+    execv(dump_command[0], dump_command);
+}
+
+void enable_default_action(int signal_number)
+{
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, signal_number);
+    signal(signal_number, SIG_DFL);
+    sigprocmask(SIG_UNBLOCK, &signals, NULL);
+}
+
+static bool run_child(void (*execute)(struct crash), struct crash crash, unsigned seconds_max)
+{
+    // Unlike fork, vfork takes none of the heap's locks, which the crashed thread may hold.
+    pid_t child = vfork();
+    if (child == 0) {
+        // The timer is the child's, because createdump suspends this process.
+        enable_default_action(SIGALRM);
+        alarm(seconds_max);
+        execute(crash);
+        _exit(EXIT_FAILURE);
+    }
+
+    int status = 0;
+    if (child > 0) {
+        TEMP_FAILURE_RETRY(waitpid(child, &status, 0));
+    }
+
+    return child > 0 && status == 0;
+}
+
+static void write_dump(struct crash crash)
+{
+    // createdump needs minutes to walk a full stack. An unreadable page ends its walk.
+    void *barrier = (void *)((crash.registers->STACK_POINTER + WALKED_STACK_BYTES) & -getpagesize());
+    bool has_barrier = crash.is_overflow && mprotect(barrier, 1, PROT_NONE) == 0;
 
     // Under Yama, a child needs this permission to trace its parent.
     prctl(PR_SET_PTRACER, (unsigned long)getpid(), 0, 0, 0);
-
-    // Unlike fork, posix_spawn takes none of the heap's locks, which the crashed thread may hold.
-    pid_t child;
-    if (posix_spawn(&child, command[0], NULL, NULL, command, environ) != 0) {
-        static const char failure[] = "kvnode: cannot write a crash dump: createdump did not start\n";
-        TEMP_FAILURE_RETRY(write(STDERR_FILENO, failure, sizeof failure - 1));
-        return;
+    if (!run_child(execute_createdump, crash, DUMP_SECONDS_MAX)) {
+        print("kvnode: cannot write a crash dump: createdump failed or timed out\n");
     }
 
-    TEMP_FAILURE_RETRY(waitpid(child, NULL, 0));
+    if (has_barrier) {
+        mprotect(barrier, 1, PROT_READ | PROT_WRITE);
+    }
 }
 
-static void dump_and_exit(int signal_number)
+void prepare_for_crash(void)
 {
-    // Only the first crash is dumped. Later ones wait on their own threads until the process ends.
-    static atomic_flag is_dumping = ATOMIC_FLAG_INIT;
-    sigset_t blocked;
-    sigfillset(&blocked);
-    sigprocmask(SIG_SETMASK, &blocked, NULL);
-    while (atomic_flag_test_and_set(&is_dumping)) {
-        pause();
-    }
+    // The first call loads libgcc.
+    backtrace(addresses, 1);
 
-    write_dump(signal_number);
-
-    signal(signal_number, SIG_DFL);
-    sigdelset(&blocked, signal_number);
-    sigprocmask(SIG_SETMASK, &blocked, NULL);
-    raise(signal_number);
-
-    // A container's first process survives its own signals.
-    _exit(128 + signal_number);
-}
-
-// This must run before the runtime installs its own handlers. They turn faults in managed code into
-// exceptions, and pass on the others.
-__attribute__((constructor)) static void install_handlers(void)
-{
-    if (number("DOTNET_DbgEnableMiniDump") == 0) {
-        return;
-    }
-
-    long type = number("DOTNET_DbgMiniDumpType");
-    if (!build_command(type)) {
+    if (number("DOTNET_DbgEnableMiniDump") != 0 && !build_dump_command()) {
         perror("kvnode: crash dumps are disabled: cannot run createdump in kvnode's folder");
-        return;
-    }
-
-    // A small dump holds only each thread's current stack, which must therefore be the one that crashed.
-    has_signal_stacks = type != NORMAL && type != TRIAGE;
-    if (has_signal_stacks) {
-        static char stack[SIGNAL_STACK_BYTES];
-        sigaltstack(&(stack_t){ .ss_sp = stack, .ss_size = sizeof stack }, NULL);
-    }
-
-    struct sigaction action = { .sa_handler = dump_and_exit, .sa_flags = SA_ONSTACK };
-    for (const int *fatal = fatal_signals; *fatal != 0; fatal++) {
-        sigaction(*fatal, &action, NULL);
     }
 }
 
-static void *run_with_signal_stack(void *allocated)
+void record_crash(struct crash crash)
 {
-    struct thread_start *start = allocated;
-    sigaltstack(&(stack_t){ .ss_sp = start->signal_stack, .ss_size = SIGNAL_STACK_BYTES }, NULL);
-    void *result = start->function(start->argument);
-    sigaltstack(&(stack_t){ .ss_flags = SS_DISABLE }, NULL);
-    free(start);
-    return result;
-}
+    snprintf(process_text, sizeof process_text, "%d", getpid());
+    snprintf(thread_text, sizeof thread_text, "%d", (int)syscall(SYS_gettid));
+    snprintf(base_text, sizeof base_text, "%p", (void *)__ehdr_start);
 
-int __real_pthread_create(pthread_t *, const pthread_attr_t *, void *(*)(void *), void *);
-
-// The linker puts this in place of pthread_create.
-int __wrap_pthread_create(
-    pthread_t *thread, const pthread_attr_t *attributes, void *(*function)(void *), void *argument)
-{
-    if (!has_signal_stacks) {
-        return __real_pthread_create(thread, attributes, function, argument);
+    bool needs_dump = dump_command_length > 0;
+    if (needs_dump) {
+        write_dump(crash);
     }
 
-    struct thread_start *start = malloc(sizeof *start);
-    if (start == NULL) {
-        return EAGAIN;
+    if (needs_trace(crash)) {
+        char fault[40];
+        snprintf(fault, sizeof fault, "Fatal error. Signal %d.\n", crash.signal_number);
+        print(crash.is_overflow ? "Stack overflow.\n" : fault);
     }
 
-    start->function = function;
-    start->argument = argument;
-    int error = __real_pthread_create(thread, attributes, run_with_signal_stack, start);
-    if (error != 0) {
-        free(start);
+    if ((needs_trace(crash) || needs_dump) && !run_child(execute_reporter, crash, REPORT_SECONDS_MAX)) {
+        print("kvnode: cannot find the method names for this crash\n");
     }
-
-    return error;
 }
 
 // The linker puts this in place of PalCreateDumpInitialize, so that the runtime writes no second dump.

@@ -43,6 +43,7 @@ public sealed class PackageTests : IDisposable
             await Command.RunAsync($"{build}/install-service.sh", "--root", root);
             await Command.RunAsync($"{root}/usr/local/bin/kvnode", "--version");
             Assert.True(File.Exists($"{root}/usr/local/lib/kvnode/createdump"));
+            Assert.True(File.Exists($"{root}/usr/local/lib/kvnode/libmscordaccore.so"));
             Assert.Equal(build == native, Directory.GetFiles($"{root}/usr/local/lib/kvnode", "*.dll") is []);
         }
     }
@@ -189,6 +190,7 @@ public sealed class PackageTests : IDisposable
         }
 
         Assert.True(File.Exists($"{root}/app/createdump"));
+        Assert.True(File.Exists($"{root}/app/libmscordaccore.so"));
         Assert.Equal(await BuildIdAsync($"{unpacked}/kvnode"), await BuildIdAsync($"{root}/app/kvnode"));
 
         // Every container engine provides this device.

@@ -7,7 +7,14 @@ namespace Compat;
 public sealed class CrashingProgram : IAsyncLifetime
 {
     private const string Source = """
+        using System.Runtime.CompilerServices;
         using System.Runtime.InteropServices;
+        using Kv.Node.Platform.CrashDumps;
+
+        if (args is [CrashReporter.Argument, var processId, var baseAddress])
+        {
+            return new CrashReporter(processId, baseAddress).Run();
+        }
 
         try
         {
@@ -22,12 +29,20 @@ public sealed class CrashingProgram : IAsyncLifetime
         {
             "exception" => () => throw new Exception("unhandled"),
             "pointer" => () => strlen(8),
-            "overflow" => () => Recurse(1),
+            "overflow" or "overflow in main" => () => Recurse(() => 1),
+            "overflow in the runtime" => () => Recurse(() => GC.AllocateArray<byte>(1, pinned: true).Length),
+            "overflow in libc" => () => Recurse(() => getpwuid(0)),
             var signal => () => raise(int.Parse(signal)),
         };
-        new Thread(() => crash()).Start();
+        return args[0] == "overflow in main" ? Outermost(crash) : await Task.Run(() => Outermost(crash));
 
-        static int Recurse(int depth) => Recurse(depth + 1) * Recurse(depth + 2);
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static int Outermost(Func<int> crash) => crash() + 1;
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static int Recurse(Func<int> step) => step() * Descend(step);
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static int Descend(Func<int> step) => Recurse(step) + 1;
+        [DllImport("libc")] static extern int getpwuid(int user);
         [DllImport("libc")] static extern int strlen(nint text);
         [DllImport("libc")] static extern int raise(int signal);
         """;
@@ -38,12 +53,14 @@ public sealed class CrashingProgram : IAsyncLifetime
             <TargetFramework>net10.0</TargetFramework>
             <OutputType>Exe</OutputType>
             <ImplicitUsings>enable</ImplicitUsings>
+            <Nullable>annotations</Nullable>
             <InvariantGlobalization>true</InvariantGlobalization>
             <NuGetAudit>false</NuGetAudit>
             <PublishAot>true</PublishAot>
             <CppCompilerAndLinker>gcc</CppCompilerAndLinker>
           </PropertyGroup>
           <ItemGroup>
+            <Compile Include="{DocsPage.Repository}/Node.CSharp/Platform/CrashDumps/*.cs" />
             <LinkerArg Include="-Wall;-Wextra;-Werror;-fanalyzer" />
           </ItemGroup>
           <Import Project="{DocsPage.Repository}/Node.CSharp/Platform/CrashDumps/CrashDumps.targets" />

@@ -170,6 +170,7 @@ public sealed class EnvironmentTests
         node.Environment["DOTNET_DbgEnableMiniDump"] = "1";
         node.Environment["DOTNET_DbgMiniDumpType"] = "1";
         node.Environment["DOTNET_DbgMiniDumpName"] = dump;
+        node.Environment["DOTNET_EnableCrashReport"] = "1";
         await node.Start().WhenReadyAsync();
 
         // This is how systemd's watchdog stops a node.
@@ -179,6 +180,10 @@ public sealed class EnvironmentTests
             () => node.Process.Log.Contains("Dump successfully written", StringComparison.Ordinal),
             "the dump is written");
         Assert.True(File.Exists(dump));
+        await Eventually.Holds(
+            async () => (await Command.RunAsync("cat", $"{dump}.crashreport.json"))
+                .Contains("\"method_name\": \"Kv.Node.", StringComparison.Ordinal),
+            "the report names the methods");
     }
 
     /// <summary>On a starved machine, a thread with a lower priority stands still for seconds, and a collection waits for it.</summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Harness;
 using Xunit;
 
@@ -8,12 +9,15 @@ namespace Compat;
 public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<CrashingProgram>
 {
     private const int Signaled = 128;
+    private const string Overflow = @"Stack overflow.*Recurse\S* \(\d+ times\)";
 
     private readonly string _dump = Path.Combine(program.Folder, $"dump {Guid.NewGuid()}");
+    private readonly Dictionary<string, string> _environment = [];
 
     [Theory]
     [InlineData("exception", 6, "", "minidump with heap")]
-    [InlineData("overflow", 11, "", "minidump with heap")]
+    [InlineData("overflow", 6, "", "minidump with heap")]
+    [InlineData("overflow", 6, "1", "minidump")]
     [InlineData("pointer", 11, "1", "minidump")]
     [InlineData("4", 4, "1", "minidump")]
     [InlineData("5", 5, "1", "minidump")]
@@ -31,13 +35,54 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
         Assert.True(File.Exists(_dump), result.Error);
     }
 
-    [Fact]
-    public async Task A_crash_prints_only_the_stack_trace_if_dumps_are_disabled()
+    [Theory]
+    [InlineData("exception", "Unhandled exception")]
+    [InlineData("pointer", "Fatal error. Signal 11")]
+    [InlineData("7", "Fatal error. Signal 7")]
+    [InlineData("overflow", Overflow)]
+    [InlineData("overflow in main", Overflow)]
+    [InlineData("overflow in the runtime", Overflow)]
+    [InlineData("overflow in libc", Overflow)]
+    public async Task A_crash_prints_only_the_stack_trace_if_dumps_are_disabled(string cause, string start)
     {
-        var result = await CrashAsync(program.Link, "exception", enable: "0");
+        var result = await CrashAsync(program.Link, cause, enable: "0");
 
-        Assert.Contains("at Program.", result.Error, StringComparison.Ordinal);
+        Assert.Matches($"(?s)^{start}.*   at Program.*Outermost", result.Error);
+        Assert.InRange(result.Error.Split('\n').Length, 3, 40);
         Assert.False(File.Exists(_dump));
+    }
+
+    [Theory]
+    [InlineData("6", "")]
+    [InlineData("pointer", " %p %d %e %h %t 100%%")]
+    [InlineData("overflow", "")]
+    public async Task A_crash_report_names_the_methods(string cause, string suffix)
+    {
+        _environment["DOTNET_EnableCrashReport"] = "1";
+        _environment["DOTNET_DbgMiniDumpName"] = _dump + suffix;
+
+        await CrashAsync(program.Link, cause, enable: "1", type: "1");
+
+        var path = Assert.Single(Directory.GetFiles(program.Folder, $"{Path.GetFileName(_dump)}*.json"));
+        var threads = JsonNode.Parse(await File.ReadAllTextAsync(path))!["payload"]!["threads"]!.AsArray();
+        var frames = threads.Single(one => (string?)one!["crashed"] == "true")!["stack_frames"]!.AsArray();
+        var methods = frames.Select(frame => $"{frame!["method_name"]}");
+        Assert.Single(methods, method => method.Contains("Outermost", StringComparison.Ordinal));
+        Assert.InRange(frames.Count, 1, 5000);
+    }
+
+    [Fact]
+    public async Task A_hung_createdump_is_ended_and_the_stack_is_still_printed()
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(program.Folder, "hung")).FullName;
+        // The script shortens the timer that it inherits, and succeeds if there is none.
+        await File.WriteAllTextAsync($"{folder}/script", "#!/usr/bin/perl\nalarm(1) and sleep;");
+        await Command.RunAsync("install", $"{folder}/script", $"{folder}/createdump");
+        await Command.RunAsync("cp", program.Link, folder);
+
+        var result = await CrashAsync($"{folder}/link", "overflow", enable: "1");
+
+        Assert.Matches($"(?s)createdump failed or timed out.{Overflow}", result.Error);
     }
 
     [Fact]
@@ -54,12 +99,9 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
 
     private Task<CommandResult> CrashAsync(string path, string cause, string enable, string type = "")
     {
-        var environment = new Dictionary<string, string>
-        {
-            ["DOTNET_DbgEnableMiniDump"] = enable,
-            ["DOTNET_DbgMiniDumpType"] = type,
-            ["DOTNET_DbgMiniDumpName"] = _dump,
-        };
-        return Command.TryAsync("prlimit", environment, "--core=0", path, cause);
+        _environment["DOTNET_DbgEnableMiniDump"] = enable;
+        _environment["DOTNET_DbgMiniDumpType"] = type;
+        _environment.TryAdd("DOTNET_DbgMiniDumpName", _dump);
+        return Command.TryAsync("prlimit", _environment, "--core=0", "--stack=2097152", path, cause);
     }
 }

@@ -1,0 +1,147 @@
+// Catches the crashes that the native runtime misses: stack overflows, faults in native code, and the
+// SIGABRT of systemd's watchdog.
+//
+// This is C because a signal handler cannot run managed code, and must work while the runtime hangs.
+#define _GNU_SOURCE
+#include "crash-dumps.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+// After a stack overflow, the handler needs a stack of its own.
+enum { SIGNAL_STACK_BYTES = 64 * 1024 };
+
+// A fault this close to the stack pointer is a stack overflow.
+enum { OVERFLOW_DISTANCE_MAX = 64 * 1024 };
+
+struct thread_start {
+    void *(*function)(void *);
+    void *argument;
+    char signal_stack[SIGNAL_STACK_BYTES];
+};
+
+static const int fatal_signals[] = { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, SIGTRAP, 0 };
+
+static struct sigaction runtime_actions[NSIG];
+static _Thread_local bool is_unhandled;
+static _Thread_local uintptr_t stack_end;
+
+// A crash of the reporter must not start another one.
+static bool is_reporter;
+
+static void record_and_exit(struct crash crash)
+{
+    // Only the first crash is recorded. Later ones wait on their own threads until the process ends.
+    static atomic_flag has_crashed = ATOMIC_FLAG_INIT;
+    while (atomic_flag_test_and_set(&has_crashed)) {
+        pause();
+    }
+
+    if (!is_reporter) {
+        record_crash(crash);
+    }
+
+    enable_default_action(crash.signal_number);
+    raise(crash.signal_number);
+
+    // A container's first process survives its own signals.
+    _exit(128 + crash.signal_number);
+}
+
+static void on_fatal_signal(int signal_number, siginfo_t *cause, void *context)
+{
+    mcontext_t *registers = &((ucontext_t *)context)->uc_mcontext;
+    struct crash crash = { .signal_number = signal_number, .registers = registers, .stack_end = stack_end };
+
+    // The runtime must not see an overflow: it would throw on the full stack, which destroys the trace.
+    intptr_t distance = (intptr_t)cause->si_addr - (intptr_t)registers->STACK_POINTER;
+    if (signal_number == SIGSEGV && labs(distance) < OVERFLOW_DISTANCE_MAX) {
+        // The portable build also ends with this signal.
+        crash.signal_number = SIGABRT;
+        crash.is_overflow = true;
+        record_and_exit(crash);
+    }
+
+    runtime_actions[signal_number].sa_sigaction(signal_number, cause, context);
+    if (is_unhandled) {
+        record_and_exit(crash);
+    }
+}
+
+static void note_unhandled(int signal_number, siginfo_t *cause, void *context)
+{
+    (void)signal_number, (void)cause, (void)context;
+    is_unhandled = true;
+}
+
+static void install(void (*handler)(int, siginfo_t *, void *))
+{
+    for (const int *fatal = fatal_signals; *fatal != 0; fatal++) {
+        // Other signals stay on the thread's own stack, so that small dumps contain all of it.
+        int flags = SA_SIGINFO | (*fatal == SIGSEGV ? SA_ONSTACK : 0);
+        struct sigaction action = { .sa_sigaction = handler, .sa_flags = flags };
+        sigfillset(&action.sa_mask);
+        sigaction(*fatal, &action, &runtime_actions[*fatal]);
+    }
+}
+
+bool __real__Z35InitializeHardwareExceptionHandlingv(void);
+
+// The linker puts this in place of InitializeHardwareExceptionHandling. The runtime's handlers turn faults in
+// managed code into exceptions, and pass the others to the handler that they replaced.
+bool __wrap__Z35InitializeHardwareExceptionHandlingv(void)
+{
+    install(note_unhandled);
+    bool is_initialized = __real__Z35InitializeHardwareExceptionHandlingv();
+    install(on_fatal_signal);
+    return is_initialized;
+}
+
+__attribute__((constructor)) static void prepare_main_thread(int argument_count, char **arguments)
+{
+    static char stack[SIGNAL_STACK_BYTES];
+    sigaltstack(&(stack_t){ .ss_sp = stack, .ss_size = sizeof stack }, NULL);
+    stack_end = (uintptr_t)arguments;
+
+    is_reporter = argument_count > 1 && strcmp(arguments[1], REPORTER_ARGUMENT) == 0;
+    if (!is_reporter) {
+        prepare_for_crash();
+    }
+}
+
+static void *run_with_signal_stack(void *allocated)
+{
+    struct thread_start *start = allocated;
+    stack_end = (uintptr_t)__builtin_frame_address(0);
+    sigaltstack(&(stack_t){ .ss_sp = start->signal_stack, .ss_size = SIGNAL_STACK_BYTES }, NULL);
+    void *result = start->function(start->argument);
+    sigaltstack(&(stack_t){ .ss_flags = SS_DISABLE }, NULL);
+    free(start);
+    return result;
+}
+
+int __real_pthread_create(pthread_t *, const pthread_attr_t *, void *(*)(void *), void *);
+
+// The linker puts this in place of pthread_create.
+int __wrap_pthread_create(
+    pthread_t *thread, const pthread_attr_t *attributes, void *(*function)(void *), void *argument)
+{
+    struct thread_start *start = malloc(sizeof *start);
+    if (start == NULL) {
+        return EAGAIN;
+    }
+
+    start->function = function;
+    start->argument = argument;
+    int error = __real_pthread_create(thread, attributes, run_with_signal_stack, start);
+    if (error != 0) {
+        free(start);
+    }
+
+    return error;
+}
