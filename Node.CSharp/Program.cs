@@ -9,9 +9,9 @@ using Kv.Node.Platform;
 using Kv.Node.Platform.CrashDumps;
 using Kv.Node.Protocol;
 
-if (WarmUp.IsNative && args is [CrashReporter.Argument, var processId, var baseAddress])
+if (WarmUp.IsNative && args is [CrashReporter.Argument, var output, var processId, var baseAddress])
 {
-    return new CrashReporter(processId, baseAddress).Run();
+    return new CrashReporter(processId, baseAddress).Run(output);
 }
 
 // .NET cannot verify certificates without a home directory, which a dynamic user of systemd may lack.

@@ -23,15 +23,18 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
     [GeneratedRegex("%.")]
     private static partial Regex Placeholder { get; }
 
-    public int Run()
+    /// <param name="output">"log" prints the stack, and "json" updates the crash report.</param>
+    public int Run(string output)
     {
         try
         {
-            var stack = ReadStack();
-            Print(stack);
-            if (FindReport() is { } path)
+            if (output == "log")
             {
-                UpdateReport(path, stack);
+                Print(ReadStack());
+            }
+            else if (FindReport() is { } path)
+            {
+                UpdateReport(path, ReadStack());
             }
 
             return 0;
@@ -62,7 +65,9 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
     private string? FindMethod(long address)
     {
         var frame = CreateFrame((nint)(address + _shift), needFileInfo: false);
-        return DiagnosticMethodInfo.Create(frame) is null ? null : frame.ToString().Split(" + 0x")[0];
+        return DiagnosticMethodInfo.Create(frame) is null
+            ? null
+            : frame.ToString().Split([" + 0x", " at offset "], StringSplitOptions.None)[0];
     }
 
     private void Print(long[] stack)
@@ -111,7 +116,7 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
             var frames = thread!["stack_frames"]!.AsArray();
             if ((string?)thread["crashed"] == "true")
             {
-                // After an overflow, createdump has walked only the innermost frames.
+                // createdump's walk ends early in a deep stack, and in some system code.
                 var outer = stack.Except(frames.Select(Address)).Where(one => FindMethod(one) is not null);
                 foreach (var address in outer.ToArray())
                 {

@@ -1,4 +1,4 @@
-// Records a crash with two child processes: createdump implements DOTNET_DbgEnableMiniDump, and a second
+// Records a crash with child processes: createdump implements DOTNET_DbgEnableMiniDump, and a second
 // instance of this program turns addresses into method names. The native runtime itself writes only full
 // dumps, and does not find createdump through a link or the PATH.
 #define _GNU_SOURCE
@@ -103,12 +103,6 @@ static void print(const char *message)
     }
 }
 
-// The runtime prints the stack itself before it aborts.
-static bool needs_trace(struct crash crash)
-{
-    return crash.is_overflow || crash.signal_number != SIGABRT;
-}
-
 static bool has_managed_frame(int count)
 {
     for (int i = 0; i < count; i++) {
@@ -120,11 +114,26 @@ static bool has_managed_frame(int count)
     return false;
 }
 
+// After a call to an invalid address, the walk must start at the caller.
+static void undo_call(mcontext_t *registers)
+{
+#ifdef __aarch64__
+    registers->INSTRUCTION_POINTER = registers->regs[30];
+#else
+    registers->INSTRUCTION_POINTER = *(uintptr_t *)registers->STACK_POINTER;
+    registers->STACK_POINTER += sizeof(uintptr_t);
+#endif
+}
+
 // backtrace() continues from the signal's registers, but stops in the runtime's own code, which has only
 // frame pointers. These move the registers past that code.
 static int walk_stack(struct crash crash)
 {
     mcontext_t *registers = crash.registers;
+    if (crash.signal_number == SIGSEGV && crash.fault_address == (uintptr_t)registers->INSTRUCTION_POINTER) {
+        undo_call(registers);
+    }
+
     while (true) {
         int count = backtrace(addresses, FRAMES_MAX);
         uintptr_t next = registers->FRAME_POINTER;
@@ -140,27 +149,6 @@ static int walk_stack(struct crash crash)
     }
 }
 
-// The child walks the stack, because a corrupt one can make the walk crash or hang.
-static void execute_reporter(struct crash crash)
-{
-    // The system's own core dump still needs the original registers.
-    mcontext_t original = *crash.registers;
-    size_t count = needs_trace(crash) ? walk_stack(crash) : 0;
-    *crash.registers = original;
-
-    close(STDIN_FILENO);
-    if (memfd_create("stack", 0) == STDIN_FILENO
-        && pwrite(STDIN_FILENO, addresses, count * sizeof *addresses, 0) >= 0) {
-        execl("/proc/self/exe", "kvnode", REPORTER_ARGUMENT, process_text, base_text, NULL);
-    }
-}
-
-static void execute_createdump(struct crash crash)
-{
-    snprintf(signal_text, sizeof signal_text, "%d", crash.signal_number);
-    execv(dump_command[0], dump_command);
-}
-
 void enable_default_action(int signal_number)
 {
     sigset_t signals;
@@ -170,47 +158,77 @@ void enable_default_action(int signal_number)
     sigprocmask(SIG_UNBLOCK, &signals, NULL);
 }
 
-static bool run_child(void (*execute)(struct crash), struct crash crash, unsigned seconds_max)
+static pid_t fork_with_timeout(unsigned seconds)
 {
-    // Unlike fork, vfork takes none of the heap's locks, which the crashed thread may hold.
-    pid_t child = vfork();
+    // fork() takes the heap's locks, which the crashed thread may hold. createdump cannot walk vfork().
+    pid_t child = (pid_t)syscall(SYS_clone, SIGCHLD, NULL, NULL, NULL, NULL);
     if (child == 0) {
         // The timer is the child's, because createdump suspends this process.
         enable_default_action(SIGALRM);
-        alarm(seconds_max);
-        execute(crash);
-        _exit(EXIT_FAILURE);
+        alarm(seconds);
     }
 
+    return child;
+}
+
+static void wait_for(pid_t child, const char *failure)
+{
     int status = 0;
     if (child > 0) {
         TEMP_FAILURE_RETRY(waitpid(child, &status, 0));
     }
 
-    return child > 0 && status == 0;
+    if (child < 0 || status != 0) {
+        print(failure);
+    }
 }
 
-static void write_dump(struct crash crash)
+static void run_reporter(struct crash crash, const char *output)
 {
-    // createdump needs minutes to walk a full stack. An unreadable page ends its walk.
-    void *barrier = (void *)((crash.registers->STACK_POINTER + WALKED_STACK_BYTES) & -getpagesize());
-    bool has_barrier = crash.is_overflow && mprotect(barrier, 1, PROT_NONE) == 0;
+    pid_t child = fork_with_timeout(REPORT_SECONDS_MAX);
+    if (child == 0) {
+        // The child walks the stack, because a corrupt one can make the walk crash or hang.
+        size_t count = walk_stack(crash);
+        close(STDIN_FILENO);
+        if (memfd_create("stack", 0) == STDIN_FILENO
+            && pwrite(STDIN_FILENO, addresses, count * sizeof *addresses, 0) >= 0) {
+            execl("/proc/self/exe", "kvnode", REPORTER_ARGUMENT, output, process_text, base_text, NULL);
+        }
 
-    // Under Yama, a child needs this permission to trace its parent.
-    prctl(PR_SET_PTRACER, (unsigned long)getpid(), 0, 0, 0);
-    if (!run_child(execute_createdump, crash, DUMP_SECONDS_MAX)) {
-        print("kvnode: cannot write a crash dump: createdump failed or timed out\n");
+        _exit(EXIT_FAILURE);
     }
 
-    if (has_barrier) {
-        mprotect(barrier, 1, PROT_READ | PROT_WRITE);
+    wait_for(child, "kvnode: cannot find the method names for this crash\n");
+}
+
+static void run_createdump(void)
+{
+    // Under Yama, a child needs this permission to trace its parent.
+    prctl(PR_SET_PTRACER, (unsigned long)getpid(), 0, 0, 0);
+    pid_t child = fork_with_timeout(DUMP_SECONDS_MAX);
+    if (child == 0) {
+        execv(dump_command[0], dump_command);
+        _exit(EXIT_FAILURE);
+    }
+
+    wait_for(child, "kvnode: cannot write a crash dump: createdump failed or timed out\n");
+}
+
+void set_walk_barrier(struct crash crash, int access)
+{
+    uintptr_t page = (crash.registers->STACK_POINTER + WALKED_STACK_BYTES) & -getpagesize();
+
+    // The thread's own variables are at the end of its stack.
+    if (page + WALKED_STACK_BYTES < crash.stack_end) {
+        mprotect((void *)page, 1, access);
     }
 }
 
 void prepare_for_crash(void)
 {
     // The first call loads libgcc.
-    backtrace(addresses, 1);
+    void *address;
+    backtrace(&address, 1);
 
     if (number("DOTNET_DbgEnableMiniDump") != 0 && !build_dump_command()) {
         perror("kvnode: crash dumps are disabled: cannot run createdump in kvnode's folder");
@@ -221,21 +239,22 @@ void record_crash(struct crash crash)
 {
     snprintf(process_text, sizeof process_text, "%d", getpid());
     snprintf(thread_text, sizeof thread_text, "%d", (int)syscall(SYS_gettid));
+    snprintf(signal_text, sizeof signal_text, "%d", crash.signal_number);
     snprintf(base_text, sizeof base_text, "%p", (void *)__ehdr_start);
 
-    bool needs_dump = dump_command_length > 0;
-    if (needs_dump) {
-        write_dump(crash);
-    }
-
-    if (needs_trace(crash)) {
+    // The runtime prints the stack itself before it aborts.
+    if (crash.is_overflow || crash.signal_number != SIGABRT) {
         char fault[40];
         snprintf(fault, sizeof fault, "Fatal error. Signal %d.\n", crash.signal_number);
         print(crash.is_overflow ? "Stack overflow.\n" : fault);
+        run_reporter(crash, "log");
     }
 
-    if ((needs_trace(crash) || needs_dump) && !run_child(execute_reporter, crash, REPORT_SECONDS_MAX)) {
-        print("kvnode: cannot find the method names for this crash\n");
+    if (dump_command_length > 0) {
+        set_walk_barrier(crash, PROT_NONE);
+        run_createdump();
+        set_walk_barrier(crash, PROT_READ | PROT_WRITE);
+        run_reporter(crash, "json");
     }
 }
 

@@ -19,14 +19,18 @@ struct crash {
     int signal_number;
     bool is_overflow;
     mcontext_t *registers;
-    uintptr_t stack_end;
+    uintptr_t fault_address, stack_end;
 };
 
 // Call this at startup, because the heap may be corrupt after a crash.
 void prepare_for_crash(void);
 
-// Writes a dump if dumps are enabled, and prints the stack. Call this on the thread that crashed.
+// Prints the stack, and writes a dump if dumps are enabled. Call this on the thread that crashed.
 void record_crash(struct crash crash);
+
+// Sets the access to one page of a deep stack. createdump needs minutes to walk such a stack, but stops at an
+// unreadable page.
+void set_walk_barrier(struct crash crash, int access);
 
 // Unblocks the signal on this thread, and removes its handler.
 void enable_default_action(int signal_number);

@@ -11,13 +11,14 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 // After a stack overflow, the handler needs a stack of its own.
 enum { SIGNAL_STACK_BYTES = 64 * 1024 };
 
-// A fault this close to the stack pointer is a stack overflow.
-enum { OVERFLOW_DISTANCE_MAX = 64 * 1024 };
+// A fault this close to the stack's limit is a stack overflow.
+enum { OVERFLOW_DISTANCE_MAX = 32 * 1024 };
 
 struct thread_start {
     void *(*function)(void *);
@@ -29,16 +30,24 @@ static const int fatal_signals[] = { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, S
 
 static struct sigaction runtime_actions[NSIG];
 static _Thread_local bool is_unhandled;
-static _Thread_local uintptr_t stack_end;
+static _Thread_local uintptr_t stack_limit, stack_end;
 
 // A crash of the reporter must not start another one.
 static bool is_reporter;
 
 static void record_and_exit(struct crash crash)
 {
-    // Only the first crash is recorded. Later ones wait on their own threads until the process ends.
-    static atomic_flag has_crashed = ATOMIC_FLAG_INIT;
-    while (atomic_flag_test_and_set(&has_crashed)) {
+    static atomic_bool has_crashed, has_overflowed;
+    bool is_first = !atomic_exchange(&has_crashed, true);
+
+    // Other threads may be deep in the same recursion, and also need a barrier. Each one calls the next here.
+    if (crash.is_overflow || has_overflowed) {
+        has_overflowed = true;
+        kill(getpid(), SIGABRT);
+    }
+
+    while (!is_first) {
+        set_walk_barrier(crash, PROT_NONE);
         pause();
     }
 
@@ -53,14 +62,24 @@ static void record_and_exit(struct crash crash)
     _exit(128 + crash.signal_number);
 }
 
+static bool is_near_limit(uintptr_t address)
+{
+    return stack_limit != 0 && labs((intptr_t)(address - stack_limit)) < OVERFLOW_DISTANCE_MAX;
+}
+
 static void on_fatal_signal(int signal_number, siginfo_t *cause, void *context)
 {
-    mcontext_t *registers = &((ucontext_t *)context)->uc_mcontext;
-    struct crash crash = { .signal_number = signal_number, .registers = registers, .stack_end = stack_end };
+    struct crash crash = {
+        .signal_number = signal_number,
+        .registers = &((ucontext_t *)context)->uc_mcontext,
+        .fault_address = (uintptr_t)cause->si_addr,
+        .stack_end = stack_end,
+    };
 
-    // The runtime must not see an overflow: it would throw on the full stack, which destroys the trace.
-    intptr_t distance = (intptr_t)cause->si_addr - (intptr_t)registers->STACK_POINTER;
-    if (signal_number == SIGSEGV && labs(distance) < OVERFLOW_DISTANCE_MAX) {
+    // The runtime must not see an overflow: it would throw on the full stack, which destroys the trace. There
+    // is no fault address if another signal's frame did not fit.
+    if (signal_number == SIGSEGV
+        && (is_near_limit(crash.fault_address) || is_near_limit(crash.registers->STACK_POINTER))) {
         // The portable build also ends with this signal.
         crash.signal_number = SIGABRT;
         crash.is_overflow = true;
@@ -102,11 +121,25 @@ bool __wrap__Z35InitializeHardwareExceptionHandlingv(void)
     return is_initialized;
 }
 
+static void prepare_thread(char *signal_stack)
+{
+    sigaltstack(&(stack_t){ .ss_sp = signal_stack, .ss_size = SIGNAL_STACK_BYTES }, NULL);
+
+    pthread_attr_t attributes;
+    if (pthread_getattr_np(pthread_self(), &attributes) == 0) {
+        void *limit;
+        size_t size;
+        pthread_attr_getstack(&attributes, &limit, &size);
+        pthread_attr_destroy(&attributes);
+        stack_limit = (uintptr_t)limit;
+        stack_end = stack_limit + size;
+    }
+}
+
 __attribute__((constructor)) static void prepare_main_thread(int argument_count, char **arguments)
 {
-    static char stack[SIGNAL_STACK_BYTES];
-    sigaltstack(&(stack_t){ .ss_sp = stack, .ss_size = sizeof stack }, NULL);
-    stack_end = (uintptr_t)arguments;
+    static char signal_stack[SIGNAL_STACK_BYTES];
+    prepare_thread(signal_stack);
 
     is_reporter = argument_count > 1 && strcmp(arguments[1], REPORTER_ARGUMENT) == 0;
     if (!is_reporter) {
@@ -117,8 +150,7 @@ __attribute__((constructor)) static void prepare_main_thread(int argument_count,
 static void *run_with_signal_stack(void *allocated)
 {
     struct thread_start *start = allocated;
-    stack_end = (uintptr_t)__builtin_frame_address(0);
-    sigaltstack(&(stack_t){ .ss_sp = start->signal_stack, .ss_size = SIGNAL_STACK_BYTES }, NULL);
+    prepare_thread(start->signal_stack);
     void *result = start->function(start->argument);
     sigaltstack(&(stack_t){ .ss_flags = SS_DISABLE }, NULL);
     free(start);

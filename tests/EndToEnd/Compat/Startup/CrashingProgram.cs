@@ -11,9 +11,9 @@ public sealed class CrashingProgram : IAsyncLifetime
         using System.Runtime.InteropServices;
         using Kv.Node.Platform.CrashDumps;
 
-        if (args is [CrashReporter.Argument, var processId, var baseAddress])
+        if (args is [CrashReporter.Argument, var output, var processId, var baseAddress])
         {
-            return new CrashReporter(processId, baseAddress).Run();
+            return new CrashReporter(processId, baseAddress).Run(output);
         }
 
         try
@@ -32,6 +32,8 @@ public sealed class CrashingProgram : IAsyncLifetime
             "overflow" or "overflow in main" => () => Recurse(() => 1),
             "overflow in the runtime" => () => Recurse(() => GC.AllocateArray<byte>(1, pinned: true).Length),
             "overflow in libc" => () => Recurse(() => getpwuid(0)),
+            "overflow beside a deep stack" => () => BlockAtDepth(10_000),
+            "call" => () => Marshal.GetDelegateForFunctionPointer<Native>(8)(),
             var signal => () => raise(int.Parse(signal)),
         };
         return args[0] == "overflow in main" ? Outermost(crash) : await Task.Run(() => Outermost(crash));
@@ -42,9 +44,20 @@ public sealed class CrashingProgram : IAsyncLifetime
         static int Recurse(Func<int> step) => step() * Descend(step);
         [MethodImpl(MethodImplOptions.NoInlining)]
         static int Descend(Func<int> step) => Recurse(step) + 1;
+        static int BlockAtDepth(int depth) => Recurse(() =>
+        {
+            if (--depth == 0)
+            {
+                new Thread(() => Outermost(() => Recurse(() => 1))).Start();
+                Thread.Sleep(Timeout.Infinite);
+            }
+
+            return 1;
+        });
         [DllImport("libc")] static extern int getpwuid(int user);
         [DllImport("libc")] static extern int strlen(nint text);
         [DllImport("libc")] static extern int raise(int signal);
+        delegate int Native();
         """;
 
     private static readonly string Project = $"""

@@ -49,13 +49,15 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
 
         Assert.Matches($"(?s)^{start}.*   at Program.*Outermost", result.Error);
         Assert.InRange(result.Error.Split('\n').Length, 3, 40);
+        Assert.DoesNotContain("filename unknown", result.Error, StringComparison.Ordinal);
         Assert.False(File.Exists(_dump));
     }
 
     [Theory]
     [InlineData("6", "")]
     [InlineData("pointer", " %p %d %e %h %t 100%%")]
-    [InlineData("overflow", "")]
+    [InlineData("call", "")]
+    [InlineData("overflow beside a deep stack", "")]
     public async Task A_crash_report_names_the_methods(string cause, string suffix)
     {
         _environment["DOTNET_EnableCrashReport"] = "1";
@@ -68,11 +70,11 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
         var frames = threads.Single(one => (string?)one!["crashed"] == "true")!["stack_frames"]!.AsArray();
         var methods = frames.Select(frame => $"{frame!["method_name"]}");
         Assert.Single(methods, method => method.Contains("Outermost", StringComparison.Ordinal));
-        Assert.InRange(frames.Count, 1, 5000);
+        Assert.All(threads, thread => Assert.InRange(thread!["stack_frames"]!.AsArray().Count, 0, 5000));
     }
 
     [Fact]
-    public async Task A_hung_createdump_is_ended_and_the_stack_is_still_printed()
+    public async Task A_hung_createdump_is_ended_and_does_not_delay_the_stack_trace()
     {
         var folder = Directory.CreateDirectory(Path.Combine(program.Folder, "hung")).FullName;
         // The script shortens the timer that it inherits, and succeeds if there is none.
@@ -82,7 +84,7 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
 
         var result = await CrashAsync($"{folder}/link", "overflow", enable: "1");
 
-        Assert.Matches($"(?s)createdump failed or timed out.{Overflow}", result.Error);
+        Assert.Matches($"(?s){Overflow}.*createdump failed or timed out", result.Error);
     }
 
     [Fact]
