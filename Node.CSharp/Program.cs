@@ -30,6 +30,7 @@ try
 {
     if (WarmUp.IsNative && OperatingSystem.IsLinux())
     {
+        CrashReporter.RecordUnhandledExceptions();
         RuntimeVariables.Apply();
     }
 

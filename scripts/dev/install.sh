@@ -3,7 +3,7 @@
 # usage: install.sh NAME...
 #   etcd        etcd 3.5 and 3.4 with their tools, in artifacts/etcd and artifacts/etcd34
 #   conda       SeaweedFS (an S3 server) and actionlint, in artifacts/conda; needs micromamba or conda
-#   clients     etcd clients in other languages, shells, proxies and Chromium; as root or with sudo
+#   clients     etcd clients in other languages, shells, proxies, gdb and Chromium; as root or with sudo
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
 #   previous    Kv 0.3.0 and 0.4.0, in artifacts/previous
@@ -125,8 +125,8 @@ install_clients() {
   { command -v node && command -v npm; } >/dev/null || more+=(nodejs npm)
   command -v javac >/dev/null || more+=(default-jdk-headless)
   [ -n "${CHROMIUM:-}" ] || command -v chromium google-chrome >/dev/null || more+=(chromium-headless-shell)
-  packages curl fish fontconfig-config libgrpc-java libguava-java libnetty-java libperfmark-java nghttp2-client nginx-light \
-    openssl procps python3 python3-etcd python3-grpcio zsh "${more[@]}"
+  packages curl fish fontconfig-config gdb libgrpc-java libguava-java libnetty-java libperfmark-java nghttp2-client \
+    nginx-light openssl procps python3 python3-etcd python3-grpcio zsh "${more[@]}"
   # Installing the package would start it on this machine.
   [ -e $keyring ] || packages debian-archive-keyring
   [ -x artifacts/haproxy/usr/sbin/haproxy ] || unpack artifacts/haproxy bookworm haproxy liblua5.3-0 libopentracing-c-wrapper0 libopentracing1

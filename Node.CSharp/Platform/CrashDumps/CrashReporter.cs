@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -8,13 +9,15 @@ using System.Text.RegularExpressions;
 
 namespace Kv.Node.Platform.CrashDumps;
 
-/// <summary>Names the methods on the stacks of a crashed native process. That process cannot run managed
+/// <summary>Completes the log, report and dump of a crashed native process. That process cannot run managed
 /// code, so it starts the program again, which has the same methods at another base address.</summary>
 /// <param name="processId">The crashed process, which waits for this one.</param>
 /// <param name="baseAddress">Its base address, in hexadecimal.</param>
 internal sealed partial class CrashReporter(string processId, string baseAddress)
 {
     public const string Argument = "--report-crash";
+
+    private const string ManagedException = "0x05000000";
 
     /// <summary>The handle is a link_map, which starts with the base address.</summary>
     private readonly long _shift =
@@ -23,41 +26,58 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
     [GeneratedRegex("%.")]
     private static partial Regex Placeholder { get; }
 
-    /// <param name="output">"log" prints the stack, and "json" updates the crash report.</param>
+    /// <summary>Lets the report of this process name an unhandled exception.</summary>
+    public static void RecordUnhandledExceptions() => AppDomain.CurrentDomain.UnhandledException += (_, e) =>
+    {
+        var error = (Exception)e.ExceptionObject;
+        var text = $"0x{Unsafe.As<Exception, long>(ref error):x} 0x{error.HResult:x} {error.GetType()}\0";
+        RecordException(Encoding.UTF8.GetBytes(text));
+    };
+
+    /// <param name="output">What to complete: "log", "report" or "dump".</param>
     public int Run(string output)
     {
         try
         {
-            if (output == "log")
+            var (exception, addresses) = ReadInput();
+            switch (output)
             {
-                Print(ReadStack());
-            }
-            else if (FindReport() is { } path)
-            {
-                UpdateReport(path, ReadStack());
+                case "log":
+                    Print(addresses);
+                    break;
+                case "report":
+                    UpdateReport(FindFile(".crashreport.json"), exception, addresses);
+                    break;
+                case "dump":
+                    AddStacks(FindFile(""), addresses);
+                    break;
             }
 
             return 0;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
-            System.Console.Error.WriteLine($"kvnode: cannot update the crash report: {error.Message}");
+            System.Console.Error.WriteLine($"kvnode: cannot update the crash {output}: {error.Message}");
             return 1;
         }
     }
 
+    [DllImport("crash-dumps", EntryPoint = "record_exception")]
+    private static extern void RecordException(byte[] text);
+
     [UnsafeAccessor(UnsafeAccessorKind.Constructor)]
     private static extern StackFrame CreateFrame(nint address, bool needFileInfo);
 
-    private static string? Setting(string name) =>
-        Environment.GetEnvironmentVariable($"DOTNET_{name}") is { Length: > 0 } value ? value : null;
-
-    /// <summary>The standard input has the crashed thread's addresses, innermost first.</summary>
-    private static long[] ReadStack()
+    /// <summary>The standard input has the exception if there is one, a zero byte, and addresses. For a
+    /// dump, these are pairs of start and end. Otherwise they are the stack, innermost first.</summary>
+    private static (string Exception, long[] Addresses) ReadInput()
     {
-        using var input = new MemoryStream();
-        System.Console.OpenStandardInput().CopyTo(input);
-        return MemoryMarshal.Cast<byte, long>(input.ToArray()).ToArray();
+        using var stream = new MemoryStream();
+        System.Console.OpenStandardInput().CopyTo(stream);
+        var input = stream.ToArray().AsSpan();
+        var end = input.IndexOf((byte)0);
+        var addresses = MemoryMarshal.Cast<byte, long>(input[(end + 1)..]).ToArray();
+        return (Encoding.UTF8.GetString(input[..end]), addresses);
     }
 
     private static long Address(JsonNode? frame) => Convert.ToInt64((string?)frame!["native_address"], 16);
@@ -82,27 +102,36 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
     }
 
     /// <summary>Expands the dump's name like createdump.</summary>
-    private string? FindReport()
+    private string FindFile(string suffix)
     {
-        if (Setting("EnableCrashReport") != "1" && Setting("EnableCrashReportOnly") != "1")
-        {
-            return null;
-        }
-
-        var template = Setting("DbgMiniDumpName") ?? Path.Combine(Path.GetTempPath(), "coredump.%p");
+        var template = Environment.GetEnvironmentVariable("DOTNET_DbgMiniDumpName") is { Length: > 0 } name
+            ? name
+            : Path.Combine(Path.GetTempPath(), "coredump.%p");
         var dump = Placeholder.Replace(template, placeholder => placeholder.Value switch
         {
             "%p" or "%d" => processId,
             "%e" => File.ReadAllText($"/proc/{processId}/comm").TrimEnd('\n'),
             "%h" => File.ReadAllText("/proc/sys/kernel/hostname").TrimEnd('\n'),
-            "%t" => "*",
+            "%t" => "??????????",
             _ => "%",
         });
-        var pattern = new FileInfo($"{dump}.crashreport.json");
-        return Directory.GetFiles(pattern.DirectoryName!, pattern.Name).MaxBy(File.GetLastWriteTimeUtc);
+        var pattern = new FileInfo(dump + suffix);
+        return Directory.GetFiles(pattern.DirectoryName!, pattern.Name).MaxBy(File.GetLastWriteTimeUtc)
+            ?? throw new FileNotFoundException($"{pattern} does not exist");
     }
 
-    private void UpdateReport(string path, long[] stack)
+    private void AddStacks(string path, long[] ranges)
+    {
+        using var memory = File.OpenHandle($"/proc/{processId}/mem");
+        foreach (var (start, end) in ranges.Chunk(2).Select(range => (range[0], range[1])))
+        {
+            var stack = new byte[end - start];
+            var length = RandomAccess.Read(memory, stack, start);
+            CoreFile.AddMemory(path, start, stack[..length]);
+        }
+    }
+
+    private void UpdateReport(string path, string exception, long[] stack)
     {
         var text = File.ReadAllText(path);
         if (!text.Contains(baseAddress, StringComparison.Ordinal))
@@ -116,6 +145,14 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
             var frames = thread!["stack_frames"]!.AsArray();
             if ((string?)thread["crashed"] == "true")
             {
+                if (exception.Split(' ', 3) is [var instance, var code, var type])
+                {
+                    report["parameters"]!["ExceptionType"] = ManagedException;
+                    thread["managed_exception_object"] = instance;
+                    thread["managed_exception_type"] = type;
+                    thread["managed_exception_hresult"] = code;
+                }
+
                 // createdump's walk ends early in a deep stack, and in some system code.
                 var outer = stack.Except(frames.Select(Address)).Where(one => FindMethod(one) is not null);
                 foreach (var address in outer.ToArray())

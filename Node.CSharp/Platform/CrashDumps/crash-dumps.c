@@ -8,7 +8,9 @@
 #include <execinfo.h>
 #include <libgen.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,19 +22,22 @@
 
 enum { NORMAL = 1, WITH_HEAP, TRIAGE, FULL };
 enum { DUMP_SECONDS_MAX = 1800, REPORT_SECONDS_MAX = 30 };
-enum { WALKED_STACK_BYTES = 64 * 1024 };
+enum { WALKED_STACK_BYTES = 64 * 1024, HIDDEN_STACKS_MAX = 1024 };
 
-// Enough for a stack of 8 MiB.
-enum { FRAMES_MAX = 512 * 1024 };
-
-struct frame {
-    uintptr_t caller, return_address;
+struct range {
+    uintptr_t start, end;
 };
 
-// The linker defines these at the program's base address, and around its managed code.
-extern char __ehdr_start[], __start___managedcode[], __stop___managedcode[];
+// Before the runtime aborts, it describes the cause in this buffer. Long exceptions are garbled or missing.
+char *RhGetCrashInfoBuffer(int *size);
 
-static void *addresses[FRAMES_MAX];
+// The linker defines this at the program's base address.
+extern char __ehdr_start[];
+
+static struct range hidden_stacks[HIDDEN_STACKS_MAX];
+static atomic_int hidden_stack_count;
+static _Thread_local char unhandled_exception[256];
+static bool writes_dump, writes_report;
 static char *dump_command[24];
 static int dump_command_length;
 static char process_text[16], thread_text[16], signal_text[16], base_text[24];
@@ -75,6 +80,9 @@ static bool build_dump_command(void)
         return false;
     }
 
+    writes_dump = number("DOTNET_EnableCrashReportOnly") != 1;
+    writes_report = number("DOTNET_EnableCrashReport") == 1 || !writes_dump;
+
     long type = number("DOTNET_DbgMiniDumpType");
     add(tool);
     add_switch("--normal", type == NORMAL);
@@ -85,8 +93,8 @@ static bool build_dump_command(void)
     add_option("--logtofile", getenv("DOTNET_CreateDumpLogToFile"));
     add_switch("--diag", number("DOTNET_CreateDumpDiagnostics") == 1);
     add_switch("--verbose", number("DOTNET_CreateDumpVerboseDiagnostics") == 1);
-    add_switch("--crashreport", number("DOTNET_EnableCrashReport") == 1);
-    add_switch("--crashreportonly", number("DOTNET_EnableCrashReportOnly") == 1);
+    add_switch("--crashreport", writes_report);
+    add_switch("--crashreportonly", !writes_dump);
     add("--signal");
     add(signal_text);
     add("--crashthread");
@@ -100,52 +108,6 @@ static void print(const char *message)
 {
     if (poll(&(struct pollfd){ .fd = STDERR_FILENO, .events = POLLOUT }, 1, 0) > 0) {
         TEMP_FAILURE_RETRY(write(STDERR_FILENO, message, strlen(message)));
-    }
-}
-
-static bool has_managed_frame(int count)
-{
-    for (int i = 0; i < count; i++) {
-        if (addresses[i] >= (void *)__start___managedcode && addresses[i] < (void *)__stop___managedcode) {
-            return true;
-        }
-    }
-
-    return false;
-}
-
-// After a call to an invalid address, the walk must start at the caller.
-static void undo_call(mcontext_t *registers)
-{
-#ifdef __aarch64__
-    registers->INSTRUCTION_POINTER = registers->regs[30];
-#else
-    registers->INSTRUCTION_POINTER = *(uintptr_t *)registers->STACK_POINTER;
-    registers->STACK_POINTER += sizeof(uintptr_t);
-#endif
-}
-
-// backtrace() continues from the signal's registers, but stops in the runtime's own code, which has only
-// frame pointers. These move the registers past that code.
-static int walk_stack(struct crash crash)
-{
-    mcontext_t *registers = crash.registers;
-    if (crash.signal_number == SIGSEGV && crash.fault_address == (uintptr_t)registers->INSTRUCTION_POINTER) {
-        undo_call(registers);
-    }
-
-    while (true) {
-        int count = backtrace(addresses, FRAMES_MAX);
-        uintptr_t next = registers->FRAME_POINTER;
-        bool is_on_stack = next >= (uintptr_t)registers->STACK_POINTER && next < crash.stack_end;
-        if (has_managed_frame(count) || !is_on_stack) {
-            return count;
-        }
-
-        struct frame frame = *(struct frame *)next;
-        registers->INSTRUCTION_POINTER = frame.return_address;
-        registers->FRAME_POINTER = frame.caller;
-        registers->STACK_POINTER = next + sizeof frame;
     }
 }
 
@@ -171,7 +133,7 @@ static pid_t fork_with_timeout(unsigned seconds)
     return child;
 }
 
-static void wait_for(pid_t child, const char *failure)
+static bool wait_for(pid_t child, const char *failure)
 {
     int status = 0;
     if (child > 0) {
@@ -180,7 +142,49 @@ static void wait_for(pid_t child, const char *failure)
 
     if (child < 0 || status != 0) {
         print(failure);
+        return false;
     }
+
+    return true;
+}
+
+void record_exception(const char *text)
+{
+    snprintf(unhandled_exception, sizeof unhandled_exception, "%s", text);
+}
+
+// Returns the address, HResult and type. Where the native runtime creates no exception, the values are those
+// of the portable runtime.
+static char *describe_exception(struct crash crash)
+{
+    if (crash.is_overflow) {
+        return "0x0 0x800703e9 System.StackOverflowException";
+    }
+
+    int size;
+    const char *cause = RhGetCrashInfoBuffer(&size);
+    if (*unhandled_exception != '\0' || *cause == '\0') {
+        return unhandled_exception;
+    }
+
+    const char violation[] = "Access Violation";
+    return memmem(cause, size, violation, strlen(violation)) != NULL
+        ? "0x0 0x80004003 System.AccessViolationException"
+        : "0x0 0x80131506 System.ExecutionEngineException";
+}
+
+// CrashReporter.ReadInput describes the format.
+static bool prepare_input(struct crash crash, const char *output)
+{
+    char *exception = describe_exception(crash);
+    struct iovec parts[] = {
+        { exception, strlen(exception) + 1 },
+        strcmp(output, "dump") == 0
+            ? (struct iovec){ hidden_stacks, hidden_stack_count * sizeof *hidden_stacks }
+            : walk_stack(crash),
+    };
+    close(STDIN_FILENO);
+    return memfd_create("crash", 0) == STDIN_FILENO && pwritev(STDIN_FILENO, parts, 2, 0) >= 0;
 }
 
 static void run_reporter(struct crash crash, const char *output)
@@ -188,20 +192,19 @@ static void run_reporter(struct crash crash, const char *output)
     pid_t child = fork_with_timeout(REPORT_SECONDS_MAX);
     if (child == 0) {
         // The child walks the stack, because a corrupt one can make the walk crash or hang.
-        size_t count = walk_stack(crash);
-        close(STDIN_FILENO);
-        if (memfd_create("stack", 0) == STDIN_FILENO
-            && pwrite(STDIN_FILENO, addresses, count * sizeof *addresses, 0) >= 0) {
+        if (prepare_input(crash, output)) {
             execl("/proc/self/exe", "kvnode", REPORTER_ARGUMENT, output, process_text, base_text, NULL);
         }
 
         _exit(EXIT_FAILURE);
     }
 
-    wait_for(child, "kvnode: cannot find the method names for this crash\n");
+    char failure[64];
+    snprintf(failure, sizeof failure, "kvnode: the crash %s is incomplete\n", output);
+    wait_for(child, failure);
 }
 
-static void run_createdump(void)
+static bool run_createdump(void)
 {
     // Under Yama, a child needs this permission to trace its parent.
     prctl(PR_SET_PTRACER, (unsigned long)getpid(), 0, 0, 0);
@@ -211,16 +214,42 @@ static void run_createdump(void)
         _exit(EXIT_FAILURE);
     }
 
-    wait_for(child, "kvnode: cannot write a crash dump: createdump failed or timed out\n");
+    return wait_for(child, "kvnode: cannot write a crash dump: createdump failed or timed out\n");
 }
 
-void set_walk_barrier(struct crash crash, int access)
+void hide_outer_stack(struct crash crash)
 {
-    uintptr_t page = (crash.registers->STACK_POINTER + WALKED_STACK_BYTES) & -getpagesize();
+    static atomic_flag is_locked = ATOMIC_FLAG_INIT;
+    while (atomic_flag_test_and_set(&is_locked)) {
+        sched_yield();
+    }
 
     // The thread's own variables are at the end of its stack.
-    if (page + WALKED_STACK_BYTES < crash.stack_end) {
-        mprotect((void *)page, 1, access);
+    uintptr_t page = (crash.registers->STACK_POINTER + WALKED_STACK_BYTES) & -getpagesize();
+    if (page + WALKED_STACK_BYTES < crash.stack_end && hidden_stack_count < HIDDEN_STACKS_MAX) {
+        hidden_stacks[hidden_stack_count] = (struct range){ page, crash.stack_end };
+        hidden_stack_count++;
+        mprotect((void *)page, 1, PROT_NONE);
+    }
+
+    atomic_flag_clear(&is_locked);
+}
+
+static void write_dump(struct crash crash)
+{
+    hide_outer_stack(crash);
+    bool is_written = run_createdump();
+    for (int i = 0; i < hidden_stack_count; i++) {
+        mprotect((void *)hidden_stacks[i].start, 1, PROT_READ | PROT_WRITE);
+    }
+
+    // createdump writes the report first, so it may exist without a dump.
+    if (writes_report) {
+        run_reporter(crash, "report");
+    }
+
+    if (writes_dump && is_written && hidden_stack_count > 0) {
+        run_reporter(crash, "dump");
     }
 }
 
@@ -251,10 +280,7 @@ void record_crash(struct crash crash)
     }
 
     if (dump_command_length > 0) {
-        set_walk_barrier(crash, PROT_NONE);
-        run_createdump();
-        set_walk_barrier(crash, PROT_READ | PROT_WRITE);
-        run_reporter(crash, "json");
+        write_dump(crash);
     }
 }
 

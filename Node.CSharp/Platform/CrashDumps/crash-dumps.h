@@ -1,5 +1,6 @@
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/uio.h>
 #include <ucontext.h>
 
 // CrashReporter.Argument in C#.
@@ -20,6 +21,9 @@ struct crash {
     bool is_overflow;
     mcontext_t *registers;
     uintptr_t fault_address, stack_end;
+
+    // The registers of the thread's last fault that became an exception.
+    const mcontext_t *handled_fault;
 };
 
 // Call this at startup, because the heap may be corrupt after a crash.
@@ -28,9 +32,12 @@ void prepare_for_crash(void);
 // Prints the stack, and writes a dump if dumps are enabled. Call this on the thread that crashed.
 void record_crash(struct crash crash);
 
-// Sets the access to one page of a deep stack. createdump needs minutes to walk such a stack, but stops at an
-// unreadable page.
-void set_walk_barrier(struct crash crash, int access);
+// Returns the addresses, innermost first. This changes the registers, so call it in a child process.
+struct iovec walk_stack(struct crash crash);
+
+// createdump needs minutes to walk a deep stack, but stops at an unreadable page, so this makes one. The rest
+// of that stack is added to the dump afterwards.
+void hide_outer_stack(struct crash crash);
 
 // Unblocks the signal on this thread, and removes its handler.
 void enable_default_action(int signal_number);

@@ -11,7 +11,6 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 // After a stack overflow, the handler needs a stack of its own.
@@ -30,6 +29,7 @@ static const int fatal_signals[] = { SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV, S
 
 static struct sigaction runtime_actions[NSIG];
 static _Thread_local bool is_unhandled;
+static _Thread_local mcontext_t handled_fault;
 static _Thread_local uintptr_t stack_limit, stack_end;
 
 // A crash of the reporter must not start another one.
@@ -40,15 +40,17 @@ static void record_and_exit(struct crash crash)
     static atomic_bool has_crashed, has_overflowed;
     bool is_first = !atomic_exchange(&has_crashed, true);
 
-    // Other threads may be deep in the same recursion, and also need a barrier. Each one calls the next here.
+    // Other threads may be deep in the same recursion. Each one calls the next here.
     if (crash.is_overflow || has_overflowed) {
         has_overflowed = true;
         kill(getpid(), SIGABRT);
     }
 
-    while (!is_first) {
-        set_walk_barrier(crash, PROT_NONE);
-        pause();
+    if (!is_first) {
+        hide_outer_stack(crash);
+        while (true) {
+            pause();
+        }
     }
 
     if (!is_reporter) {
@@ -74,6 +76,7 @@ static void on_fatal_signal(int signal_number, siginfo_t *cause, void *context)
         .registers = &((ucontext_t *)context)->uc_mcontext,
         .fault_address = (uintptr_t)cause->si_addr,
         .stack_end = stack_end,
+        .handled_fault = &handled_fault,
     };
 
     // The runtime must not see an overflow: it would throw on the full stack, which destroys the trace. There
@@ -86,10 +89,13 @@ static void on_fatal_signal(int signal_number, siginfo_t *cause, void *context)
         record_and_exit(crash);
     }
 
+    mcontext_t original = *crash.registers;
     runtime_actions[signal_number].sa_sigaction(signal_number, cause, context);
     if (is_unhandled) {
         record_and_exit(crash);
     }
+
+    handled_fault = original;
 }
 
 static void note_unhandled(int signal_number, siginfo_t *cause, void *context)

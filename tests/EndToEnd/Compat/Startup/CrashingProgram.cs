@@ -16,6 +16,7 @@ public sealed class CrashingProgram : IAsyncLifetime
             return new CrashReporter(processId, baseAddress).Run(output);
         }
 
+        CrashReporter.RecordUnhandledExceptions();
         try
         {
             Console.WriteLine(args.ElementAtOrDefault(9).Length);
@@ -25,6 +26,7 @@ public sealed class CrashingProgram : IAsyncLifetime
             Console.WriteLine("caught");
         }
 
+        var calls = 0;
         Func<int> crash = args[0] switch
         {
             "exception" => () => throw new Exception("unhandled"),
@@ -32,11 +34,26 @@ public sealed class CrashingProgram : IAsyncLifetime
             "overflow" or "overflow in main" => () => Recurse(() => 1),
             "overflow in the runtime" => () => Recurse(() => GC.AllocateArray<byte>(1, pinned: true).Length),
             "overflow in libc" => () => Recurse(() => getpwuid(0)),
-            "overflow beside a deep stack" => () => BlockAtDepth(10_000),
+            "overflow beside a deep stack" => () => BlockAtDepth(5000),
+            "overflow by a signal's frame" => () => HandleWithoutStack(10) + Recurse(() => raise(10)),
+            "free" => () => free(Marshal.AllocHGlobal(64) + 1),
+            "deep exception" => () => Recurse(() => ++calls < 200 ? 1 : throw new IOException("\"é\n")),
+            "long message" => () => throw new IOException(new string('x', 99_999)),
+            "fail fast" => () => { Environment.FailFast("fatal"); return 1; },
+            "null" => () => args.ElementAtOrDefault(9).Length,
+            "access" => () => Marshal.ReadInt32((nint)1 << 40),
             "call" => () => Marshal.GetDelegateForFunctionPointer<Native>(8)(),
-            var signal => () => raise(int.Parse(signal)),
+            var number => () => raise(int.Parse(number)),
         };
-        return args[0] == "overflow in main" ? Outermost(crash) : await Task.Run(() => Outermost(crash));
+        if (args[0] == "overflow in main")
+        {
+            return Outermost(crash);
+        }
+
+        var thread = new Thread(() => Outermost(crash));
+        thread.Start();
+        thread.Join();
+        return 0;
 
         [MethodImpl(MethodImplOptions.NoInlining)]
         static int Outermost(Func<int> crash) => crash() + 1;
@@ -54,6 +71,10 @@ public sealed class CrashingProgram : IAsyncLifetime
 
             return 1;
         });
+        static int HandleWithoutStack(int number) =>
+            signal(number, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));
+        [DllImport("libc")] static extern int signal(int number, nint handler);
+        [DllImport("libc")] static extern int free(nint block);
         [DllImport("libc")] static extern int getpwuid(int user);
         [DllImport("libc")] static extern int strlen(nint text);
         [DllImport("libc")] static extern int raise(int signal);

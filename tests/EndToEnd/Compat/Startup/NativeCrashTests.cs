@@ -43,6 +43,7 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     [InlineData("overflow in main", Overflow)]
     [InlineData("overflow in the runtime", Overflow)]
     [InlineData("overflow in libc", Overflow)]
+    [InlineData("overflow by a signal's frame", Overflow)]
     public async Task A_crash_prints_only_the_stack_trace_if_dumps_are_disabled(string cause, string start)
     {
         var result = await CrashAsync(program.Link, cause, enable: "0");
@@ -54,11 +55,18 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     }
 
     [Theory]
-    [InlineData("6", "")]
-    [InlineData("pointer", " %p %d %e %h %t 100%%")]
-    [InlineData("call", "")]
-    [InlineData("overflow beside a deep stack", "")]
-    public async Task A_crash_report_names_the_methods(string cause, string suffix)
+    [InlineData("6", "", "")]
+    [InlineData("pointer", " %p %d %e %h %t 100%%", "")]
+    [InlineData("call", "", "")]
+    [InlineData("free", "", "")]
+    [InlineData("exception", "", "System.Exception 0x80131500")]
+    [InlineData("long message", "", "System.IO.IOException 0x80131620")]
+    [InlineData("deep exception", "", "System.IO.IOException 0x80131620")]
+    [InlineData("fail fast", "", "System.ExecutionEngineException 0x80131506")]
+    [InlineData("null", "", "System.NullReferenceException 0x80004003")]
+    [InlineData("access", "", "System.AccessViolationException 0x80004003")]
+    [InlineData("overflow beside a deep stack", "", "System.StackOverflowException 0x800703e9")]
+    public async Task A_crash_report_names_the_exception_and_methods(string cause, string suffix, string type)
     {
         _environment["DOTNET_EnableCrashReport"] = "1";
         _environment["DOTNET_DbgMiniDumpName"] = _dump + suffix;
@@ -67,10 +75,25 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
 
         var path = Assert.Single(Directory.GetFiles(program.Folder, $"{Path.GetFileName(_dump)}*.json"));
         var threads = JsonNode.Parse(await File.ReadAllTextAsync(path))!["payload"]!["threads"]!.AsArray();
-        var frames = threads.Single(one => (string?)one!["crashed"] == "true")!["stack_frames"]!.AsArray();
-        var methods = frames.Select(frame => $"{frame!["method_name"]}");
+        var crashed = threads.Single(one => (string?)one!["crashed"] == "true")!;
+        var methods = crashed["stack_frames"]!.AsArray().Select(frame => $"{frame!["method_name"]}");
+        var exception = $"{crashed["managed_exception_type"]} {crashed["managed_exception_hresult"]}";
+        Assert.Equal(type, exception.Trim());
         Assert.Single(methods, method => method.Contains("Outermost", StringComparison.Ordinal));
         Assert.All(threads, thread => Assert.InRange(thread!["stack_frames"]!.AsArray().Count, 0, 5000));
+    }
+
+    [Theory]
+    [InlineData("overflow in main", "1", 1)]
+    [InlineData("overflow beside a deep stack", "2", 2)]
+    public async Task A_debugger_finds_the_outermost_frames_in_a_dump(string cause, string type, int threads)
+    {
+        await CrashAsync(program.Link, cause, enable: "1", type);
+
+        var gdb = await Command.TryAsync(
+            "gdb", _environment, "-batch", "-ex", "thread apply all bt -20", program.Link, _dump);
+
+        Assert.Equal(threads, gdb.Output.AsSpan().Count("Outermost"));
     }
 
     [Fact]
@@ -104,6 +127,6 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
         _environment["DOTNET_DbgEnableMiniDump"] = enable;
         _environment["DOTNET_DbgMiniDumpType"] = type;
         _environment.TryAdd("DOTNET_DbgMiniDumpName", _dump);
-        return Command.TryAsync("prlimit", _environment, "--core=0", "--stack=2097152", path, cause);
+        return Command.TryAsync("prlimit", _environment, "--core=0", "--stack=524288", path, cause);
     }
 }
