@@ -204,7 +204,7 @@ public sealed partial class KvStoreProvider
         shown.Properties.Add(new PSNoteProperty("Name", GetChildName(path)), true);
         if (PSDriveInfo is KvDrive drive)
         {
-            var drivePath = $"{drive.Name}:/{NormalizeRelativePath(path, drive.Root)}";
+            var drivePath = $"{drive.Name}:/{BelowRoot(path)}";
             var parent = drivePath.Substring(0, drivePath.LastIndexOf('/') + 1);
             shown.Properties.Add(new ItemPath("PSPath", drive, drive.Connection, drivePath), true);
             shown.Properties.Add(new ItemPath("PSParentPath", drive, drive.Connection, parent), true);

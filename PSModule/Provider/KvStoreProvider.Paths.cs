@@ -1,22 +1,26 @@
 // Joins, splits and resolves paths for PowerShell.
 
-using System;
 using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
+    private string[] RootNames => KvPath.Names(PSDriveInfo?.Root);
+
     /// <summary>Appends the system's separator for an empty child. Only then does PowerShell treat the path
     /// as the root of a drive, and not as an item with the same name in the parent.</summary>
     protected override string MakePath(string parent, string child)
     {
-        if (PSDriveInfo is KvDrive drive && parent == PSDriveInfo.Root)
+        // PowerShell passes this very instance when it resolves a path, but not when it only joins names.
+        var isResolving = ReferenceEquals(parent, PSDriveInfo?.Root);
+        if (isResolving && PSDriveInfo is KvDrive drive && KvPath.Names(child) is { Length: > 0 } names)
         {
-            child = KvPath.Join(OnDrive(drive, KvPath.Names(child)));
+            child = KvPath.Join(OnDrive(drive, names));
         }
 
         var path = KvPath.Join(KvPath.Names(parent).Concat(KvPath.Names(child)));
@@ -57,39 +61,62 @@ public sealed partial class KvStoreProvider
         return KvPath.Join(Enumerable.Repeat("..", from.Length - shared).Concat(names.Skip(shared)));
     }
 
-    /// <summary>Keeps PowerShell from resolving a path to another item. It would replace a path outside the
-    /// drive with the root, and cut the root off a path that starts with it.</summary>
+    /// <summary>Resolves a path on the drive. One that starts with the drive's prefix is a whole key, which
+    /// is what items and Convert-Path return.</summary>
     private string[] OnDrive(KvDrive drive, string[] names)
     {
+        string Shown(string[] path) => Printable.Text($"{drive.Name}:/{KvPath.Join(path)}");
         if (KvPath.LeavesRoot(names))
         {
-            var shown = Printable.Text($"{drive.Name}:/{KvPath.Join(names)}");
-            throw new PSArgumentException($"The path '{shown}' is outside the drive.");
+            // PowerShell would use the root instead.
+            throw new PSArgumentException($"The path '{Shown(names)}' is outside the drive.");
         }
 
-        var root = drive.Root + KvPath.Separator;
         var resolved = KvPath.Resolve(names);
-        if (IsRoot(KvPath.Join(resolved)) && Command?.BoundParameters.ContainsKey("RelativeBasePath") == true)
-        {
-            // Resolve-Path passes the root itself as a path on the drive.
-            return [];
-        }
-
-        if (!KvPath.Join(resolved).StartsWith(root, StringComparison.Ordinal))
+        if (!StartsWithRoot(resolved))
         {
             return names;
         }
 
-        // An item converts to its whole key, so Get-Content $item depends on the cut.
-        var isWholeKey = drive.CurrentLocation.Length == 0 && !IsItemContainer(root + root);
-        if (!isWholeKey)
+        string[] inner = [.. resolved.Skip(RootNames.Length)];
+        if (Command?.MyCommand.Name == "Remove-Item" && IsAmbiguous(resolved))
         {
-            var last = KvPath.Names(root).Length - 1;
-            resolved[last] = KvPath.FullyEscaped(resolved[last]);
+            throw new PSArgumentException(
+                $"The path '{Shown(names)}' is ambiguous, because it starts with the drive's prefix. "
+                + $"Use '{Shown(Escaped(inner))}', or '{Shown(Escaped(resolved))}' for the item inside.");
         }
 
-        return resolved;
+        return Escaped(inner);
     }
+
+    /// <summary>A typed path may also mean an item that is named like the prefix. Even if that is gone,
+    /// removing it must not empty the drive.</summary>
+    private bool IsAmbiguous(string[] names)
+    {
+        var items = Command!.BoundParameters.Values
+            .SelectMany(static argument => argument as object[] ?? [argument])
+            .OfType<string>()
+            .Where(static text => KvClusterItem.OriginsOf(text).Any());
+        if (items.Any(key => KvPath.Names(key).SequenceEqual(names)))
+        {
+            return false;
+        }
+
+        var literal = names.TakeWhile(static name => !WildcardPattern.ContainsWildcardCharacters(name));
+        return IsRoot(KvPath.Join(literal)) || ItemExists(KvPath.Join([.. RootNames, .. literal]));
+    }
+
+    /// <summary>Spells a path on the drive so that it does not look like a whole key.</summary>
+    private string[] Escaped(string[] names) => StartsWithRoot(names)
+        ? [.. names.Select((name, i) => i == RootNames.Length - 1 ? KvPath.FullyEscaped(name) : name)]
+        : names;
+
+    /// <summary>Returns an item's path without the root, for PowerShell to resolve again.</summary>
+    private string BelowRoot(string path) =>
+        KvPath.Join(Escaped(KvPath.Names(NormalizeRelativePath(path, PSDriveInfo.Root))));
+
+    private bool StartsWithRoot(string[] names) =>
+        RootNames.Length > 0 && names.Take(RootNames.Length).SequenceEqual(RootNames);
 
     /// <summary>Split-Path and ".." pass paths without the drive's root, which can look like it.</summary>
     private bool IsDriveRelative(string path)
@@ -99,6 +126,5 @@ public sealed partial class KvStoreProvider
             || KvPath.Names(PSDriveInfo?.CurrentLocation).Take(names.Length).SequenceEqual(names);
     }
 
-    private bool IsRoot(string path) =>
-        KvPath.Names(path).SequenceEqual(KvPath.Names(PSDriveInfo?.Root ?? string.Empty));
+    private bool IsRoot(string path) => KvPath.Names(path).SequenceEqual(RootNames);
 }

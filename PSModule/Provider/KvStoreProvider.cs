@@ -100,7 +100,19 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
                 : found.Select(folder => MakePath(folder, name)).Where(ItemExists);
         }
 
-        return [.. found];
+        found = found.Where(IsSelected);
+        return [.. StartsWithRoot(names) ? found.Select(item => PSDriveInfo.Root + BelowRoot(item)) : found];
+    }
+
+    /// <summary>PowerShell leaves -Include and -Exclude to a provider that expands wildcards.</summary>
+    private bool IsSelected(string path)
+    {
+        const WildcardOptions Options = WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant;
+        bool Matches(string pattern) => new WildcardPattern(pattern, Options).IsMatch(GetChildName(path));
+
+        // Get-ChildItem applies -Include to the children of the matches.
+        var includesAll = Include is not { Count: > 0 } || Command?.MyCommand.Name == "Get-ChildItem";
+        return (includesAll || Include.Any(Matches)) && Exclude?.Any(Matches) != true;
     }
 
     /// <summary>Reads the item at a path. The root of a drive is always a folder.</summary>

@@ -300,20 +300,41 @@ Describe 'A new drive' -Tag Extended {
             }
         }
 
-        It 'accepts a whole key as a path, unless a folder has the name of the prefix' {
+        It 'accepts a whole key as a path, <Case> a folder named like the prefix' -ForEach @(
+            @{ Case = 'without' }, @{ Case = 'with' }
+        ) {
+            if ($Case -eq 'with') { Set-KvKey "$Prefix${Prefix}x" twin }
+            Set-Location kv:/c
+            Get-Content "kv:/${Prefix}x" | Should -BeExactly x
+
             Set-Location kv:/
-            Get-Content (Get-Item x) | Should -BeExactly x
+            Convert-Path . | Should -BeExactly $Prefix.TrimEnd('/')
             if ($PSVersionTable.PSVersion -ge '7.4') {
                 Resolve-Path kv:/c/x -Relative -RelativeBasePath kv:/ | Should -BeExactly ./c/x
             }
+            Remove-Item (Get-Item x)
+            Move-Item c/x (Get-Item .)
+            (Get-KvKey "${Prefix}x").Value | Should -BeExactly c/x
+        }
+
+        It 'reaches a folder named like the prefix by its whole key and by wildcards' {
             Set-KvKey "$Prefix${Prefix}x" twin
-            Get-Content "kv:/${Prefix}x" | Should -BeExactly twin
-            Set-Location "kv:/$Prefix"
+            Get-Content "kv:/r?$($Prefix.Substring(2))x" | Should -BeExactly twin
+            Set-Location "kv:/$Prefix$Prefix"
             Get-Content * | Should -BeExactly twin
             Get-Content ../x | Should -BeExactly ($Prefix -replace '\w+/$', 'x')
 
             Set-Location kv:/
-            Remove-Item "kv:/$Prefix" -Recurse -Force
+            (Get-Item * -Exclude root).KeyPrefix | Should -Not -Contain "${Prefix}root/"
+            { Remove-Item "kv:/${Prefix}x" } | Should -Throw '*is ambiguous*'
+            Remove-Item "kv:/$Prefix$Prefix" -Recurse
+            Get-Count | Should -Be ($Folders.Count + 1)
+        }
+
+        It 'is not emptied by a path that repeats the prefix' {
+            foreach ($path in "kv:/$Prefix", "kv:/$Prefix*") {
+                { Remove-Item $path -Recurse -ErrorAction Continue } | Should -Throw '*is ambiguous*'
+            }
             Get-Count | Should -Be ($Folders.Count + 1)
         }
 
@@ -321,6 +342,12 @@ Describe 'A new drive' -Tag Extended {
             { Remove-Item kv:/../missing -Recurse -Force -ErrorAction Continue } | Should -Throw '*outside the drive*'
             Get-Count | Should -Be ($Folders.Count + 1)
         }
+    }
+
+    It 'applies -Include and -Exclude to wildcards' {
+        foreach ($name in 'a1', 'a2', 'b/c') { Set-KvKey "root/$name" 1 }
+        (Get-Item kv:/* -Include a* -Exclude *2).Key | Should -BeExactly root/a1
+        (Get-ChildItem kv:/b* -Include c).Key | Should -BeExactly root/b/c
     }
 
     It 'refuses a path outside a drive without a prefix' {
