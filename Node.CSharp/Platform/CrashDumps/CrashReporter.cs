@@ -101,12 +101,12 @@ internal sealed partial class CrashReporter(string processId, string baseAddress
         }
     }
 
-    /// <summary>Expands the dump's name like createdump.</summary>
+    /// <summary>Expands the dump's name like createdump, which adds no slash to TMPDIR.</summary>
     private string FindFile(string suffix)
     {
         var template = Environment.GetEnvironmentVariable("DOTNET_DbgMiniDumpName") is { Length: > 0 } name
             ? name
-            : Path.Combine(Path.GetTempPath(), "coredump.%p");
+            : (Environment.GetEnvironmentVariable("TMPDIR") ?? "/tmp/") + "coredump.%p";
         var dump = Placeholder.Replace(template, placeholder => placeholder.Value switch
         {
             "%p" or "%d" => processId,

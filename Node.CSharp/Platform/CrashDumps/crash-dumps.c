@@ -153,6 +153,26 @@ void record_exception(const char *text)
     snprintf(unhandled_exception, sizeof unhandled_exception, "%s", text);
 }
 
+static bool cause_contains(const char *text)
+{
+    int size;
+    const char *cause = RhGetCrashInfoBuffer(&size);
+    return memmem(cause, size, text, strlen(text)) != NULL;
+}
+
+static bool has_runtime_aborted(void)
+{
+    return cause_contains("\"reason\"");
+}
+
+// Reason 1 is an unhandled exception. Recording it fails only if there is no memory.
+static bool is_out_of_memory(void)
+{
+    return *unhandled_exception == '\0'
+        ? cause_contains("\"reason\":\"1\"")
+        : strstr(unhandled_exception, "OutOfMemoryException") != NULL;
+}
+
 // Returns the address, HResult and type. Where the native runtime creates no exception, the values are those
 // of the portable runtime.
 static char *describe_exception(struct crash crash)
@@ -161,14 +181,15 @@ static char *describe_exception(struct crash crash)
         return "0x0 0x800703e9 System.StackOverflowException";
     }
 
-    int size;
-    const char *cause = RhGetCrashInfoBuffer(&size);
-    if (*unhandled_exception != '\0' || *cause == '\0') {
+    if (*unhandled_exception != '\0' || !has_runtime_aborted()) {
         return unhandled_exception;
     }
 
-    const char violation[] = "Access Violation";
-    return memmem(cause, size, violation, strlen(violation)) != NULL
+    if (is_out_of_memory()) {
+        return "0x0 0x8007000e System.OutOfMemoryException";
+    }
+
+    return cause_contains("Access Violation")
         ? "0x0 0x80004003 System.AccessViolationException"
         : "0x0 0x80131506 System.ExecutionEngineException";
 }
@@ -271,11 +292,11 @@ void record_crash(struct crash crash)
     snprintf(signal_text, sizeof signal_text, "%d", crash.signal_number);
     snprintf(base_text, sizeof base_text, "%p", (void *)__ehdr_start);
 
-    // The runtime prints the stack itself before it aborts.
-    if (crash.is_overflow || crash.signal_number != SIGABRT) {
+    // The runtime prints the stack itself before it aborts, but that needs memory.
+    if (crash.is_overflow || crash.signal_number != SIGABRT || !has_runtime_aborted() || is_out_of_memory()) {
         char fault[40];
         snprintf(fault, sizeof fault, "Fatal error. Signal %d.\n", crash.signal_number);
-        print(crash.is_overflow ? "Stack overflow.\n" : fault);
+        print(crash.is_overflow ? "Stack overflow.\n" : is_out_of_memory() ? "Out of memory.\n" : fault);
         run_reporter(crash, "log");
     }
 

@@ -27,6 +27,7 @@ public sealed class CrashingProgram : IAsyncLifetime
         }
 
         var calls = 0;
+        object kept = null;
         Func<int> crash = args[0] switch
         {
             "exception" => () => throw new Exception("unhandled"),
@@ -42,6 +43,7 @@ public sealed class CrashingProgram : IAsyncLifetime
             "fail fast" => () => { Environment.FailFast("fatal"); return 1; },
             "null" => () => args.ElementAtOrDefault(9).Length,
             "access" => () => Marshal.ReadInt32((nint)1 << 40),
+            "memory" => () => { while (true) kept = new object[] { kept }; },
             "call" => () => Marshal.GetDelegateForFunctionPointer<Native>(8)(),
             var number => () => raise(int.Parse(number)),
         };

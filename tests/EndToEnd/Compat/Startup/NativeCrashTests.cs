@@ -12,7 +12,8 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     private const string Overflow = @"Stack overflow.*Recurse\S* \(\d+ times\)";
 
     private readonly string _dump = Path.Combine(program.Folder, $"dump {Guid.NewGuid()}");
-    private readonly Dictionary<string, string> _environment = [];
+    private readonly Dictionary<string, string> _environment =
+        new() { ["DOTNET_GCHeapHardLimit"] = "4000000" };
 
     [Theory]
     [InlineData("exception", 6, "", "minidump with heap")]
@@ -38,6 +39,8 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     [Theory]
     [InlineData("exception", "Unhandled exception")]
     [InlineData("pointer", "Fatal error. Signal 11")]
+    [InlineData("free", "free.*Fatal error. Signal 6")]
+    [InlineData("memory", ".*Out of memory")]
     [InlineData("7", "Fatal error. Signal 7")]
     [InlineData("overflow", Overflow)]
     [InlineData("overflow in main", Overflow)]
@@ -63,6 +66,7 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     [InlineData("long message", "", "System.IO.IOException 0x80131620")]
     [InlineData("deep exception", "", "System.IO.IOException 0x80131620")]
     [InlineData("fail fast", "", "System.ExecutionEngineException 0x80131506")]
+    [InlineData("memory", "", "System.OutOfMemoryException 0x8007000e")]
     [InlineData("null", "", "System.NullReferenceException 0x80004003")]
     [InlineData("access", "", "System.AccessViolationException 0x80004003")]
     [InlineData("overflow beside a deep stack", "", "System.StackOverflowException 0x800703e9")]
@@ -73,8 +77,7 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
 
         await CrashAsync(program.Link, cause, enable: "1", type: "1");
 
-        var path = Assert.Single(Directory.GetFiles(program.Folder, $"{Path.GetFileName(_dump)}*.json"));
-        var threads = JsonNode.Parse(await File.ReadAllTextAsync(path))!["payload"]!["threads"]!.AsArray();
+        var threads = JsonNode.Parse(await ReadReportAsync())!["payload"]!["threads"]!.AsArray();
         var crashed = threads.Single(one => (string?)one!["crashed"] == "true")!;
         var methods = crashed["stack_frames"]!.AsArray().Select(frame => $"{frame!["method_name"]}");
         var exception = $"{crashed["managed_exception_type"]} {crashed["managed_exception_hresult"]}";
@@ -94,6 +97,18 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
             "gdb", _environment, "-batch", "-ex", "thread apply all bt -20", program.Link, _dump);
 
         Assert.Equal(threads, gdb.Output.AsSpan().Count("Outermost"));
+    }
+
+    [Fact]
+    public async Task A_report_with_the_default_name_also_names_the_methods()
+    {
+        _environment["DOTNET_EnableCrashReportOnly"] = "1";
+        _environment["DOTNET_DbgMiniDumpName"] = "";
+        _environment["TMPDIR"] = _dump;
+
+        await CrashAsync(program.Link, "exception", enable: "1");
+
+        Assert.Contains("Outermost", await ReadReportAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -121,6 +136,9 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
         Assert.StartsWith("kvnode: crash dumps are disabled", result.Error, StringComparison.Ordinal);
         Assert.Equal("caught\n", result.Output);
     }
+
+    private Task<string> ReadReportAsync() => File.ReadAllTextAsync(
+        Assert.Single(Directory.GetFiles(program.Folder, $"{Path.GetFileName(_dump)}*.json")));
 
     private Task<CommandResult> CrashAsync(string path, string cause, string enable, string type = "")
     {
