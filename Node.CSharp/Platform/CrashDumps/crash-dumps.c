@@ -240,6 +240,7 @@ static bool run_createdump(void)
 
 void hide_outer_stack(struct crash crash)
 {
+    // The holder never waits, and all its signals are blocked.
     static atomic_flag is_locked = ATOMIC_FLAG_INIT;
     while (atomic_flag_test_and_set(&is_locked)) {
         sched_yield();
