@@ -80,7 +80,8 @@ public sealed partial class KvStoreProvider
     /// <summary>Removes a key and, with recurse, all keys under it at the same revision.</summary>
     protected override void RemoveItem(string path, bool recurse) => Try(path, () =>
     {
-        if (!ShouldProcess(path, "Remove"))
+        // With -Recurse, PowerShell expands wildcards without the filters, and then misses an escaped name.
+        if (NameMatches(path, Exclude) || !ShouldProcess(path, "Remove"))
         {
             return;
         }
@@ -91,7 +92,10 @@ public sealed partial class KvStoreProvider
         DeleteRangeRequest[] deletes = !recurse ? [key] : IsRoot(path) ? [folder] : [key, folder];
         var answer = Send((client, call) => client.TxnAsync(
             new TxnRequest { Success = [.. deletes.Select(static d => new RequestOp { DeleteRange = d })] }, call));
-        if (!IsRoot(path) && answer.Responses.All(static r => r.DeleteRange is not { Deleted: > 0 }))
+
+        // With filters, PowerShell removes a folder after its keys, when it no longer exists.
+        var mayBeEmpty = IsRoot(path) || Include is { Count: > 0 } || Exclude is { Count: > 0 };
+        if (!mayBeEmpty && answer.Responses.All(static r => r.DeleteRange is not { Deleted: > 0 }))
         {
             WriteMissing(path);
         }
@@ -149,7 +153,8 @@ public sealed partial class KvStoreProvider
         var names = KvPath.Names(newName);
         var isSibling = names.Length > 1 && (names[0] == "."
             ? names.Length == 2
-            : names[0] == PSDriveInfo?.Name + ":" && KvPath.Parent([.. KvPath.Names(PSDriveInfo!.Root), .. names.Skip(1)]).SequenceEqual(folder));
+            : names[0] == PSDriveInfo?.Name + ":"
+                && KvPath.Parent([.. RootNames, .. names.Skip(1)]).SequenceEqual(folder));
         if (names.Length != 1 && !isSibling)
         {
             throw new KvValueException(
@@ -227,7 +232,7 @@ public sealed partial class KvStoreProvider
     /// <summary>The paths in a folder that match a pattern.</summary>
     private IEnumerable<string> Matching(string folder, string pattern)
     {
-        var wildcard = new WildcardPattern(pattern, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);
+        var wildcard = Wildcard(pattern);
         var found = new List<string>();
         try
         {

@@ -89,8 +89,7 @@ public sealed partial class KvStoreProvider
         return Escaped(inner);
     }
 
-    /// <summary>A typed path may also mean an item that is named like the prefix. Even if that is gone,
-    /// removing it must not empty the drive.</summary>
+    /// <summary>A typed path may also mean an item that is named like the prefix.</summary>
     private bool IsAmbiguous(string[] names)
     {
         var items = Command!.BoundParameters.Values
@@ -103,7 +102,7 @@ public sealed partial class KvStoreProvider
         }
 
         var literal = names.TakeWhile(static name => !WildcardPattern.ContainsWildcardCharacters(name));
-        return IsRoot(KvPath.Join(literal)) || ItemExists(KvPath.Join([.. RootNames, .. literal]));
+        return ItemExists(KvPath.Join([.. RootNames, .. literal]));
     }
 
     /// <summary>Spells a path on the drive so that it does not look like a whole key.</summary>

@@ -107,13 +107,17 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     /// <summary>PowerShell leaves -Include and -Exclude to a provider that expands wildcards.</summary>
     private bool IsSelected(string path)
     {
-        const WildcardOptions Options = WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant;
-        bool Matches(string pattern) => new WildcardPattern(pattern, Options).IsMatch(GetChildName(path));
-
         // Get-ChildItem applies -Include to the children of the matches.
         var includesAll = Include is not { Count: > 0 } || Command?.MyCommand.Name == "Get-ChildItem";
-        return (includesAll || Include.Any(Matches)) && Exclude?.Any(Matches) != true;
+        return (includesAll || NameMatches(path, Include)) && !NameMatches(path, Exclude);
     }
+
+    /// <summary>Matches the name that listings show, however the path spells it.</summary>
+    private bool NameMatches(string path, IEnumerable<string>? patterns) => patterns?.Any(
+        pattern => Wildcard(pattern).IsMatch(GetChildName(KvPath.FromKey(KvPath.ToKey(path))))) == true;
+
+    private static WildcardPattern Wildcard(string pattern) =>
+        new(pattern, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);
 
     /// <summary>Reads the item at a path. The root of a drive is always a folder.</summary>
     private ItemProbe Probe(string path)

@@ -331,11 +331,23 @@ Describe 'A new drive' -Tag Extended {
             Get-Count | Should -Be ($Folders.Count + 1)
         }
 
-        It 'is not emptied by a path that repeats the prefix' {
-            foreach ($path in "kv:/$Prefix", "kv:/$Prefix*") {
-                { Remove-Item $path -Recurse -ErrorAction Continue } | Should -Throw '*is ambiguous*'
-            }
-            Get-Count | Should -Be ($Folders.Count + 1)
+        It 'is emptied by kv:/<Prefix><_>, unless a folder is named like the prefix' -ForEach '.', '*' {
+            $path = "kv:/$Prefix$_"
+            Set-KvKey "$Prefix${Prefix}x" twin
+            { Remove-Item $path -Recurse -ErrorAction Continue } | Should -Throw '*is ambiguous*'
+            Get-Count | Should -Be ($Folders.Count + 2)
+
+            Remove-KvKey "$Prefix${Prefix}x"
+            Remove-Item $path -Recurse
+            Get-Count | Should -Be 0
+        }
+
+        It 'keeps an excluded key that is named like the prefix' {
+            $twin = "$Prefix$Prefix".TrimEnd('/')
+            Set-KvKey $twin twin
+            Remove-Item kv:/* -Recurse -Exclude $twin.Split('/')[-1]
+            (Get-KvKey $twin).Value | Should -BeExactly twin
+            Test-Path kv:/c | Should -BeFalse
         }
 
         It 'removes nothing for a path outside the drive' {
