@@ -5,7 +5,6 @@
 #include "crash-dumps.h"
 
 #include <errno.h>
-#include <execinfo.h>
 #include <libgen.h>
 #include <poll.h>
 #include <sched.h>
@@ -27,9 +26,6 @@ enum { WALKED_STACK_BYTES = 64 * 1024, HIDDEN_STACKS_MAX = 1024 };
 struct range {
     uintptr_t start, end;
 };
-
-// Before the runtime aborts, it describes the cause in this buffer. Long exceptions are garbled or missing.
-char *RhGetCrashInfoBuffer(int *size);
 
 // The linker defines this at the program's base address.
 extern char __ehdr_start[];
@@ -156,7 +152,7 @@ void record_exception(const char *text)
 static bool cause_contains(const char *text)
 {
     int size;
-    const char *cause = RhGetCrashInfoBuffer(&size);
+    const char *cause = __real_RhGetCrashInfoBuffer(&size);
     return memmem(cause, size, text, strlen(text)) != NULL;
 }
 
@@ -165,11 +161,11 @@ static bool has_runtime_aborted(void)
     return cause_contains("\"reason\"");
 }
 
-// Reason 1 is an unhandled exception. Recording it fails only if there is no memory.
-static bool is_out_of_memory(void)
+// Reason 1 is an unhandled exception. Recording it, or even the reason, fails only if there is no memory.
+static bool is_out_of_memory(struct crash crash)
 {
     return *unhandled_exception == '\0'
-        ? cause_contains("\"reason\":\"1\"")
+        ? cause_contains("\"reason\":\"1\"") || (crash.is_timeout && !has_runtime_aborted())
         : strstr(unhandled_exception, "OutOfMemoryException") != NULL;
 }
 
@@ -181,12 +177,16 @@ static char *describe_exception(struct crash crash)
         return "0x0 0x800703e9 System.StackOverflowException";
     }
 
-    if (*unhandled_exception != '\0' || !has_runtime_aborted()) {
+    if (*unhandled_exception != '\0') {
         return unhandled_exception;
     }
 
-    if (is_out_of_memory()) {
+    if (is_out_of_memory(crash)) {
         return "0x0 0x8007000e System.OutOfMemoryException";
+    }
+
+    if (!has_runtime_aborted()) {
+        return "";
     }
 
     return cause_contains("Access Violation")
@@ -275,12 +275,8 @@ static void write_dump(struct crash crash)
     }
 }
 
-void prepare_for_crash(void)
+void prepare_dumps(void)
 {
-    // The first call loads libgcc.
-    void *address;
-    backtrace(&address, 1);
-
     if (number("DOTNET_DbgEnableMiniDump") != 0 && !build_dump_command()) {
         perror("kvnode: crash dumps are disabled: cannot run createdump in kvnode's folder");
     }
@@ -294,10 +290,11 @@ void record_crash(struct crash crash)
     snprintf(base_text, sizeof base_text, "%p", (void *)__ehdr_start);
 
     // The runtime prints the stack itself before it aborts, but that needs memory.
-    if (crash.is_overflow || crash.signal_number != SIGABRT || !has_runtime_aborted() || is_out_of_memory()) {
+    bool is_abort = crash.signal_number == SIGABRT && !crash.is_overflow && !crash.is_timeout;
+    if (!is_abort || !has_runtime_aborted() || is_out_of_memory(crash)) {
         char fault[40];
         snprintf(fault, sizeof fault, "Fatal error. Signal %d.\n", crash.signal_number);
-        print(crash.is_overflow ? "Stack overflow.\n" : is_out_of_memory() ? "Out of memory.\n" : fault);
+        print(crash.is_overflow ? "Stack overflow.\n" : is_out_of_memory(crash) ? "Out of memory.\n" : fault);
         run_reporter(crash, "log");
     }
 

@@ -10,15 +10,17 @@
 #define INSTRUCTION_POINTER pc
 #define STACK_POINTER sp
 #define FRAME_POINTER regs[29]
+#define DWARF_FRAME_POINTER 29
 #else
 #define INSTRUCTION_POINTER gregs[REG_RIP]
 #define STACK_POINTER gregs[REG_RSP]
 #define FRAME_POINTER gregs[REG_RBP]
+#define DWARF_FRAME_POINTER 6
 #endif
 
 struct crash {
     int signal_number;
-    bool is_overflow;
+    bool is_overflow, is_timeout;
     mcontext_t *registers;
     uintptr_t fault_address, stack_end;
 
@@ -26,8 +28,12 @@ struct crash {
     const mcontext_t *handled_fault;
 };
 
-// Call this at startup, because the heap may be corrupt after a crash.
-void prepare_for_crash(void);
+// Before the runtime aborts, it describes the cause in this buffer. Long exceptions are garbled or missing.
+char *__real_RhGetCrashInfoBuffer(int *size);
+
+// Call these at startup, because the heap may be corrupt after a crash.
+void prepare_dumps(void);
+void prepare_stack_walk(void);
 
 // Prints the stack, and writes a dump if dumps are enabled. Call this on the thread that crashed.
 void record_crash(struct crash crash);

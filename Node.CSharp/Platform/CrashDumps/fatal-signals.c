@@ -11,6 +11,8 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
 #include <unistd.h>
 
 // After a stack overflow, the handler needs a stack of its own.
@@ -18,6 +20,9 @@ enum { SIGNAL_STACK_BYTES = 64 * 1024 };
 
 // A fault this close to the stack's limit is a stack overflow.
 enum { OVERFLOW_DISTANCE_MAX = 32 * 1024 };
+
+// From an unhandled exception until the abort. Flushing the log must fit into this time.
+enum { ABORT_SECONDS_MAX = 10 };
 
 struct thread_start {
     void *(*function)(void *);
@@ -73,6 +78,7 @@ static void on_fatal_signal(int signal_number, siginfo_t *cause, void *context)
 {
     struct crash crash = {
         .signal_number = signal_number,
+        .is_timeout = cause->si_code == SI_TIMER,
         .registers = &((ucontext_t *)context)->uc_mcontext,
         .fault_address = (uintptr_t)cause->si_addr,
         .stack_end = stack_end,
@@ -127,6 +133,21 @@ bool __wrap__Z35InitializeHardwareExceptionHandlingv(void)
     return is_initialized;
 }
 
+// The linker puts this in place of RhGetCrashInfoBuffer, which is the runtime's first step toward an abort.
+// If memory runs out in a later step, the runtime waits forever, so a timer aborts this thread instead.
+char *__wrap_RhGetCrashInfoBuffer(int *size)
+{
+    struct sigevent event = { .sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGABRT };
+    event._sigev_un._tid = (pid_t)syscall(SYS_gettid);
+    timer_t timer;
+    if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0) {
+        abort();
+    }
+
+    timer_settime(timer, 0, &(struct itimerspec){ .it_value.tv_sec = ABORT_SECONDS_MAX }, NULL);
+    return __real_RhGetCrashInfoBuffer(size);
+}
+
 static void prepare_thread(char *signal_stack)
 {
     sigaltstack(&(stack_t){ .ss_sp = signal_stack, .ss_size = SIGNAL_STACK_BYTES }, NULL);
@@ -149,7 +170,8 @@ __attribute__((constructor)) static void prepare_main_thread(int argument_count,
 
     is_reporter = argument_count > 1 && strcmp(arguments[1], REPORTER_ARGUMENT) == 0;
     if (!is_reporter) {
-        prepare_for_crash();
+        prepare_dumps();
+        prepare_stack_walk();
     }
 }
 

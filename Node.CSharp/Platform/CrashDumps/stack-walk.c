@@ -2,10 +2,11 @@
 #define _GNU_SOURCE
 #include "crash-dumps.h"
 
-#include <execinfo.h>
+#include <dlfcn.h>
 #include <setjmp.h>
 #include <signal.h>
-#include <string.h>
+#include <stddef.h>
+#include <unwind.h>
 
 // Enough for a stack of 8 MiB.
 enum { FRAMES_MAX = 512 * 1024 };
@@ -20,10 +21,27 @@ extern char __start___managedcode[], __stop___managedcode[];
 // The return address in the runtime's routine that turns a fault into an exception.
 extern char RhpThrowHwEx2[];
 
+// Unlike backtrace(), libgcc's own functions also return the registers of a frame.
+static typeof(_Unwind_Backtrace) *unwind;
+static typeof(_Unwind_GetIP) *get_address;
+static typeof(_Unwind_GetGR) *get_register;
+
 static void *addresses[FRAMES_MAX];
+static int count;
+static uintptr_t last_frame_pointer;
 static sigjmp_buf end_of_walk;
 
-static bool has_managed_frame(int count)
+void prepare_stack_walk(void)
+{
+    void *library = dlopen("libgcc_s.so.1", RTLD_NOW);
+    if (library != NULL) {
+        unwind = dlsym(library, "_Unwind_Backtrace");
+        get_address = dlsym(library, "_Unwind_GetIP");
+        get_register = dlsym(library, "_Unwind_GetGR");
+    }
+}
+
+static bool has_managed_frame(void)
 {
     for (int i = 0; i < count; i++) {
         if (addresses[i] >= (void *)__start___managedcode && addresses[i] < (void *)__stop___managedcode) {
@@ -50,28 +68,35 @@ static void end_walk(int signal_number)
     siglongjmp(end_of_walk, signal_number);
 }
 
-// Fills the addresses from an index on, and returns their total. Keeps the inner ones if backtrace() crashes.
-static int find_frames(int first)
+static _Unwind_Reason_Code add_frame(struct _Unwind_Context *frame, void *unused)
 {
-    memset(addresses + first, 0, (FRAMES_MAX - first) * sizeof *addresses);
+    (void)unused;
+    void *address = (void *)get_address(frame);
+    if (address == NULL || count == FRAMES_MAX) {
+        return _URC_END_OF_STACK;
+    }
+
+    addresses[count++] = address;
+    last_frame_pointer = get_register(frame, DWARF_FRAME_POINTER);
+    return _URC_NO_REASON;
+}
+
+// Fills the addresses from an index on. Keeps the inner ones if libgcc crashes.
+static void find_frames(int first)
+{
+    count = first;
     enable_default_action(SIGSEGV);
     signal(SIGSEGV, end_walk);
-    if (sigsetjmp(end_of_walk, true) == 0) {
-        backtrace(addresses + first, FRAMES_MAX - first);
+    if (sigsetjmp(end_of_walk, true) == 0 && unwind != NULL) {
+        unwind(add_frame, NULL);
     }
 
     signal(SIGSEGV, SIG_DFL);
-    int count = first;
-    while (count < FRAMES_MAX && addresses[count] != NULL) {
-        count++;
-    }
-
-    return count;
 }
 
-// backtrace() continues from the signal's registers, but stops in the runtime's own code, which has only
-// frame pointers. These move the registers past that code.
-static int find_managed_frames(struct crash crash)
+// libgcc continues from the signal's registers, but stops in the runtime's own code, which has only frame
+// pointers. These move the registers past that code.
+static void find_managed_frames(struct crash crash)
 {
     mcontext_t *registers = crash.registers;
     if (crash.signal_number == SIGSEGV && crash.fault_address == (uintptr_t)registers->INSTRUCTION_POINTER) {
@@ -79,11 +104,11 @@ static int find_managed_frames(struct crash crash)
     }
 
     while (true) {
-        int count = find_frames(0);
-        uintptr_t next = registers->FRAME_POINTER;
+        find_frames(0);
+        uintptr_t next = last_frame_pointer;
         bool is_on_stack = next >= (uintptr_t)registers->STACK_POINTER && next < crash.stack_end;
-        if (has_managed_frame(count) || !is_on_stack) {
-            return count;
+        if (has_managed_frame() || !is_on_stack) {
+            return;
         }
 
         struct frame frame = *(struct frame *)next;
@@ -95,12 +120,12 @@ static int find_managed_frames(struct crash crash)
 
 struct iovec walk_stack(struct crash crash)
 {
-    int count = find_managed_frames(crash);
+    find_managed_frames(crash);
     for (int i = 0; i < count; i++) {
         // That routine has no valid unwind data, so the walk restarts at the fault.
         if (addresses[i] == RhpThrowHwEx2) {
             *crash.registers = *crash.handled_fault;
-            count = find_frames(i);
+            find_frames(i);
             break;
         }
     }

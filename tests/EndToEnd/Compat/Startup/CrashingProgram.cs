@@ -41,6 +41,12 @@ public sealed class CrashingProgram : IAsyncLifetime
             "deep exception" => () => Recurse(() => ++calls < 200 ? 1 : throw new IOException("\"é\n")),
             "long message" => () => throw new IOException(new string('x', 99_999)),
             "fail fast" => () => { Environment.FailFast("fatal"); return 1; },
+            "abort in the runtime" => () => RhpFallbackFailFast() + 1,
+            "hang after an exception" => () =>
+            {
+                AppDomain.CurrentDomain.UnhandledException += (_, _) => Thread.Sleep(Timeout.Infinite);
+                throw new IOException();
+            },
             "null" => () => args.ElementAtOrDefault(9).Length,
             "access" => () => Marshal.ReadInt32((nint)1 << 40),
             "memory" => () => { while (true) kept = new object[] { kept }; },
@@ -80,6 +86,7 @@ public sealed class CrashingProgram : IAsyncLifetime
         [DllImport("libc")] static extern int getpwuid(int user);
         [DllImport("libc")] static extern int strlen(nint text);
         [DllImport("libc")] static extern int raise(int signal);
+        [DllImport("crash-dumps")] static extern int RhpFallbackFailFast();
         delegate int Native();
         """;
 

@@ -41,6 +41,8 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
     [InlineData("pointer", "Fatal error. Signal 11")]
     [InlineData("free", "free.*Fatal error. Signal 6")]
     [InlineData("memory", ".*Out of memory")]
+    [InlineData("abort in the runtime", "Fatal error. Signal 6")]
+    [InlineData("hang after an exception", "Fatal error. Signal 6")]
     [InlineData("7", "Fatal error. Signal 7")]
     [InlineData("overflow", Overflow)]
     [InlineData("overflow in main", Overflow)]
@@ -55,6 +57,17 @@ public sealed class NativeCrashTests(CrashingProgram program) : IClassFixture<Cr
         Assert.InRange(result.Error.Split('\n').Length, 3, 40);
         Assert.DoesNotContain("filename unknown", result.Error, StringComparison.Ordinal);
         Assert.False(File.Exists(_dump));
+    }
+
+    [Fact]
+    public async Task A_process_ends_even_if_the_runtime_has_no_memory_to_describe_the_crash()
+    {
+        _environment["DOTNET_GCHeapHardLimit"] = "1000000";
+
+        var result = await CrashAsync(program.Link, "memory", enable: "0");
+
+        Assert.Equal(Signaled + 6, result.ExitCode);
+        Assert.Matches("(?s)Out of memory.*   at Program.*Outermost", result.Error);
     }
 
     [Theory]
