@@ -49,6 +49,20 @@ public sealed class PackageTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_is_built_after_the_release_starts()
+    {
+        var ports = Ports.Free(2);
+        var url = $"http://127.0.0.1:{ports[0]}";
+        using var node = ServerProcess.Start(Path.Combine(Packages, "../after-release/kvnode"),
+        [
+            "--data-dir", _directory, "--listen-client-urls", url, "--advertise-client-urls", url,
+            "--listen-peer-urls", $"http://127.0.0.1:{ports[1]}",
+        ]);
+        await node.WhenReadyAsync();
+        Assert.Equal("OK\n", await EtcdCtl.RunAsync(url, "put", "a", "1"));
+    }
+
+    [Fact]
     public async Task The_symbols_belong_to_the_native_program_and_name_its_methods()
     {
         var unpacked = await UnpackAsync("linux-x64");

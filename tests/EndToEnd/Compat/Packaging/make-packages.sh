@@ -25,4 +25,9 @@ port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0));
 python3 "$here/registry.py" "$port" "$work/base.tar" 2>/dev/null &
 registry=$!
 until (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do sleep 0.1; done
-KV_BASE_IMAGE=localhost:$port/base:latest "$here/../../../../scripts/release.sh" "$@"
+cd "$here/../../../.."
+KV_BASE_IMAGE=localhost:$port/base:latest scripts/release.sh "$@"
+
+# The next build in this clone finds the intermediate files of the release.
+rm -rf artifacts/after-release
+dotnet publish Node.CSharp -c Release -v quiet --nologo -o artifacts/after-release
