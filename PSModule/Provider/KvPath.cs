@@ -25,6 +25,12 @@ internal static class KvPath
     /// <summary>The parts of the parent path.</summary>
     public static string[] Parent(string[] names) => [.. names.Take(names.Length - 1)];
 
+    public static string LastName(string path) => Names(path).LastOrDefault() ?? string.Empty;
+
+    /// <summary>The name that listings show, however the path spells it.</summary>
+    public static string ListedName(string path) =>
+        Names(path).Length == 0 ? string.Empty : LastName(FromKey(ToKey(path)));
+
     public static string Join(IEnumerable<string> names) => string.Join("/", names);
 
     /// <summary>The key for a path; empty for the root.</summary>

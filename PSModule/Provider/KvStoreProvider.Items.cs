@@ -17,6 +17,9 @@ public sealed partial class KvStoreProvider
 {
     private const string ItemTypeName = "Kv.PowerShell.Model.Item";
 
+    /// <summary>PowerShell creates a provider for each path, so this applies to one argument.</summary>
+    private bool _hasListedNames;
+
     /// <inheritdoc/>
     protected override void GetItem(string path)
     {
@@ -80,8 +83,7 @@ public sealed partial class KvStoreProvider
     /// <summary>Removes a key and, with recurse, all keys under it at the same revision.</summary>
     protected override void RemoveItem(string path, bool recurse) => Try(path, () =>
     {
-        // With -Recurse, PowerShell expands wildcards without the filters, and then misses an escaped name.
-        if (NameMatches(path, Exclude) || !ShouldProcess(path, "Remove"))
+        if (!ShouldProcess(path, "Remove"))
         {
             return;
         }
@@ -93,8 +95,8 @@ public sealed partial class KvStoreProvider
         var answer = Send((client, call) => client.TxnAsync(
             new TxnRequest { Success = [.. deletes.Select(static d => new RequestOp { DeleteRange = d })] }, call));
 
-        // With filters, PowerShell removes a folder after its keys, when it no longer exists.
-        var mayBeEmpty = IsRoot(path) || Include is { Count: > 0 } || Exclude is { Count: > 0 };
+        // With filters, PowerShell lists a folder and removes each name, although a subfolder has no key.
+        var mayBeEmpty = IsRoot(path) || _hasListedNames;
         if (!mayBeEmpty && answer.Responses.All(static r => r.DeleteRange is not { Deleted: > 0 }))
         {
             WriteMissing(path);
@@ -136,6 +138,7 @@ public sealed partial class KvStoreProvider
     protected override void GetChildNames(string path, ReturnContainers returnContainers) => Try(path, () =>
         List(path, true, (row, folder) =>
         {
+            _hasListedNames = true;
             var inner = row is null ? PathOfFolder(folder!) : KvPath.FromKey(row.Key);
             WriteItemObject(GetChildName(inner), inner, row is null);
         }));
@@ -206,7 +209,7 @@ public sealed partial class KvStoreProvider
         item.SetOrigin(Connection);
         var shown = new PSObject(item);
         shown.TypeNames.Insert(0, ItemTypeName);
-        shown.Properties.Add(new PSNoteProperty("Name", GetChildName(path)), true);
+        shown.Properties.Add(new PSNoteProperty("Name", KvPath.ListedName(path)), true);
         if (PSDriveInfo is KvDrive drive)
         {
             var drivePath = $"{drive.Name}:/{BelowRoot(path)}";

@@ -10,6 +10,9 @@ namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
+    /// <summary>The last argument of <see cref="IsItemContainer"/>.</summary>
+    private string? _testedPath;
+
     private string[] RootNames => KvPath.Names(PSDriveInfo?.Root);
 
     /// <summary>Appends the system's separator for an empty child. Only then does PowerShell treat the path
@@ -48,9 +51,10 @@ public sealed partial class KvStoreProvider
         return path.Contains("/") ? parent : parent.Replace(KvPath.Separator, Path.DirectorySeparatorChar);
     }
 
-    /// <inheritdoc/>
+    /// <summary>PowerShell calls this to split a path, which must keep its spelling. Right after
+    /// <see cref="IsItemContainer"/>, it matches the result against -Include and -Exclude instead.</summary>
     protected override string GetChildName(string path) =>
-        KvPath.Names(path).LastOrDefault() ?? string.Empty;
+        ReferenceEquals(path, _testedPath) ? KvPath.ListedName(path) : KvPath.LastName(path);
 
     /// <inheritdoc/>
     protected override string NormalizeRelativePath(string path, string basePath)

@@ -82,7 +82,11 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     protected override bool ItemExists(string path) => Probe(path).Exists;
 
     /// <inheritdoc/>
-    protected override bool IsItemContainer(string path) => Probe(path).IsFolder;
+    protected override bool IsItemContainer(string path)
+    {
+        _testedPath = path;
+        return Probe(path).IsFolder;
+    }
 
     /// <inheritdoc/>
     protected override bool HasChildItems(string path) => Probe(path).IsFolder;
@@ -100,21 +104,28 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
                 : found.Select(folder => MakePath(folder, name)).Where(ItemExists);
         }
 
-        found = found.Where(IsSelected);
+        found = Selected(found);
         return [.. StartsWithRoot(names) ? found.Select(item => PSDriveInfo.Root + BelowRoot(item)) : found];
     }
 
     /// <summary>PowerShell leaves -Include and -Exclude to a provider that expands wildcards.</summary>
-    private bool IsSelected(string path)
+    private IEnumerable<string> Selected(IEnumerable<string> paths)
     {
         // Get-ChildItem applies -Include to the children of the matches.
-        var includesAll = Include is not { Count: > 0 } || Command?.MyCommand.Name == "Get-ChildItem";
-        return (includesAll || NameMatches(path, Include)) && !NameMatches(path, Exclude);
+        if (Include is { Count: > 0 } && Command?.MyCommand.Name != "Get-ChildItem")
+        {
+            paths = paths.Where(NameMatches(Include));
+        }
+
+        var isExcluded = NameMatches(Exclude ?? []);
+        return paths.Where(path => !isExcluded(path));
     }
 
-    /// <summary>Matches the name that listings show, however the path spells it.</summary>
-    private bool NameMatches(string path, IEnumerable<string>? patterns) => patterns?.Any(
-        pattern => Wildcard(pattern).IsMatch(GetChildName(KvPath.FromKey(KvPath.ToKey(path))))) == true;
+    private static Func<string, bool> NameMatches(IEnumerable<string> patterns)
+    {
+        var wildcards = patterns.Select(Wildcard).ToList();
+        return path => wildcards.Exists(wildcard => wildcard.IsMatch(KvPath.ListedName(path)));
+    }
 
     private static WildcardPattern Wildcard(string pattern) =>
         new(pattern, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);

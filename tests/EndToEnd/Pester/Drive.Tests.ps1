@@ -331,7 +331,7 @@ Describe 'A new drive' -Tag Extended {
             Get-Count | Should -Be ($Folders.Count + 1)
         }
 
-        It 'is emptied by kv:/<Prefix><_>, unless a folder is named like the prefix' -ForEach '.', '*' {
+        It 'is emptied by kv:/<Prefix><_>, unless a folder is named like the prefix' -ForEach '', '.', '*' {
             $path = "kv:/$Prefix$_"
             Set-KvKey "$Prefix${Prefix}x" twin
             { Remove-Item $path -Recurse -ErrorAction Continue } | Should -Throw '*is ambiguous*'
@@ -342,12 +342,21 @@ Describe 'A new drive' -Tag Extended {
             Get-Count | Should -Be 0
         }
 
-        It 'keeps an excluded key that is named like the prefix' {
+        It 'filters a key that is named like the prefix by that name' {
             $twin = "$Prefix$Prefix".TrimEnd('/')
-            Set-KvKey $twin twin
-            Remove-Item kv:/* -Recurse -Exclude $twin.Split('/')[-1]
-            (Get-KvKey $twin).Value | Should -BeExactly twin
-            Test-Path kv:/c | Should -BeFalse
+            $name = $twin.Split('/')[-1]
+            $path = "kv:/$($Prefix.TrimEnd('/') -replace '\w+$', '*')"
+            $cases = @{ Filter = @{ Include = $name }; Matches = $true },
+                @{ Filter = @{ Exclude = $name }; Matches = $false },
+                @{ Filter = @{ Include = '%*' }; Matches = $false },
+                @{ Filter = @{ Exclude = '%*' }; Matches = $true }
+            foreach ($case in $cases) {
+                $filter = $case.Filter
+                Set-KvKey $twin twin
+                (Get-ChildItem $path -Recurse @filter).Name -contains $name | Should -Be $case.Matches
+                Remove-Item $path -Recurse @filter
+                Test-KvKey $twin | Should -Be (-not $case.Matches)
+            }
         }
 
         It 'removes nothing for a path outside the drive' {
@@ -360,6 +369,13 @@ Describe 'A new drive' -Tag Extended {
         foreach ($name in 'a1', 'a2', 'b/c') { Set-KvKey "root/$name" 1 }
         (Get-Item kv:/* -Include a* -Exclude *2).Key | Should -BeExactly root/a1
         (Get-ChildItem kv:/b* -Include c).Key | Should -BeExactly root/b/c
+    }
+
+    It 'reports a mistyped path but no emptied folder with -<_>' -ForEach 'Include', 'Exclude' {
+        $filter = @{ $_ = if ($_ -eq 'Include') { '*' } else { 'other' } }
+        foreach ($name in 'a/b', 'a/b/c', 'a/d/e') { Set-KvKey "root/$name" 1 }
+        { Remove-Item kv:/a, kv:/typo -Recurse @filter } | Should-FailOnce PathNotFound
+        Get-Count | Should -Be 0
     }
 
     It 'refuses a path outside a drive without a prefix' {
