@@ -17,9 +17,6 @@ public sealed partial class KvStoreProvider
 {
     private const string ItemTypeName = "Kv.PowerShell.Model.Item";
 
-    /// <summary>PowerShell creates a provider for each path, so this applies to one argument.</summary>
-    private bool _hasListedNames;
-
     /// <inheritdoc/>
     protected override void GetItem(string path)
     {
@@ -83,7 +80,9 @@ public sealed partial class KvStoreProvider
     /// <summary>Removes a key and, with recurse, all keys under it at the same revision.</summary>
     protected override void RemoveItem(string path, bool recurse) => Try(path, () =>
     {
-        if (!ShouldProcess(path, "Remove"))
+        // With filters, PowerShell lists the folder and removes each name. Then it passes the folder
+        // itself, but with the drive of the current location, which may lead to another cluster.
+        if (path == _firstListedFolder || !ShouldProcess(path, "Remove"))
         {
             return;
         }
@@ -95,8 +94,8 @@ public sealed partial class KvStoreProvider
         var answer = Send((client, call) => client.TxnAsync(
             new TxnRequest { Success = [.. deletes.Select(static d => new RequestOp { DeleteRange = d })] }, call));
 
-        // With filters, PowerShell lists a folder and removes each name, although a subfolder has no key.
-        var mayBeEmpty = IsRoot(path) || _hasListedNames;
+        // The name of a subfolder has no key.
+        var mayBeEmpty = IsRoot(path) || _firstListedFolder is not null;
         if (!mayBeEmpty && answer.Responses.All(static r => r.DeleteRange is not { Deleted: > 0 }))
         {
             WriteMissing(path);
@@ -136,12 +135,14 @@ public sealed partial class KvStoreProvider
 
     /// <inheritdoc/>
     protected override void GetChildNames(string path, ReturnContainers returnContainers) => Try(path, () =>
+    {
+        _firstListedFolder ??= path;
         List(path, true, (row, folder) =>
         {
-            _hasListedNames = true;
             var inner = row is null ? PathOfFolder(folder!) : KvPath.FromKey(row.Key);
             WriteItemObject(GetChildName(inner), inner, row is null);
-        }));
+        });
+    });
 
     /// <inheritdoc/>
     protected override void CopyItem(string path, string copyPath, bool recurse) => Try(path, () => Transfer(path, Into(copyPath, path), recurse, false));
@@ -209,7 +210,7 @@ public sealed partial class KvStoreProvider
         item.SetOrigin(Connection);
         var shown = new PSObject(item);
         shown.TypeNames.Insert(0, ItemTypeName);
-        shown.Properties.Add(new PSNoteProperty("Name", KvPath.ListedName(path)), true);
+        shown.Properties.Add(new PSNoteProperty("Name", GetChildName(path)), true);
         if (PSDriveInfo is KvDrive drive)
         {
             var drivePath = $"{drive.Name}:/{BelowRoot(path)}";

@@ -10,9 +10,6 @@ namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
-    /// <summary>The last argument of <see cref="IsItemContainer"/>.</summary>
-    private string? _testedPath;
-
     private string[] RootNames => KvPath.Names(PSDriveInfo?.Root);
 
     /// <summary>Appends the system's separator for an empty child. Only then does PowerShell treat the path
@@ -51,10 +48,10 @@ public sealed partial class KvStoreProvider
         return path.Contains("/") ? parent : parent.Replace(KvPath.Separator, Path.DirectorySeparatorChar);
     }
 
-    /// <summary>PowerShell calls this to split a path, which must keep its spelling. Right after
-    /// <see cref="IsItemContainer"/>, it matches the result against -Include and -Exclude instead.</summary>
+    /// <summary>PowerShell splits a path, which must keep its spelling, with a provider that does nothing
+    /// else. From the provider that has read an item, it gets the name to filter and show.</summary>
     protected override string GetChildName(string path) =>
-        ReferenceEquals(path, _testedPath) ? KvPath.ListedName(path) : KvPath.LastName(path);
+        _hasSent ? KvPath.ListedName(path) : KvPath.LastName(path);
 
     /// <inheritdoc/>
     protected override string NormalizeRelativePath(string path, string basePath)
@@ -106,7 +103,8 @@ public sealed partial class KvStoreProvider
         }
 
         var literal = names.TakeWhile(static name => !WildcardPattern.ContainsWildcardCharacters(name));
-        return ItemExists(KvPath.Join([.. RootNames, .. literal]));
+        var item = Probe(KvPath.Join([.. RootNames, .. literal]));
+        return names.Any(WildcardPattern.ContainsWildcardCharacters) ? item.IsFolder : item.Exists;
     }
 
     /// <summary>Spells a path on the drive so that it does not look like a whole key.</summary>

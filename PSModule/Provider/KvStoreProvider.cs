@@ -24,6 +24,10 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
 
     private readonly CancellationTokenSource _stop = new();
 
+    // PowerShell creates a provider for each argument, so these describe the work on one path.
+    private bool _hasSent;
+    private string? _firstListedFolder;
+
     private KvConnection Connection
     {
         get
@@ -82,11 +86,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     protected override bool ItemExists(string path) => Probe(path).Exists;
 
     /// <inheritdoc/>
-    protected override bool IsItemContainer(string path)
-    {
-        _testedPath = path;
-        return Probe(path).IsFolder;
-    }
+    protected override bool IsItemContainer(string path) => Probe(path).IsFolder;
 
     /// <inheritdoc/>
     protected override bool HasChildItems(string path) => Probe(path).IsFolder;
@@ -112,20 +112,18 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     private IEnumerable<string> Selected(IEnumerable<string> paths)
     {
         // Get-ChildItem applies -Include to the children of the matches.
-        if (Include is { Count: > 0 } && Command?.MyCommand.Name != "Get-ChildItem")
+        var included = Wildcards(Command?.MyCommand.Name == "Get-ChildItem" ? null : Include);
+        var excluded = Wildcards(Exclude);
+        return paths.Where(path =>
         {
-            paths = paths.Where(NameMatches(Include));
-        }
-
-        var isExcluded = NameMatches(Exclude ?? []);
-        return paths.Where(path => !isExcluded(path));
+            bool Matches(WildcardPattern pattern) => pattern.IsMatch(KvPath.ListedName(path));
+            return (included.Length == 0 || included.Any(Matches)) && !excluded.Any(Matches);
+        });
     }
 
-    private static Func<string, bool> NameMatches(IEnumerable<string> patterns)
-    {
-        var wildcards = patterns.Select(Wildcard).ToList();
-        return path => wildcards.Exists(wildcard => wildcard.IsMatch(KvPath.ListedName(path)));
-    }
+    /// <summary>Like PowerShell, skips empty patterns, such as a variable that is not set.</summary>
+    private static WildcardPattern[] Wildcards(IEnumerable<string>? patterns) =>
+        [.. (patterns ?? []).Where(static pattern => !string.IsNullOrEmpty(pattern)).Select(Wildcard)];
 
     private static WildcardPattern Wildcard(string pattern) =>
         new(pattern, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);
@@ -160,6 +158,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     private T Send<T>(Func<KvClient, KvCall, Task<T>> request)
     {
         var connection = Connection;
+        _hasSent = true;
         KvSession.Current?.FlushWrites();
         var call = new KvCall(connection.OperationTimeout, _stop.Token);
         try

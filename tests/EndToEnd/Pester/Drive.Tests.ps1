@@ -235,6 +235,7 @@ Describe 'A new drive' -Tag Extended {
         Set-KvKey root outside
         Set-KvKey root/box/x inside
         Remove-Item kv:/ -Recurse
+        Remove-Item kv:/ -Recurse -Exclude other
         Get-Count '' | Should -Be 0
         (Get-KvKey root).Value | Should -BeExactly outside
     }
@@ -354,9 +355,17 @@ Describe 'A new drive' -Tag Extended {
                 $filter = $case.Filter
                 Set-KvKey $twin twin
                 (Get-ChildItem $path -Recurse @filter).Name -contains $name | Should -Be $case.Matches
+                (Get-ChildItem $path -Name @filter) -contains $name | Should -Be $case.Matches
+                (Get-Item $path @filter).PSChildName -contains $name | Should -Be $case.Matches
                 Remove-Item $path -Recurse @filter
                 Test-KvKey $twin | Should -Be (-not $case.Matches)
             }
+        }
+
+        It 'does not take a key that is named like the prefix for a folder' {
+            Set-KvKey "$Prefix$Prefix".TrimEnd('/') twin
+            Remove-Item "kv:/${Prefix}x*"
+            Test-Path kv:/x | Should -BeFalse
         }
 
         It 'removes nothing for a path outside the drive' {
@@ -368,6 +377,7 @@ Describe 'A new drive' -Tag Extended {
     It 'applies -Include and -Exclude to wildcards' {
         foreach ($name in 'a1', 'a2', 'b/c') { Set-KvKey "root/$name" 1 }
         (Get-Item kv:/* -Include a* -Exclude *2).Key | Should -BeExactly root/a1
+        (Get-Item kv:/a* -Include $null, * -Exclude $null, *2).Key | Should -BeExactly root/a1
         (Get-ChildItem kv:/b* -Include c).Key | Should -BeExactly root/b/c
     }
 
