@@ -54,6 +54,7 @@ internal static class NodeHost
             SystemAuthorities.Hide();
         }
 
+        WarmUp.LoadMethodNames();
         var warmUp = WarmUp.IsNative || Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
             ? Task.FromResult(Task.CompletedTask)
             : Task.Run(() => WarmUp.RunAsync(new NodeMetrics(), OperatingSystem.IsLinux()));

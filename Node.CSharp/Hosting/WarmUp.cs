@@ -114,6 +114,16 @@ internal static class WarmUp
         }
     }
 
+    /// <summary>The native runtime allocates megabytes for its first stack trace. That fails near the heap
+    /// limit, and then the node can neither log an error nor cancel a timer to shut down.</summary>
+    public static void LoadMethodNames()
+    {
+        if (IsNative)
+        {
+            GC.KeepAlive(Environment.StackTrace);
+        }
+    }
+
     /// <summary>Moves long-lived objects out of the young generations. Otherwise the first collections under load would do it,
     /// which takes seconds on an overloaded machine, and the node sends no heartbeats during that time.</summary>
     public static void PromoteObjects()

@@ -190,6 +190,35 @@ public sealed class QuotaTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_whose_store_has_filled_a_tiny_heap_shuts_down_normally()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        node.Environment["DOTNET_GCHeapHardLimit"] = $"0x{32 << 20:X}";
+        await cluster.StartAllAsync();
+        using var http = new HttpClient { Timeout = Eventually.Patience };
+        var value = ByteString.CopyFrom(new byte[100]);
+        RequestOp Put(int i) =>
+            new() { RequestPut = new() { Key = ByteString.CopyFromUtf8($"k{i}"), Value = value } };
+
+        // JSON leaves more garbage than gRPC, so the heap reaches its limit.
+        foreach (var puts in Enumerable.Range(0, 1_000_000).Select(Put).Chunk(100))
+        {
+            using var body = new StringContent($"{new TxnRequest { Success = { puts } }}");
+            using var response = await http.PostAsync($"{node.ClientUrl}/v3/kv/txn", body);
+            if (!response.IsSuccessStatusCode)
+            {
+                var error = await response.Content.ReadAsStringAsync();
+                Assert.Contains(Refusal, error, StringComparison.Ordinal);
+                break;
+            }
+        }
+
+        node.Process!.Terminate();
+        Assert.Equal(0, await node.Process.WhenExitedAsync());
+    }
+
+    [Fact]
     public async Task A_range_that_exceeds_the_memory_is_refused_and_can_be_read_in_parts()
     {
         using var server = await SingleServer.StartAsync(
