@@ -329,31 +329,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             return;
         }
 
-        var root = KvPath.FromPrefix(Prefix ?? string.Empty);
-        var there = SessionState.Drive.GetAllForProvider(KvStoreProvider.ProviderName)
-            .OfType<KvDrive>().FirstOrDefault(d => d.Name.Equals(Drive, StringComparison.OrdinalIgnoreCase));
-        if (there?.Root == root)
-        {
-            there.Connection = connection;
-            there.Description = $"Keys of {connection}";
-            return;
-        }
-
-        var provider = SessionState.Provider.GetOne(KvStoreProvider.ProviderName);
-        var drive = new PSDriveInfo(Drive, provider, root, $"Keys of {connection}", null);
         try
         {
-            if (there is not null)
-            {
-                SessionState.Drive.Remove(there.Name, true, "global");
-            }
-
-            SessionState.Drive.New(new KvDrive(drive, root, connection), "global");
-            if (there is not null && SessionState.Path.CurrentLocation.Drive == there)
-            {
-                // The current location would still use the old drive.
-                SessionState.Path.SetLocation(Drive + ":/");
-            }
+            KvDrive.Mount(SessionState, Drive, Prefix ?? string.Empty, connection);
         }
         catch (SessionStateException exception)
         {
