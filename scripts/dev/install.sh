@@ -12,8 +12,10 @@
 #   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
+#   pwsh72      PowerShell 7.2 with .NET 6, in artifacts/pwsh72; needs only the .NET SDK
+#   pwsh74      PowerShell 7.4 with .NET 8, in artifacts/pwsh74; needs only the .NET SDK
 set -euo pipefail
-usage=$(sed -n '3,14s/^# //p' "$0")
+usage=$(sed -n '3,16s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -87,6 +89,27 @@ install_wine() {
   patchelf --force-rpath --set-rpath "$libraries" "$root"/usr/lib/wine/wine{,server}64
   ln -sf wineserver64 "$root/usr/lib/wine/wineserver"
 }
+
+# With libhostfxr.so next to it, pwsh takes .NET from its own folder. The programs that it starts still use the machine's .NET.
+unpack_pwsh() { # directory, version of PowerShell, version of .NET
+  local project=tests/Support/Shells/Packages.proj runtime=$1/shared/Microsoft.NETCore.App/$3 cache system
+  [ "$(cat "$1/installed" 2>/dev/null)" != "$2 $3" ] || return 0
+  dotnet restore $project -v quiet -p:ShellVersion="$2" -p:RuntimeVersion="$3" || fail "cannot download PowerShell $2"
+  cache=$(dotnet msbuild $project -getProperty:NuGetPackageRoot)
+  system=$(dotnet msbuild $project -getProperty:NETCoreSdkPortableRuntimeIdentifier)
+  [ "$system" = linux-x64 ] || fail "the package of PowerShell $2 has a launcher only for Linux on x86-64"
+  rm -rf "$1"
+  mkdir -p "$runtime"
+  cp -r "$cache/powershell/$2"/tools/*/any/unix/. "$1"
+  cp "$cache/microsoft.netcore.app.runtime.$system/$3/runtimes/$system"/{native,lib/*}/* "$runtime"
+  cp "$runtime/libhostfxr.so" "$1"
+  chmod 755 "$1/pwsh"
+  echo "$2 $3" >"$1/installed"
+}
+
+install_pwsh72() { unpack_pwsh artifacts/pwsh72 7.2.24 6.0.36; }
+
+install_pwsh74() { unpack_pwsh artifacts/pwsh74 7.4.22 8.0.31; }
 
 from_conda_forge() { # directory, packages...
   local tool

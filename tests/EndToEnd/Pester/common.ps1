@@ -100,7 +100,7 @@ function Receive-SpecJob($Job) {
 function Invoke-Shell([string] $Command) {
     $shell = (Get-Process -Id $PID).Path
     # If PowerShell is installed as a .NET tool, its process is dotnet.
-    $arguments = (Split-Path -Leaf $shell) -like 'dotnet*' ? @([Environment]::GetCommandLineArgs()[0]) : @()
+    $arguments = @(if ((Split-Path -Leaf $shell) -like 'dotnet*') { [Environment]::GetCommandLineArgs()[0] })
     & $shell @arguments -NoProfile -Command "$(Get-TimeLimitScript)$Command"
 }
 

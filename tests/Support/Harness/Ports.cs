@@ -1,75 +1,84 @@
-// scripts/dev/test-module.ps1 compiles this file on its own.
+// scripts/dev/test-module.ps1 compiles this file on its own, as C# 5, because Windows PowerShell has no newer
+// compiler.
 using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 
-namespace Harness;
-
-/// <summary>Free loopback ports for test servers. They are below the ranges of the module and of outgoing connections. A process
-/// reserves them in blocks, by listening on a block's first port until it exits, so no other suite gets the same ones.</summary>
-public static class Ports
+namespace Harness
 {
-    private const int First = 10_000;
-    private const int End = 21_000;
-    private const int BlockSize = 100;
-
-    private static readonly List<TcpListener> Reservations = [];
-
-    private static int _next = First;
-
-    /// <summary>Returns ports that are currently free. A run never gets the same port twice.</summary>
-    public static int[] Free(int count) => [.. Enumerable.Range(0, count).Select(_ => FreeOne())];
-
-    public static int FreeOne()
+    /// <summary>Free loopback ports for test servers. They are below the ranges of the module and of
+    /// outgoing connections. A process reserves them in blocks, by listening on a block's first port until it
+    /// exits, so no other suite gets the same ones.</summary>
+    public static class Ports
     {
-        lock (Reservations)
+        private const int First = 10000;
+        private const int End = 21000;
+        private const int BlockSize = 100;
+
+        private static readonly List<TcpListener> Reservations = new List<TcpListener>();
+
+        private static int _next = First;
+
+        /// <summary>Returns ports that are currently free. A run never gets the same port twice.</summary>
+        public static int[] Free(int count)
         {
-            while (_next < End)
+            return Enumerable.Range(0, count).Select(_ => FreeOne()).ToArray();
+        }
+
+        public static int FreeOne()
+        {
+            lock (Reservations)
             {
-                if (_next % BlockSize == 0)
+                while (_next < End)
                 {
-                    _next += TryReserve(_next) ? 1 : BlockSize;
+                    if (_next % BlockSize == 0)
+                    {
+                        _next += TryReserve(_next) ? 1 : BlockSize;
+                    }
+                    else if (IsFree(_next++))
+                    {
+                        return _next - 1;
+                    }
                 }
-                else if (IsFree(_next++))
-                {
-                    return _next - 1;
-                }
+            }
+
+            throw new InvalidOperationException("all ports from " + First + " to " + End + " are used");
+        }
+
+        private static bool TryReserve(int port)
+        {
+            var listener = new TcpListener(IPAddress.Loopback, port);
+            try
+            {
+                listener.Start();
+                Reservations.Add(listener);
+                return true;
+            }
+            catch (SocketException)
+            {
+                listener.Stop();
+                return false;
             }
         }
 
-        throw new InvalidOperationException($"all ports from {First} to {End} are used");
-    }
-
-    private static bool TryReserve(int port)
-    {
-        var listener = new TcpListener(IPAddress.Loopback, port);
-        try
+        /// <summary>Does not listen: a process that another test is starting could inherit the socket and
+        /// block the port.</summary>
+        private static bool IsFree(int port)
         {
-            listener.Start();
-            Reservations.Add(listener);
-            return true;
-        }
-        catch (SocketException)
-        {
-            listener.Dispose();
-            return false;
-        }
-    }
-
-    /// <summary>Does not listen: a process that another test is starting could inherit the socket and block the port.</summary>
-    private static bool IsFree(int port)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
+            using (var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp))
+            {
+                try
+                {
+                    socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
+                    return true;
+                }
+                catch (SocketException)
+                {
+                    return false;
+                }
+            }
         }
     }
 }
