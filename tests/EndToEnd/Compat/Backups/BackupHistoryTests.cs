@@ -172,11 +172,13 @@ public sealed class BackupHistoryTests : BackupTestBase
         Assert.StartsWith("ok: ", await KvNodeAsync(["backup", "verify", Backup, .. both]), StringComparison.Ordinal);
     }
 
-    /// <summary>Kv 0.3.0 and 0.4.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and k4 without a backup.</summary>
+    /// <summary>Kv 0.3.0 to 0.5.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and
+    /// k4 without a backup.</summary>
     [Theory]
     [InlineData("layout-2")]
     [InlineData("layout-3")]
     [InlineData("0.4.0")]
+    [InlineData("0.5.0")]
     [Trait("Tier", "ci")]
     public async Task A_backup_with_shared_parts_restores_and_continues_with_two_copies(string archive)
     {
@@ -201,6 +203,32 @@ public sealed class BackupHistoryTests : BackupTestBase
         Directory.Delete(Path.Combine(Backup, "parts"), recursive: true);
         Directory.Delete(Path.Combine(Backup, "snapshots"), recursive: true);
         Assert.Equal(("2", "4"), (await CountAsync(early), await CountAsync(keys)));
+    }
+
+    /// <summary>Kv 0.5.0 wrote k4 twice while the backup's destination was unavailable. So only the index of
+    /// times in the data directory shows which value k4 had at a time between the two writes.</summary>
+    [Fact]
+    [Trait("Tier", "ci")]
+    public async Task Writes_that_an_older_release_did_not_upload_can_be_restored_by_time_after_an_upgrade()
+    {
+        var archive = Path.Combine(DocsPage.Repository, "tests/testdata/backups/0.5.0.tar.gz");
+        await Command.RunAsync("/usr/bin/tar", "-xzf", archive, "-C", Folder);
+        var time = (await File.ReadAllTextAsync(Path.Combine(Folder, "between-k4"))).Trim();
+        string[] keys = ["--backup-key-file", Path.Combine(Folder, "both.key")];
+        string[] read = ["backup", "keys", Backup, "--prefix", "k4", .. keys];
+        Assert.Matches("the backup ends before", (await TryKvNodeAsync([.. read, "--at", time])).Error);
+
+        using var cluster = TestCluster.Plan(1, ["--backup-to", Backup, KeepAll, .. keys]);
+        var node = cluster.Nodes[0];
+        Directory.Move(Path.Combine(Folder, "data"), node.DataDirectory);
+        await node.Start("--initial-cluster-state=existing").WhenReadyAsync();
+        await WhenUploadedAsync(node);
+        node.Kill();
+
+        Assert.Equal(("first", "second"), (await ValueAsync("--at", time), await ValueAsync()));
+
+        async Task<string> ValueAsync(params string[] flags) =>
+            JsonClient.Text(JsonNode.Parse(await KvNodeAsync([.. read, .. flags]))!["kvs"]![0]!["value"]);
     }
 
     [Theory]

@@ -34,6 +34,28 @@ public sealed class UpgradeTests : IDisposable
         }
     }
 
+    /// <summary>Each line of times.txt is a response of the release to <c>GET /kv/revision</c>.</summary>
+    [Theory]
+    [Trait("Needs", "linux")]
+    [InlineData("0.5.0")]
+    public async Task The_revisions_that_a_release_recorded_are_still_found_by_time(string release)
+    {
+        await Command.RunAsync("tar", "-C", _directory, "-xzf", Path.Combine(Releases, release + ".tar.gz"));
+        var responses = await File.ReadAllLinesAsync(Path.Combine(_directory, "times.txt"));
+        Assert.Equal(2, responses.Length);
+        for (var start = 0; start < 2; start++)
+        {
+            using var node = await StartAsync();
+
+            // Wait until this release has added to the index of times.
+            await RecordTimeAsync(node);
+            foreach (var expected in responses)
+            {
+                Assert.Equal(expected, await RevisionAtAsync(node, (string)JsonNode.Parse(expected)!["at"]!));
+            }
+        }
+    }
+
     [Fact]
     [Trait("Needs", "linux")]
     [Trait("Tier", "extended")]
@@ -51,7 +73,10 @@ public sealed class UpgradeTests : IDisposable
         // Large values are in files after a restart, and the next snapshots refer to them.
         using (var node = await StartAsync())
         {
+            var beforeFill = await RecordTimeAsync(node);
             await FillAsync(node);
+            var afterFill = await RecordTimeAsync(node);
+            await File.WriteAllLinesAsync(Path.Combine(_directory, "times.txt"), [beforeFill, afterFill]);
             var seen = await SeeAsync(node.Url);
             Assert.Contains("root", seen, StringComparison.Ordinal);
             await File.WriteAllTextAsync(Path.Combine(_directory, "seen.txt"), seen + "\n");
@@ -60,8 +85,33 @@ public sealed class UpgradeTests : IDisposable
         if (Environment.GetEnvironmentVariable("KV_WRITE_FORMAT") is { Length: > 0 } format)
         {
             await Command.RunAsync(
-                "tar", "-C", _directory, "--exclude=next.tmp", "-czf", Path.Combine(Releases, $"format-{format}.tar.gz"), "data", "seen.txt");
+                "tar", "-C", _directory, "--exclude=next.tmp", "-czf",
+                Path.Combine(Releases, $"format-{format}.tar.gz"), "data", "seen.txt", "times.txt");
         }
+    }
+
+    /// <summary>Waits until the node's index of times has the current revision.</summary>
+    /// <returns>The response that maps the current time to that revision.</returns>
+    private static async Task<string> RecordTimeAsync(Running node)
+    {
+        using var client = new JsonClient(node.Url);
+        var revision = (await client.PostAsync("/v3/kv/range", """{"key":"AA=="}""")).Header("revision");
+        var response = "";
+        await Eventually.Holds(
+            async () =>
+            {
+                response = await RevisionAtAsync(node, $"{DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()}");
+                return (string?)JsonNode.Parse(response)!["revision"] == $"{revision}";
+            },
+            $"the node has recorded the time of revision {revision}");
+        return response;
+    }
+
+    private static async Task<string> RevisionAtAsync(Running node, string milliseconds)
+    {
+        using var http = new HttpClient { BaseAddress = new Uri(node.Url) };
+        using var response = await http.GetAsync($"/kv/revision?at={milliseconds}");
+        return (await response.Content.ReadAsStringAsync()).Trim();
     }
 
     /// <summary>Writes all types of data, both in snapshots and in the log after them.</summary>
