@@ -2,6 +2,8 @@
 # other files and a call of Invoke-Step. Secrets are byte arrays inside of tables, which logs and transcripts do not show.
 param([string] $Step, [hashtable] $With)
 $ErrorActionPreference = 'Stop'
+# Many commands of Windows are functions of a module, which do not see the preference variables of this script.
+$PSDefaultParameterValues = @{ '*:ErrorAction' = 'Stop' }
 $ProgressPreference = 'SilentlyContinue'
 $ConfirmPreference = 'None'
 $WhatIfPreference = $false

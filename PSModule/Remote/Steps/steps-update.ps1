@@ -70,6 +70,15 @@ function Step-Update {
     }
 }
 
+function Start-UpdateTask([string[]] $Words) {
+    $action = New-ScheduledTaskAction -Execute $Words[0] -Argument "$($Words | Select-Object -Skip 1)"
+    $options = New-ScheduledTaskSettingsSet -AllowStartIfOnBatteries -DontStopIfGoingOnBatteries -Priority 4
+    Register-ScheduledTask kvnode-update -Action $action -Settings $options -User SYSTEM -Force | Start-ScheduledTask
+}
+
+# In Windows PowerShell, functions do not support -ErrorAction Ignore.
+function Remove-UpdateTask { Get-ScheduledTask kvnode-update -ErrorAction SilentlyContinue | Unregister-ScheduledTask -Confirm:$false }
+
 function Step-BeginUpdate {
     Write-Stage ($With.Installer + $With.Previous + @{ 'machine.ps1' = [Text.Encoding]::UTF8.GetBytes($source) })
     $With.Update | Export-Clixml -LiteralPath "$stage/with.xml"
@@ -83,9 +92,12 @@ function Step-BeginUpdate {
     $started = Invoke-CimMethod -ClassName Win32_Process -MethodName Create -Arguments @{ CommandLine = "$words" } -ErrorAction Ignore
     if ($started.ReturnValue -eq 0) { return }
     # Defender can block processes from WMI.
-    $action = New-ScheduledTaskAction -Execute $words[0] -Argument "$($words | Select-Object -Skip 1)"
-    $options = New-ScheduledTaskSettingsSet -AllowStartIfOnBatteries -DontStopIfGoingOnBatteries -Priority 4
-    Register-ScheduledTask kvnode-update -Action $action -Settings $options -User SYSTEM -Force | Start-ScheduledTask
+    try { Start-UpdateTask $words }
+    catch {
+        Remove-Path $job
+        Remove-UpdateTask
+        throw "neither WMI nor a scheduled task can start the update: $_"
+    }
 }
 
 # Returns no outcome while the update runs.
@@ -95,9 +107,9 @@ function Step-EndUpdate {
         if ($question -and $question -eq $With.Confirmed) { $null = [IO.Directory]::CreateDirectory("$job/$question/yes") }
         return @{ Question = $question }
     }
-    if ($onWindows) { Unregister-ScheduledTask kvnode-update -ErrorAction Ignore }
     $result = if ([IO.File]::Exists("$job/result.xml")) { Import-Clixml -LiteralPath "$job/result.xml" } else { @{ Outcome = 'the process of the update was killed, or did not start' } }
     Remove-Path $job
     if (-not $result.Log -and (Get-ServiceState) -ne 'Running') { Step-Start }
+    if ($onWindows) { Remove-UpdateTask }
     $result
 }
