@@ -119,13 +119,15 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         Set(handler, nameof(HttpClientHandler.AllowAutoRedirect), false);
         Set(handler, nameof(HttpClientHandler.UseCookies), false);
         Set(handler, nameof(HttpClientHandler.UseProxy), options.Proxy is not null);
-        Set(handler, nameof(HttpClientHandler.Proxy), ProxyOf(options.Proxy));
+        var proxy = ProxyOf(options.Proxy);
+        Set(handler, nameof(HttpClientHandler.Proxy), proxy);
         // Each watch and each wait for a lock has a connection, so any limit would block the other requests.
         Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), int.MaxValue);
         var proof = options is { ClientIdentity: { } own, Credential: null, Token: null }
             ? CertificateProof.Of(own.Certificate)
             : null;
-        var client = new HttpPool(handler, proof) { Timeout = Timeout.InfiniteTimeSpan };
+        var outer = FrameworkHandler.IsNeeded ? new FrameworkHandler(handler, proxy) : handler;
+        var client = new HttpPool(outer, proof) { Timeout = Timeout.InfiniteTimeSpan };
         client.DefaultRequestHeaders.ExpectContinue = false;
         client.DefaultRequestHeaders.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
         return client;
@@ -142,7 +144,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         var trust = ServerTrust.For(options);
         var handler = new HttpClientHandler
         {
-            SslProtocols = options.SslProtocols,
+            SslProtocols = FrameworkHandler.TlsVersions(options.SslProtocols),
             ServerCertificateCustomValidationCallback = (request, certificate, chain, errors) => trust(request.RequestUri.Host, certificate, chain, errors),
         };
         if (options.ClientIdentity?.Certificate is { } own)

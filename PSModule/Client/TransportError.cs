@@ -107,7 +107,8 @@ internal static class TransportError
                 selections++;
                 return null;
             });
-            await tls.AuthenticateAsClientAsync(uri.DnsSafeHost, null, protocols, false).ConfigureAwait(false);
+            var versions = FrameworkHandler.TlsVersions(protocols);
+            await tls.AuthenticateAsClientAsync(uri.DnsSafeHost, null, versions, false).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is AuthenticationException or InvalidOperationException || Is(exception))
         {
@@ -129,6 +130,7 @@ internal static class TransportError
         {
             AllowAutoRedirect = false,
             UseProxy = false,
+            SslProtocols = FrameworkHandler.TlsVersions(SslProtocols.None),
             // The probe sends nothing secret, and a server that requests a client certificate has already sent its own.
             ServerCertificateCustomValidationCallback = (_, _, _, _) => hasCertificate = true,
         };

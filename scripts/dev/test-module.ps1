@@ -53,7 +53,7 @@ $configuration.Filter.ExcludeTag = @(
     if ($Tier -eq 'standard') { 'Extended' }
     if (-not $IsLinux) { 'Linux' }
     if ($IsWindows) { 'Unix' }
-    if ($isDesktop) { 'Core' }
+    if ($isDesktop) { 'Core' } else { 'Desktop' }
     if ($Wine) { 'NotOnWine' } else { 'OnlyOnWine' }
     if ($IsWindows -and -not $Wine -and -not (Test-Administrator)) { 'Administrator' }
 )
