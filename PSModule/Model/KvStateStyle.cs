@@ -1,10 +1,12 @@
+using System;
 using System.Collections.Generic;
 using System.Management.Automation;
 
 namespace Kv.PowerShell.Model;
 
-/// <summary>Colors states in tables: green for good, yellow for transitional or degraded, red for bad. Only for shells with
-/// $PSStyle, which removes colors from redirected output.</summary>
+/// <summary>Colors states in tables: green for good, yellow for transitional or degraded, red for bad.
+/// Only for PowerShell 7.4 and later. Windows PowerShell keeps colors in redirected output, and
+/// PowerShell 7.2 counts their escape sequences as text, so it cuts off states and shifts columns.</summary>
 public static class KvStateStyle
 {
     private const string Green = "\u001b[32m";
@@ -12,7 +14,7 @@ public static class KvStateStyle
     private const string Red = "\u001b[31m";
     private const string Reset = "\u001b[0m";
 
-    private static readonly bool HasStyle = typeof(PSObject).Assembly.GetType("System.Management.Automation.PSStyle") is not null;
+    private static readonly bool HasStyle = typeof(PSObject).Assembly.GetName().Version >= new Version(7, 4);
 
     private static readonly Dictionary<string, string> Colours = new()
     {

@@ -17,7 +17,20 @@ namespace Microsoft.PowerShell.SecretManagement
 {
     public enum SecretType { Unknown, ByteArray, String, SecureString, PSCredential, Hashtable }
 
-    public sealed record SecretInformation(string Name, SecretType Type, string VaultName, System.Collections.Hashtable Metadata);
+    public sealed class SecretInformation
+    {
+        public readonly string Name, VaultName;
+        public readonly SecretType Type;
+        public readonly System.Collections.Hashtable Metadata;
+
+        public SecretInformation(string name, SecretType type, string vaultName, System.Collections.Hashtable metadata)
+        {
+            Name = name;
+            Type = type;
+            VaultName = vaultName;
+            Metadata = metadata;
+        }
+    }
 }
 '@
         function Invoke-Vault([string] $Command, [hashtable] $Parameters = @{}, [hashtable] $VaultParameters = $registered) {
@@ -50,7 +63,7 @@ namespace Microsoft.PowerShell.SecretManagement
     It 'requests a password if it needs one' { $locked | Should -Match 'Unlock-SecretVault kv' }
 
     It 'returns <Type> as <Type>' -ForEach @(
-        @{ Type = 'String'; Secret = "t`u{e4}xt`n" }
+        @{ Type = 'String'; Secret = "t$([char] 0xe4)xt`n" }
         @{ Type = 'String'; Secret = '' }
         @{ Type = 'ByteArray'; Secret = [byte[]](0, 200, 13) }
         @{ Type = 'ByteArray'; Secret = [byte[]]@() }
@@ -109,7 +122,9 @@ Describe 'The output of commands' -Tag Extended {
     BeforeAll {
         # Returns all output of a command that others could read.
         function Get-Trace([scriptblock] $Command) {
-            $PSDefaultParameterValues = @{ '*-Kv*:Verbose' = $true; '*-Kv*:Debug' = $true }
+            $PSDefaultParameterValues = @{ '*-Kv*:Verbose' = $true }
+            # In Windows PowerShell, -Debug would prompt.
+            $DebugPreference = 'Continue'
             $ErrorActionPreference = 'Continue'
             $Error.Clear()
             $null = Start-Transcript "$TestDrive/transcript" -Force
@@ -144,13 +159,13 @@ Describe 'The output of commands' -Tag Extended {
     }
 }
 
-Describe 'A table' -Tag Extended {
+Describe 'A table' -Tag Extended, Core {
     AfterAll { $PSStyle.OutputRendering = 'Host' }
 
     It 'has colors only if the shell supports them, and the same text' {
         $PSStyle.OutputRendering = 'Ansi'
         $coloured = Get-KvNode spec-n1 | Out-String
-        $coloured | Should -Match "`e\[32mRunning`e\[0m"
+        $coloured -match "`e\[32mRunning`e\[0m" | Should -Be ($PSVersionTable.PSVersion -ge '7.4')
         $PSStyle.OutputRendering = 'PlainText'
         Get-KvNode spec-n1 | Out-String | Should -BeExactly ($coloured -replace "`e\[[0-9;]*m")
     }
