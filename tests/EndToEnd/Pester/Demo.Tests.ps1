@@ -4,10 +4,10 @@ BeforeAll { . "$PSScriptRoot/common.ps1" }
 
 Describe 'The demo' -Tag Extended {
     It 'shows all steps, and removes its files' -Tag NotOnWine {
-        function Out-Host { $input | Out-String }
+        function Out-Host { $input | Out-String -Width 200 }
         $folders = Join-Path ([System.IO.Path]::GetTempPath()) 'kv-demo-*'
         $before = @(Get-Item $folders).Count
-        $shown = & "$PSScriptRoot/../../../scripts/demo.ps1" | Out-String
+        $shown = & "$PSScriptRoot/../../../scripts/demo.ps1" | Out-String -Width 200
         'demo-n3', 'Healthy', 'https://127.0.0.1:', 'anna', 'KvPermissionDenied', 'app/job/5', 'app/worker/7', 'demo.db', 'copy-n1', 'Degraded' |
             ForEach-Object { $shown | Should -Match $_ }
         @(Get-Item $folders).Count | Should -Be $before

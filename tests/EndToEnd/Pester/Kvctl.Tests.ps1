@@ -9,7 +9,8 @@ BeforeAll {
 AfterAll { $env:ETCDCTL_ENDPOINTS = $null }
 
 Describe 'kvctl' {
-    It 'gets its arguments as they were typed' {
+    # Windows PowerShell replaces commas in the arguments of every program.
+    It 'gets its arguments as they were typed' -Tag Core {
         kvctl put kvctl/a,b -- -1.0 | Should -Be OK
         kvctl get kvctl/a,b --print-value-only | Should -Be '-1.0'
     }

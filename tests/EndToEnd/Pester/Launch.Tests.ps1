@@ -1,4 +1,4 @@
-# Tests what the process of a node receives from the shell that starts it.
+﻿# Tests what the process of a node receives from the shell that starts it.
 
 BeforeAll { . "$PSScriptRoot/common.ps1" }
 
@@ -48,9 +48,9 @@ Describe 'A command of kvnode' -Tag Extended {
 
 Describe 'The PowerShell script for a host' -Tag Extended {
     It 'has a byte order mark, and quotes typographic apostrophes' {
-        $directory = "C:\Zoë`u{2019}s data"
+        $directory = "C:\Zoë$([char] 0x2019)s data"
         $plan = New-KvCluster planned -HostName a.invalid -DataDirectory $directory -Path $TestDrive/plan
-        Get-Content $plan.PowerShellScript -AsByteStream -TotalCount 3 | Should -Be 0xEF, 0xBB, 0xBF
+        [IO.File]::ReadAllBytes($plan.PowerShellScript)[0..2] | Should -Be 0xEF, 0xBB, 0xBF
         (Get-Command $plan.PowerShellScript).ScriptBlock.Ast.FindAll({ $true }, $true).Value | Should -Contain $directory
     }
 }

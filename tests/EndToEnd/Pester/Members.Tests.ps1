@@ -81,13 +81,15 @@ Describe 'A cluster of one member' -Tag Extended {
         $added.IsLearner, $added.Status, $added.Name | Should -Be $true, NotStarted, ''
         { Add-KvMember $spare.PeerUrl } | Should -Throw '*Peer URLs already exists*'
 
-        $process = [System.Diagnostics.Process]::Start((Get-Process -Id (Get-KvNode grow-n1).Pid).Path, [string[]] @(
+        $arguments = @(
             '--name', 'second', '--data-dir', $spare.DataDirectory, '--log-outputs', $spare.LogPath
             '--initial-cluster', "grow-n1=$($first.PeerUrl),second=$($spare.PeerUrl)"
             '--initial-cluster-state', 'existing'
             '--listen-client-urls', $spare.ClientUrl, '--advertise-client-urls', $spare.ClientUrl
             '--listen-peer-urls', $spare.PeerUrl, '--initial-advertise-peer-urls', $spare.PeerUrl
-        ))
+        )
+        $line = $arguments -replace '.+', '"$0"' -join ' '
+        $process = [System.Diagnostics.Process]::Start((Get-Process -Id (Get-KvNode grow-n1).Pid).Path, $line)
         try {
             $promoted = Wait-SpecSuccess { Get-KvMember second | Set-KvMember -Promote -PassThru }
             $promoted.Id, $promoted.IsLearner | Should -Be $added.Id, $false

@@ -6,7 +6,7 @@ BeforeAll {
 
     # Returns the lines of a table for a terminal of this width.
     function Get-Table([int] $Width, [scriptblock] $Command) {
-        (& $Command | Out-String -Width $Width) -replace "`e\[[0-9;]*m" -split '\r?\n' | Where-Object { $_.Trim() } | ForEach-Object TrimEnd
+        (& $Command | Out-String -Width $Width) -replace '\e\[[0-9;]*m' -split '\r?\n' | Where-Object { $_.Trim() } | ForEach-Object TrimEnd
     }
 }
 
@@ -48,19 +48,22 @@ Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 }
 }
 
 Describe 'Control characters' {
-    BeforeAll { $before = (Set-KvKey "tables/`e[2J" "a`e]0;title`a`tb`nc`u{202e}d" -PassThru).ModRevision - 1 }
+    BeforeAll {
+        $escape = [char] 0x1b
+        $before = (Set-KvKey "tables/$escape[2J" "a$escape]0;title`a`tb`nc$([char] 0x202e)d" -PassThru).ModRevision - 1
+    }
 
     It 'do not reach the terminal: <_>' -ForEach @(
-        'Get-KvKey tables/ -Prefix', 'Get-KvKey tables/ -Prefix | Format-List', 'Get-KvKeyHistory "tables/`e[2J"', 'Compare-KvRevision $before'
+        'Get-KvKey tables/ -Prefix', 'Get-KvKey tables/ -Prefix | Format-List', 'Get-KvKeyHistory "tables/$escape[2J"', 'Compare-KvRevision $before'
         'Get-KvMember spec-n1; Get-KvKey tables/ -Prefix'
     ) {
-        $text = (Invoke-Expression $_ | Out-String -Width 200) -replace "`e\[[0-9;]*m"
+        $text = (Invoke-Expression $_ | Out-String -Width 200) -replace '\e\[[0-9;]*m'
         $text | Should -Match ([regex]::Escape('a\x1b]0;title\x07 b c\u202ed'))
         $text | Should -Not -Match "[\x00-\x08\x0b\x0c\x0e-\x1f\u202e]"
     }
 
     It 'are escaped in errors, too' {
-        { Get-KvKey -LiteralKey "`e[2J" } | Should -Throw "The key '\x1b?2J' does not exist."
+        { Get-KvKey -LiteralKey "$escape[2J" } | Should -Throw "The key '\x1b?2J' does not exist."
     }
 }
 

@@ -101,7 +101,9 @@ function Invoke-Shell([string] $Command) {
     $shell = (Get-Process -Id $PID).Path
     # If PowerShell is installed as a .NET tool, its process is dotnet.
     $arguments = @(if ((Split-Path -Leaf $shell) -like 'dotnet*') { [Environment]::GetCommandLineArgs()[0] })
-    & $shell @arguments -NoProfile -Command "$(Get-TimeLimitScript)$Command"
+    # Before version 7.3, PowerShell does not escape the quotes in an argument.
+    $PSNativeCommandArgumentPassing = 'Legacy'
+    & $shell @arguments -NoProfile -Command ("$(Get-TimeLimitScript)$Command" -replace '(\\*)"', '$1$1\"')
 }
 
 # True if a program listens on this local port.
