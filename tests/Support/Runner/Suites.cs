@@ -37,8 +37,13 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private const string Wine = "tests/EndToEnd/Windows/Wine";
 
     private static readonly string[] Pwsh = ["dotnet", "pwsh", "-NoProfile", "-File"];
-    private static readonly string[] Pester =
-        [.. Pwsh, "scripts/dev/test-module.ps1", "-NoBuild", "-ResultPath", Job.ReportFile];
+    private static readonly string[] TestModule =
+        ["scripts/dev/test-module.ps1", "-NoBuild", "-ResultPath", Job.ReportFile];
+
+    private static readonly string[] Pester = [.. Pwsh, .. TestModule];
+
+    /// <summary>The specs that depend most on the version of PowerShell or of its libraries.</summary>
+    private static readonly string[] MainSpecs = ["Libraries", "Values", "Drive", "Recipes"];
 
     /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
     private static readonly string[] NativeTiers = ["standard", "extended", "faults", "interop", "system"];
@@ -80,6 +85,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
 
         ("remoting", Clusters, OnMachines("Remoting", "Cluster", "Disasters", "Years")),
+        ("shells", Clusters, InShell("Pester-7.2", "pwsh72")),
+        ("shells", Clusters, InShell("Pester-7.4", "pwsh74")),
         Live("interop", "Compat", "-interop"),
         Live("system packages", "Compat", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
@@ -97,6 +104,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Live("interop", "Browser"),
         Live("interop", "Differential"),
         Live("standard extended interop", "Client.Tests"),
+        ("oldest-shell", Clusters, InShell("Pester-7.2-short", "pwsh72", MainSpecs)),
         ("system remoting", Clusters, OnMachines("Remoting-short", "Install")),
         ("native", Clusters, OnMachines("Remoting-builds", "Builds")),
 
@@ -147,6 +155,13 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         return new(name, [$"{Remoting}/run.sh", .. Pester, "-NoCluster", .. files]) { IsRoot = true };
     }
 
+    /// <summary>Runs these specs, or all, in a PowerShell from scripts/dev/install.sh.</summary>
+    private static Job InShell(string name, string shell, params string[] specs)
+    {
+        var files = specs.Select(spec => $"tests/EndToEnd/Pester/{spec}.Tests.ps1");
+        return new(name, [$"artifacts/{shell}/pwsh", "-NoProfile", "-File", .. TestModule, .. files]);
+    }
+
     private static string Threads(int minimum) => $"xUnit.MaxParallelThreads={Math.Max(minimum, Environment.ProcessorCount)}";
 
     private (string, Phase, Job) Computed(string tiers, string project) =>
@@ -162,7 +177,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     {
         // The planted bugs have their own build.
         "product" => chosen.Any(tier => tier.Name != "mutants"),
-        "solution" => chosen.Any(tier => tier.Name is not ("standard" or "mutants")),
+        "solution" => chosen.Any(tier => tier.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),
         _ => chosen.Any(tier => tier.Name == name),

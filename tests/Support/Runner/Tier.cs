@@ -11,7 +11,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
 
     private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages";
     private const int BuildMinutes = 3;
-    private const int CiMinutes = 22;
+    private const int CiMinutes = 23;
 
     public static readonly Tier[] All =
     [
@@ -24,6 +24,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("system", 15, "tests that need root: networks, disks and services",
             "etcd compiler system machines", "Tier=system&Tier!=chart"),
         new("long", 3, "long variants, and the properties with a random seed", Filter: "Tier=long"),
+        new("shells", 10, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
         new("remoting", 35, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
         new("chart", 15, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
@@ -34,10 +35,14 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("mutants", 10, "planted bugs, which the simulators must find"),
     ];
 
+    /// <summary>The part of the tier shells that --ci runs.</summary>
+    private static readonly Tier OldestShell =
+        new("oldest-shell", 1, "the main specs in PowerShell 7.2", "pwsh72");
+
     /// <summary>The list for --help.</summary>
     public static string Usage =>
         string.Concat(All.Select(tier => $"  --{tier.Name,-10}{tier.Purpose}\n"))
-        + "  --ci        extended, and the main cases of faults, interop and system\n"
+        + "  --ci        extended, and the main cases of faults, interop, system and shells\n"
         + "  --all       all tiers";
 
     /// <summary>Returns the tiers that an argument stands for; none if it is unknown.</summary>
@@ -45,7 +50,11 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     {
         "all" => All,
         "quick" => Named("standard"),
-        "ci" => [.. Named("extended"), MainCasesOf("faults"), MainCasesOf("interop"), MainCasesOf("system")],
+        "ci" =>
+        [
+            .. Named("extended"), MainCasesOf("faults"), MainCasesOf("interop"), MainCasesOf("system"),
+            OldestShell,
+        ],
         _ => Array.FindAll(All, tier => tier.Name == name),
     };
 
