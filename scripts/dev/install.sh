@@ -6,7 +6,7 @@
 #   clients     etcd clients in other languages, shells, proxies, gdb and Chromium; as root or with sudo
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
-#   previous    Kv 0.3.0 and 0.4.0, in artifacts/previous
+#   previous    Kv 0.3.0, 0.4.0 and 0.5.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
 #   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
 #   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
@@ -171,7 +171,7 @@ install_machines() {
 
 install_previous() {
   local release folder sources part
-  for release in 0.3.0:ef593c1f 0.4.0:9119c55a; do
+  for release in 0.3.0:ef593c1f 0.4.0:9119c55a 0.5.0:a9c44684; do
     folder=artifacts/previous/${release%:*}
     [ ! -e "$folder/Kv/Kv.psd1" ] || continue
     echo "building Kv ${release%:*}, whose clusters must stay manageable"

@@ -148,7 +148,7 @@ Describe 'A cluster with a bucket' {
     }
 }
 
-Describe 'A cluster of Kv <_>' -ForEach '0.3.0', '0.4.0' {
+Describe 'A cluster of Kv <_>' -ForEach '0.3.0', '0.4.0', '0.5.0' {
     It 'is backed up, repaired and restored without an upgrade' {
         $release, $name, $previous = $_, "old-$_", "$repository/artifacts/previous/$_"
         Get-PSSession | Remove-PSSession
