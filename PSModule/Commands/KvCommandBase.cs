@@ -4,7 +4,6 @@ using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Management.Automation;
-using System.Runtime.ExceptionServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -19,8 +18,6 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     private static readonly TimeSpan ProgramInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly int _thread = Environment.CurrentManagedThreadId;
-    private ParameterBindingException? _bindingError;
     private bool _isDisposed;
 
     /// <summary>Canceled when the user stops the command and when the command ends.</summary>
@@ -59,27 +56,6 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         {
             _isDisposed = true;
             _stop.Cancel();
-            AppDomain.CurrentDomain.FirstChanceException -= OnException;
-            if (_bindingError is not null && IsPrecondition && !ToleratesErrors)
-            {
-                Engine.EndScriptAt(_bindingError);
-            }
-        }
-    }
-
-    /// <summary>Lets an invalid argument count as a failed precondition. PowerShell then calls only the
-    /// constructor and Dispose, and passes the error to neither.</summary>
-    private protected void ObserveBindingErrors() =>
-        AppDomain.CurrentDomain.FirstChanceException += OnException;
-
-    private void OnException(object sender, FirstChanceExceptionEventArgs thrown)
-    {
-        if (thrown.Exception is ParameterBindingException error
-            && error.CommandInvocation?.MyCommand is CmdletInfo command
-            && command.ImplementingType == GetType()
-            && Environment.CurrentManagedThreadId == _thread)
-        {
-            _bindingError = error;
         }
     }
 

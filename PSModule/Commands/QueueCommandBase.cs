@@ -17,9 +17,6 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Creates the cmdlet.</summary>
-    protected QueueCommandBase() => ObserveBindingErrors();
-
     /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span, text like 5m, or
     /// seconds.</summary>
     [Parameter]

@@ -41,9 +41,6 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     /// <summary>The scheme of endpoints that have none.</summary>
     private string _scheme = "http";
 
-    /// <summary>Creates the cmdlet.</summary>
-    public ConnectKvClusterCommand() => ObserveBindingErrors();
-
     /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
     /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local
     /// cluster most recently started in another session.</summary>

@@ -30,7 +30,12 @@ Describe 'A lock that another client holds' {
 
     It 'ends a script that has no error handling' {
         Invoke-Script { $null = Connect-KvCluster spec; Lock-KvResource busy -NoWait; 'deployed' } | Should -Be KvTimeout
-        Invoke-Script { Lock-KvResource busy -Connection unknown; 'deployed' } | Should -Be ParameterArgumentTransformationError
+    }
+
+    It 'treats an invalid argument as every other cmdlet does' {
+        Invoke-Script { Lock-KvResource busy -Connection unknown; 'next' } | Should -Be next, ParameterArgumentTransformationError
+        Invoke-Script { $ErrorActionPreference = 'Stop'; Lock-KvResource busy -Connection unknown; 'next' } |
+            Should -Be ParameterArgumentTransformationError
     }
 
     It 'returns nothing to a function that is called with -ErrorAction' {
@@ -138,7 +143,7 @@ Describe 'The lock of a job' -Tag Extended {
         $lock | Unlock-KvResource
     }
 
-    It 'goes to the next parallel iteration after one has failed' {
+    It 'goes to the next parallel iteration after one has failed' -Tag Core {
         $ErrorActionPreference = 'Continue'
         1, 2 | ForEach-Object -ThrottleLimit 1 -Parallel {
             Import-Module $using:module

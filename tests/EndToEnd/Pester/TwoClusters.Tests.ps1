@@ -147,9 +147,9 @@ Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
         @{ Result = 'ends'; Statement = 'Connect-KvCluster $down -ErrorAction Stop' }
         @{ Result = 'ends'; Statement = '$c = Connect-KvCluster $down -NoDefault' }
         @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name unknown' }
-        @{ Result = 'ends'; Statement = 'Connect-KvCluster $unset' }
+        @{ Result = 'continues'; Statement = 'Connect-KvCluster $unset' }
         @{ Result = 'ends'; Statement = '$ErrorActionPreference = "SilentlyContinue"; & { Connect-KvCluster $down }' }
-        @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name $unset' }
+        @{ Result = 'ends'; Statement = '$ErrorActionPreference = "Stop"; Connect-KvCluster -Name $unset' }
         @{ Result = 'continues'; Statement = 'try { Connect-KvCluster $unset } catch { }' }
         @{ Result = 'continues'; Statement = 'try { Connect-KvCluster $down } catch [Kv.PowerShell.Errors.KvException] { }' }
         @{ Result = 'continues'; Statement = 'Connect-KvCluster $down -ErrorAction SilentlyContinue' }
