@@ -37,7 +37,7 @@ BeforeAll {
 
 AfterAll { Remove-SpecCluster crowd }
 
-Describe 'Twenty contenders' -Tag Extended, Unix {
+Describe 'Twenty contenders' -Tag Extended, Unix, Core {
     It 'never exceed the limit, and lose no update' {
         Set-Content $TestDrive/contend.ps1 $contend
         $shell = (Get-Process -Id $PID).Path
@@ -65,7 +65,7 @@ Describe 'Twenty contenders' -Tag Extended, Unix {
         Wait-SpecSuccess { Set-KvKey inside/end '' }
         $inside = [Collections.Generic.List[int]] @(0)
         $null = Watch-KvKey inside/ -Prefix -FromRevision 1 | ForEach-Object {
-            if ($_.Key -eq 'inside/end') { $_ } else { $inside.Add($inside[-1] + ($_.Type -eq 'Put' ? 1 : -1)) }
+            if ($_.Key -eq 'inside/end') { $_ } else { $inside.Add($inside[-1] + $(if ($_.Type -eq 'Put') { 1 } else { -1 })) }
         } | Select-Object -First 1
         ($inside | Measure-Object -Maximum).Maximum | Should -Be 3
         $lines = Get-Content $TestDrive/*.log

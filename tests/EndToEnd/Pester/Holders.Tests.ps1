@@ -18,14 +18,14 @@ BeforeAll {
 
 Describe 'A claim' {
     It 'names its client, as text' {
-        $reason = "a; max=9`n%41`e[2J ü"
+        $reason = "a; max=9`n%41$([char] 27)[2J $([char] 0xFC)"
         $lock = Lock-KvResource named -Reason $reason
         $claim = Get-KvLock named
         $claim.Machine, $claim.User, $claim.Reason, $claim.MaxHolders | Should -Be ([Environment]::MachineName), ([Environment]::UserName), $reason, 1
         $claim.Process | Should -BeLike "* $PID"
         $claim.Age | Should -BeOfType timespan
         $failure = { Lock-KvResource named -NoWait } | Should -Throw "*$PID): a; max=9 %41*" -PassThru
-        "$failure$($claim | Out-String)$($claim | Format-List | Out-String)" | Should -Not -Match "`e\[2J"
+        "$failure$($claim | Out-String)$($claim | Format-List | Out-String)" | Should -Not -Match '\x1B\[2J'
         $lock | Unlock-KvResource
     }
 

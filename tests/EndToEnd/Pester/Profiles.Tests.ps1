@@ -24,7 +24,8 @@ Describe 'A cluster' -Tag Extended {
     }
 
     It 'is connected by a profile in <_>, also by kvctl' -ForEach utf8NoBOM, utf8BOM, unicode {
-        (Get-Content $file) -join "`r`n" | Set-Content "$TestDrive/saved.kvprofile" -Encoding $_
+        $encoding = @{ utf8NoBOM = [Text.UTF8Encoding]::new($false); utf8BOM = [Text.Encoding]::UTF8; unicode = [Text.Encoding]::Unicode }[$_]
+        [IO.File]::WriteAllText("$TestDrive/saved.kvprofile", ((Get-Content $file) -join "`r`n") + "`n", $encoding)
         (Connect-KvCluster "$TestDrive/saved.kvprofile").ClusterId | Should -Be $named.ClusterId
         'shared', "$TestDrive/saved.kvprofile" | ForEach-Object { kvctl --profile $_ get where --print-value-only } | Should -Be named, named
     }
@@ -71,7 +72,7 @@ Describe 'A cluster' -Tag Extended {
     It 'uses https with an authority, unless it serves plain HTTP' -Tag Unix {
         foreach ($url in $named.Endpoint[0], $plain.Endpoint[0]) {
             (Connect-KvCluster ([uri] $url).Authority -CACertificateFile $file -WarningVariable warned -WarningAction SilentlyContinue).Endpoint | Should -Be $url
-            $warned | Should -HaveCount ($url -like 'https*' ? 0 : 1)
+            $warned | Should -HaveCount ([int] ($url -notlike 'https*'))
         }
     }
 }
