@@ -165,4 +165,7 @@ public static class KvErrorId
 
     /// <summary>The discovery token does not exist.</summary>
     public const string DiscoveryTokenNotFound = "KvDiscoveryTokenNotFound";
+
+    /// <summary>This version of PowerShell lacks an internal member that the command needs.</summary>
+    public const string PowerShellUnsupported = "KvPowerShellUnsupported";
 }

@@ -1,70 +1,141 @@
 using System;
+using System.Collections;
 using System.Collections.Generic;
+using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Runspaces;
 using System.Reflection;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Local;
 
-/// <summary>The parts of PowerShell's engine that have no public interface.</summary>
+/// <summary>All private members of PowerShell that the module uses. None of them has a public equivalent.
+/// Engine.Tests.ps1 checks that each member exists in every PowerShell that is tested.</summary>
 internal static class Engine
 {
-    private const BindingFlags Members = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+    private const BindingFlags Instance =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    private static readonly PropertyInfo? CurrentItem = typeof(Cmdlet)
-        .GetProperty("CurrentPipelineObject", Members);
+    private static readonly Member CurrentItem = new("Internal.InternalCommand", "CurrentPipelineObject");
+    private static readonly Member ErrorAction = new("MshCommandRuntime", "ErrorAction");
+    private static readonly Member CurrentPipeline = new("Runspaces.Runspace", "GetCurrentlyRunningPipeline");
 
-    /// <summary>The invocation to which the current thread belongs. PowerShell Standard lacks its
-    /// type.</summary>
-    public static object RunningPipeline => PipelineOf(Runspace.DefaultRunspace)!;
+    // Only -StopOnLoss needs the following members.
+    private static readonly Member Stopper = new("Runspaces.LocalPipeline", "Stopper");
+    private static readonly Member StackLock = new("Runspaces.PipelineStopper", "_syncRoot");
+    private static readonly Member Stack = new("Runspaces.PipelineStopper", "_stack");
+    private static readonly Member Stopping = new("Runspaces.PipelineStopper", "IsStopping");
+    private static readonly Member StopProcessor = new("Internal.PipelineProcessor", "Stop");
+    private static readonly Member Commands = new("Internal.PipelineProcessor", "_commands");
+    private static readonly Member Program = new("NativeCommandProcessor", "_nativeProcess");
 
-    /// <summary>Returns null for an idle runspace. Its RunspaceAvailability is wrong after a nested
-    /// invocation.</summary>
-    public static object? PipelineOf(Runspace runspace) => Call(runspace, "GetCurrentlyRunningPipeline");
-
-    /// <summary>Returns the state of a <see cref="RunningPipeline"/>, whose enumeration has the same
-    /// values.</summary>
-    public static PSInvocationState StateOf(object pipeline) =>
-        (PSInvocationState)Get(Get(pipeline, "PipelineStateInfo")!, "State")!;
+    public static readonly Member[] Members =
+    [
+        CurrentItem, ErrorAction, CurrentPipeline,
+        Stopper, StackLock, Stack, Stopping, StopProcessor, Commands, Program,
+    ];
 
     /// <summary>Returns the item itself, whereas parameters may have only its properties.</summary>
-    public static PSObject? PipedItem(Cmdlet command) => CurrentItem?.GetValue(command) as PSObject;
+    public static PSObject? PipedItem(Cmdlet command) => CurrentItem.Read(command) as PSObject;
 
-    /// <summary>Returns the table of a runspace's global variables, which outlives the runspace.</summary>
-    public static IDictionary<string, PSVariable> Globals(Runspace runspace)
-    {
-        var state = Get(Get(runspace, "ExecutionContext")!, "TopLevelSessionState")!;
-        return (IDictionary<string, PSVariable>)Get(Get(state, "GlobalScope")!, "Variables")!;
-    }
-
+    /// <summary>Treats the command's next error as with -ErrorAction Stop. A throw statement is no
+    /// substitute, because $ErrorActionPreference can suppress it.</summary>
     public static void StopAtErrors(Cmdlet command) =>
-        Set(command.CommandRuntime, "ErrorAction", ActionPreference.Stop);
+        ErrorAction.Write(command.CommandRuntime, ActionPreference.Stop);
 
-    /// <summary>Makes an error end the script instead of only its statement, as with -ErrorAction
-    /// Stop.</summary>
-    public static void EndScriptAt(RuntimeException error) => Set(error, "SuppressPromptInInterpreter", true);
+    /// <summary>Returns null for an idle runspace. The public RunspaceAvailability is wrong after a nested
+    /// invocation.</summary>
+    public static object? PipelineOf(Runspace runspace) => CurrentPipeline.Read(runspace);
 
-    /// <summary>Reads a property or a field. Some fields have no underscore in Windows PowerShell.</summary>
-    /// <exception cref="MissingMemberException">This version of PowerShell lacks it.</exception>
-    public static object? Get(object target, string name)
+    /// <summary>Reads a private property for the provider.</summary>
+    public static object? Get(object target, string name) =>
+        target.GetType().GetProperty(name, Instance).GetValue(target);
+
+    /// <summary>The pipelines that an invocation is running, and the flag that makes its statements fail
+    /// outside of finally blocks.</summary>
+    internal sealed class PipelineStack
     {
-        var type = target.GetType();
-        if (type.GetProperty(name, Members) is { } property)
+        private readonly object _stopper;
+        private readonly ICollection _stack;
+        private readonly MethodInfo _pop;
+
+        /// <summary>Resolves the stack of the current thread's invocation.</summary>
+        /// <exception cref="KvValueException">This PowerShell lacks one of the members.</exception>
+        public PipelineStack()
         {
-            return property.GetValue(target);
+            Array.ForEach(Members, static member => member.Require());
+            _stopper = Stopper.Read(PipelineOf(Runspace.DefaultRunspace)!)!;
+            _stack = (ICollection)Stack.Read(_stopper)!;
+            _pop = _stack.GetType().GetMethod(nameof(Stack<>.Pop));
+            Gate = StackLock.Read(_stopper)!;
         }
 
-        if ((type.GetField(name, Members) ?? type.GetField(name.TrimStart('_'), Members)) is { } field)
+        /// <summary>While a thread holds this lock, no pipeline starts or ends.</summary>
+        public object Gate { get; }
+
+        public int Count => _stack.Count;
+
+        public IEnumerable<object> OutermostFirst => _stack.Cast<object>().Reverse();
+
+        public bool IsStopping
         {
-            return field.GetValue(target);
+            get => Stopping.Read(_stopper) is true;
+            set => Stopping.Write(_stopper, value);
         }
 
-        throw new MissingMemberException(type.Name, name);
+        public static void Stop(object pipeline) => StopProcessor.Read(pipeline);
+
+        /// <summary>Returns the processes that a pipeline has created for its native commands.</summary>
+        public static IEnumerable<System.Diagnostics.Process> ProgramsOf(object pipeline) =>
+            new ArrayList((ICollection?)Commands.Read(pipeline) ?? Array.Empty<object>())
+                .Cast<object>()
+                .Where(Program.BelongsTo)
+                .Select(Program.Read)
+                .OfType<System.Diagnostics.Process>();
+
+        public void Pop() => _pop.Invoke(_stack, null);
     }
 
-    public static void Set(object target, string property, object value) =>
-        target.GetType().GetProperty(property, Members).SetValue(target, value);
+    /// <summary>A property, a field or a method without parameters, which is looked up once.</summary>
+    internal sealed class Member
+    {
+        private readonly Type? _type;
 
-    public static object? Call(object target, string method) =>
-        target.GetType().GetMethod(method, Members, null, [], null).Invoke(target, null);
+        public Member(string type, string name)
+        {
+            Name = $"{type}.{name}";
+            _type = typeof(PSObject).Assembly.GetType($"System.Management.Automation.{type}");
+            // Some fields have no underscore in Windows PowerShell.
+            var field = _type?.GetField(name, Instance) ?? _type?.GetField(name.TrimStart('_'), Instance);
+            Info = _type?.GetProperty(name, Instance)
+                ?? _type?.GetMethod(name, Instance, null, [], null)
+                ?? (MemberInfo?)field;
+        }
+
+        public string Name { get; }
+
+        /// <summary>Null if this PowerShell lacks the member.</summary>
+        public MemberInfo? Info { get; }
+
+        public bool BelongsTo(object? target) => _type?.IsInstanceOfType(target) == true;
+
+        /// <summary>Returns the value of the property or field, or calls the method.</summary>
+        public object? Read(object target) => Require() switch
+        {
+            PropertyInfo property => property.GetValue(target),
+            FieldInfo field => field.GetValue(target),
+            var method => ((MethodInfo)method).Invoke(target, null),
+        };
+
+        public void Write(object target, object value) => ((PropertyInfo)Require()).SetValue(target, value);
+
+        public MemberInfo Require() => Info ?? throw new KvValueException(
+            KvErrorId.PowerShellUnsupported,
+            ErrorCategory.NotImplemented,
+            $"The command needs PowerShell's internal member {Name}, which this version of PowerShell lacks. "
+            + "Update the module Kv, or use another version of PowerShell.")
+        {
+            EndsCommand = true,
+        };
+    }
 }

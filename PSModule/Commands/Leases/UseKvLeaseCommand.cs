@@ -37,6 +37,11 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         LeaseKeeper keeper;
         try
         {
+            if (StopOnLoss)
+            {
+                LeasedScript.RequireStoppable();
+            }
+
             keeper = Send((client, call) => LeaseKeeper.GrantAsync(client, TimeToLive, call));
         }
         catch (KvException failure)

@@ -1,12 +1,10 @@
 using System;
-using System.Collections;
-using System.ComponentModel;
 using System.Linq;
 using System.Management.Automation;
-using System.Management.Automation.Language;
 using System.Management.Automation.Runspaces;
+using System.Threading;
+using System.Threading.Tasks;
 using Kv.PowerShell.Local;
-using Process = System.Diagnostics.Process;
 
 namespace Kv.PowerShell.Commands;
 
@@ -16,34 +14,48 @@ namespace Kv.PowerShell.Commands;
 /// would lose the caller's redirections and error handling.</summary>
 internal sealed class BlockStopper : IDisposable
 {
-    private const string Flag = "IsStopping";
+    /// <summary>How long killing the programs may delay the shell's exit.</summary>
+    private static readonly TimeSpan AbortLimit = TimeSpan.FromSeconds(10);
 
-    private readonly object _invocation = Engine.RunningPipeline;
+    /// <summary>How long an aborted block stays suspended. The process normally exits much sooner.</summary>
+    private static readonly TimeSpan ExitTime = TimeSpan.FromSeconds(5);
+
+    private readonly Invocation _invocation = Invocation.Current;
+    private readonly Engine.PipelineStack _stack = new();
+    private readonly CleanupBlocks _cleanup = new();
     private readonly object _gate = new();
-    private readonly object _stopper;
-    private readonly object _stackLock;
-    private readonly ICollection _stack;
     private readonly int _callerDepth;
     private readonly Debugger _debugger = Runspace.DefaultRunspace.Debugger;
     private readonly int _callerFrames;
     private readonly CommandInvocationIntrinsics _commands;
+    private readonly ShellExit? _exit;
     private int? _outputDepth;
     private bool _isRequested;
+    private volatile bool _isAborted;
 
     /// <summary>Create it on the pipeline thread, before the block starts.</summary>
     public BlockStopper(CommandInvocationIntrinsics commands)
     {
         _commands = commands;
         _callerFrames = _debugger.GetCallStack().Count();
-        _stopper = Engine.Get(_invocation, "Stopper")!;
-        _stackLock = Engine.Get(_stopper, "_syncRoot")!;
-        _stack = (ICollection)Engine.Get(_stopper, "_stack")!;
         _callerDepth = _stack.Count;
+        if (_invocation.ExitHandler is null)
+        {
+            _invocation.ExitHandler = _exit = new ShellExit(Abort);
+        }
     }
 
     public bool HasStopped { get; private set; }
 
-    public void Dispose() => _commands.PreCommandLookupAction -= OnCommand;
+    public void Dispose()
+    {
+        _commands.PreCommandLookupAction -= OnCommand;
+        if (_exit is not null)
+        {
+            _exit.Dispose();
+            _invocation.ExitHandler = null;
+        }
+    }
 
     /// <summary>Stops the block, from any thread, and returns false if that has to wait. A finally block
     /// completes first, because its end resets the flag. While the caller's commands process output, the
@@ -58,28 +70,27 @@ internal sealed class BlockStopper : IDisposable
                 _commands.PreCommandLookupAction += OnCommand;
             }
 
-            if (Engine.Get(_stopper, Flag) is true
-                || _debugger.GetCallStack().Reverse().Skip(_callerFrames).Any(IsCleaningUp))
+            if (_stack.IsStopping
+                || _debugger.GetCallStack().Reverse().Skip(_callerFrames).Any(_cleanup.IsRunningIn))
             {
                 return HasStopped;
             }
 
             object[] pipelines;
-            lock (_stackLock)
+            lock (_stack.Gate)
             {
-                var outermostFirst = _stack.Cast<object>().Reverse().Take(_outputDepth ?? int.MaxValue);
-                pipelines = [.. outermostFirst.Skip(_callerDepth).Reverse()];
+                pipelines = PipelinesBelow(_outputDepth ?? int.MaxValue);
                 if (_outputDepth is null)
                 {
                     HasStopped = true;
-                    Engine.Set(_stopper, Flag, true);
+                    _stack.IsStopping = true;
                 }
             }
 
-            Array.ForEach(pipelines, KillPrograms);
+            KillPrograms(pipelines);
             if (_outputDepth is null)
             {
-                Array.ForEach(pipelines, static pipeline => Engine.Call(pipeline, "Stop"));
+                Array.ForEach(pipelines, Engine.PipelineStack.Stop);
             }
 
             return HasStopped;
@@ -91,7 +102,7 @@ internal sealed class BlockStopper : IDisposable
     {
         lock (_gate)
         {
-            if (Engine.Get(_stopper, Flag) is true)
+            if (_stack.IsStopping)
             {
                 throw new PipelineStoppedException();
             }
@@ -116,25 +127,65 @@ internal sealed class BlockStopper : IDisposable
         }
     }
 
-    /// <summary>Lets the caller continue after the block has ended, unless the user has pressed
-    /// Ctrl-C.</summary>
+    /// <summary>Lets the caller continue after the block has ended, unless the user has pressed Ctrl-C or the
+    /// shell is exiting.</summary>
     public void Resume()
     {
-        if (Engine.StateOf(_invocation) != PSInvocationState.Running)
+        lock (_stack.Gate)
         {
-            throw new PipelineStoppedException();
-        }
+            if (_isAborted || _invocation.State != PSInvocationState.Running)
+            {
+                throw new PipelineStoppedException();
+            }
 
-        lock (_stackLock)
-        {
-            Engine.Set(_stopper, Flag, false);
+            _stack.IsStopping = false;
             // Pipelines stay on the stack while the flag is set.
             while (_stack.Count > _callerDepth)
             {
-                Engine.Call(_stack, "Pop");
+                _stack.Pop();
             }
         }
     }
+
+    /// <summary>PowerShell would leave the children of a program running, because Ctrl-C reaches them
+    /// directly.</summary>
+    private static void KillPrograms(object[] pipelines)
+    {
+        foreach (var program in pipelines.SelectMany(Engine.PipelineStack.ProgramsOf))
+        {
+            ProcessTree.Kill(program);
+        }
+    }
+
+    /// <summary>Kills the block's programs because the shell is exiting, even those of a finally block. The
+    /// block is suspended until the exit, so that it cannot start another program. If the host cancels the
+    /// exit, the block and its caller stop as after Ctrl-C.</summary>
+    private void Abort()
+    {
+        var killed = new TaskCompletionSource<bool>();
+        _ = Task.Factory.StartNew(
+            () =>
+            {
+                lock (_stack.Gate)
+                {
+                    _isAborted = true;
+                    _stack.IsStopping = true;
+                    var pipelines = PipelinesBelow(int.MaxValue);
+                    KillPrograms(pipelines);
+                    Array.ForEach(pipelines, Engine.PipelineStack.Stop);
+                    killed.SetResult(true);
+                    Thread.Sleep(ExitTime);
+                }
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+        killed.Task.Wait(AbortLimit);
+    }
+
+    /// <summary>Returns the block's pipelines up to a depth of the stack, innermost first.</summary>
+    private object[] PipelinesBelow(int depth) =>
+        [.. _stack.OutermostFirst.Take(depth).Skip(_callerDepth).Reverse()];
 
     /// <summary>Keeps the first command after a finally block from starting.</summary>
     private void OnCommand(object sender, CommandLookupEventArgs lookup)
@@ -142,49 +193,6 @@ internal sealed class BlockStopper : IDisposable
         if (_outputDepth is null)
         {
             TryStop();
-        }
-    }
-
-    private static bool IsCleaningUp(CallStackFrame frame)
-    {
-        var script = (Engine.Get(Engine.Get(frame, "FunctionContext")!, "_scriptBlock") as ScriptBlock)?.Ast;
-        return script?.Find(
-            part => IsCleanUp(part) && Contains(part.Extent, frame.Position), true) is not null;
-
-        // Only PowerShell 7.3 and later have clean blocks.
-        static bool IsCleanUp(Ast part) =>
-            (part.Parent is TryStatementAst statement && statement.Finally == part)
-            || (part is NamedBlockAst block && block.BlockKind.ToString() == "Clean");
-
-        static bool Contains(IScriptExtent outer, IScriptExtent inner) =>
-            outer.StartOffset <= inner.StartOffset && inner.EndOffset <= outer.EndOffset;
-    }
-
-    /// <summary>PowerShell would leave the children of a program running, because Ctrl-C reaches them
-    /// directly.</summary>
-    private static void KillPrograms(object pipeline)
-    {
-        // Windows PowerShell lacks this method, and ends the children itself.
-        var killTree = typeof(Process).GetMethod(nameof(Process.Kill), [typeof(bool)]);
-        var commands = new ArrayList(
-            (ICollection?)Engine.Get(pipeline, "_commands") ?? Array.Empty<object>());
-        foreach (var command in commands)
-        {
-            if (command?.GetType().Name != "NativeCommandProcessor"
-                || Engine.Get(command, "_nativeProcess") is not Process program)
-            {
-                continue;
-            }
-
-            try
-            {
-                killTree?.Invoke(program, [true]);
-            }
-            catch (Exception problem) when (
-                problem.InnerException is InvalidOperationException or Win32Exception or AggregateException)
-            {
-                // The program has ended, or belongs to another user.
-            }
         }
     }
 }

@@ -1,9 +1,12 @@
 using System;
 using System.Diagnostics;
+using System.Linq;
 using System.Management.Automation;
+using System.Management.Automation.Language;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;
 
@@ -14,11 +17,14 @@ namespace Kv.PowerShell.Commands;
 /// <param name="check">Updates that with a request.</param>
 internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<Task> check)
 {
-    private const string Call =
-        "param($Script, $Argument, $KvOutput, $KvStopper) & { $_ = $args[1]; & $args[0] $args[1] } $Script $Argument";
+    private const string Call = "$_ = $args[1]; & $args[0] $args[1]";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Call this before taking the lock or lease for a script that must be stoppable.</summary>
+    /// <exception cref="KvValueException">This PowerShell lacks a member that stopping needs.</exception>
+    public static void RequireStoppable() => _ = new Engine.PipelineStack();
 
     /// <param name="script">The script.</param>
     /// <param name="argument">Available as $_ and as the first parameter.</param>
@@ -40,7 +46,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             && action is ActionPreference.SilentlyContinue or ActionPreference.Ignore;
         // Only the pipeline thread can write to the cmdlet's warning stream.
         var console = isSilent ? null : owner.Host.UI;
-        Run(Call, [script, argument], () =>
+        Run([[ScriptBlock.Create(Call), script, argument]], () =>
         {
             console?.WriteWarningLine(Printable.Text(warning));
             return true;
@@ -53,10 +59,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         var output = new CmdletInfo("Write-KvOutput", typeof(OutputCommand));
         try
         {
-            Run(
-                Call + " | & $KvOutput -Stopper $KvStopper",
-                [script, argument, output, stopper],
-                stopper.TryStop);
+            Run([[ScriptBlock.Create(Call), script, argument], [output, stopper]], stopper.TryStop);
         }
         catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
         {
@@ -72,9 +75,24 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
     }
 
-    private void Run(string call, object[] arguments, Func<bool> handleLoss)
+    /// <summary>Builds a pipeline from commands, each followed by its arguments. They are constants of the
+    /// syntax tree, because Constrained Language Mode allows no variables in a steppable pipeline. Every
+    /// script block still runs in its own language mode.</summary>
+    private static SteppablePipeline Compose(object[][] commands)
     {
-        using var pipeline = ScriptBlock.Create(call).GetSteppablePipeline(CommandOrigin.Internal, arguments);
+        var extent = ScriptBlock.Create(Call).Ast.Extent;
+        var calls = commands
+            .Select(words => words.Select(word => new ConstantExpressionAst(extent, word)))
+            .Select(words => new CommandAst(extent, words, TokenKind.Ampersand, null));
+        var body = new StatementBlockAst(extent, [new PipelineAst(extent, calls)], null);
+        return new ScriptBlockAst(extent, null, body, false)
+            .GetScriptBlock()
+            .GetSteppablePipeline(CommandOrigin.Internal);
+    }
+
+    private void Run(object[][] commands, Func<bool> handleLoss)
+    {
+        using var pipeline = Compose(commands);
         using var ended = new ManualResetEventSlim();
         // The script may block the thread pool.
         var monitor = Task.Factory.StartNew(
@@ -120,7 +138,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         [Parameter(ValueFromPipeline = true)]
         public PSObject? InputObject { get; set; }
 
-        [Parameter]
+        [Parameter(Position = 0)]
         public object? Stopper { get; set; }
 
         protected override void ProcessRecord() =>

@@ -27,7 +27,15 @@ public sealed class UseKvLockCommand : LockCommandBase
     protected override void ProcessRecord()
     {
         KvLock? held = null;
-        Require(Name, () => held = WithOrigin(Take(0)));
+        Require(Name, () =>
+        {
+            if (StopOnLoss)
+            {
+                LeasedScript.RequireStoppable();
+            }
+
+            held = WithOrigin(Take(0));
+        });
         if (held is null)
         {
             return;
