@@ -33,7 +33,7 @@ internal static class ProcessTree
         }
     }
 
-    /// <summary>Waits for taskkill, because it finds the descendants only while the root is running.</summary>
+    /// <summary>Waits for taskkill, because it finds the descendants only while the root runs.</summary>
     public static void KillWithTaskkill(Process root, string taskkill)
     {
         if (root.HasExited)
