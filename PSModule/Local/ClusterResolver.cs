@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Management.Automation;
 using Kv.Node.Options;
 using Kv.PowerShell.Errors;
@@ -17,8 +18,14 @@ internal sealed record ClusterTarget(IReadOnlyList<string> Endpoints, string? Au
     public string? Name { get; init; }
 
     /// <summary>The target instead if a host of that name serves plain HTTP. Scripts for releases without
-    /// profiles rely on that. A cluster with an authority never has one.</summary>
+    /// profiles rely on that. A cluster with TLS never has one.</summary>
     public ClusterTarget? Host { get; init; }
+
+    /// <summary>True for a profile with TLS. It has no authority of its own if the system trusts the
+    /// members' certificates.</summary>
+    public bool RequiresTls => Profile is not null
+        && (Profile.AuthorityFile is not null
+            || Endpoints.Any(static url => url.StartsWith("https://", StringComparison.OrdinalIgnoreCase)));
 
     public static ClusterTarget Of(LocalAccess local) => new(local.ClientUrls, local.AuthorityFile);
 }
@@ -43,7 +50,7 @@ internal sealed class ClusterResolver(Func<string, string?> variable, Func<strin
 
         if (given.Count == 1 && Known(given[0]) is { } known)
         {
-            var isCertain = known.AuthorityFile is not null || ClusterProfile.IsPath(given[0]);
+            var isCertain = known.RequiresTls || ClusterProfile.IsPath(given[0]);
             return isCertain ? known : known with { Host = Hosts(given) };
         }
 

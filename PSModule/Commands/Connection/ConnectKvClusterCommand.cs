@@ -1,19 +1,15 @@
 using System;
 using System.Collections.Generic;
-using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
-using System.Net;
 using System.Net.Sockets;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using System.Threading.Tasks;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
@@ -35,11 +31,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private readonly List<string> _given = [];
     private ClusterTarget _target = new([], null);
     private IdentitySource? _identity;
-    private bool _isCertificateLogin;
+    private LoginChoice _login = new(Credential: null);
     private string? _pipedName;
-
-    /// <summary>The scheme of endpoints that have none.</summary>
-    private string _scheme = "http";
 
     /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
     /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local
@@ -228,25 +221,31 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         {
             _target = new(Name is null ? _given : [Name], null);
             CheckParameters();
-            SelectIdentity();
-            _target = FindTarget();
-            _scheme = CACertificate is null && AuthorityFile() is null ? "http" : "https";
-            List<StatusResponse>? answers;
-            do
+            _login = SelectLogin();
+            var probe = new ClusterProbe(this);
+            _target = FindTarget(probe);
+            var usesTls = _target.RequiresTls || CACertificate is not null || AuthorityFile() is not null;
+            client = Open(usesTls ? "https" : "http");
+            // Only a host that was given without a scheme and outside a profile may turn out to lack TLS.
+            string[] bare = usesTls && _target.Profile is null
+                ? [.. Wanted().Where(static text => !text.Contains("://"))]
+                : [];
+            if (probe.Ask(client, _target.Profile, bare) is not { } status)
             {
-                client?.Dispose();
-                client = new KvClient(Options(Wanted().DefaultIfEmpty(string.Empty).Select(text => KvEndpoint.Parse(text, _scheme))));
-                client.Options.Endpoints.ToList().ForEach(client.Http.Login.Check);
-                answers = Probe(client);
+                WriteWarning(
+                    $"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority "
+                    + "has no effect. Add https:// to require TLS, or http:// to accept this.");
+                client.Dispose();
+                client = Open("http");
+                status = probe.Ask(client, _target.Profile, [])!;
             }
-            while (answers is null);
 
             if (DiscoverMember)
             {
                 client = Discover(client);
             }
 
-            var connection = new KvConnection(client, answers[0].Header?.ClusterId ?? 0, answers[0].Version);
+            var connection = new KvConnection(client, status.Header?.ClusterId ?? 0, status.Version);
             client = null;
             connection.ClusterName = _target.Name ?? _pipedName ?? KnownClusters.NameOf(Session, connection);
             MakeDrive(connection);
@@ -268,54 +267,37 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     private void CheckParameters()
     {
-        var conflict = Credential is not null && Token is not null ? "-Credential and -Token cannot be used together."
-            : Identity is not null && (Credential, Token) is not (null, null) ? "-Identity cannot be used with -Credential or -Token."
-            : Name is not null && _given.Count > 0 ? "-Name and -Endpoint cannot be used together."
+        var conflict = Name is not null && _given.Count > 0 ? "-Name and -Endpoint cannot be used together."
             : Prefix is not null && Drive is null ? "-Prefix needs -Drive."
             : Proxy is { IsAbsoluteUri: false } ? "-Proxy needs a URL such as http://proxy.example:3128."
             : null;
         if (conflict is not null)
         {
-            throw Conflict(conflict);
+            throw LoginChoice.Conflict(conflict);
         }
     }
 
-    private static KvConnectionException Conflict(string message) => new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
-
-    /// <summary>The variable yields to any other login.</summary>
-    private void SelectIdentity()
+    private LoginChoice SelectLogin()
     {
-        var hasSecret = (Credential, RootCredential, Token) is not (null, null, null)
-            || (User is null
-                && (Variable("ETCDCTL_PASSWORD") is not null
-                    || Variable("ETCDCTL_USER")?.Contains(":") == true));
-        var variable = hasSecret ? null : Variable("ETCDCTL_IDENTITY");
-        _isCertificateLogin = Identity is null && variable is not null && IdentitySource.YieldsToCertificate(
-            hasCertificateArgument:
-                (Certificate, CertificateFile, CertificateThumbprint) is not (null, null, null),
-            hasUserArgument: User is not null,
-            hasCertificate: Variable("ETCDCTL_CERT") is not null,
-            hasUser: (User ?? Variable("ETCDCTL_USER")) is not null);
-        var source = Identity ?? (_isCertificateLogin ? null : variable);
-        if ((source ?? User ?? Audience) is null)
+        var given = new LoginArguments
         {
-            return;
-        }
-
-        if (source is null)
-        {
-            throw Conflict("-User and -Audience need -Identity. For a password, use -Credential.");
-        }
-
-        var user = User ?? Variable("ETCDCTL_USER")?.Split(':')[0];
-        Credential = string.IsNullOrEmpty(user) ? throw Conflict("-Identity needs -User.") : new PSCredential(user, new SecureString());
+            Credential = Credential,
+            RootCredential = RootCredential,
+            Token = Token,
+            User = User,
+            Identity = Identity,
+            Audience = Audience,
+            HasCertificate = (Certificate, CertificateFile, CertificateThumbprint) is not (null, null, null),
+        };
+        var login = LoginChoice.Select(given, Environment.GetEnvironmentVariable);
         try
         {
-            _identity = new IdentitySource(source, Audience ?? Variable("ETCDCTL_AUDIENCE"), path => FullPath(path));
+            _identity = login.Identity is null ? _identity : new(login.Identity, login.Audience, FullPath);
+            return login;
         }
         catch (FormatException problem)
         {
-            throw Conflict($"Invalid -Identity or -Audience: {problem.Message}.");
+            throw LoginChoice.Conflict($"Invalid -Identity or -Audience: {problem.Message}.");
         }
     }
 
@@ -337,7 +319,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
     }
 
-    private ClusterTarget FindTarget()
+    private ClusterTarget FindTarget(ClusterProbe probe)
     {
         var resolver = new ClusterResolver(
             Variable,
@@ -352,38 +334,13 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
 
         if (target is { Host: { } host, Name: { } name }
-            && (IsAwaitedHost(name, target) || ServesPlainHttp([name])))
+            && (probe.IsAwaitedHost(name, target) || probe.ServesPlainHttp([name])))
         {
             WriteWarning($"Connecting to the host '{name}'. For the cluster of that name, use -Name.");
             return host;
         }
 
         return target;
-    }
-
-    /// <summary>A host that is still booting cannot show that it serves plain HTTP.</summary>
-    private bool IsAwaitedHost(string name, ClusterTarget known)
-    {
-        if ((WaitSec == 0 && MaximumRetryCount == 0)
-            || known.Endpoints.Any(url => $"{KvEndpoint.Parse(url).Uri.Host}.".StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase)))
-        {
-            return false;
-        }
-
-        var lookup = Dns.GetHostAddressesAsync(name);
-        return Wait(Task.WhenAny(lookup, Task.Delay(TimeSpan.FromSeconds(Math.Max(WaitSec, OperationTimeoutSeconds)), Stop))) == lookup
-            ? lookup.Exception is null && lookup.Result.Length > 0
-            : throw new KvTimeoutException($"DNS did not report in time whether '{name}' is a host. For the cluster of that name, use -Name.");
-    }
-
-    /// <summary>Scripts for earlier releases rely on a bare host meaning http. The request has no
-    /// secret.</summary>
-    private bool ServesPlainHttp(string[] hosts)
-    {
-        using var client = new KvClient(new KvClientOptions { Proxy = Proxy, ConnectTimeout = TimeSpan.FromSeconds(ConnectionTimeoutSeconds) });
-        var call = new KvCall(TimeSpan.FromSeconds(OperationTimeoutSeconds), Stop);
-        return Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call))
-            .Any(static r => r.Failure is null or KvAuthorizationException);
     }
 
     /// <summary>Returns a local cluster that another session has started, if nothing listens at the default
@@ -412,6 +369,25 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             .Select(static t => UserInfo.Replace(t.Trim(), string.Empty))
             .Where(static t => t.Length > 0).Distinct(StringComparer.OrdinalIgnoreCase);
 
+    /// <param name="scheme">The scheme of the endpoints that have none.</param>
+    private KvClient Open(string scheme) =>
+        Open(Wanted().DefaultIfEmpty(string.Empty).Select(text => KvEndpoint.Parse(text, scheme)));
+
+    private KvClient Open(IEnumerable<KvEndpoint> endpoints)
+    {
+        var client = new KvClient(Options(endpoints));
+        try
+        {
+            client.Options.Endpoints.ToList().ForEach(client.Http.Login.Check);
+            return client;
+        }
+        catch (KvException)
+        {
+            client.Dispose();
+            throw;
+        }
+    }
+
     private KvClientOptions Options(IEnumerable<KvEndpoint> endpoints) => new()
     {
         Endpoints = [.. endpoints],
@@ -426,9 +402,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         Authorities = new X509Certificate2Collection(AuthorityFile() is { } file ? CertificateFiles.Authorities(file) : CACertificate ?? []),
         SkipCertificateCheck = SkipCertificateCheck
             || string.Equals(Environment.GetEnvironmentVariable("ETCDCTL_INSECURE_SKIP_TLS_VERIFY"), "true", StringComparison.OrdinalIgnoreCase),
-        Token = Token,
+        Token = _login.Token,
         Identity = _identity,
-        Credential = Credential ?? (Token is null ? RootCredential ?? EnvironmentCredential() : null),
+        Credential = _login.Credential,
         AllowsUnencryptedLogin = AllowUnencryptedAuthentication,
     };
 
@@ -466,150 +442,27 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         return file is null ? null : FullPath(file);
     }
 
-    /// <summary>Reads the user from ETCDCTL_USER (name:password, or a name with ETCDCTL_PASSWORD); null if it is unset.</summary>
-    private PSCredential? EnvironmentCredential()
-    {
-        if (_isCertificateLogin
-            || Environment.GetEnvironmentVariable("ETCDCTL_USER") is not { Length: > 0 } user)
-        {
-            return null;
-        }
-
-        var parts = user.Split([':'], 2);
-        var password = parts.Length == 2 ? parts[1] : Environment.GetEnvironmentVariable("ETCDCTL_PASSWORD");
-        return string.IsNullOrEmpty(password)
-            ? null
-            : new PSCredential(parts[0], new NetworkCredential(parts[0], password).SecurePassword);
-    }
-
     private static string? Variable(string name) =>
         Environment.GetEnvironmentVariable(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
-
-    /// <summary>Gets the status of all endpoints in parallel. Returns the responses, with that of the preferred endpoint
-    /// first, or null if the scheme has changed to http.</summary>
-    private List<StatusResponse>? Probe(KvClient client)
-    {
-        var order = client.Endpoints.InOrder();
-        if (AskUntilOneResponds(client, order) is not { } results)
-        {
-            return null;
-        }
-
-        var responding = order.Zip(results, static (endpoint, result) => (Endpoint: endpoint, result.Answer))
-            .Where(static one => one.Answer is not null)
-            .OrderBy(static one => one.Answer is { Leader: 0 } or { IsLearner: true })
-            .ToList();
-        var answers = responding.ConvertAll(static one => one.Answer!);
-        Check(results.Select(static r => r.Failure).OfType<KvException>().ToList(), answers);
-        client.Endpoints.Prefer(responding[0].Endpoint);
-        foreach (var silent in order.Except(responding.Select(static one => one.Endpoint)))
-        {
-            silent.ExpectedCluster = answers[0].Header?.ClusterId;
-        }
-
-        return answers;
-    }
-
-    private (StatusResponse? Answer, KvException? Failure)[]? AskUntilOneResponds(KvClient client, KvEndpoint[] order)
-    {
-        using var progress = new ProgressBar(this, "Waiting for the cluster", 0);
-        var elapsed = Stopwatch.StartNew();
-        for (var retry = 0; ; retry++)
-        {
-            var call = new KvCall(client.Options.OperationTimeout, Stop);
-            var results = Wait(client.SurveyAsync(order, call));
-            while (call.TryTakeNote(out var note))
-            {
-                WriteVerbose(note.Text);
-            }
-
-            var bare = Wanted().Where(static text => !text.Contains("://")).ToArray();
-            if (_scheme == "https" && _target.Profile is null && bare.Length > 0
-                && results.Count(static r => r.Failure is not (null or KvAuthorizationException)) >= bare.Length
-                && ServesPlainHttp(bare))
-            {
-                WriteWarning($"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority has no effect. Add https:// to require TLS, or http:// to accept this.");
-                _scheme = "http";
-                return null;
-            }
-
-            // Waiting cannot fix a wrong password, scheme or certificate. Only those errors of an endpoint recommend an action.
-            var isFinal = results.Any(static r => r.Failure is null or KvAuthorizationException)
-                || (_identity?.Problem is null && results.All(static r =>
-                    r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
-            var left = Math.Max(WaitSec, retry < MaximumRetryCount ? OperationTimeoutSeconds : 0) - elapsed.Elapsed.TotalSeconds;
-            if (isFinal || left <= 0)
-            {
-                return results;
-            }
-
-            progress.Show(results[0].Failure!.Message);
-            Pause(TimeSpan.FromSeconds(Math.Min(left, RetryIntervalSec)));
-        }
-    }
-
-    private void Check(List<KvException> failures, List<StatusResponse> answers)
-    {
-        if (answers.Count == 0)
-        {
-            if (failures.Find(static f => f is KvAuthorizationException) is { } refusal)
-            {
-                throw refusal;
-            }
-
-            if (_identity?.Problem is { } problem)
-            {
-                throw KvLogin.WithoutToken(problem);
-            }
-
-            throw new KvConnectionException(
-                KvErrorId.EndpointUnavailable,
-                ErrorCategory.ConnectionError,
-                $"No endpoint responded: {string.Join("; ", failures.Select(static f => f.Message))}.",
-                failures[0])
-            {
-                Code = KvStatusCode.Unavailable,
-                EndsCommand = true,
-                RecommendedAction = failures.Find(static f => f.RecommendedAction is not null)?.RecommendedAction
-                    ?? "Check that the cluster is running (Get-KvNode) and that the endpoints are correct. -WaitSec waits for it.",
-            };
-        }
-
-        if (answers.Select(static a => a.Header?.ClusterId).Distinct().Count() > 1)
-        {
-            throw new KvConnectionException(
-                KvErrorId.ClusterMismatch, ErrorCategory.InvalidArgument, "The endpoints belong to different clusters.")
-            {
-                EndsCommand = true,
-                RecommendedAction = "Connect to each cluster separately, with -NoDefault and -Connection.",
-            };
-        }
-
-        if (_target.Profile?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
-        {
-            throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData,
-                $"The profile is for cluster {id:x}, but its endpoints belong to "
-                + $"{answers[0].Header?.ClusterId:x}."
-                + " If the cluster was restored or repaired, run Export-KvProfile on the computer that did "
-                + "that, and Import-KvProfile -Force here.");
-        }
-
-        foreach (var failure in failures)
-        {
-            WriteWarning($"{failure.Message}; it will be tried again when needed.");
-        }
-    }
 
     private KvClient Discover(KvClient client)
     {
         var call = new KvCall(client.Options.OperationTimeout, Stop);
         var members = Wait(client.MemberListAsync(call)).Members;
-        var endpoints = client.Endpoints.InOrder().Concat(members
-            .SelectMany(static m => m.ClientUrls ?? [])
-            .Select(KvEndpoint.Parse)).GroupBy(static e => e.Text).Select(static g => g.First());
-        var wider = new KvClient(Options(endpoints));
+        var known = client.Endpoints.InOrder();
+        var found = members.SelectMany(static m => m.ClientUrls ?? []).Select(KvEndpoint.Parse).ToList();
+        // A failover must not take a connection from TLS to plain HTTP.
+        if (known.All(UsesTls) && found.FindAll(static url => !UsesTls(url)) is { Count: > 0 } plain)
+        {
+            var urls = string.Join(", ", plain.Select(static url => url.Text));
+            WriteWarning($"Skipping {urls}, because this connection uses TLS.");
+            found = found.FindAll(UsesTls);
+        }
+
+        var wider = Open(known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First()));
         client.Dispose();
-        wider.Options.Endpoints.ToList().ForEach(wider.Http.Login.Check);
         return wider;
+
+        static bool UsesTls(KvEndpoint endpoint) => endpoint.Uri.Scheme == "https";
     }
 }

@@ -63,6 +63,19 @@ Describe 'A cluster' -Tag Extended {
             Should -Throw "No endpoint responded*$($named.Endpoint)*"
     }
 
+    It 'is not replaced by a host if it has https:// but no authority' -Tag Unix {
+        Set-Content "$TestDrive/public.kvprofile" "endpoints: $($named.Endpoint[0])"
+        $null = Import-KvProfile "$TestDrive/public.kvprofile" 127.0.0.89
+        { Connect-KvCluster 127.0.0.89 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop } |
+            Should -Throw "No endpoint responded*$($named.Endpoint)*"
+    }
+
+    It 'uses TLS for all endpoints without a scheme if its profile has https://' -Tag Unix {
+        $bare = ([uri] $plain.Endpoint[0]).Authority
+        Set-Content "$TestDrive/mixed.kvprofile" "endpoints: https://127.0.0.1:$(New-ClosedPort), $bare"
+        { Connect-KvCluster "$TestDrive/mixed.kvprofile" } | Should -Throw "No endpoint responded*https://$bare*"
+    }
+
     It 'is awaited by the full name of one of its hosts' -Tag Unix {
         $null = Import-KvProfile $file 127.0.0.1
         # A port with TLS refuses all requests as a proxy, so none reaches the default port.

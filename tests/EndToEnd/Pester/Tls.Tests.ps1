@@ -50,6 +50,19 @@ Describe 'A cluster with TLS' -Tag Extended, NotOnWine {
     }
 }
 
+Describe 'A member with and without TLS' -Tag Extended, NotOnWine {
+    AfterAll { Remove-SpecCluster both }
+
+    It 'adds no plain endpoint to a connection with TLS' {
+        $node = New-KvCluster both -Count 1 -Tls
+        $plain = "http://127.0.0.1:$(New-ClosedPort)"
+        $node | Start-KvNode -ArgumentList '--advertise-client-urls', "$($node.ClientUrl),$plain"
+        $found = $node | Connect-KvCluster -DiscoverMember -NoDefault -WarningVariable warned 3> $null
+        $found.Endpoint | Should -Be $node.ClientUrl
+        $warned | Should -BeLike "Skipping $plain,*"
+    }
+}
+
 Describe 'A certificate' -Tag Extended, NotOnWine {
     BeforeAll {
         $ca = "$TestDrive/ca.crt"

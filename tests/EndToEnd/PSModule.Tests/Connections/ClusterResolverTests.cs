@@ -8,6 +8,8 @@ public sealed class ClusterResolverTests
 {
     [Theory]
     [InlineData(null, "prod", "", "https://p:1 prod.crt")]
+    [InlineData(null, "public", "", "https://w:1")]
+    [InlineData(null, "mixed", "", "http://m:1 HTTPS://m:2")]
     [InlineData(null, "http://prod", "", "http://prod")]
     [InlineData(null, "prod:2379", "ETCDCTL_CACERT=ca.crt", "prod:2379 ca.crt")]
     [InlineData(null, "prod dev", "", "prod dev")]
@@ -41,6 +43,8 @@ public sealed class ClusterResolverTests
         static name => name switch
         {
             "prod" => new ClusterProfile(["https://p:1"], 1, "prod.crt"),
+            "public" => new ClusterProfile(["https://w:1"], 3, null),
+            "mixed" => new ClusterProfile(["http://m:1", "HTTPS://m:2"], 4, null),
             "dev" or "dev.kvprofile" => new ClusterProfile(["http://d:1"], 2, null),
             _ => null,
         });

@@ -1,0 +1,184 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Management.Automation;
+using System.Net;
+using System.Threading.Tasks;
+using Kv.Node.Options;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>The first contact of Connect-KvCluster: waits until an endpoint responds, and checks that all
+/// responses come from the expected cluster.</summary>
+/// <param name="command">Supplies the time limits, and receives the messages.</param>
+internal sealed class ClusterProbe(ConnectKvClusterCommand command)
+{
+    /// <summary>Gets the status of all endpoints in parallel, and makes the client prefer a healthy one.
+    /// Returns the status of that endpoint, or null if the bare hosts serve plain HTTP instead of
+    /// TLS.</summary>
+    /// <param name="client">The new client.</param>
+    /// <param name="profile">The profile that names the cluster's id, or null.</param>
+    /// <param name="bare">The hosts for which TLS is only a guess.</param>
+    public StatusResponse? Ask(KvClient client, ClusterProfile? profile, string[] bare)
+    {
+        var order = client.Endpoints.InOrder();
+        if (AskUntilOneResponds(client, order, bare) is not { } results)
+        {
+            return null;
+        }
+
+        var responding = order.Zip(results, static (endpoint, result) => (Endpoint: endpoint, result.Answer))
+            .Where(static one => one.Answer is not null)
+            .OrderBy(static one => one.Answer is { Leader: 0 } or { IsLearner: true })
+            .ToList();
+        var failures = results.Select(static r => r.Failure).OfType<KvException>().ToList();
+        if (responding.Count == 0)
+        {
+            throw NoResponse(failures, client.Options.Identity?.Problem);
+        }
+
+        var answers = responding.ConvertAll(static one => one.Answer!);
+        RequireOneCluster(answers, profile);
+        foreach (var failure in failures)
+        {
+            command.WriteWarning(Printable.Text($"{failure.Message}; it will be tried again when needed."));
+        }
+
+        client.Endpoints.Prefer(responding[0].Endpoint);
+        foreach (var silent in order.Except(responding.Select(static one => one.Endpoint)))
+        {
+            silent.ExpectedCluster = answers[0].Header?.ClusterId;
+        }
+
+        return answers[0];
+    }
+
+    /// <summary>True if the command waits, and the name is that of a host outside the known cluster. A host
+    /// that is still booting cannot show that it serves plain HTTP.</summary>
+    public bool IsAwaitedHost(string name, ClusterTarget known)
+    {
+        var isMember = known.Endpoints.Select(static url => $"{KvEndpoint.Parse(url).Uri.Host}.")
+            .Any(host => host.StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase));
+        if ((command.WaitSec == 0 && command.MaximumRetryCount == 0) || isMember)
+        {
+            return false;
+        }
+
+        var lookup = Dns.GetHostAddressesAsync(name);
+        var limit = TimeSpan.FromSeconds(Math.Max(command.WaitSec, command.OperationTimeoutSeconds));
+        return command.Wait(Task.WhenAny(lookup, Task.Delay(limit, command.Stop))) == lookup
+            ? lookup.Exception is null && lookup.Result.Length > 0
+            : throw new KvTimeoutException(
+                $"DNS did not report in time whether '{name}' is a host. "
+                + "For the cluster of that name, use -Name.");
+    }
+
+    /// <summary>Scripts for earlier releases rely on a bare host meaning http. The request has no
+    /// secret.</summary>
+    public bool ServesPlainHttp(string[] hosts)
+    {
+        using var client = new KvClient(new KvClientOptions
+        {
+            Proxy = command.Proxy,
+            ConnectTimeout = TimeSpan.FromSeconds(command.ConnectionTimeoutSeconds),
+        });
+        var call = new KvCall(TimeSpan.FromSeconds(command.OperationTimeoutSeconds), command.Stop);
+        return command.Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call))
+            .Any(static r => HasResponded(r.Failure));
+    }
+
+    private static bool HasResponded(KvException? failure) => failure is null or KvAuthorizationException;
+
+    private static KvException NoResponse(List<KvException> failures, string? identityProblem)
+    {
+        if (failures.Find(static f => f is KvAuthorizationException) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (identityProblem is not null)
+        {
+            return KvLogin.WithoutToken(identityProblem);
+        }
+
+        return new KvConnectionException(
+            KvErrorId.EndpointUnavailable,
+            ErrorCategory.ConnectionError,
+            $"No endpoint responded: {string.Join("; ", failures.Select(static f => f.Message))}.",
+            failures[0])
+        {
+            Code = KvStatusCode.Unavailable,
+            EndsCommand = true,
+            RecommendedAction = failures.Find(static f => f.RecommendedAction is not null)?.RecommendedAction
+                ?? "Check that the cluster is running (Get-KvNode) and that the endpoints are correct. "
+                + "-WaitSec waits for it.",
+        };
+    }
+
+    private static void RequireOneCluster(List<StatusResponse> answers, ClusterProfile? profile)
+    {
+        if (answers.Select(static a => a.Header?.ClusterId).Distinct().Count() > 1)
+        {
+            throw new KvConnectionException(
+                KvErrorId.ClusterMismatch,
+                ErrorCategory.InvalidArgument,
+                "The endpoints belong to different clusters.")
+            {
+                EndsCommand = true,
+                RecommendedAction = "Connect to each cluster separately, with -NoDefault and -Connection.",
+            };
+        }
+
+        if (profile?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
+        {
+            throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData,
+                $"The profile is for cluster {id:x}, but its endpoints belong to "
+                + $"{answers[0].Header?.ClusterId:x}."
+                + " If the cluster was restored or repaired, run Export-KvProfile on the computer that did "
+                + "that, and Import-KvProfile -Force here.");
+        }
+    }
+
+    private (StatusResponse? Answer, KvException? Failure)[]? AskUntilOneResponds(
+        KvClient client, KvEndpoint[] order, string[] bare)
+    {
+        using var progress = new ProgressBar(command, "Waiting for the cluster", 0);
+        var elapsed = Stopwatch.StartNew();
+        for (var retry = 0; ; retry++)
+        {
+            var call = new KvCall(client.Options.OperationTimeout, command.Stop);
+            var results = command.Wait(client.SurveyAsync(order, call));
+            while (call.TryTakeNote(out var note))
+            {
+                command.WriteVerbose(note.Text);
+            }
+
+            if (bare.Length > 0
+                && results.Count(static r => !HasResponded(r.Failure)) >= bare.Length
+                && ServesPlainHttp(bare))
+            {
+                return null;
+            }
+
+            // Waiting cannot fix a wrong password, scheme or certificate. Only those errors of an endpoint
+            // recommend an action.
+            var isFinal = results.Any(static r => HasResponded(r.Failure))
+                || (client.Options.Identity?.Problem is null && results.All(static r =>
+                    r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
+            var retryTime = retry < command.MaximumRetryCount ? command.OperationTimeoutSeconds : 0;
+            var left = Math.Max(command.WaitSec, retryTime) - elapsed.Elapsed.TotalSeconds;
+            if (isFinal || left <= 0)
+            {
+                return results;
+            }
+
+            progress.Show(results[0].Failure!.Message);
+            command.Pause(TimeSpan.FromSeconds(Math.Min(left, command.RetryIntervalSec)));
+        }
+    }
+}
