@@ -28,8 +28,9 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public KvLockClaim[] Claim { get; set; } = [];
 
-    /// <summary>Releases claims from Get-KvLock without asking.</summary>
-    [Parameter(ParameterSetName = "Claim")]
+    /// <summary>Releases claims from Get-KvLock without asking. Other locks are always released without
+    /// asking.</summary>
+    [Parameter]
     public SwitchParameter Force { get; set; }
 
     /// <summary>The name of a lock that has an owner.</summary>

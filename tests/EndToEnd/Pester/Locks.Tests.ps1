@@ -51,6 +51,12 @@ Describe 'A lock' {
         Wait-Spec { $waiter.State -eq 'Stopped' -and $holder.State -eq 'Stopped' }
     }
 
+    It 'is released by a function that passes on its switch -Force' {
+        Lock-KvResource forced | Unlock-KvResource -Force:$false
+        Unlock-KvResource -LockKey (Lock-KvResource forced -NoWait).LockKey -Force:$false
+        Test-KvKey forced/* | Should -BeFalse
+    }
+
     It 'is held while a script runs' {
         $key, $exists = Use-KvLock deploy { param($lock) $lock.LockKey; Test-KvKey $lock.LockKey }
         $key | Should -BeLikeExactly 'deploy/*'
