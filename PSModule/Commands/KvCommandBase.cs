@@ -91,19 +91,20 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>Writes a file that appears only when complete.</summary>
     /// <exception cref="KvValueException">The file exists and must not be replaced, or writing failed.</exception>
     private protected T WriteFile<T>(string path, bool mayReplace, Func<string, T> write) =>
-        !File.Exists(path) || IsRegular(FileItem(path))
+        !File.Exists(path) || IsRegular(FileItem(AtomicFile.Target(path) ?? path))
             ? AtomicFile.Write(path, mayReplace, write)
             : throw new KvValueException(
-                KvErrorId.FileFailed, ErrorCategory.WriteError, $"'{path}' is a pipe or a device and cannot be replaced by a file.");
+                KvErrorId.FileFailed,
+                ErrorCategory.WriteError,
+                $"'{path}' is a pipe or a device, or a broken link, and cannot be replaced by a file.");
 
-    /// <summary>True unless PowerShell reports that the file or its link target is not a regular file.</summary>
-    private bool IsRegular(PSObject file)
+    /// <summary>True unless PowerShell reports that the file is not a regular file.</summary>
+    private static bool IsRegular(PSObject file)
     {
         const int KindMask = 0xF000;
         const int Regular = 0x8000;
-        const int Link = 0xA000;
         var kind = file.Properties["UnixStat"]?.Value is { } status ? (int)PSObject.AsPSObject(status).Properties["Mode"].Value & KindMask : Regular;
-        return kind == Link ? IsRegular(FileItem((string)file.Properties["ResolvedTarget"].Value)) : kind == Regular;
+        return kind == Regular;
     }
 
     /// <summary>Waits for a task on the pipeline thread; Ctrl-C ends the wait.</summary>

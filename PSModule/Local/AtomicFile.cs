@@ -58,17 +58,24 @@ internal static class AtomicFile
         }
     }
 
+    /// <summary>Returns the path without links; null on Windows, and if it leads to no file.</summary>
+    public static string? Target(string path)
+    {
+        var resolved = new byte[UnixNative.PathBytes];
+        return NodeProcess.IsWindows || UnixNative.Resolve(path, resolved) == IntPtr.Zero
+            ? null
+            : Utf8.GetString(resolved, 0, Array.IndexOf(resolved, (byte)0));
+    }
+
     /// <summary>Resolves a link to its target, so that the target is replaced and not the link.</summary>
     /// <exception cref="IOException">The path is a device, which must not be replaced.</exception>
     public static string Follow(string path)
     {
-        var resolved = new byte[UnixNative.PathBytes];
-        if (NodeProcess.IsWindows || UnixNative.Resolve(path, resolved) == IntPtr.Zero)
+        if (Target(path) is not { } target)
         {
             return path;
         }
 
-        var target = Utf8.GetString(resolved, 0, Array.IndexOf(resolved, (byte)0));
         return target.StartsWith("/dev/", StringComparison.Ordinal) && !target.StartsWith("/dev/shm/", StringComparison.Ordinal)
             ? throw new IOException($"'{path}' is a device, not a file.")
             : target;

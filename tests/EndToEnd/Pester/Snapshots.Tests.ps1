@@ -46,6 +46,15 @@ Describe 'A snapshot' {
         { Export-KvKey $TestDrive/link -Force } | Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*a pipe or a device*'
     }
 
+    It 'replaces the target of a link, but not a broken link' -Tag Unix {
+        Set-Content $TestDrive/target.db old
+        ln -s target.db $TestDrive/current.db
+        ln -s nothing $TestDrive/broken.db
+        $null = Save-KvSnapshot $TestDrive/current.db -Force
+        (Get-Item $TestDrive/target.db).Length | Should -BeGreaterThan 100
+        { Save-KvSnapshot $TestDrive/broken.db -Force } | Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*a broken link*'
+    }
+
     It 'causes an error if it is damaged' -Tag Extended {
         Set-Content $TestDrive/bad.db 'no snapshot'
         { Get-KvSnapshot $TestDrive/bad.db } | Should -Throw -ErrorId 'KvSnapshotInvalid*'
