@@ -126,6 +126,10 @@ internal sealed class KvHttp : IDisposable
             endpoint.Proven = false;
             throw await TransportError.ExplainAsync(exception, endpoint, _options, elapsed.Elapsed, stop).ConfigureAwait(false);
         }
+        catch (NotSupportedException exception) when (_options.Proxy is { Scheme: not "http" } proxy)
+        {
+            throw TransportError.UnsupportedProxy(exception, endpoint, proxy);
+        }
         catch (KvException refusal) when (refusal is KvConnectionException or KvTimeoutException)
         {
             Connections.Replace();

@@ -70,13 +70,23 @@ internal static class TransportError
         RecommendedAction = $"Connect to {OtherScheme(endpoint.Uri).GetLeftPart(UriPartial.Authority)}.",
     };
 
+    /// <summary>The error for a proxy with TLS before PowerShell 7.4, or with SOCKS in Windows
+    /// PowerShell.</summary>
+    public static KvConnectionException UnsupportedProxy(
+        NotSupportedException exception, KvEndpoint endpoint, Uri proxy) => Unavailable(
+        exception,
+        endpoint,
+        $"this version of PowerShell cannot use a proxy with the scheme '{proxy.Scheme}'",
+        "Pass an http:// URL to -Proxy.");
+
     private static KvConnectionException Unavailable(Exception exception, KvEndpoint endpoint, string reason, string? action) => new(
         KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, $"{endpoint.Text}: {reason}", exception)
     {
         Code = KvStatusCode.Unavailable,
         Endpoint = endpoint.Text,
         // If the client was disposed before the request, this exception is the outermost one. Otherwise it is wrapped in another.
-        NotSent = exception is ObjectDisposedException || IsNotSent(Innermost(exception)),
+        NotSent = exception is ObjectDisposedException or NotSupportedException
+            || IsNotSent(Innermost(exception)),
         RecommendedAction = action,
     };
 

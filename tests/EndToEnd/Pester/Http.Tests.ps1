@@ -1,5 +1,5 @@
-# In Windows PowerShell, HTTP requests take their settings from service points. PowerShell 7 has the same classes but does not use
-# them, so the specs also call the module's handler directly.
+# Tests the parts of HTTP that differ between versions of .NET. In Windows PowerShell, requests take their settings from service
+# points. PowerShell 7 has the same classes but does not use them, so the specs also call the module's handler directly.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -38,5 +38,13 @@ Describe 'On .NET Framework' {
         $own.UseNagleAlgorithm, $own.Expect100Continue, $own.ConnectionLimit = $true, $true, 2
         Set-KvKey framework 1
         $own.UseNagleAlgorithm, $own.Expect100Continue, $own.ConnectionLimit | Should -Be $false, $false, ([int]::MaxValue)
+    }
+}
+
+Describe 'A proxy with TLS' {
+    It 'causes an error of the module, also where .NET does not support such a proxy' {
+        $reason = if ($PSVersionTable.PSVersion -ge '7.4') { 'connection refused' } else { "cannot use a proxy with the scheme 'https'" }
+        { Connect-KvCluster $url -Proxy "https://127.0.0.1:$(New-ClosedPort)" -NoDefault } |
+            Should -Throw "*$reason*" -ErrorId 'KvEndpointUnavailable*'
     }
 }
