@@ -71,12 +71,13 @@ public sealed class DocsTests
         var libraries = node.RootElement.GetProperty("libraries").EnumerateObject()
             .Where(library => library.Value.GetProperty("type").GetString() == "package").Select(library => library.Name.Split('/')[0])
             .Concat(Directory.GetFiles(Path.Combine(Repository, "Node.CSharp/Console/Web/lib"), "*.js").Select(Path.GetFileNameWithoutExtension))
-            .Concat(References("PSModule.csproj")).Concat(References("Formats/Formats.csproj"));
+            .Concat(References("PSModule.csproj")).Concat(References("Formats/Formats.csproj"))
+            .Concat(References("Json.props"));
         var notices = File.ReadLines(Path.Combine(Repository, "THIRD-PARTY-NOTICES.txt")).Select(line => line.Split(' ')[0]).ToHashSet();
         Assert.Empty(libraries.Except(notices));
 
         static IEnumerable<string> References(string project) => Regex
-            .Matches(File.ReadAllText(Path.Combine(Repository, "PSModule", project)), "PackageReference Include=\"([^\"]*)\" />")
+            .Matches(File.ReadAllText(Path.Combine(Repository, "PSModule", project)), "PackageReference Include=\"([^\"]*)\"(?! PrivateAssets)")
             .Select(reference => reference.Groups[1].Value);
     }
 
