@@ -43,7 +43,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private static readonly string[] Pester = [.. Pwsh, .. TestModule];
 
     /// <summary>The specs that depend most on the version of PowerShell or of its libraries.</summary>
-    private static readonly string[] MainSpecs = ["Libraries", "Values", "Drive", "Recipes"];
+    private static readonly string[] MainSpecs =
+        ["Engine", "Values", "Drive", "LockSafety", "Recipes", "Libraries"];
 
     /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
     private static readonly string[] NativeTiers = ["standard", "extended", "faults", "interop", "system"];
