@@ -29,6 +29,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     [Parameter(ParameterSetName = ByLiteral, Mandatory = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string[]? LiteralKey { get; set; }
 
     /// <summary>Selects all keys that begin with -Key.</summary>
@@ -38,11 +39,13 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     /// <summary>The first key of the range. By default, the first key of the store.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string? From { get; set; }
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string? To { get; set; }
 
     /// <summary>Keys from Get-KvKey or Watch-KvKey. They select exactly these keys, even if their names contain wildcard

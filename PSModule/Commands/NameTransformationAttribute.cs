@@ -14,7 +14,7 @@ public sealed class NameTransformationAttribute : ArgumentTransformationAttribut
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
         KvValue.Plain(inputData) is { } item && IsDescribed(item)
             ? throw new ArgumentTransformationMetadataException($"Expected text, not a {item.GetType().Name}.", new PSInvalidCastException())
-            : inputData;
+            : KeyTransformationAttribute.WithoutPaths(inputData);
 
     /// <summary>True for output of this module whose text is no name, id, path or URL.</summary>
     private static bool IsDescribed(object item) =>

@@ -1,3 +1,4 @@
+using System;
 using System.Collections;
 using System.Collections.Generic;
 using System.Linq;
@@ -19,6 +20,9 @@ public abstract class KvClusterItem
 
     /// <summary>The connection through which the object was read.</summary>
     internal KvConnection? Origin { get; private set; }
+
+    /// <summary>For an item of a drive, returns its path, which is also its text.</summary>
+    internal Func<string>? DrivePath { get; set; }
 
     /// <summary>The objects in this one's properties.</summary>
     private protected virtual IEnumerable<KvClusterItem?> Parts => [];
@@ -50,6 +54,14 @@ public abstract class KvClusterItem
     {
         Conversions.Add(result, [.. OriginsOf(argument).Distinct()]);
         return result;
+    }
+
+    /// <summary>Returns a copy whose text is the key instead of the path on a drive.</summary>
+    internal KvClusterItem WithoutPath()
+    {
+        var copy = (KvClusterItem)MemberwiseClone();
+        copy.DrivePath = null;
+        return copy;
     }
 
     /// <summary>Sets the origin, unless the object has one.</summary>

@@ -18,6 +18,6 @@ public sealed class KvFolder : KvClusterItem
     /// <summary>The common prefix of its keys, which ends in a slash.</summary>
     public string KeyPrefix { get; }
 
-    /// <summary>The common prefix of its keys.</summary>
-    public override string ToString() => AsName(KeyPrefix);
+    /// <summary>The path of the folder, which ends in a slash.</summary>
+    public override string ToString() => DrivePath?.Invoke() ?? AsName(KeyPrefix);
 }

@@ -75,6 +75,6 @@ public abstract class KvRow : KvClusterItem
     /// <summary>The exact bytes of the value.</summary>
     public byte[] GetValueBytes() => (byte[])_value.Clone();
 
-    /// <summary>The key.</summary>
-    public override string ToString() => AsName(Key);
+    /// <summary>The key. For an item of a drive, its path.</summary>
+    public override string ToString() => DrivePath?.Invoke() ?? AsName(Key);
 }

@@ -1,30 +1,61 @@
+using System;
+using System.Linq;
 using System.Management.Automation;
-using Kv.PowerShell.Local;
-using Kv.PowerShell.Model;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Provider;
 
-/// <summary>PSPath or PSParentPath, by which Remove-Item and others find an item. PowerShell sets it to a
-/// path without a drive, which leads to the default connection. For another cluster, it is the path on the
-/// drive, or null if the drive no longer leads there.</summary>
-internal sealed class ItemPath(string name, KvDrive drive, KvConnection origin, string drivePath)
-    : PSNoteProperty(name, null)
+/// <summary>A path of the provider, which identifies its item without a drive. The path
+/// %kv3-cdf818194e3a8c32.1/app/jobs/7 has a <see cref="ConnectionToken"/>, the number of names that belong to
+/// the drive's prefix, and the names of the whole key. A key and a folder can have the same name; a path with
+/// a trailing slash means only the folder, and one with .key after its token only the key.</summary>
+internal sealed record ItemPath(
+    string Token, int PrefixLength, string[] Names, bool IsFolderOnly = false, bool IsKeyOnly = false)
 {
-    public override object? Value
+    public bool IsRoot => Names.Length == PrefixLength;
+
+    public string Name => KvPath.FromKey(Key).Last();
+
+    public byte[] Key => KvPath.ToKey(Names);
+
+    /// <summary>The prefix of all keys in the folder.</summary>
+    public byte[] Folder => Names.Length == 0 ? [] : [.. Key, (byte)'/'];
+
+    /// <summary>The whole key for messages.</summary>
+    public string Text => KvPath.Join(Names);
+
+    public bool MayBeKey => !IsFolderOnly && !IsRoot && Key.Length > 0;
+
+    public ItemPath Root => new(Token, PrefixLength, [.. Names.Take(PrefixLength)], IsFolderOnly: true);
+
+    /// <summary>True for a path such as kv:/app/x on a drive with the prefix app/.</summary>
+    public bool RepeatsPrefix =>
+        PrefixLength > 0 && Names.Skip(PrefixLength).Take(PrefixLength).SequenceEqual(Root.Names);
+
+    public static bool IsToken(string name) =>
+        name.StartsWith(ConnectionToken.Start, StringComparison.Ordinal);
+
+    /// <summary>Starts at the last token, because PowerShell takes the output of Convert-Path for a relative
+    /// path.</summary>
+    public static ItemPath Parse(string path)
     {
-        get
-        {
-            if (KvSession.Current?.Default?.HasSameCluster(origin) == true)
-            {
-                return base.Value;
-            }
-
-            return drive.Connection.HasSameCluster(origin) ? drivePath : null;
-        }
-
-        set => base.Value = value;
+        var names = KvPath.Names(path);
+        var start = Array.FindLastIndex(names, IsToken);
+        var head = start < 0 ? [string.Empty] : names[start].Split('.');
+        var length = int.TryParse(head.Last(), out var number) ? number : 0;
+        string[] prefix = [.. names.Skip(start + 1).Take(length)];
+        var below = names.Skip(start + 1 + prefix.Length);
+        var resolved = KvPath.Resolve(below) ?? throw new PSArgumentException(
+            $"The path '{Printable.Text(KvPath.Join(below))}' leads outside the drive.");
+        var (isFolderOnly, isKeyOnly) = (KvPath.EndsWithSlash(path), head.Last() == "key");
+        return new(head[0], prefix.Length, [.. prefix, .. resolved], isFolderOnly, isKeyOnly);
     }
 
-    public override PSMemberInfo Copy() =>
-        new ItemPath(Name, drive, origin, drivePath) { Value = base.Value };
+    /// <summary>Returns the path of another key on the same drive.</summary>
+    public ItemPath ForKey(byte[] key) => new(Token, PrefixLength, KvPath.FromKey(key));
+
+    public ItemPath Child(params string[] names) => new(Token, PrefixLength, [.. Names, .. names]);
+
+    public override string ToString() =>
+        KvPath.Join([$"{Token}.{(IsKeyOnly ? "key" : PrefixLength)}", .. Names]) + (IsFolderOnly ? "/" : "");
 }

@@ -20,6 +20,11 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
 
     private KeyValue[] _sources = [];
 
+    public static KvConflictException Exists(KeyValue row, string? reason = null) => new(
+        $"The key '{KvText.Decode(row.Key)}' already exists. "
+        + (reason ?? "Nothing was written. Use -Force to overwrite it."),
+        new KvKey(row, ValueForm.Text));
+
     /// <exception cref="KvNotFoundException">A source does not exist.</exception>
     public async Task ReadAsync(KvCall call)
     {
@@ -28,13 +33,19 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
             ?? throw KeyAdvice.NotFound(pairs[i].From))];
     }
 
-    /// <summary>Writes the keys that were read, and returns the keys at the destinations.</summary>
+    /// <summary>Writes the keys, which it reads unless they were read before, and returns the keys at the
+    /// destinations.</summary>
     /// <exception cref="KvConflictException">A destination exists, or a source keeps changing.</exception>
     /// <exception cref="KvNotFoundException">A source no longer exists.</exception>
     public async Task<KeyValue[]> WriteAsync(KvCall call)
     {
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
+            if (_sources.Length == 0)
+            {
+                await ReadAsync(call).ConfigureAwait(false);
+            }
+
             if (await TryAsync(call).ConfigureAwait(false) is not { } answer)
             {
                 continue;
@@ -47,11 +58,10 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
 
             if (!mayReplace && answer.Responses.Select(static r => r.Range?.Kvs.FirstOrDefault()).FirstOrDefault(static r => r is not null) is { } there)
             {
-                throw new KvConflictException(
-                    $"The key '{KvText.Decode(there.Key)}' already exists. Nothing was written. Use -Force to overwrite it.", new KvKey(there, ValueForm.Text));
+                throw Exists(there);
             }
 
-            await ReadAsync(call).ConfigureAwait(false);
+            _sources = [];
         }
 
         throw new KvConflictException($"The key '{KvText.Decode(pairs[0].From)}' kept changing while it was being copied. Nothing was written.", null);

@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using System.Management.Automation;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
@@ -9,51 +10,57 @@ namespace Kv.PowerShell.Provider;
 /// <summary>A PowerShell drive that shows the keys of a cluster as items.</summary>
 public sealed class KvDrive : PSDriveInfo
 {
-    internal KvDrive(PSDriveInfo drive, string root, KvConnection connection)
-        : base(drive.Name, drive.Provider, WithSlash(root), drive.Description, drive.Credential)
+    internal KvDrive(PSDriveInfo drive, string[] prefix, KvConnection connection)
+        : base(drive.Name, drive.Provider, RootPath(prefix, connection), drive.Description, drive.Credential)
     {
-        Root = root;
+        Root = KvText.Decode(KvPath.ToKey(prefix)) + (prefix.LastOrDefault() == KvPath.EmptyName ? "/" : "");
         Connection = connection;
     }
 
-    /// <summary>The path of the drive's prefix.</summary>
+    /// <summary>The prefix of the drive's keys, as -Root of New-PSDrive takes it.</summary>
     public new string Root { get; }
 
     /// <summary>The connection of the drive.</summary>
-    public KvConnection Connection { get; internal set; }
+    public KvConnection Connection { get; }
 
-    /// <summary>Creates a global drive, or switches the existing drive of this name to the connection.</summary>
+    internal bool IsRemoved { get; set; }
+
+    /// <summary>True if the latest check has found an item that is named like the prefix.</summary>
+    internal bool HadNamesake { get; set; }
+
+    /// <summary>Creates a global drive, or replaces the drive of this name.</summary>
     /// <exception cref="SessionStateException">Another provider has a drive of this name.</exception>
     internal static void Mount(SessionState session, string name, string prefix, KvConnection connection)
     {
-        var root = KvPath.FromPrefix(prefix);
-        var there = session.Drive.GetAllForProvider(KvStoreProvider.ProviderName)
-            .OfType<KvDrive>().FirstOrDefault(d => d.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
-        if (there?.Root == root)
-        {
-            there.Connection = connection;
-            there.Description = $"Keys of {connection}";
-            return;
-        }
-
         var provider = session.Provider.GetOne(KvStoreProvider.ProviderName);
-        var drive = new PSDriveInfo(name, provider, root, $"Keys of {connection}", null);
-        if (there is not null)
+        var earlier = session.Drive.GetAllForProvider(provider.Name).OfType<KvDrive>()
+            .FirstOrDefault(drive => drive.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        if (earlier is not null)
         {
-            session.Drive.Remove(there.Name, true, "global");
+            session.Drive.Remove(earlier.Name, true, null);
         }
 
-        session.Drive.New(new KvDrive(drive, root, connection), "global");
-        if (there is not null && session.Path.CurrentLocation.Drive == there)
+        var template = new PSDriveInfo(name, provider, string.Empty, $"Keys of {connection}", null);
+        var wanted = new KvDrive(template, KvPath.FromPrefix(prefix), connection);
+        var made = (KvDrive)session.Drive.New(wanted, "global");
+        if (session.Path.CurrentLocation.Drive == made)
         {
-            // The current location would still use the old drive.
+            // Drives are equal by name, so the location is on the earlier drive.
             session.Path.SetLocation(name + ":/");
+        }
+
+        // The location stays even if its folder does not exist, so that * does not suddenly mean all keys.
+        if (earlier?.Root == made.Root)
+        {
+            (made.CurrentLocation, made.HadNamesake) = (earlier.CurrentLocation, earlier.HadNamesake);
+            session.PSVariable.Set("global:PWD", session.Path.CurrentLocation);
         }
     }
 
-    /// <summary>PowerShell cuts the root's text off the start of a path on the drive. Without the slash, the
-    /// root app would turn kv:/apps into kv:/s, and kv:/app into the whole drive.</summary>
-    private static string WithSlash(string root) => root.Length == 0 ? root : root + KvPath.Separator;
+    /// <summary>Ends with a slash. PowerShell cuts the root's text off the start of some paths, and on Linux
+    /// a rest with a leading slash would mean a file.</summary>
+    private static string RootPath(string[] prefix, KvConnection connection) =>
+        new ItemPath(ConnectionToken.Of(connection), prefix.Length, prefix).Root.ToString();
 }
 
 /// <summary>Additional parameters of New-PSDrive.</summary>

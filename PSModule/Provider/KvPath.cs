@@ -1,102 +1,43 @@
-// Converts between keys and paths of a drive. Keys are split at slashes. Characters that the shell would interpret are written as
-// % and two hexadecimal digits. An empty part, which a path cannot contain, is written as a single %.
+// Converts between keys and the names in a path. Keys are split at slashes. Characters that the shell would
+// interpret, control characters, and bytes that are not text are written as % and two hexadecimal digits. An
+// empty part, which a path cannot contain, is written as a single %.
 
 using System;
 using System.Collections.Generic;
-using System.Globalization;
-using System.IO;
 using System.Linq;
-using System.Text;
+using System.Text.RegularExpressions;
 using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Provider;
 
 internal static class KvPath
 {
-    public const char Separator = '/';
+    public const string EmptyName = "%";
 
-    private const char Escape = '%';
-    private const string EmptyName = "%";
-    private const string Reserved = "%\\:*?[]`";
+    private static readonly Regex Escaped = new("%([0-9A-Fa-f]{2})");
+    private static readonly Regex Reserved =
+        new(@"[%\\:*?\[\]`\x00-\x1F\x7F]|(?<![\uD800-\uDBFF])[\uDC80-\uDCFF]");
 
     /// <summary>Splits a path at both kinds of slashes. PowerShell passes null for the root.</summary>
-    public static string[] Names(string? path) => path?.Split([Separator, '\\'], StringSplitOptions.RemoveEmptyEntries) ?? [];
+    public static string[] Names(string? path) =>
+        path?.Split(['/', '\\'], StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    /// <summary>The parts of the parent path.</summary>
     public static string[] Parent(string[] names) => [.. names.Take(names.Length - 1)];
-
-    public static string LastName(string path) => Names(path).LastOrDefault() ?? string.Empty;
-
-    /// <summary>The name that listings show, however the path spells it.</summary>
-    public static string ListedName(string path) =>
-        Names(path).Length == 0 ? string.Empty : LastName(FromKey(ToKey(path)));
 
     public static string Join(IEnumerable<string> names) => string.Join("/", names);
 
-    /// <summary>The key for a path; empty for the root.</summary>
-    public static byte[] ToKey(string path)
+    public static bool EndsWithSlash(string path) => path.LastOrDefault() is '/' or '\\';
+
+    public static byte[] ToKey(string[] names) => KvText.Encode(Join(names.Select(Unescape)));
+
+    public static string[] FromKey(byte[] key) => [.. KvText.Decode(key).Split('/').Select(Escape)];
+
+    /// <summary>The names of the folder for a key prefix, with or without a trailing slash.</summary>
+    public static string[] FromPrefix(string prefix)
     {
-        using var key = new MemoryStream();
-        var names = Names(path);
-        for (var i = 0; i < names.Length; i++)
-        {
-            if (i > 0)
-            {
-                key.WriteByte((byte)Separator);
-            }
-
-            WritePart(key, names[i]);
-        }
-
-        return key.ToArray();
+        var names = FromKey(KvText.Encode(prefix));
+        return names.Last() == EmptyName ? Parent(names) : names;
     }
-
-    /// <summary>The prefix of all keys under a path; empty for the root.</summary>
-    public static byte[] ToFolder(string path) => Names(path).Length == 0 ? [] : [.. ToKey(path), (byte)Separator];
-
-    /// <summary>The path for a key.</summary>
-    public static string FromKey(byte[] key) => Join(KvText.Decode(key).Split(Separator).Select(Name));
-
-    /// <summary>The path of the folder for a key prefix, with or without a trailing slash.</summary>
-    public static string FromPrefix(string prefix)
-    {
-        var folder = prefix.Length > 0 && prefix[prefix.Length - 1] == Separator ? prefix.Substring(0, prefix.Length - 1) : prefix;
-        return prefix.Length == 0 ? string.Empty : FromKey(KvText.Encode(folder));
-    }
-
-    /// <summary>Encodes one part of a key as a name.</summary>
-    public static string Name(string part)
-    {
-        if (part.Length == 0)
-        {
-            return EmptyName;
-        }
-
-        var isDots = part is "." or "..";
-        if (!isDots && !part.Any(IsReserved))
-        {
-            return part;
-        }
-
-        var name = new StringBuilder();
-        foreach (var c in part)
-        {
-            if (isDots || IsReserved(c))
-            {
-                name.Append(Escape).Append(((int)c & 0xff).ToString("X2", CultureInfo.InvariantCulture));
-            }
-            else
-            {
-                name.Append(c);
-            }
-        }
-
-        return name.ToString();
-    }
-
-    /// <summary>Another spelling of the same name.</summary>
-    public static string FullyEscaped(string name) =>
-        name == EmptyName ? name : Escape + BitConverter.ToString(ToKey(name)).Replace('-', Escape);
 
     /// <summary>The key prefixes to read for a pattern. Patterns are case-insensitive but keys are not, so there may be several,
     /// in key order; they are shortened to limit their number.</summary>
@@ -118,65 +59,27 @@ internal static class KvPath
         return starts.ConvertAll(KvText.Encode);
     }
 
-    /// <summary>Returns whether ".." leads above the start of a path.</summary>
-    public static bool LeavesRoot(string[] names)
-    {
-        // No name is empty, so this one marks the start.
-        return Resolve([string.Empty, .. names]).FirstOrDefault() is not "";
-    }
-
-    /// <summary>Resolves "." and ".." in a path.</summary>
-    public static string[] Resolve(IEnumerable<string> names)
-    {
-        var resolved = new List<string>();
-        foreach (var name in names)
+    /// <summary>Resolves "." and "..". Returns null if ".." leads above the start of the path.</summary>
+    public static string[]? Resolve(IEnumerable<string> names) =>
+        names.Aggregate<string, string[]?>([], static (resolved, name) => (resolved, name) switch
         {
-            if (name == "..")
-            {
-                resolved.RemoveRange(Math.Max(0, resolved.Count - 1), Math.Min(1, resolved.Count));
-            }
-            else if (name != ".")
-            {
-                resolved.Add(name);
-            }
-        }
+            (null, _) or (_, ".") => resolved,
+            (_, "..") => resolved.Length == 0 ? null : Parent(resolved),
+            _ => [.. resolved, name],
+        });
 
-        return [.. resolved];
-    }
-
-    /// <summary>True for characters with a special meaning in the shell, for control characters, and for surrogates that
-    /// represent bytes that are not text.</summary>
-    private static bool IsReserved(char c) =>
-        c < ' ' || c == '\x7f' || Reserved.IndexOf(c) >= 0 || c is >= '\uDC80' and <= '\uDCFF';
-
-    private static void WritePart(MemoryStream key, string name)
+    private static string Escape(string part) => part switch
     {
-        if (name == EmptyName)
+        "" => EmptyName,
+        "." or ".." => part.Replace(".", "%2E"),
+        _ => Reserved.Replace(part, static one => FormattableString.Invariant($"%{one.Value[0] & 0xff:X2}")),
+    };
+
+    /// <summary>KvText writes a byte above 127 that is not text as a lone surrogate.</summary>
+    private static string Unescape(string name) =>
+        name == EmptyName ? string.Empty : Escaped.Replace(name, static match =>
         {
-            return;
-        }
-
-        var plainFrom = 0;
-        for (var i = 0; i < name.Length; i++)
-        {
-            if (name[i] == Escape && i + 2 < name.Length && TryHex(name, i + 1, out var value))
-            {
-                Write(key, name.Substring(plainFrom, i - plainFrom));
-                key.WriteByte(value);
-                plainFrom = i + 3;
-                i += 2;
-            }
-        }
-
-        Write(key, name.Substring(plainFrom));
-    }
-
-    private static void Write(MemoryStream key, string plain)
-    {
-        var bytes = KvText.Encode(plain);
-        key.Write(bytes, 0, bytes.Length);
-    }
-
-    private static bool TryHex(string text, int at, out byte value) => byte.TryParse(
-        text.Substring(at, 2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out value);
+            var value = Convert.ToByte(match.Groups[1].Value, 16);
+            return ((char)(value < 0x80 ? value : 0xDC00 + value)).ToString();
+        });
 }

@@ -3,8 +3,8 @@
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
-using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Provider;
 
@@ -14,41 +14,34 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     public IContentReader? GetContentReader(string path)
     {
-        var item = Probe(path);
-        if (item.Row is { } row)
+        var item = Locate(path);
+        var (isSelected, row) = (Filters.Selects(item.Name), Row(item));
+
+        // Without parameters, the caller is the variable ${kv:/path}, which is null if there is no key.
+        if (isSelected && row is null && DynamicParameters is not null)
         {
-            return new KvContentReader(row.Value, path, DynamicParameters as ContentReaderParameters);
+            var failure = IsFolder(item) ? NotAKey(item) : KeyAdvice.NotFound(item.Key);
+            WriteError(failure.ToErrorRecord(item.Text));
         }
 
-        if (DynamicParameters is null)
-        {
-            // The caller is not Get-Content but the variable ${kv:/path}, which is null without a key. PowerShell also reads it
-            // before writing.
-            return null;
-        }
-
-        if (item.IsFolder)
-        {
-            WriteError(new KvNotFoundException(KvErrorId.KeyNotFound, $"'{path}' is a folder, not a key.").ToErrorRecord(path));
-        }
-        else
-        {
-            WriteMissing(path);
-        }
-
-        return null;
+        var form = DynamicParameters as ContentReaderParameters;
+        return isSelected && row is not null ? new KvContentReader(row.Value, item.Text, form) : null;
     }
 
     /// <inheritdoc/>
     public object GetContentReaderDynamicParameters(string path) => new ContentReaderParameters();
 
     /// <inheritdoc/>
-    public IContentWriter? GetContentWriter(string path) => ShouldProcess(path, "Set content")
-        ? new KvContentWriter(
-            DynamicParameters as ContentWriterParameters,
-            value => Try(path, () => Put(path, value(), false)),
-            (value, isLine) => Try(path, () => Append(path, value(), isLine)))
-        : null;
+    public IContentWriter? GetContentWriter(string path)
+    {
+        var item = Locate(path);
+        return Filters.Selects(item.Name) && ShouldProcess(item, "Set content")
+            ? new KvContentWriter(
+                DynamicParameters as ContentWriterParameters,
+                value => Try(item.Text, () => Put(item, value(), false)),
+                (value, isLine) => Try(item.Text, () => Append(item, value(), isLine)))
+            : null;
+    }
 
     /// <inheritdoc/>
     public object GetContentWriterDynamicParameters(string path) => new ContentWriterParameters();
@@ -63,10 +56,10 @@ public sealed partial class KvStoreProvider
     public object? ClearContentDynamicParameters(string path) => null;
 
     /// <summary>Appends to the current value atomically, so that parallel appends are not lost.</summary>
-    private void Append(string path, byte[] added, bool isLine)
+    private void Append(ItemPath item, byte[] added, bool isLine)
     {
-        var key = KvPath.ToKey(path);
-        for (var row = Probe(path).Row; ;)
+        var key = item.MayBeKey ? item.Key : throw NotAKey(item);
+        for (var row = Row(item); ;)
         {
             var before = row?.Value ?? [];
             byte[] between = isLine && before.Length > 0 && before[before.Length - 1] != '\n' ? [(byte)'\n'] : [];
@@ -76,7 +69,7 @@ public sealed partial class KvStoreProvider
                 Success = [new RequestOp { Put = new PutRequest { Key = key, Value = [.. before, .. between, .. added], Lease = row?.Lease ?? 0 } }],
                 Failure = [new RequestOp { Range = new RangeRequest { Key = key } }],
             };
-            var answer = Send((client, call) => client.TxnAsync(request, call));
+            var answer = Send(item, (client, call) => client.TxnAsync(request, call));
             if (answer.Succeeded)
             {
                 return;

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
@@ -14,7 +13,7 @@ namespace Kv.PowerShell.Provider;
 
 /// <summary>The provider KvStore, which shows the keys of a cluster as items of a drive. Slashes in keys separate folders. There
 /// is no cache, so commands always show the current keys.</summary>
-[CmdletProvider(ProviderName, ProviderCapabilities.ShouldProcess | ProviderCapabilities.ExpandWildcards)]
+[CmdletProvider(ProviderName, ProviderCapabilities.ShouldProcess | ProviderCapabilities.Filter)]
 [OutputType(typeof(KvKey), typeof(KvFolder), ProviderCmdlet = ProviderCmdlet.GetItem)]
 [OutputType(typeof(KvKey), typeof(KvFolder), ProviderCmdlet = ProviderCmdlet.GetChildItem)]
 public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContentCmdletProvider, IDisposable
@@ -24,30 +23,20 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
 
     private readonly CancellationTokenSource _stop = new();
 
-    // PowerShell creates a provider for each argument, so these describe the work on one path.
-    private bool _hasSent;
-    private string? _firstListedFolder;
+    /// <summary>Keeps the meaning of a path for the rest of a removal that has emptied the
+    /// namesake.</summary>
+    private string? _rootWithNamesake;
 
-    private KvConnection Connection
+    private NameFilter Filters => new(Filter, Include, Exclude);
+
+    /// <summary>Returns the PSPath of an object from Get-KvKey or Watch-KvKey. Item cmdlets would otherwise
+    /// take the text of a piped key for the path of a file.</summary>
+    public static string GetKeyPath(PSObject row)
     {
-        get
-        {
-            var connection = (PSDriveInfo as KvDrive)?.Connection ?? KvSession.Current?.Default;
-            return connection is { IsOpen: true }
-                ? connection
-                : throw new KvConnectionException(
-                    KvErrorId.NotConnected,
-                    ErrorCategory.ConnectionError,
-                    connection is null ? "There is no connection to a cluster." : "The drive's connection has been closed by Disconnect-KvCluster.")
-                {
-                    EndsCommand = true,
-                    RecommendedAction = "Run Connect-KvCluster -Drive.",
-                };
-        }
+        var key = (KvRow)row.BaseObject;
+        var token = key.Origin is { } origin ? ConnectionToken.Of(origin) : ConnectionToken.Start;
+        return Qualified(new ItemPath(token, 0, KvPath.FromKey(key.RawKey), IsKeyOnly: true));
     }
-
-    private InvocationInfo? Command =>
-        (InvocationInfo?)Engine.Get(Engine.Get(this, "Context")!, "MyInvocation");
 
     /// <inheritdoc/>
     public void Dispose() => _stop.Cancel();
@@ -55,110 +44,76 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     /// <inheritdoc/>
     protected override object NewDriveDynamicParameters() => new NewDriveParameters();
 
-    /// <summary>Uses the root as the prefix of all keys on the drive, such as /registry or app/.</summary>
+    /// <summary>Uses the root as the prefix of all keys on the drive, such as /registry or app/. If the root
+    /// is the path of a folder, such as kv:/app, PowerShell has resolved that path.</summary>
     protected override PSDriveInfo? NewDrive(PSDriveInfo drive)
     {
         if (drive is KvDrive own)
         {
             // PowerShell has resolved the root against the current location, which may be on another drive.
-            return new KvDrive(own, own.Root, own.Connection);
+            return new KvDrive(own, KvPath.FromPrefix(own.Root), own.Connection);
         }
 
-        try
+        KvDrive? made = null;
+        Try(drive, () =>
         {
-            var connection = (DynamicParameters as NewDriveParameters)?.Connection ?? Connection;
-            return new KvDrive(drive, KvPath.FromPrefix(drive.Root), connection);
-        }
-        catch (KvException failure)
-        {
-            WriteError(failure.ToErrorRecord(drive));
-            return null;
-        }
+            var folder = ItemPath.IsToken(drive.Root) ? Locate(drive.Root) : null;
+            var connection = (DynamicParameters as NewDriveParameters)?.Connection
+                ?? ConnectionToken.Resolve(folder?.Token ?? string.Empty);
+            made = new KvDrive(drive, folder?.Names ?? KvPath.FromPrefix(drive.Root), connection);
+        });
+        return made;
+    }
+
+    /// <inheritdoc/>
+    protected override PSDriveInfo RemoveDrive(PSDriveInfo drive)
+    {
+        (drive as KvDrive)?.IsRemoved = true;
+        return drive;
     }
 
     /// <summary>Only cancels, since it does not run on the pipeline thread.</summary>
     protected override void StopProcessing() => _stop.Cancel();
 
-    /// <inheritdoc/>
-    protected override bool IsValidPath(string path) => true;
+    private static string Qualified(ItemPath path) => $@"Kv\{ProviderName}::{path}";
 
-    /// <inheritdoc/>
-    protected override bool ItemExists(string path) => Probe(path).Exists;
-
-    /// <inheritdoc/>
-    protected override bool IsItemContainer(string path) => Probe(path).IsFolder;
-
-    /// <inheritdoc/>
-    protected override bool HasChildItems(string path) => Probe(path).IsFolder;
-
-    /// <summary>Returns the paths that match a pattern. Reads only keys with a matching prefix.</summary>
-    protected override string[] ExpandPath(string path)
+    /// <summary>Returns the item that a path means. On a drive with the prefix app/, the path kv:/app/x is
+    /// the whole key app/x, unless the drive has an item app, the namesake of its prefix.</summary>
+    private ItemPath Locate(string path)
     {
-        var names = KvPath.Names(path);
-        var first = Array.FindIndex(names, WildcardPattern.ContainsWildcardCharacters);
-        IEnumerable<string> found = [KvPath.Join(names.Take(first))];
-        foreach (var name in names.Skip(first))
+        var item = ItemPath.Parse(path);
+        var root = item.Root;
+        if (!item.RepeatsPrefix || _rootWithNamesake == root.ToString())
         {
-            found = WildcardPattern.ContainsWildcardCharacters(name)
-                ? found.SelectMany(folder => Matching(folder, name))
-                : found.Select(folder => MakePath(folder, name)).Where(ItemExists);
+            return item;
         }
 
-        found = Selected(found);
-        return [.. StartsWithRoot(names) ? found.Select(item => PSDriveInfo.Root + BelowRoot(item)) : found];
+        // The current location keeps its meaning when its folder becomes empty.
+        var drive = DriveOf(item);
+        var isInside = root.Child(KvPath.Names(drive?.CurrentLocation)).RepeatsPrefix;
+        var exists = (isInside && drive!.HadNamesake) || Exists(root.Child(root.Names));
+        drive?.HadNamesake = exists;
+        _rootWithNamesake = exists ? root.ToString() : null;
+        return exists ? item : item with { Names = [.. item.Names.Skip(item.PrefixLength)] };
     }
 
-    /// <summary>PowerShell leaves -Include and -Exclude to a provider that expands wildcards.</summary>
-    private IEnumerable<string> Selected(IEnumerable<string> paths)
+    /// <summary>PSDriveInfo is null for a piped item, and can be the drive of another argument.</summary>
+    private KvDrive? DriveOf(ItemPath item)
     {
-        // Get-ChildItem applies -Include to the children of the matches.
-        var included = Wildcards(Command?.MyCommand.Name == "Get-ChildItem" ? null : Include);
-        var excluded = Wildcards(Exclude);
-        return paths.Where(path =>
-        {
-            bool Matches(WildcardPattern pattern) => pattern.IsMatch(KvPath.ListedName(path));
-            return (included.Length == 0 || included.Any(Matches)) && !excluded.Any(Matches);
-        });
+        var root = item.Root.ToString();
+        return PSDriveInfo?.Root == root
+            ? PSDriveInfo as KvDrive
+            : SessionState.Drive.GetAllForProvider(ProviderName)
+                .FirstOrDefault(drive => drive.Root == root) as KvDrive;
     }
 
-    /// <summary>Like PowerShell, skips empty patterns, such as a variable that is not set.</summary>
-    private static WildcardPattern[] Wildcards(IEnumerable<string>? patterns) =>
-        [.. (patterns ?? []).Where(static pattern => !string.IsNullOrEmpty(pattern)).Select(Wildcard)];
+    /// <summary>Asks for confirmation, and names the whole key and the cluster.</summary>
+    private bool ShouldProcess(ItemPath item, string action) => ShouldProcess(
+        Printable.Text($"{item.Text} in {ConnectionToken.Resolve(item.Token)}"), Printable.Text(action));
 
-    private static WildcardPattern Wildcard(string pattern) =>
-        new(pattern, WildcardOptions.IgnoreCase | WildcardOptions.CultureInvariant);
-
-    /// <summary>Reads the item at a path. The root of a drive is always a folder.</summary>
-    private ItemProbe Probe(string path)
+    private T Send<T>(ItemPath item, Func<KvClient, KvCall, Task<T>> request)
     {
-        if (IsRoot(path))
-        {
-            return new ItemProbe(null, true);
-        }
-
-        try
-        {
-            return Send((client, call) => ItemProbe.ReadAsync(client, path, call));
-        }
-        catch (KvException failure)
-        {
-            // If this returned false, PowerShell would report a different error.
-            ThrowTerminatingError(failure.ToErrorRecord(path));
-            throw;
-        }
-    }
-
-    /// <summary>Asks for confirmation, and names the cluster.</summary>
-    private new bool ShouldProcess(string target, string action)
-    {
-        var connection = (PSDriveInfo as KvDrive)?.Connection ?? KvSession.Current?.Default;
-        return base.ShouldProcess(Printable.Text($"{target} in {connection}"), Printable.Text(action));
-    }
-
-    private T Send<T>(Func<KvClient, KvCall, Task<T>> request)
-    {
-        var connection = Connection;
-        _hasSent = true;
+        var connection = ConnectionToken.Resolve(item.Token);
         KvSession.Current?.FlushWrites();
         var call = new KvCall(connection.OperationTimeout, _stop.Token);
         try
@@ -178,17 +133,14 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
-    /// <summary>Writes PowerShell's own error for a missing path, which a provider that expands wildcards must report
-    /// itself.</summary>
-    private void WriteMissing(string path)
+    private void With(string path, Action<ItemPath> act)
     {
-        var shown = PSDriveInfo is { } drive ? $"{drive.Name}:/{NormalizeRelativePath(path, drive.Root)}" : path;
-        WriteError(new ErrorRecord(
-            new ItemNotFoundException($"Cannot find path '{shown}' because it does not exist."), "PathNotFound", ErrorCategory.ObjectNotFound, shown));
+        var item = Locate(path);
+        Try(item.Text, () => act(item));
     }
 
     /// <summary>Runs an action on an item, and reports a failure as the error of this item.</summary>
-    private void Try(string path, Action act)
+    private void Try(object target, Action act)
     {
         try
         {
@@ -196,7 +148,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
         catch (KvException failure)
         {
-            WriteError(failure.ToErrorRecord(path));
+            WriteError(failure.ToErrorRecord(target));
         }
     }
 }

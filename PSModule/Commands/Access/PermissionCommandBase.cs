@@ -19,6 +19,7 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Prefix")]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>Selects all keys that begin with -Key. An empty -Key selects all keys.</summary>
@@ -27,11 +28,13 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
 
     /// <summary>The first key of the range.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Range")]
+    [KeyTransformation]
     public string From { get; set; } = string.Empty;
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = "Range")]
     [AllowNull]
+    [KeyTransformation]
     public string? To { get; set; }
 
     private protected override bool FollowsInput => true;

@@ -184,6 +184,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     /// <summary>The prefix of the keys on the drive, such as app/ or /registry. By default, the drive shows all keys.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string? Prefix { get; set; }
 
     /// <summary>The next statement would use an earlier connection, as the default or from a

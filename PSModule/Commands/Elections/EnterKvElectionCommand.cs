@@ -14,6 +14,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("N")]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>The value that this candidate publishes, such as its address. By default, or if null, the name of this

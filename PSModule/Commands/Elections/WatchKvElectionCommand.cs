@@ -20,6 +20,7 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
     /// <summary>The name of the election.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>Ends after this number of objects.</summary>

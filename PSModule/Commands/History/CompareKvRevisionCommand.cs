@@ -29,6 +29,7 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     [Parameter]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
     /// <summary>Returns values as byte arrays.</summary>

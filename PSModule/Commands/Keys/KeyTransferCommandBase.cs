@@ -32,6 +32,7 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Destination { get; set; } = string.Empty;
 
     /// <summary>Selects all keys that begin with -Key. They are processed one by one.</summary>

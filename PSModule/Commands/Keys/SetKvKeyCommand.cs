@@ -31,6 +31,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     [Alias("Name")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string? Key { get; set; }
 
     /// <summary>The value: text, a number, a date or bytes, or any object with -AsJson. For a piped object, its property Value;

@@ -39,6 +39,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     [Parameter(ParameterSetName = ByLiteral, Mandatory = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string[]? LiteralKey { get; set; }
 
     /// <summary>Selects all keys that begin with -Key.</summary>
@@ -49,11 +50,13 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     [Parameter(ParameterSetName = ByRange, Mandatory = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string? From { get; set; }
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string? To { get; set; }
 
     /// <summary>Starts with the changes of this revision, which may be in the past.</summary>

@@ -17,6 +17,7 @@ public abstract class LockCommandBase : QueueCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("N")]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string Name { get; set; } = string.Empty;
 
     /// <summary>How many clients may hold the lock at the same time. All of them must specify the same

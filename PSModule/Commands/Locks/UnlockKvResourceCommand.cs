@@ -21,6 +21,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     /// <summary>The keys of locks, which may belong to other sessions.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "LockKey", ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string[] LockKey { get; set; } = [];
 
     /// <summary>Holders or waiting clients from Get-KvLock.</summary>
@@ -37,6 +38,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     [Parameter(
         Mandatory = true, Position = 0, ParameterSetName = "Owner", ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string? Name { get; set; }
 
     /// <summary>The name that was given to Lock-KvResource -Owner.</summary>

@@ -47,6 +47,7 @@ public sealed class MeasureKvPerformanceCommand : KvClusterCommandBase
     /// <summary>The prefix of the test keys.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string Prefix { get; set; } = "kv-measure/";
 
     private protected override void Act()

@@ -19,6 +19,7 @@ public sealed class NewKvCompareCommand : KvCommandBase
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "Absent", ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>Selects all keys that begin with -Key.</summary>

@@ -19,6 +19,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
     [Parameter(Mandatory = true, Position = 1, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Key { get; set; } = string.Empty;
 
     /// <summary>The value to write.</summary>

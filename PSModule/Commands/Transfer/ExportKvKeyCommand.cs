@@ -31,12 +31,14 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [SupportsWildcards]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Key { get; set; } = "*";
 
     /// <summary>Exports all keys with this prefix.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Prefix")]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
     /// <summary>The format. By default, it depends on the file extension.</summary>

@@ -16,6 +16,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
     /// <summary>The prefix to add to each key.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
+    [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
     /// <summary>Does not overwrite existing keys.</summary>

@@ -25,6 +25,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     [ValidateNotNull]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
+    [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
 
     /// <summary>Removes the keys with -Prefix that are not in the files.</summary>

@@ -242,7 +242,8 @@ Describe 'A new drive' -Tag Extended {
 
     It 'finds unusual keys under the paths that it shows' {
         $names = 'star*and?[x]', 'co:lon', 'back\slash', 'per%41cent%', 'double//slash', 'ends/', '/begins', '..',
-            './.', "tab`tand space ", 'ünï✓', "bytes$([char] 0xdcff)$([char] 0xdc80)"
+            './.', "tab`tand space ", 'ünï✓', "bytes$([char] 0xdcff)$([char] 0xdc80)",
+            [char]::ConvertFromUtf32(0x1f4a9), '%kv1-1.0'
         foreach ($name in $names) {
             Set-KvKey "root/odd/$name" found -WarningAction Ignore
             $item = Get-ChildItem kv:/odd -Recurse | Where-Object -Not PSIsContainer
@@ -301,15 +302,11 @@ Describe 'A new drive' -Tag Extended {
             }
         }
 
-        It 'accepts a whole key as a path, <Case> a folder named like the prefix' -ForEach @(
-            @{ Case = 'without' }, @{ Case = 'with' }
-        ) {
-            if ($Case -eq 'with') { Set-KvKey "$Prefix${Prefix}x" twin }
+        It 'accepts a whole key as a path if no item is named like the prefix' {
             Set-Location kv:/c
             Get-Content "kv:/${Prefix}x" | Should -BeExactly x
 
             Set-Location kv:/
-            Convert-Path . | Should -BeExactly $Prefix.TrimEnd('/')
             if ($PSVersionTable.PSVersion -ge '7.4') {
                 Resolve-Path kv:/c/x -Relative -RelativeBasePath kv:/ | Should -BeExactly ./c/x
             }
@@ -318,29 +315,51 @@ Describe 'A new drive' -Tag Extended {
             (Get-KvKey "${Prefix}x").Value | Should -BeExactly c/x
         }
 
-        It 'reaches a folder named like the prefix by its whole key and by wildcards' {
+        It 'accepts the output of Convert-Path as a path and as a key' {
+            $converted = Convert-Path kv:/c/x
+            (Get-KvKey $converted).Key | Should -BeExactly "${Prefix}c/x"
+            Set-Location kv:/c/d
+            Get-Content $converted | Should -BeExactly c/x
+        }
+
+        It 'treats a folder that is named like the prefix as any other folder' {
             Set-KvKey "$Prefix${Prefix}x" twin
             Get-Content "kv:/r?$($Prefix.Substring(2))x" | Should -BeExactly twin
-            Set-Location "kv:/$Prefix$Prefix"
-            Get-Content * | Should -BeExactly twin
+            Set-Content "kv:/${Prefix}x" changed
+            Get-Content "kv:/${Prefix}x", kv:/x | Should -BeExactly changed, x
+            Set-Location "kv:/$Prefix"
+            Get-Content * | Should -BeExactly changed
             Get-Content ../x | Should -BeExactly ($Prefix -replace '\w+/$', 'x')
 
             Set-Location kv:/
             (Get-Item * -Exclude root).KeyPrefix | Should -Not -Contain "${Prefix}root/"
-            { Remove-Item "kv:/${Prefix}x" } | Should -Throw '*is ambiguous*'
-            Remove-Item "kv:/$Prefix$Prefix" -Recurse
-            Get-Count | Should -Be ($Folders.Count + 1)
+            Rename-Item "kv:/$Prefix" renamed
+            (Get-KvKey "$Prefix*renamed/*").Value | Should -BeExactly changed
+            Get-Count | Should -Be ($Folders.Count + 2)
         }
 
         It 'is emptied by kv:/<Prefix><_>, unless a folder is named like the prefix' -ForEach '', '.', '*' {
             $path = "kv:/$Prefix$_"
             Set-KvKey "$Prefix${Prefix}x" twin
-            { Remove-Item $path -Recurse -ErrorAction Continue } | Should -Throw '*is ambiguous*'
-            Get-Count | Should -Be ($Folders.Count + 2)
+            Remove-Item $path -Recurse
+            Test-KvKey "$Prefix${Prefix}x" | Should -BeFalse
+            Get-Count | Should -Be ($Folders.Count + 1)
 
-            Remove-KvKey "$Prefix${Prefix}x"
             Remove-Item $path -Recurse
             Get-Count | Should -Be 0
+        }
+
+        It 'stays in a folder named like the prefix after emptying it: <_>' -ForEach @(
+            { Remove-Item "kv:/$Prefix" -Recurse -Exclude other }
+            { $items = Get-ChildItem "kv:/$Prefix"; 1, 2 | ForEach-Object { $items | Remove-Item -Recurse -ErrorAction Ignore } }
+            { $item = Get-Item "kv:/$Prefix"; 1, 2 | ForEach-Object { Remove-Item $item -Recurse -ErrorAction Ignore } }
+            { 1, 2 | ForEach-Object { Remove-Item "kv:/%72$($Prefix.Substring(1))" -Recurse -ErrorAction Ignore } }
+            { Set-Location "kv:/$Prefix"; 1, 2 | ForEach-Object { Remove-Item * -Recurse } }
+        ) {
+            Set-KvKey "$Prefix${Prefix}c" twin
+            & $_
+            Test-KvKey "$Prefix${Prefix}c" | Should -BeFalse
+            Get-Count | Should -Be ($Folders.Count + 1)
         }
 
         It 'filters a key that is named like the prefix by that name' {
@@ -362,10 +381,10 @@ Describe 'A new drive' -Tag Extended {
             }
         }
 
-        It 'does not take a key that is named like the prefix for a folder' {
+        It 'does not accept whole keys if a key is named like the prefix' {
             Set-KvKey "$Prefix$Prefix".TrimEnd('/') twin
             Remove-Item "kv:/${Prefix}x*"
-            Test-Path kv:/x | Should -BeFalse
+            Test-Path kv:/x | Should -BeTrue
         }
 
         It 'removes nothing for a path outside the drive' {
@@ -378,7 +397,7 @@ Describe 'A new drive' -Tag Extended {
         foreach ($name in 'a1', 'a2', 'b/c') { Set-KvKey "root/$name" 1 }
         (Get-Item kv:/* -Include a* -Exclude *2).Key | Should -BeExactly root/a1
         (Get-Item kv:/a* -Include $null, * -Exclude $null, *2).Key | Should -BeExactly root/a1
-        (Get-ChildItem kv:/b* -Include c).Key | Should -BeExactly root/b/c
+        (Get-ChildItem kv:/b* -Recurse -Include c).Key | Should -BeExactly root/b/c
     }
 
     It 'reports a mistyped path but no emptied folder with -<_>' -ForEach 'Include', 'Exclude' {

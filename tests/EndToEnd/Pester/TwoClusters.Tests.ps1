@@ -46,6 +46,9 @@ Describe 'An object from another cluster' -Tag Extended {
         { (Invoke-KvTransaction (New-KvOperation Get tmp/a) -Connection $dev).Result.Row | Remove-KvKey }
         { Get-ChildItem dev:/tmp | Remove-KvKey }
         { Get-ChildItem dev:/tmp | Remove-Item }
+        { Get-KvKey tmp/ -Prefix -Connection $dev | Remove-Item }
+        { Remove-Item (Get-Item dev:/tmp/a) }
+        { Remove-Item dev:/tmp -Recurse -Exclude other }
         { Get-Item dev:/tmp/a | Copy-Item -Destination dev:/tmp/b }
         { Remove-Item (Get-Item dev:/tmp/a).PSParentPath -Recurse }
         { Get-Item dev:/tmp/a | Set-Content -Value new }
@@ -70,6 +73,11 @@ Describe 'An object from another cluster' -Tag Extended {
 
     It 'can share a pipeline with objects of the default cluster' {
         $key, (Get-KvKey tmp/a) | Remove-KvKey
+        (Test-KvKey tmp/a), (Test-KvKey tmp/a -Connection $dev) | Should -Be $false, $false
+    }
+
+    It 'can share a list of paths with items of the default cluster' {
+        Remove-Item -LiteralPath (Get-Item prod:/tmp/a).PSPath, (Get-Item dev:/tmp/a).PSPath
         (Test-KvKey tmp/a), (Test-KvKey tmp/a -Connection $dev) | Should -Be $false, $false
     }
 

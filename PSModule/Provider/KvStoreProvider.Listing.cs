@@ -1,0 +1,124 @@
+// Implements the cmdlets that find items, and the lookups by which PowerShell expands wildcards.
+
+using System.Collections.Generic;
+using System.Linq;
+using System.Management.Automation;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Model;
+using Entry = (Kv.PowerShell.Provider.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
+
+namespace Kv.PowerShell.Provider;
+
+public sealed partial class KvStoreProvider
+{
+    /// <summary>After a removal with filters has emptied a folder, PowerShell passes on the key of the same
+    /// name only if the path is still a folder.</summary>
+    private string? _firstListed;
+
+    /// <summary>While PowerShell expands a wildcard, every folder exists. A folder disappears with its last
+    /// key, and kv:/jobs/* must then match nothing instead of failing.</summary>
+    private bool IsExpanding => NameFilter.PatternOf(Filter) is not null;
+
+    /// <inheritdoc/>
+    protected override bool ItemExists(string path) => IsExpanding || Exists(Locate(path));
+
+    /// <inheritdoc/>
+    protected override bool IsItemContainer(string path) => path == _firstListed || IsFolder(Locate(path));
+
+    /// <inheritdoc/>
+    protected override bool HasChildItems(string path) => IsExpanding || IsFolder(Locate(path));
+
+    /// <inheritdoc/>
+    protected override void GetItem(string path) => With(path, item =>
+    {
+        if (item.IsRoot || Filters.Selects(item.Name))
+        {
+            Emit(item, Row(item) ?? (IsFolder(item) ? null : throw KeyAdvice.NotFound(item.Key)));
+        }
+    });
+
+    /// <inheritdoc/>
+    protected override void GetChildItems(string path, bool recurse, uint depth) => With(path, folder =>
+    {
+        var filters = Filters;
+        var entries = recurse ? Descendants(folder, depth) : Children(folder, [], false);
+        foreach (var (item, row) in entries.Where(entry => filters.Matches(entry.Item.Name)))
+        {
+            Emit(item, row);
+        }
+    });
+
+    /// <inheritdoc/>
+    protected override void GetChildNames(string path, ReturnContainers returnContainers) =>
+        With(path, folder => WriteNames(path, folder, returnContainers));
+
+    private void WriteNames(string path, ItemPath folder, ReturnContainers returnContainers)
+    {
+        var (filters, pattern, names) = (Filters, NameFilter.PatternOf(Filter), new HashSet<string>());
+        if (pattern is "")
+        {
+            // With -Exclude, PowerShell looks for the root of a drive as a child without a name.
+            WriteItemObject(string.Empty, path, true);
+            return;
+        }
+
+        // A command that writes values would create a key for each folder that matches.
+        var skipsFolders = DynamicParameters is ContentWriterParameters or ValueWriter;
+        _firstListed ??= pattern is null && IsFolder(folder) ? path : null;
+        foreach (var (item, row) in Candidates(folder, pattern))
+        {
+            var isOnTheWay = row is null && returnContainers == ReturnContainers.ReturnAllContainers;
+            var isMatch = filters.Matches(item.Name) && !(row is null && skipsFolders);
+            if ((isOnTheWay || isMatch) && names.Add(item.Name))
+            {
+                WriteItemObject(item.Name, Exact(item).ToString(), row is null);
+            }
+        }
+    }
+
+    /// <summary>Returns a path that cannot be taken for a whole key, because its root has no
+    /// prefix.</summary>
+    private static ItemPath Exact(ItemPath item) =>
+        item.RepeatsPrefix ? item with { PrefixLength = 0 } : item;
+
+    /// <summary>Lists the children that a name in a path matches, or without a pattern all children. Like a
+    /// file, a key is its own only child. A plain name is case-sensitive, unlike in PowerShell.</summary>
+    private IEnumerable<Entry> Candidates(ItemPath folder, string? pattern)
+    {
+        if (pattern is null)
+        {
+            return !IsFolder(folder) && Row(folder) is { } own ? [(folder, own)] : Children(folder, [], true);
+        }
+
+        if (!WildcardPattern.ContainsWildcardCharacters(pattern))
+        {
+            var item = Locate(folder.Child(pattern).ToString());
+            return Exists(item) ? [(folder.Child(pattern), Row(item))] : [];
+        }
+
+        var wildcard = NameFilter.Wildcard(pattern);
+        return KvPath.Beginnings(pattern).SelectMany(start => Children(folder, start, true))
+            .Where(entry => wildcard.IsMatch(entry.Item.Name));
+    }
+
+    /// <summary>Writes a key, or without a row a folder. Both get one type name, so that the shell shows them
+    /// in one table. Their Name is the last part of the path; in other cmdlets, it is the whole
+    /// key.</summary>
+    private void Emit(ItemPath item, KeyValue? row)
+    {
+        var path = Exact(item) with { IsFolderOnly = row is null };
+        var drive = path.IsKeyOnly ? null : DriveOf(path);
+        KvClusterItem found = row is null ? new KvFolder(item.Folder) : new KvKey(row, ValueForm.Text);
+        found.SetOrigin(ConnectionToken.Resolve(item.Token));
+        found.DrivePath = () => drive is { IsRemoved: false }
+            ? $"{drive.Name}:/{path.ToString().Substring(path.Root.ToString().Length)}"
+            : Qualified(path);
+
+        var shown = new PSObject(found);
+        shown.TypeNames.Insert(0, "Kv.PowerShell.Model.Item");
+        shown.Properties.Add(new PSNoteProperty("Name", item.Names.Length > 0 ? item.Name : ""), true);
+        shown.Properties.Add(new PSNoteProperty("PSPath", null), true);
+        WriteItemObject(shown, path.ToString(), row is null);
+    }
+}

@@ -1,0 +1,161 @@
+// Implements Copy-Item, Move-Item and Rename-Item.
+
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Management.Automation;
+using System.Management.Automation.Runspaces;
+using System.Runtime.CompilerServices;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
+
+namespace Kv.PowerShell.Provider;
+
+public sealed partial class KvStoreProvider
+{
+    /// <summary>The revisions at which each command has written. PowerShell passes the items of a command one
+    /// by one, and a later item must not overwrite an earlier one.</summary>
+    [ThreadStatic]
+    private static ConditionalWeakTable<object, SortedSet<long>>? _revisionsByCommand;
+
+    /// <summary>Identifies the running command. Its dynamic parameters are missing if it receives piped items
+    /// while the location is on another kind of drive; the statement of the pipeline then stands
+    /// in.</summary>
+    private object Command => DynamicParameters
+        ?? Runspace.DefaultRunspace?.Debugger?.GetCallStack().Select(static frame => frame.Position)
+            .LastOrDefault(static statement => statement.Text.Contains("|"))
+        ?? new object();
+
+    /// <inheritdoc/>
+    protected override object CopyItemDynamicParameters(string path, string destination, bool recurse) =>
+        new();
+
+    /// <inheritdoc/>
+    protected override object MoveItemDynamicParameters(string path, string destination) => new();
+
+    /// <inheritdoc/>
+    protected override object RenameItemDynamicParameters(string path, string newName) => new();
+
+    /// <inheritdoc/>
+    protected override void CopyItem(string path, string copyPath, bool recurse) => With(path, item =>
+    {
+        if (!recurse && Row(item) is null && Filters.Selects(item.Name))
+        {
+            WriteWarning(Printable.Text($"'{item.Text}' is a folder. To copy its contents, add -Recurse."));
+        }
+
+        Transfer(item, Target(item, Locate(copyPath)), recurse, false);
+    });
+
+    /// <inheritdoc/>
+    protected override void MoveItem(string path, string destination) =>
+        With(path, item => Transfer(item, Target(item, Locate(destination)), true, true));
+
+    /// <summary>Accepts a new name or, as with files, a path in the same folder.</summary>
+    protected override void RenameItem(string path, string newName) => With(path, item =>
+    {
+        if (item.IsRoot)
+        {
+            throw Invalid("The root of a drive cannot be renamed.");
+        }
+
+        var folder = item with { Names = KvPath.Parent(item.Names) };
+        var target = KvPath.Resolve(KvPath.Names(newName)) is { Length: 1 } name ? folder.Child(name)
+            : newName.Contains(":") ? Locate(SessionState.Path.GetUnresolvedProviderPathFromPSPath(newName))
+            : null;
+        if (target?.Token != item.Token || target.IsRoot
+            || !KvPath.Parent(target.Names).SequenceEqual(folder.Names))
+        {
+            throw Invalid(
+                $"'{newName}' is a path, not a name. To move a key to another folder, use Move-Item.");
+        }
+
+        if (target.Key.SequenceEqual(item.Key))
+        {
+            return;
+        }
+
+        if (!Force && IsFolder(item) && IsFolder(target))
+        {
+            throw new KvConflictException(
+                $"The folder '{target.Text}' already exists. Nothing was written. Use -Force to add to it.",
+                null);
+        }
+
+        Transfer(item, target, true, true);
+    });
+
+    private static KvValueException Invalid(string message) =>
+        new(KvErrorId.NameInvalid, ErrorCategory.InvalidArgument, message);
+
+    /// <summary>An item goes into a destination that is a folder or ends with a slash.</summary>
+    private ItemPath Target(ItemPath item, ItemPath destination)
+    {
+        if (!ConnectionToken.Resolve(destination.Token).HasSameCluster(ConnectionToken.Resolve(item.Token)))
+        {
+            throw new KvConnectionException(
+                KvErrorId.ClusterMismatch,
+                ErrorCategory.InvalidArgument,
+                "The source and the destination are in different clusters. "
+                + "To copy keys, pipe them to Set-KvKey -Connection.");
+        }
+
+        var isFolder = destination.IsFolderOnly || IsFolder(destination);
+        return isFolder && item.Names.Length > 0 ? destination.Child(item.Name) : destination;
+    }
+
+    /// <summary>Copies or moves a key and the keys under it, in as few transactions as the server
+    /// allows.</summary>
+    private void Transfer(ItemPath item, ItemPath target, bool recurse, bool isMove)
+    {
+        var (from, to, rows) = (item.Folder, target.Folder, SelectedKeys(item, recurse));
+        var hasContents = rows.Exists(row => row.Key.Length >= from.Length);
+        if (isMove && hasContents && to.Take(from.Length).SequenceEqual(from))
+        {
+            throw Invalid($"The folder '{item.Text}' cannot be moved into itself.");
+        }
+
+        var revisions = (_revisionsByCommand ??= new()).GetOrCreateValue(Command);
+        if (rows.Count > 0 && rows.TrueForAll(row => row.CreateRevision > revisions.Max))
+        {
+            // The item is newer than the earlier writes, so a loop has started the statement again.
+            revisions.Clear();
+        }
+
+        var pairs = rows.ConvertAll(row =>
+            (row.Key, row.Key.Length < from.Length ? target.Key : [.. to, .. row.Key.Skip(from.Length)]));
+        CheckTargets(target, hasContents, pairs, revisions);
+        if (pairs.Count == 0 || !ShouldProcess(item, $"{(isMove ? "Move" : "Copy")} to {target.Text}"))
+        {
+            return;
+        }
+
+        foreach (var batch in Batches(pairs))
+        {
+            var written = Send(
+                item, (client, call) => new KeyTransfer(client, [.. batch], isMove, Force).WriteAsync(call));
+            revisions.Add(written[0].ModRevision);
+            Array.ForEach(written, row => Emit(target.ForKey(row.Key), row));
+        }
+    }
+
+    /// <summary>Refuses an item as a whole, before the first of its transactions.</summary>
+    private void CheckTargets(
+        ItemPath target, bool recurse, List<(byte[] From, byte[] To)> pairs, SortedSet<long> revisions)
+    {
+        var sources = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.From)));
+        var targets = new HashSet<string>(pairs.Select(static pair => KvText.Decode(pair.To)));
+        foreach (var row in Keys(target, recurse).Where(row => targets.Contains(KvText.Decode(row.Key))))
+        {
+            var problem = sources.Contains(KvText.Decode(row.Key)) ? "It is also a source of this command."
+                : revisions.Contains(row.ModRevision) ? "It holds an earlier item of this command. "
+                    + "To put several items into a new folder, end the destination with a slash."
+                : null;
+            if (problem is not null || !Force)
+            {
+                throw KeyTransfer.Exists(Row(target.ForKey(row.Key)) ?? row, problem);
+            }
+        }
+    }
+}

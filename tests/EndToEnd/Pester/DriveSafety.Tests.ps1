@@ -1,0 +1,250 @@
+# Tests that commands on a drive change exactly the keys that they name.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $endpoints = (Connect-SpecCluster).Endpoint
+    $null = Connect-KvCluster $endpoints -Drive kv -Prefix app/
+
+    # Replaces all keys. The value of each key is its original path, so that a spec can follow the key.
+    function Reset-Keys {
+        Remove-KvKey * -Force
+        $args | ForEach-Object { [pscustomobject]@{ Key = "app/$_"; Value = $_ } } | Set-KvKey
+    }
+
+    function Get-State { (Get-KvKey | ForEach-Object { "$($_.Key -replace '^app/')=$($_.Value)" }) -join ' ' }
+}
+
+AfterAll { Get-KvConnection | Disconnect-KvCluster }
+
+Describe 'An object as a path' {
+    BeforeEach {
+        Reset-Keys logs/today logs/old/1
+        $null = New-Item $TestDrive/app/logs/today -Force
+        Push-Location $TestDrive
+    }
+
+    AfterEach {
+        Pop-Location
+        Test-Path $TestDrive/app/logs/today | Should -BeTrue
+    }
+
+    It 'converts to its path if it is an item of a drive, and otherwise to its key' {
+        Get-ChildItem kv:/logs | ForEach-Object { "$_" } | Should -BeExactly kv:/logs/old/, kv:/logs/today
+        "$(Get-Item kv:/)", "$(Get-KvKey app/logs/today)" | Should -BeExactly kv:/, app/logs/today
+    }
+
+    It 'means the same key from the location <_>' -ForEach '.', 'kv:/', 'kv:/logs', 'Env:' {
+        $items = Get-ChildItem kv:/logs
+        Set-Location $_
+        Get-Content (Join-Path $items[0] 1), (Join-Path $items[0].PSPath 1) | Should -BeExactly logs/old/1, logs/old/1
+        foreach ($item in $items) { Remove-Item $item -Recurse }
+        Get-State | Should -BeNullOrEmpty
+    }
+
+    It 'keeps its meaning after its drive gets another prefix' {
+        $null = Connect-KvCluster $endpoints -Drive other -Prefix app/logs/ -NoDefault
+        $item = Get-Item other:/today
+        $null = Connect-KvCluster $endpoints -Drive other -Prefix web/ -NoDefault
+        Get-Content $item | Should -BeExactly logs/today
+    }
+
+    It 'is a key for item cmdlets if it is piped from Get-KvKey' {
+        Get-KvKey app/logs/today | Get-Content | Should -BeExactly logs/today
+        Get-KvKey app/logs/today | Copy-Item -Destination kv:/copy
+        Get-KvKey app/logs/ -Prefix | Remove-Item
+        Get-State | Should -BeExactly 'copy=logs/today'
+    }
+
+    It 'never includes the folder of the same name if it is piped from Get-KvKey' {
+        Set-KvKey app/logs own
+        Get-KvKey app/logs | Remove-Item -Recurse
+        Get-State | Should -BeExactly 'logs/old/1=logs/old/1 logs/today=logs/today'
+    }
+
+    It 'never includes the key of the same name if it is a folder' {
+        Set-KvKey app/logs own
+        Get-ChildItem kv:/ | Where-Object PSIsContainer | Remove-Item -Recurse
+        Get-State | Should -BeExactly 'logs=own'
+    }
+
+    It 'adds no column to the exports of keys' {
+        $key = Get-KvKey app/logs/today
+        "$($key | ConvertTo-Csv) $($key | ConvertTo-Json) $($key | Select-Object *)" | Should -Not -Match PSPath
+    }
+}
+
+Describe 'An item of a drive as a key' {
+    BeforeEach {
+        Reset-Keys a dir/b
+        $item, $folder = Get-ChildItem kv:/
+    }
+
+    It 'stands for its whole key' {
+        Set-KvKey $item new
+        (Get-KvKey -LiteralKey $item, $item).Value | Should -BeExactly new, new
+        (Get-KvKey $folder -Prefix).Key, ($folder | Get-KvKey -Prefix).Key | Should -BeExactly app/dir/b, app/dir/b
+        Copy-KvKey app/dir/b $item -Force
+        Remove-KvKey $folder -Prefix -Force
+        Get-State | Should -BeExactly 'a=dir/b'
+    }
+
+    It 'is accepted by every parameter that takes a key' {
+        $missing = foreach ($command in Get-Command -Module Kv -CommandType Cmdlet) {
+            $command.Parameters.Values | Where-Object { $_.ParameterType -in [string], [string[]] } |
+                Where-Object { $_.Name -match '^(Key|LiteralKey|LockKey|Prefix)$' -or $_.Attributes.Type.Name -eq 'KvKeyCompleter' } |
+                Where-Object { -not ($_.Attributes.TypeId.Name -match '^(Key|Name)TransformationAttribute$') } |
+                ForEach-Object { "$command -$($_.Name)" }
+        }
+        $missing | Should -BeNullOrEmpty
+    }
+}
+
+Describe 'Copying and moving' {
+    It 'puts items into a destination that ends with a slash: <_>' -ForEach @(
+        { Move-Item kv:/jobs/* kv:/archive/ -Force }
+        { Move-Item kv:/jobs/1, kv:/jobs/0, kv:/jobs/2 kv:\archive\ }
+        { Get-ChildItem kv:/jobs | Move-Item -Destination kv:/archive/ }
+        { Copy-Item kv:/jobs/* kv:/archive/ -Recurse; Remove-Item kv:/jobs -Recurse }
+    ) {
+        Reset-Keys jobs/0/x jobs/1 jobs/2
+        & $_
+        Get-State | Should -BeExactly 'archive/0/x=jobs/0/x archive/1=jobs/1 archive/2=jobs/2'
+    }
+
+    It 'does not let one item overwrite another: <_>' -ForEach @(
+        { Move-Item kv:/*/x kv:/new -Force }
+        { Move-Item kv:/*/x kv:/new }
+        { Move-Item kv:/a/x, kv:/b/x kv:/new/ -Force }
+        { Get-Item kv:/*/x | Move-Item -Destination kv:/new -Force }
+        { Get-KvKey | ForEach-Object { if ($_.Key -like '*/a/*') { $_ } else { $_ } } | Move-Item -Destination kv:/new -Force }
+        { Get-Item kv:/*/x | Copy-Item -Destination kv:/new -Force; Remove-Item kv:/a/x }
+    ) {
+        Reset-Keys a/x b/x
+        $errors = & { $ErrorActionPreference = 'Continue'; & $_ 2>&1 }
+        "$errors" | Should -BeLike '*earlier item*slash.'
+        Get-State | Should -Match '^b/x=b/x new(/x)?=a/x$'
+    }
+
+    It 'does not rename several items to one name' {
+        Reset-Keys a b
+        { Get-ChildItem kv:/ | Rename-Item -NewName c -Force } | Should-FailOnce KvConflict
+        Get-State | Should -BeExactly 'b=b c=a'
+    }
+
+    It 'lets a later command overwrite a key with -Force' {
+        Reset-Keys a b c d
+        foreach ($name in 'a', 'b') { Move-Item kv:/$name kv:/live -Force }
+        Get-Item kv:/c | Move-Item -Destination kv:/live -Force
+        Get-Item kv:/d | Move-Item -Destination kv:/live -Force
+        foreach ($round in 1, 2) {
+            Set-Content kv:/next $round
+            Get-Item kv:/next | Move-Item -Destination kv:/live -Force
+        }
+        Get-State | Should -BeExactly 'live=2'
+    }
+
+    It 'changes nothing for <Command>' -ForEach @(
+        @{ ErrorId = 'KvNameInvalid'; Command = { Move-Item kv:/a kv:/a/a -Force } }
+        @{ ErrorId = 'KvNameInvalid'; Command = { Move-Item kv:/a kv:/a/ -Force } }
+        @{ ErrorId = 'KvNameInvalid'; Command = { Move-Item kv:/ kv:/new/ -Force } }
+        @{ ErrorId = 'KvNameInvalid'; Command = { Rename-Item kv:/ new } }
+        @{ ErrorId = 'KvNameInvalid'; Command = { Rename-Item kv:/a/x .. } }
+        @{ ErrorId = 'KvConflict'; Command = { Move-Item kv:/a/a kv:/ -Force } }
+        @{ ErrorId = 'KvConflict'; Command = { Move-Item kv:/a/x kv:/a -Force } }
+        @{ ErrorId = 'KvKeyNotFound'; Command = { Set-Content kv:/ value } }
+        @{ ErrorId = 'KvKeyNotFound'; Command = { Set-Content kv:/a/ value } }
+        @{ ErrorId = 'KvKeyNotFound'; Command = { Clear-Item kv:/a } }
+    ) {
+        Reset-Keys a/x a/a/x a/a/a/x
+        $before = Get-State
+        $Command | Should-FailOnce $ErrorId
+        Get-State | Should -BeExactly $before
+    }
+
+    It 'moves no part of a large folder if its last key has a conflict' {
+        $names = 10..50 | ForEach-Object { "from/$_" }
+        Reset-Keys to/from/50 @names
+        { Move-Item kv:/from kv:/to } | Should-FailOnce KvConflict
+        Get-KvKey app/from/ -Prefix -CountOnly | Should -Be 41
+    }
+}
+
+Describe 'Filters' {
+    BeforeEach { Reset-Keys dev/a.txt dev/password dev/sub/b.txt dev/sub/password }
+
+    It 'select what <Command> writes' -ForEach @(
+        @{ Written = 'a.txt sub/b.txt'; Command = { Get-ChildItem kv:/dev | Copy-Item -Destination kv:/prod/ -Recurse -Exclude password } }
+        @{ Written = 'a.txt sub/b.txt'; Command = { Get-ChildItem kv:/dev | Copy-Item -Destination kv:/prod/ -Recurse -Include *.txt } }
+        @{ Written = 'a.txt sub/b.txt'; Command = { Get-ChildItem kv:/dev | Move-Item -Destination kv:/prod/ -Exclude password } }
+        @{ Written = 'a.txt sub/b.txt'; Command = { Copy-Item kv:/dev kv:/prod -Recurse -Filter *.txt } }
+        @{ Written = 'a.txt password'; Command = { Copy-Item kv:/dev kv:/prod -Recurse -Exclude sub } }
+        @{ Written = 'a.txt'; Command = { Copy-Item kv:/dev/a.txt, kv:/dev/password kv:/prod/ -Exclude password } }
+        @{ Written = 'a.txt'; Command = { Move-Item kv:/dev/a.txt, kv:/dev/password kv:/prod/ -Include *.txt } }
+        @{ Written = 'a.txt'; Command = { Set-Content -LiteralPath kv:/prod/a.txt, kv:/prod/password 1 -Exclude password } }
+    ) {
+        & $Command
+        "$((Get-KvKey app/prod/ -Prefix).Key -replace '^app/prod/')" | Should -BeExactly $Written
+    }
+
+    It 'select what <Command> removes' -ForEach @(
+        @{ Left = 'password sub/password'; Command = { Remove-Item kv:/dev -Recurse -Filter *.txt } }
+        @{ Left = 'password sub/password'; Command = { Remove-Item kv:/dev/* -Recurse -Filter *.txt } }
+        @{ Left = 'password sub/password'; Command = { Remove-Item kv:/dev -Recurse -Exclude password } }
+        @{ Left = 'password sub/password'; Command = { Get-KvKey | Remove-Item -Exclude password } }
+        @{ Left = 'password sub/b.txt sub/password'; Command = { Remove-Item kv:/dev/a* -Include *.txt, password } }
+    ) {
+        & $Command
+        "$((Get-KvKey).Key -replace '^app/dev/')" | Should -BeExactly $Left
+    }
+
+    It 'select what <Command> finds' -ForEach @(
+        @{ Found = 'a.txt'; Command = { Get-Item kv:/dev/a.txt, kv:/dev/password -Exclude password } }
+        @{ Found = 'a.txt'; Command = { Get-Item -LiteralPath kv:/dev/a.txt, kv:/dev/password -Include *.txt } }
+        @{ Found = 'a.txt b.txt'; Command = { Get-ChildItem kv:/ *.TXT -Recurse } }
+        @{ Found = 'dev'; Command = { Get-ChildItem kv:/ -Exclude other } }
+        @{ Found = ''; Command = { Get-ChildItem kv:/missing/* } }
+    ) {
+        "$((& $Command).Name)" | Should -BeExactly $Found
+    }
+
+    It 'do not make a plain name case-insensitive' {
+        Set-KvKey app/dev/Password upper
+        Remove-Item kv:/dev/Password -Exclude other
+        Test-KvKey app/dev/Password, app/dev/password | Should -Be $false, $true
+    }
+
+    It 'remove a key that is also a folder' {
+        Set-KvKey app/dev own
+        Remove-Item kv:/dev -Recurse -Exclude other
+        Get-State | Should -BeNullOrEmpty
+    }
+}
+
+Describe 'A wildcard' {
+    It 'matches only keys in <_>' -ForEach @(
+        { Set-Content kv:/* '' }, { Set-Item kv:/* '' }, { Clear-Item kv:/* }
+    ) {
+        Reset-Keys a dir/b
+        & $_
+        Get-State | Should -BeExactly 'a= dir/b=dir/b'
+    }
+}
+
+Describe 'A drive with the prefix <_>' -ForEach '/', '/registry', 'a:b/', 'a//' {
+    BeforeAll {
+        $key = ($_ -replace '/$') + '/x'
+        Remove-KvKey * -Force
+        Set-KvKey $key found
+        $null = New-PSDrive first KvStore $_
+    }
+
+    AfterAll { Remove-PSDrive first }
+
+    It 'lists its piped root' { (Get-Item first:/ | Get-ChildItem).Key | Should -BeExactly $key }
+
+    It 'can be copied by its root or its path' {
+        $null = New-PSDrive second KvStore (Get-PSDrive first).Root
+        $null = New-PSDrive third KvStore first:/
+        Get-Content second:/x, third:/x | Should -BeExactly found, found
+    }
+}
