@@ -47,10 +47,6 @@ internal static class Engine
     /// invocation.</summary>
     public static object? PipelineOf(Runspace runspace) => CurrentPipeline.Read(runspace);
 
-    /// <summary>Reads a private property for the provider.</summary>
-    public static object? Get(object target, string name) =>
-        target.GetType().GetProperty(name, Instance).GetValue(target);
-
     /// <summary>The pipelines that an invocation is running, and the flag that makes its statements fail
     /// outside of finally blocks.</summary>
     internal sealed class PipelineStack
