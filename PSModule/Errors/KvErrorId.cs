@@ -97,7 +97,7 @@ public static class KvErrorId
     /// <summary>A drive's folder cannot be created; it exists as long as it contains keys.</summary>
     public const string FolderNotStored = "KvFolderNotStored";
 
-    /// <summary>The new name of an item is a path.</summary>
+    /// <summary>The new name of an item is a path, or a folder would move into itself.</summary>
     public const string NameInvalid = "KvNameInvalid";
 
     /// <summary>Two parameters cannot be used together.</summary>
