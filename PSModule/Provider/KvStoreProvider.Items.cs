@@ -21,7 +21,7 @@ public sealed partial class KvStoreProvider
     });
 
     /// <inheritdoc/>
-    protected override object SetItemDynamicParameters(string path, object value) => new ValueWriter();
+    protected override object SetItemDynamicParameters(string path, object value) => WritesValues;
 
     /// <summary>Stores an empty value.</summary>
     protected override void ClearItem(string path) => With(path, item =>
@@ -31,7 +31,7 @@ public sealed partial class KvStoreProvider
     });
 
     /// <inheritdoc/>
-    protected override object ClearItemDynamicParameters(string path) => new ValueWriter();
+    protected override object ClearItemDynamicParameters(string path) => WritesValues;
 
     /// <summary>Creates a key. With -Force, overwrites an existing one.</summary>
     protected override void NewItem(
@@ -95,7 +95,4 @@ public sealed partial class KvStoreProvider
         var row = answer.Responses[answer.Responses.Length - 1].Range!.Kvs[0];
         return answer.Succeeded ? row : throw KeyTransfer.Exists(row);
     }
-
-    /// <summary>Marks a command as one that writes values.</summary>
-    private sealed class ValueWriter;
 }

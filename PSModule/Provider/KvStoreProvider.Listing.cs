@@ -12,6 +12,9 @@ namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
+    // These dynamic parameters add nothing to a command, but show which kind of command is running.
+    private static readonly object WritesValues = new(), ListsChildren = new(), TestsPath = new();
+
     /// <summary>After a removal with filters has emptied a folder, PowerShell passes on the key of the same
     /// name only if the path is still a folder.</summary>
     private string? _firstListed;
@@ -20,8 +23,33 @@ public sealed partial class KvStoreProvider
     /// key, and kv:/jobs/* must then match nothing instead of failing.</summary>
     private bool IsExpanding => NameFilter.PatternOf(Filter) is not null;
 
+    /// <summary>PowerShell would report a failure as a missing path, and show Get-ChildItem's missing path
+    /// with its token. In both cases this returns true, so that the next step reports the error.</summary>
+    protected override bool ItemExists(string path)
+    {
+        try
+        {
+            return IsExpanding || DynamicParameters == ListsChildren || Exists(Locate(path));
+        }
+        catch (ProviderInvocationException failure)
+        {
+            // Test-Path has no next step. For a piped path, it has the parameters of the current location.
+            var isTest = DynamicParameters == TestsPath
+                || DynamicParameters is Microsoft.PowerShell.Commands.FileSystemItemProviderDynamicParameters;
+            if (isTest)
+            {
+                WriteError(failure.ErrorRecord);
+            }
+
+            return !isTest;
+        }
+    }
+
     /// <inheritdoc/>
-    protected override bool ItemExists(string path) => IsExpanding || Exists(Locate(path));
+    protected override object ItemExistsDynamicParameters(string path) => TestsPath;
+
+    /// <inheritdoc/>
+    protected override object GetChildItemsDynamicParameters(string path, bool recurse) => ListsChildren;
 
     /// <inheritdoc/>
     protected override bool IsItemContainer(string path) => path == _firstListed || IsFolder(Locate(path));
@@ -32,9 +60,16 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     protected override void GetItem(string path) => With(path, item =>
     {
-        if (item.IsRoot || Filters.Selects(item.Name))
+        var row = Row(item);
+        if (row is null && !IsFolder(item))
         {
-            Emit(item, Row(item) ?? (IsFolder(item) ? null : throw KeyAdvice.NotFound(item.Key)));
+            var missing = new ItemNotFoundException(
+                $"Cannot find path '{Text(item, DriveOf(item))}' because it does not exist.");
+            WriteError(new ErrorRecord(missing, "PathNotFound", ErrorCategory.ObjectNotFound, item.Text));
+        }
+        else if (item.IsRoot || Filters.Selects(item.Name))
+        {
+            Emit(item, row);
         }
     });
 
@@ -64,7 +99,7 @@ public sealed partial class KvStoreProvider
         }
 
         // A command that writes values would create a key for each folder that matches.
-        var skipsFolders = DynamicParameters is ContentWriterParameters or ValueWriter;
+        var skipsFolders = DynamicParameters is ContentWriterParameters || DynamicParameters == WritesValues;
         _firstListed ??= pattern is null && IsFolder(folder) ? path : null;
         foreach (var (item, row) in Candidates(folder, pattern))
         {
@@ -108,12 +143,10 @@ public sealed partial class KvStoreProvider
     private void Emit(ItemPath item, KeyValue? row)
     {
         var path = Exact(item) with { IsFolderOnly = row is null };
-        var drive = path.IsKeyOnly ? null : DriveOf(path);
+        var drive = DriveOf(path);
         KvClusterItem found = row is null ? new KvFolder(item.Folder) : new KvKey(row, ValueForm.Text);
         found.SetOrigin(ConnectionToken.Resolve(item.Token));
-        found.DrivePath = () => drive is { IsRemoved: false }
-            ? $"{drive.Name}:/{path.ToString().Substring(path.Root.ToString().Length)}"
-            : Qualified(path);
+        found.DrivePath = () => Text(path, drive);
 
         var shown = new PSObject(found);
         shown.TypeNames.Insert(0, "Kv.PowerShell.Model.Item");

@@ -35,7 +35,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     {
         var key = (KvRow)row.BaseObject;
         var token = key.Origin is { } origin ? ConnectionToken.Of(origin) : ConnectionToken.Start;
-        return Qualified(new ItemPath(token, 0, KvPath.FromKey(key.RawKey), IsKeyOnly: true));
+        return Text(new ItemPath(token, 0, KvPath.FromKey(key.RawKey), IsKeyOnly: true), null);
     }
 
     /// <inheritdoc/>
@@ -75,7 +75,11 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     /// <summary>Only cancels, since it does not run on the pipeline thread.</summary>
     protected override void StopProcessing() => _stop.Cancel();
 
-    private static string Qualified(ItemPath path) => $@"Kv\{ProviderName}::{path}";
+    /// <summary>Returns a path that means its item from any location.</summary>
+    private static string Text(ItemPath path, KvDrive? drive) =>
+        drive is { IsRemoved: false } && !path.IsKeyOnly
+            ? $"{drive.Name}:/{path.ToString().Substring(path.Root.ToString().Length)}"
+            : $@"Kv\{ProviderName}::{path}";
 
     /// <summary>Returns the item that a path means. On a drive with the prefix app/, the path kv:/app/x is
     /// the whole key app/x, unless the drive has an item app, the namesake of its prefix.</summary>

@@ -248,3 +248,21 @@ Describe 'A drive with the prefix <_>' -ForEach '/', '/registry', 'a:b/', 'a//' 
         Get-Content second:/x, third:/x | Should -BeExactly found, found
     }
 }
+
+Describe 'A path that cannot be read' {
+    It 'is named in the error if it is missing' {
+        { Get-ChildItem kv:/typo } | Should -Throw "*'kv:/typo'*" -ErrorId 'PathNotFound,*'
+        { Get-ChildItem kv:/typo -Name } | Should-FailOnce PathNotFound
+    }
+
+    It 'is not reported as missing by <_>' -ForEach @(
+        { Get-Item $path }, { Get-Content $path }, { Get-ChildItem $path }, { Remove-Item $path }, { Set-Content $path 1 }
+        { Rename-Item $path b }, { Test-Path $path }, { $path | Test-Path }
+    ) {
+        Reset-Keys a
+        $path = (Get-Item kv:/a).PSPath
+        Get-KvConnection | Disconnect-KvCluster
+        try { $_ | Should -Throw '*no open connection*' }
+        finally { $null = Connect-KvCluster $endpoints -Drive kv -Prefix app/ }
+    }
+}

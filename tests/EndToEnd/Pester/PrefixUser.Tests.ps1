@@ -45,6 +45,16 @@ Describe 'The user of a prefix' {
         Get-KvLock web | Should -BeNullOrEmpty
     }
 
+    It 'uses the permitted folders of a drive, and is refused in others' {
+        $null = New-PSDrive all KvStore ''
+        Set-Content all:/web/page 1
+        Get-ChildItem all:/web/p* -Exclude other | Remove-Item
+        Test-Path all:/web/page | Should -BeFalse
+        foreach ($read in { Get-Item all:/other }, { Get-ChildItem all:/other }, { Test-Path all:/other }, { ${all:/other} }) {
+            $read | Should -Throw '*permission*'
+        }
+    }
+
     It 'syncs a file that spans two prefixes' {
         Set-KvKey web/a 1
         Set-Content $TestDrive/two.json '{ "app": { "a": 1 }, "web": { "a": 1 } }'
