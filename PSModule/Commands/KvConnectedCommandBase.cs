@@ -59,7 +59,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
-        _typed = [.. MyInvocation.BoundParameters.Keys];
+        _typed = [.. MyInvocation.BoundParameters.Where(p => !IsComputed(p)).Select(static p => p.Key)];
         _default = Session.Default;
         if (!AwaitsConnection && !FollowsInput)
         {
@@ -67,10 +67,24 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         }
     }
 
-    /// <summary>True if the parameter's value comes from the pipeline. Piped names are data, which may
-    /// contain any character, so they are exact, except as in <see cref="IsPipedPattern"/>.</summary>
+    /// <summary>True if the parameter has one value for the whole command, which is therefore already
+    /// available in BeginProcessing.</summary>
+    private protected bool IsTyped(string parameter) => _typed.Contains(parameter);
+
+    /// <summary>True if the parameter's value comes from the pipeline, directly or through a script block.
+    /// Piped names are data, which may contain any character, so they are exact, except as in
+    /// <see cref="IsPipedPattern"/>.</summary>
     private protected bool IsPiped(string parameter) =>
-        !_typed.Contains(parameter) && MyInvocation.BoundParameters.TryGetValue(parameter, out var value) && value is not null;
+        !IsTyped(parameter)
+        && MyInvocation.BoundParameters.TryGetValue(parameter, out var value)
+        && value is not null;
+
+    /// <summary>True for a script block that computes the parameter from each pipeline item. Until the first
+    /// item, PowerShell lists such a parameter as bound, with a placeholder of another type.</summary>
+    private bool IsComputed(KeyValuePair<string, object> bound) =>
+        MyInvocation.ExpectingInput
+        && bound.Value is not (null or PSObject)
+        && GetType().GetProperty(bound.Key)?.PropertyType.IsInstanceOfType(bound.Value) == false;
 
     /// <summary>The current pipeline item if it is a string.</summary>
     private protected string? PipedText => PipedItem as string;

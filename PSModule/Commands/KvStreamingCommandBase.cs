@@ -19,6 +19,7 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
 
     private readonly List<object> _input = [];
     private Dictionary<string, object> _given = [];
+    private bool _hasComputed;
 
     /// <summary>Runs in the background, and returns a job that emits the output.</summary>
     [Parameter]
@@ -33,7 +34,10 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     protected sealed override void BeginProcessing()
     {
         base.BeginProcessing();
-        _given = MyInvocation.BoundParameters.ToDictionary(static p => p.Key, static p => p.Value);
+        _given = MyInvocation.BoundParameters
+            .Where(p => IsTyped(p.Key))
+            .ToDictionary(static p => p.Key, static p => p.Value);
+        _hasComputed = _given.Count < MyInvocation.BoundParameters.Count;
     }
 
     /// <inheritdoc/>
@@ -55,7 +59,7 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
                 piped.Properties.Add(new PSNoteProperty(parameter.Key, parameter.Value));
             }
 
-            _input.Add(PipedText is { } text ? new PSObject(text) : piped);
+            _input.Add(PipedText is { } text && !_hasComputed ? new PSObject(text) : piped);
         }
     }
 

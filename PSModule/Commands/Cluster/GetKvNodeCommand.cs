@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Model;
@@ -23,10 +24,16 @@ public sealed class GetKvNodeCommand : KvCommandBase
     [ValidateNotNullOrEmpty]
     public string[]? Path { get; set; }
 
+    /// <summary>PowerShell also converts a piped row that only supplies -Path to a name, such as
+    /// "@{Folder=x}". No node can have that name.</summary>
+    private bool HasRowAsName =>
+        Path is not null && Name is { Length: 1 } names && names[0].StartsWith("@{", StringComparison.Ordinal);
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try((object?)Path ?? Name, () =>
     {
-        foreach (var node in NodeSelectionCommandBase.Find(this, Path?.Select(FullPath).ToArray(), Name ?? ["*"]))
+        var names = Name is null || HasRowAsName ? ["*"] : Name;
+        foreach (var node in NodeSelectionCommandBase.Find(this, Path?.Select(FullPath).ToArray(), names))
         {
             WriteObject(node);
         }

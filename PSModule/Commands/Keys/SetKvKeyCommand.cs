@@ -19,6 +19,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     private KvSession? _session;
     private PutQueue? _queue;
     private KvCall? _call;
+
+    /// <summary>True if the key is a property of the piped object.</summary>
     private bool _isKeyPiped;
     private bool _isValuePiped;
     private bool _isLeasePiped;
@@ -40,7 +42,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     [AllowNull]
     [AllowEmptyString]
     [AllowEmptyCollection]
-    public object? Value { get; set; }
+    // PowerShell does not evaluate script blocks for parameters of the type object.
+    public PSObject? Value { get; set; }
 
     /// <summary>The lease to attach the key to, or 0 for none.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
@@ -83,11 +86,11 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
-    private bool IsGuarded => ParameterSetName != "Always";
+    private bool IsGuarded => IfAbsent || ParameterSetName == "IfModRevision";
 
     /// <summary>Set if Import-Csv read the piped object from a file of Export-KvKey.</summary>
     private string? EscapeMark =>
-        _isValuePiped && Value is PSObject { BaseObject: PSCustomObject } row ? row.Properties[FormulaEscape.Column]?.Value as string : null;
+        _isValuePiped && Value is { BaseObject: PSCustomObject } row ? row.Properties[FormulaEscape.Column]?.Value as string : null;
 
     /// <inheritdoc/>
     protected override void BeginProcessing()
@@ -109,7 +112,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
         _isKeyPiped = !typed.ContainsKey(nameof(Key));
         _isValuePiped = !typed.ContainsKey(nameof(Value));
         _isLeasePiped = !typed.ContainsKey(nameof(LeaseId)) && TimeToLive is null;
-        if (!_isKeyPiped && Key!.IndexOfAny(['*', '?']) >= 0)
+        if (IsTyped(nameof(Key)) && Key!.IndexOfAny(['*', '?']) >= 0)
         {
             WriteWarning($"'{Key}' is written as a single key. Get-KvKey and Remove-KvKey use it as a pattern unless you specify -LiteralKey.");
         }
@@ -199,9 +202,10 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     /// cluster.</summary>
     private void RefuseNamesake()
     {
+        var isKeyTyped = IsTyped(nameof(Key));
         if (Connection is null
-            && !(_isKeyPiped && _isValuePiped)
-            && KvClusterItem.OriginsOf(_isKeyPiped ? PipedItem : Key).FirstOrDefault() is { } origin
+            && (isKeyTyped || !_isValuePiped)
+            && KvClusterItem.OriginsOf(isKeyTyped ? Key : PipedItem).FirstOrDefault() is { } origin
             && !origin.HasSameCluster(Used))
         {
             throw Ambiguous($"The key '{Key}' comes from {origin}, but the default connection is {Used}.");
@@ -216,9 +220,9 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
             return Value;
         }
 
-        if (Value is not string && PSObject.AsPSObject(Value).Properties["Value"] is { } member)
+        if (Value.BaseObject is not string && Value.Properties["Value"] is { } member)
         {
-            WarnOfDroppedProperties(PSObject.AsPSObject(Value));
+            WarnOfDroppedProperties(Value);
             return member.Value is string text ? FormulaEscape.RemoveFromValue(text, EscapeMark) : member.Value;
         }
 
@@ -227,7 +231,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
             throw new KvValueException(KvErrorId.ValueNotText, ErrorCategory.InvalidArgument, "The piped object has no property Value.");
         }
 
-        if (++_replaced == 2)
+        if (IsTyped(nameof(Key)) && ++_replaced == 2)
         {
             WriteWarning($"Several values were piped to the key '{Key}', and each replaces the previous one. To read a file as one value, use Get-Content -Raw.");
         }

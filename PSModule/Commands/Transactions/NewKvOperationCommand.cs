@@ -27,7 +27,8 @@ public sealed class NewKvOperationCommand : KvCommandBase
     [AllowNull]
     [AllowEmptyString]
     [AllowEmptyCollection]
-    public object? Value { get; set; }
+    // PowerShell does not evaluate script blocks for parameters of the type object.
+    public PSObject? Value { get; set; }
 
     /// <summary>The lease to attach the key to, or 0 for none.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
