@@ -54,6 +54,10 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     [ValidateNotNull]
     public KvRow[]? InputObject { get; set; }
 
+    /// <summary>The parameter set that selects the keys. PowerShell also chooses the set of -Prefix for
+    /// -Prefix:$false.</summary>
+    private protected string Selection => ParameterSetName == ByPrefix && !Prefix ? ByKey : ParameterSetName;
+
     /// <summary>True if the current pipeline item is an empty line, as at the end of files. It does not name a key.</summary>
     private protected bool IsBlankLine => MyInvocation.ExpectingInput && Key is { Length: 1 } keys && keys[0].Length == 0;
 
@@ -68,7 +72,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     }
 
     /// <summary>The selections of the current pipeline item.</summary>
-    private protected IEnumerable<KeyRange> Ranges() => ParameterSetName switch
+    private protected IEnumerable<KeyRange> Ranges() => Selection switch
     {
         ByLiteral => LiteralKey!.Select(KeyRange.Single),
         ByPrefix => Key!.Select(KeyRange.Prefix),

@@ -3,6 +3,7 @@ using System.Net;
 using System.Security;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -40,6 +41,16 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         var name = Credential?.UserName ?? Name;
+        if (!NoPassword && Password is null && Credential is null)
+        {
+            var message = $"The user '{name}' needs a password, because -NoPassword is $false. "
+                + "Specify -Password or -Credential instead.";
+            Report(
+                new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message),
+                name);
+            return;
+        }
+
         if (!ShouldProcess($"user '{name}'", "Add"))
         {
             return;

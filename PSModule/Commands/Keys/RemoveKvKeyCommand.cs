@@ -33,12 +33,12 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        if ((ParameterSetName == ByKey && Key is null) || (ParameterSetName == ByRange && From is null && To is null))
+        if ((Selection == ByKey && Key is null) || (Selection == ByRange && From is null && To is null))
         {
             End(NothingNamed(), null);
         }
 
-        if (ParameterSetName == ByPrefix && IsBlankLine)
+        if (Selection == ByPrefix && IsBlankLine)
         {
             WriteWarning("Ignored an empty line from the pipeline: as a prefix it would select all keys. To remove all keys, use Remove-KvKey *.");
             return;

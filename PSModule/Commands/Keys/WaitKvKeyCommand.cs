@@ -91,7 +91,7 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
         var key = row is null ? null : new KvKey(row, ValueForm.Text);
         var isMet = ParameterSetName switch
         {
-            "Absent" => key is null,
+            "Absent" when Absent => key is null,
             "Value" => key is not null && string.Equals((string?)key.Value, Value, StringComparison.Ordinal),
             "Condition" => key is not null && LanguagePrimitives.IsTrue(Condition!.InvokeWithContext(
                 null, [new PSVariable("_", key)], key).LastOrDefault()),

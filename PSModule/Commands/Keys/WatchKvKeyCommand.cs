@@ -105,16 +105,16 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         List<KeyRange> ranges = [.. ParameterSetName switch
         {
             ByLiteral => LiteralKey!.Select(KeyRange.Single),
-            ByPrefix => Key!.Select(KeyRange.Prefix),
+            ByPrefix when Prefix => Key!.Select(KeyRange.Prefix),
             ByRange => [KeyRange.Interval(From, To)],
             _ when IsPiped(nameof(Key)) => Key!.Select(key => ExpandPiped(KeyRange.Single(key))),
             _ => Key!.Select(KeyRange.Pattern),
         }];
         _ranges.AddRange(ranges);
-        if (ParameterSetName == ByKey)
+        if (Key is not null && !Prefix)
         {
             // A watch of such a key would never emit anything and give no hint.
-            Key!.Where((_, i) => ranges[i].IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
+            Key.Where((_, i) => ranges[i].IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
         }
     });
 

@@ -1,5 +1,6 @@
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -86,8 +87,16 @@ public sealed class NewKvCompareCommand : KvCommandBase
                 "CreateRevision" => new KvCompare(keys, "Create", Operator, CreateRevision),
                 "ModRevision" => new KvCompare(keys, "Mod", Operator, ModRevision),
                 "LeaseId" => new KvCompare(keys, "Lease", Operator, LeaseId),
-                "Exists" => new KvCompare(keys, "Create", KvCompareOperator.Greater, 0L),
-                "Absent" => new KvCompare(keys, "Create", KvCompareOperator.Equal, 0L),
+                "Exists" when Exists => new KvCompare(keys, "Create", KvCompareOperator.Greater, 0L),
+                "Absent" when Absent => new KvCompare(keys, "Create", KvCompareOperator.Equal, 0L),
+                "Exists" or "Absent" => throw new KvValueException(
+                    KvErrorId.ParameterConflict,
+                    ErrorCategory.InvalidArgument,
+                    $"-{ParameterSetName}:$false specifies no comparison. Use -Exists, -Absent, "
+                    + "or another comparison such as -Value.")
+                {
+                    EndsCommand = true,
+                },
                 "Unchanged" => new KvCompare(keys, "Mod", KvCompareOperator.Equal, Unchanged!.ModRevision),
                 _ => new KvCompare(keys, "Value", Operator, KvValue.Write(Value, AsJson, KvValue.DepthDefault)),
             });
