@@ -18,7 +18,7 @@ namespace Kv.PowerShell.Commands;
 public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 {
     /// <summary>A format may read the keys twice.</summary>
-    private bool _hasReportedLeases;
+    private bool _hasWarned;
 
     /// <summary>The file to write. If the path ends in a slash or is an existing folder, writes one file per key.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
@@ -83,7 +83,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         Use();
-        _hasReportedLeases = false;
+        _hasWarned = false;
         var path = FullPath(Path);
         var range = ParameterSetName == "Prefix" ? KeyRange.Prefix(Prefix) : KeyRange.Pattern(Key);
         if (!ShouldProcess(path, $"Export {range.Description} of {Used}"))
@@ -210,11 +210,18 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
         Report(locks, "keys skipped because they belong to locks");
         Report(leased, "keys exported without their leases, so imported copies never expire");
-        _hasReportedLeases = true;
+        if (total == 0 && range.IsSingle && !_hasWarned)
+        {
+            WriteWarning(
+                $"{path}: nothing is exported, because the {range.Description} does not exist. "
+                + $"To export the keys that begin with it, use -Prefix '{KvText.Decode(range.Start)}'.");
+        }
+
+        _hasWarned = true;
 
         void Report(long count, string keys)
         {
-            if (count > 0 && !_hasReportedLeases)
+            if (count > 0 && !_hasWarned)
             {
                 WriteWarning(FormattableString.Invariant($"{path}: {keys}: {count}."));
             }
