@@ -1,8 +1,11 @@
-// Writes a file next to its destination and moves it there when it is complete.
+// Writes a file next to its destination and moves it there when it is complete. A file that is replaced keeps
+// its owner and permissions.
 
 using System;
+using System.Collections.Generic;
 using System.ComponentModel;
 using System.IO;
+using System.Linq;
 using System.Management.Automation;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -16,18 +19,26 @@ internal static class AtomicFile
 {
     private static readonly UTF8Encoding Utf8 = new(false);
 
-    /// <summary>Writes a small internal file.</summary>
+    /// <summary>Writes a small internal file, which holds no secrets. If its owner cannot be kept, it is
+    /// written like a new file.</summary>
     public static void Write(string path, string text)
     {
         var part = path + ".new";
-        File.WriteAllText(part, text, Utf8);
+        if (!File.Exists(path) || !TryPrepare(part, path, () => File.WriteAllText(part, text, Utf8)))
+        {
+            File.Delete(part);
+            File.WriteAllText(part, text, Utf8);
+            DiskSync.File(part);
+        }
+
         Place(part, path);
     }
 
     /// <summary>Writes a file for the user. If writing fails, nothing remains of it.</summary>
     /// <param name="path">The destination.</param>
     /// <param name="mayReplace">Whether an existing file may be overwritten.</param>
-    /// <param name="write">Writes to the given empty file, which no other user can read.</param>
+    /// <param name="write">Writes to the given empty file, which no other user can read, unless that
+    /// user can read the file that it replaces.</param>
     /// <exception cref="KvValueException">The file exists and must not be overwritten, or writing failed.</exception>
     public static T Write<T>(string path, bool mayReplace, Func<string, T> write)
     {
@@ -42,8 +53,8 @@ internal static class AtomicFile
             var part = path + ".part";
             try
             {
-                CreatePrivate(part);
-                var result = write(part);
+                T result = default!;
+                Prepare(part, path, () => result = write(part));
                 Place(part, path);
                 return result;
             }
@@ -81,9 +92,70 @@ internal static class AtomicFile
             : target;
     }
 
+    /// <summary>Writes and syncs a temporary file that is ready to be renamed. It has the owner and the
+    /// permissions of its destination, or is private if the destination does not exist.</summary>
+    /// <param name="part">The temporary file, in the folder of the destination.</param>
+    /// <param name="path">The destination.</param>
+    /// <param name="write">Writes the content to the temporary file.</param>
+    /// <exception cref="IOException">Writing failed, or the owner cannot be kept.</exception>
+    public static void Prepare(string part, string path, Action write)
+    {
+        if (!TryPrepare(part, path, write))
+        {
+            throw FilePermissions.OwnerNotKept(path);
+        }
+    }
+
+    /// <summary>Runs a program that replaces files by private ones, and then restores their permissions. Does
+    /// not run the program if the owner of a file cannot be kept.</summary>
+    /// <exception cref="IOException">The owner cannot be kept.</exception>
+    public static void KeepPermissions(IEnumerable<string> paths, Action replace)
+    {
+        var files = paths.Where(File.Exists).Select(static p => (p, FilePermissions.Of(p))).ToList();
+        foreach (var (path, _) in files)
+        {
+            var trial = path + ".part";
+            try
+            {
+                Prepare(trial, path, static () => { });
+            }
+            finally
+            {
+                File.Delete(trial);
+            }
+        }
+
+        replace();
+        foreach (var (path, old) in files)
+        {
+            if (old?.TryApply(path) == false)
+            {
+                throw new IOException($"'{path}' was replaced, but its owner could not be restored.");
+            }
+        }
+    }
+
+    private static bool TryPrepare(string part, string path, Action write)
+    {
+        var old = FilePermissions.Of(path);
+        if (old is WindowsPermissions windows)
+        {
+            windows.Create(part);
+        }
+        else
+        {
+            CreatePrivate(part);
+        }
+
+        write();
+
+        // Syncing opens the file for writing, which the old permissions may not allow.
+        DiskSync.File(part);
+        return old?.TryApply(part) ?? true;
+    }
+
     private static void Place(string part, string path)
     {
-        DiskSync.File(part);
         if (File.Exists(path))
         {
             File.Replace(part, path, null);

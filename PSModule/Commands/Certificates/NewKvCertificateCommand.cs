@@ -1,7 +1,9 @@
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using IOPath = System.IO.Path;
@@ -71,9 +73,9 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
             return;
         }
 
-        Try(path, () =>
+        TryFiles(path, KvErrorId.CertificateNotMade, () =>
         {
-            Wait(CertificateTool.MakeAsync(Program, path, Flags(), Stop));
+            Make(path);
             using var made = CertificateFiles.Authorities(path)[0];
             WriteObject(new KvCertificate(path, IOPath.ChangeExtension(path, CertificateTool.KeyEnding), made)
             {
@@ -82,6 +84,16 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
                 HostName = HostName ?? [],
             });
         });
+    }
+
+    /// <summary>kvnode overwrites the certificate, but replaces the files with the key by private
+    /// ones.</summary>
+    private void Make(string path)
+    {
+        string[] endings = Pfx ? [CertificateTool.KeyEnding, ".pfx"] : [CertificateTool.KeyEnding];
+        AtomicFile.KeepPermissions(
+            Force ? endings.Select(ending => IOPath.ChangeExtension(path, ending)) : [],
+            () => Wait(CertificateTool.MakeAsync(Program, path, Flags(), Stop)));
     }
 
     private List<string> Flags()

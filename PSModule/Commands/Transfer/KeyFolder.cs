@@ -49,6 +49,7 @@ internal static class KeyFolder
                 return count + 1;
             });
             FolderNames.CheckMerge(new DirectoryInfo(part), folder);
+            ReplaceExisting(new DirectoryInfo(part), folder);
             Sync(part);
             Place(new DirectoryInfo(part), folder);
             return count;
@@ -146,6 +147,45 @@ internal static class KeyFolder
         AtomicFile.CreatePrivate(path);
         File.WriteAllBytes(path, file);
     }
+
+    /// <summary>Replaces the files that exist in the folder, and removes them from the export. Replaces none
+    /// if the owner of one cannot be kept.</summary>
+    private static void ReplaceExisting(DirectoryInfo export, string folder)
+    {
+        List<(string Part, string Path)> replacements = [];
+        try
+        {
+            foreach (var (file, path) in Existing(export, folder))
+            {
+                // Only in the same folder do the same permissions admit the same users. No key has a name
+                // that begins with a dot.
+                var part = Path.Combine(Path.GetDirectoryName(path)!, $".{Path.GetRandomFileName()}.part");
+                replacements.Add((part, path));
+                var content = File.ReadAllBytes(file.FullName);
+                AtomicFile.Prepare(part, path, () => File.WriteAllBytes(part, content));
+                file.Delete();
+            }
+
+            replacements.ForEach(static one => File.Replace(one.Part, one.Path, null));
+            foreach (var neighbors in replacements.GroupBy(static one => Path.GetDirectoryName(one.Path)))
+            {
+                DiskSync.Name(neighbors.First().Path);
+            }
+        }
+        finally
+        {
+            replacements.ForEach(static one => File.Delete(one.Part));
+        }
+    }
+
+    /// <summary>The files of the export whose destinations exist. A link has no permissions to keep, so it
+    /// counts as a new file.</summary>
+    private static IEnumerable<(FileInfo File, string Path)> Existing(DirectoryInfo export, string folder) =>
+        !Directory.Exists(folder) ? [] : export.GetFiles()
+            .Select(file => (File: file, Path: Path.Combine(folder, file.Name)))
+            .Where(static one => File.Exists(one.Path))
+            .Where(static one => (File.GetAttributes(one.Path) & FileAttributes.ReparsePoint) == 0)
+            .Concat(export.GetDirectories().SelectMany(sub => Existing(sub, Path.Combine(folder, sub.Name))));
 
     /// <summary>Makes everything in a folder durable. Syncing one name also syncs the others next to it.</summary>
     private static void Sync(string folder)
