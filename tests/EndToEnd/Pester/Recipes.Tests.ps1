@@ -1,4 +1,4 @@
-# Runs the scripts of docs/recipes.md as they are printed.
+# Runs the scripts of docs/recipes.md and of the README as they are printed, in strict mode, against three members.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -7,12 +7,29 @@ BeforeAll {
     $page = Get-Content -Raw "$PSScriptRoot/../../../docs/recipes.md"
     $recipes = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)\r?\n```') | ForEach-Object { $_.Groups[1].Value }
     Push-Location $TestDrive
-    1..$recipes.Count | ForEach-Object { Set-Content "$_.ps1" $recipes[$_ - 1] }
+    # A script that pwsh -File starts cannot inherit strict mode, so each script sets it after its parameters.
+    1..$recipes.Count | ForEach-Object {
+        Set-Content "$_.ps1" ($recipes[$_ - 1] -replace '(?m)^(?=\$ErrorActionPreference)', 'Set-StrictMode -Version Latest; ')
+    }
     'deploy', 'patch', 'check-health', 'build' | ForEach-Object { Set-Content "$_.ps1" "'$_'; `$args" }
     $env:ETCDCTL_ENDPOINTS = (Get-KvConnection)[0].Endpoint -join ','
 
     # A function takes precedence over the cmdlet.
     function Restart-Computer { 'reboot' }
+
+    # Runs pwsh -File with exactly these arguments. The script loads the module by itself, as after an installation.
+    function Invoke-File([string[]] $Arguments) {
+        $start = [Diagnostics.ProcessStartInfo]::new((Get-Process -Id $PID).Path)
+        # If PowerShell is installed as a .NET tool, its process is dotnet.
+        if ((Split-Path -Leaf $start.FileName) -like 'dotnet*') { $start.ArgumentList.Add([Environment]::GetCommandLineArgs()[0]) }
+        '-NoProfile', '-NonInteractive', '-File' + $Arguments | ForEach-Object { $start.ArgumentList.Add($_) }
+        $start.Environment['PSModulePath'] = Split-Path (Get-Module Kv).ModuleBase
+        $start.WorkingDirectory, $start.RedirectStandardOutput = "$TestDrive", $true
+        $process = [Diagnostics.Process]::Start($start)
+        while (-not $process.StandardOutput.EndOfStream) { $process.StandardOutput.ReadLine() }
+        $process.WaitForExit()
+        "exit $($process.ExitCode)"
+    }
 }
 
 AfterAll {
@@ -24,6 +41,7 @@ Describe 'The recipes' {
     It 'are short, and the README shows one' {
         $recipes | Should -HaveCount 8
         $recipes | ForEach-Object { $_.Split("`n").Count | Should -BeLessOrEqual 15 }
+        Select-String Set-StrictMode ?.ps1 | Should -HaveCount 8
         (Get-Content -Raw "$PSScriptRoot/../../../README.md").Contains($recipes[2]) | Should -BeTrue
     }
 
@@ -55,8 +73,8 @@ Describe 'The recipes' {
     }
 
     It 'number builds and read flags' {
-        Set-KvKey flags/other on
         "$(./4.ps1)" | Should -Be 'build 1 False'
+        Set-KvKey flags/other on
         Set-KvKey flags/signing $true
         "$(./4.ps1)" | Should -Be 'build 2 True'
         Set-KvKey flags/signing $false
@@ -72,7 +90,26 @@ Describe 'The recipes' {
     It 'pass keys as the environment' -Tag Unix {
         Set-KvKey env/RECIPE_HOST 'a b;$c'
         ./7.ps1 bash -p -c 'echo $RECIPE_HOST' | Should -BeExactly 'a b;$c'
-        $env:RECIPE_HOST = $null
+        $env:RECIPE_HOST | Should -BeNullOrEmpty
+    }
+
+    It 'pass arguments to the program unchanged, and ignore the key env/' -Tag Unix, Extended {
+        Set-KvKey env/ ''
+        Set-KvKey env/RECIPE_EMPTY ''
+        $words = '--url=http://db:80', '*.ps1', '', 'a "b" c\', '-x:true', '--', '~', '7.ps1', '-c', '--%', '$HOME'
+        $command = @('sh', '-c', 'printf "<%s>\n" "${RECIPE_EMPTY-unset}" "$@"; exit 3', 'sh') + $words
+        $expected = @('') + $words | ForEach-Object { "<$_>" }
+        ./7.ps1 @command | Should -BeExactly $expected
+        $LASTEXITCODE | Should -Be 3
+        Invoke-File (@('7.ps1') + $command) | Should -BeExactly ($expected + 'exit 3')
+    }
+
+    It 'run a program without arguments in the current folder' -Tag Unix {
+        ./7.ps1 ls | Should -Contain 7.ps1
+    }
+
+    It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '2.ps1 -Booted', '4.ps1', '8.ps1 -List' {
+        foreach ($command in $_.Split(';')) { Invoke-File $command.Split(' ') | Select-Object -Last 1 | Should -Be 'exit 0' }
     }
 
     It 'list the machines that are alive' {
@@ -95,5 +132,68 @@ Describe 'The recipes' {
             (Get-KvKey app/*).Key | Should -Be app/old
         }
         finally { Remove-SpecCluster dev }
+    }
+
+    It 'undo the promotion of each cluster separately' -Tag Extended {
+        Get-KvConnection | Disconnect-KvCluster
+        'dev', 'staging' | ForEach-Object { New-KvCluster $_ -Count 1 | Start-KvNode }
+        try {
+            $default = Connect-KvCluster spec
+            Remove-KvKey app/ -Prefix -Force
+            'dev', 'spec' | ForEach-Object { Set-KvKey app/name $_ -Connection $_ }
+
+            # A target without keys has nothing to restore, whatever an earlier promotion has saved.
+            foreach ($round in 1, 2) {
+                ./5.ps1 -To staging -Apply 6> $null
+                { ./5.ps1 -To staging -Undo } | Should -Throw '*no keys found*'
+                Remove-KvKey app/ -Prefix -Force -Connection staging
+            }
+
+            Set-KvKey app/name staging -Connection staging
+            'spec', 'staging' | ForEach-Object { ./5.ps1 -To $_ -Apply 6> $null }
+            foreach ($name in 'spec', 'staging') {
+                (Get-KvKey app/name -Connection $name).Value | Should -Be dev
+                ./5.ps1 -To $name -Undo 6> $null
+                (Get-KvKey app/name -Connection $name).Value | Should -Be $name
+            }
+            Get-KvConnection -Default | Should -Be $default
+        }
+        finally { 'dev', 'staging' | ForEach-Object { Remove-SpecCluster $_ } }
+    }
+
+    It 'state the limits of an atomic promotion: <Count> keys with <Size> bytes each' -Tag Extended -ForEach @(
+        @{ Count = 128; Size = 8KB; Transactions = 1 }
+        @{ Count = 128; Size = 8KB + 1; Transactions = 2 }
+        @{ Count = 129; Size = 100; Transactions = 2 }
+    ) {
+        $null = Connect-KvCluster spec
+        $value = 'x' * ($Size - 3 * 'large/000'.Length)
+        Set-Content large.csv (@('Key,Value') + (1..$Count | ForEach-Object { '{0:000},{1}' -f $_, $value }))
+        Sync-KvKey large.csv large/ 6> $null
+        @((Get-KvKey large/ -Prefix -KeysOnly).ModRevision | Select-Object -Unique) | Should -HaveCount $Transactions
+        Remove-KvKey large/ -Prefix -Force
+    }
+}
+
+Describe 'The quick start of the README' {
+    It 'works as written' -Tag Extended {
+        $root = Convert-Path "$PSScriptRoot/../../.."
+        $section = [regex]::Match((Get-Content -Raw "$root/README.md"), '(?s)## Quick start.*?\n## ').Value
+        $blocks = [regex]::Matches($section, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object { $_.Groups[1].Value }
+        $blocks | Should -HaveCount 2
+
+        # Another server may have the default port, so a member of the shared cluster takes its place.
+        $blocks[0] | Should -BeLike '*127.0.0.1:2379*'
+        $code = "$blocks".Replace('127.0.0.1:2379', ([uri] (Get-KvNode spec-n1).ClientUrl).Authority)
+        try { $output = Invoke-Script "Set-StrictMode -Version Latest; `$ErrorActionPreference = 'Stop'; Set-Location '$root'; $code" }
+        finally {
+            $left = Get-KvNode demo-*
+            Remove-SpecCluster demo
+        }
+
+        $output | Where-Object { $_ -is [string] } | Should -BeNullOrEmpty
+        ($output | Where-Object { $_ -is [Kv.PowerShell.Model.KvKey] }).Value | Should -Be hello
+        ($output | Where-Object { $_ -is [Kv.PowerShell.Model.KvMember] }).Name | Sort-Object | Should -Be demo-n1, demo-n2, demo-n3
+        $left | Should -BeNullOrEmpty
     }
 }
