@@ -1,4 +1,4 @@
-# Tests the import of files as people save them, and the export of keys.
+﻿# Tests the import of files as people save them, and the export of keys.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -6,7 +6,8 @@ BeforeAll {
 
     # Writes a file, imports it with the prefix x/, and returns its keys and values as a table.
     function Import-Text([string] $Name, $Content, [hashtable] $With = @{}) {
-        $bytes = $Content -is [string] ? [System.Text.Encoding]::UTF8.GetBytes($Content) : $Content
+        $bytes = $Content
+        if ($Content -is [string]) { $bytes = [System.Text.Encoding]::UTF8.GetBytes($Content) }
         [System.IO.File]::WriteAllBytes("$TestDrive/$Name", $bytes)
         Remove-KvKey x/ -Prefix -Force
         $null = Import-KvKey "$TestDrive/$Name" -Prefix x/ -WarningVariable script:warnings -WarningAction SilentlyContinue @With
@@ -96,7 +97,7 @@ more = { a.b = 1.10, c = [1, 2] }
     It '<format> with <what>' -ForEach @(
         @{ format = 'toml'; what = 'comments after values'; text = "a = 1 # one`nb = [`n  0.5, # half`n  true # yes`n]`nc = 2024-05-01#a date"; keys = @{ a = '1'; 'b/0' = '0.5'; 'b/1' = 'true'; c = '2024-05-01' } }
         @{ format = 'toml'; what = 'tabs in strings'; text = "a = `"l`tr`"`nb = 'l`tr'"; keys = @{ a = "l`tr"; b = "l`tr" } }
-        @{ format = 'toml'; what = 'the escapes of TOML 1.1'; text = 'a = "\e\x41\\e"' + "`nb = '\e'`nc = `"`"`"`"\xe4`"`"`""; keys = @{ a = "`eA\e"; b = '\e'; c = '"ä' } }
+        @{ format = 'toml'; what = 'the escapes of TOML 1.1'; text = 'a = "\e\x41\\e"' + "`nb = '\e'`nc = `"`"`"`"\xe4`"`"`""; keys = @{ a = "$([char] 27)A\e"; b = '\e'; c = '"ä' } }
         @{ format = 'toml'; what = 'times without seconds'; text = "a = 07:32 # c`nb = [1979-05-27 07:32-07:00, 1979-05-27T07:32:00-07:00]"; keys = @{ a = '07:32'; 'b/0' = '1979-05-27 07:32-07:00'; 'b/1' = '1979-05-27T07:32:00-07:00' } }
         @{ format = 'toml'; what = 'inline tables over several lines'; text = "a = { # `"{`r`n  b = '#,}',`n  c = { d = [1,`n 2], }`n  , e = '''x`ny''',`n}"; keys = @{ 'a/b' = '#,}'; 'a/c/d/0' = '1'; 'a/c/d/1' = '2'; 'a/e' = "x`ny" } }
         @{ format = 'yaml'; what = 'colons on their own lines inside braces'; text = "a: {`n  b`n  : 1, &x c # d`n  :`n  2`n }"; keys = @{ 'a/b' = '1'; 'a/c' = '2' } }
@@ -130,7 +131,7 @@ more = { a.b = 1.10, c = [1, 2] }
     It 'a folder whose files end with a line break' {
         $null = New-Item -ItemType Directory $TestDrive/folder/db, $TestDrive/folder/.git
         Set-Content $TestDrive/folder/db/host 'localhost'
-        Set-Content $TestDrive/folder/bytes ([byte[]](0, 255, 10)) -AsByteStream
+        [System.IO.File]::WriteAllBytes("$TestDrive/folder/bytes", [byte[]](0, 255, 10))
         Set-Content $TestDrive/folder/utf16 'Käse' -Encoding unicode
         $null = Import-KvKey $TestDrive/folder -Prefix y. -Separator . -WarningVariable warnings -WarningAction SilentlyContinue
         (Get-KvKey y.db.host).Value | Should -Be 'localhost'
@@ -184,8 +185,8 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
         @{ file = 'a.yaml'; text = "list:`n  - :"; why = 'line 2: an entry without a name' }
         @{ file = 'a.yaml'; text = "a: 1`nb: {{ .Values.b }}"; why = 'line 2: the placeholder {{ .Values.b }} has not been replaced*' }
         @{ file = 'a.json'; text = "{`"a`": {% x %}}"; why = 'line 1: the placeholder {% x %} has not been replaced*' }
-        @{ file = 'a.toml'; text = "a =`u{a0}1"; why = 'line 1: the line contains a no-break space*' }
-        @{ file = 'a.yaml'; text = "a:`u{a0}1`nb: 2"; why = 'line 2: the line before it contains a no-break space*' }
+        @{ file = 'a.toml'; text = "a =$([char] 0xa0)1"; why = 'line 1: the line contains a no-break space*' }
+        @{ file = 'a.yaml'; text = "a:$([char] 0xa0)1`nb: 2"; why = 'line 2: the line before it contains a no-break space*' }
         @{ file = 'a.json'; text = "``````json`n{}`n``````"; why = 'line 1: `````` is Markdown*' }
         @{ file = 'a.env'; text = 'set A=1'; why = 'line 1: expected NAME=value' }
         @{ file = 'a.json'; text = '{"a":{"b":1},"a/b":2}'; why = "line 1: duplicate key 'a/b', first in line 1" }
@@ -226,7 +227,7 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
         $warnings[1] | Should -BeLike "*a.yaml, line 3: ignored the tag '!own'."
         $warnings[2] | Should -BeLike "*a.yaml, line 3: 'b' is both a key and a folder."
         foreach ($text in "a: {b: 1}`na: {c: 2}", "{`"a`":{`"b`":1},`n`"a`":{`"c`":2}}") {
-            Import-Text a.json $text @{ Format = $text[0] -eq '{' ? 'Json' : 'Yaml' } | Should-HaveKeys @{ 'a/b' = 1; 'a/c' = 2 }
+            Import-Text a.json $text @{ Format = if ($text[0] -eq '{') { 'Json' } else { 'Yaml' } } | Should-HaveKeys @{ 'a/b' = 1; 'a/c' = 2 }
             $warnings | Should -BeLike "*a.json, line 2: 'a' appears again and is merged with the first one."
         }
     }
@@ -236,7 +237,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
     BeforeAll {
         Remove-KvKey -From "`0" -Force
         $values = 'plain', '', ' spaces ', '01', 'yes', '~', '1.10', '2026-01-01', "two`nlines", "ends`n", "`r`n", "`r", "tab`t", 'a: b # c', '"quoted"', "it's", '{x}',
-            '$HOME `x` \n \', 'a,b;c|d', 'Käse 😀', '=1', '<<', '- x', '%', "`u{feff}x", "`u{85}`u{2028}", "  indented`n first", "a`n`n`n", "x`n ", "`n", 'null', '#', '!a', '&a', '*a', '@', ('long ' * 50)
+            '$HOME `x` \n \', 'a,b;c|d', 'Käse 😀', '=1', '<<', '- x', '%', "$([char] 0xfeff)x", "$([char] 0x85)$([char] 0x2028)", "  indented`n first", "a`n`n`n", "x`n ", "`n", 'null', '#', '!a', '&a', '*a', '@', ('long ' * 50)
         $number = 0
         $values | ForEach-Object { Set-KvKey "t/$($number % 3)/$(($number++))" $_ }
         'k', 'k!', 'k/a', 'k/a/b', 'k/b', '/a', 'b//c', 'end/', 'with space', 'with.dot', 'Käse', '"', '01', 'yes' | ForEach-Object { Set-KvKey "t/names/$_" $_ }
@@ -269,7 +270,7 @@ Describe 'A file from Export-KvKey' -Tag Extended {
         $formulas.ForEach{ "'$_" } + $others | ForEach-Object { $rows.Key | Should -Contain $_; $rows.Value -ceq $_ | Should -Not -BeNullOrEmpty }
         $rows.Key + $rows.Value | Where-Object { $_ -cin $formulas } | Should -BeNullOrEmpty
 
-        $rows | Export-Csv $TestDrive/saved.csv -Delimiter ';'
+        $rows | Export-Csv $TestDrive/saved.csv -Delimiter ';' -NoTypeInformation -Encoding UTF8
         foreach ($file in 'f.csv', 'saved.csv') {
             $null = Import-KvKey $TestDrive/$file -Prefix "$file/" -WarningAction Stop
             Get-All "$file/" | Should -BeExactly (Get-All f/)

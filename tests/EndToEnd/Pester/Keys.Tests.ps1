@@ -1,4 +1,4 @@
-# Tests reading, writing, counting, copying and removing keys, and conditional writes.
+﻿# Tests reading, writing, counting, copying and removing keys, and conditional writes.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"

@@ -61,7 +61,8 @@ Describe 'A pipeline' -Tag Extended {
         $all.Value -match 'kv\.ps1' -replace '^pwsh ' | Sort-Object | Should -Be './kv.ps1', './kv.ps1 -Apply'
         foreach ($step in $all | Where-Object Value -Match 'kv\.ps1') {
             $settings = Get-KvKey ($step.Key -replace '[^/]+$') -Prefix
-            ($settings | Where-Object Key -Like '*/ETCDCTL_USER').Value | Should -Be ($step.Value -like '*-Apply' ? 'deploy' : 'preview')
+            $user = if ($step.Value -like '*-Apply') { 'deploy' } else { 'preview' }
+            ($settings | Where-Object Key -Like '*/ETCDCTL_USER').Value | Should -Be $user
         }
         $all.Key -match 'IDENTITY|PASSWORD' -replace '.*/' | Should -Be ETCDCTL_IDENTITY
         Remove-KvKey pipeline/ -Prefix -Force
