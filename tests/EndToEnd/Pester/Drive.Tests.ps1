@@ -242,7 +242,7 @@ Describe 'A new drive' -Tag Extended {
 
     It 'finds unusual keys under the paths that it shows' {
         $names = 'star*and?[x]', 'co:lon', 'back\slash', 'per%41cent%', 'double//slash', 'ends/', '/begins', '..',
-            './.', "tab`tand space ", 'ünï✓', "bytes$([char] 0xdcff)$([char] 0xdc80)",
+            './.', "tab`tand space ", "$([char] 0xfc)n$([char] 0xef)$([char] 0x2713)", "bytes$([char] 0xdcff)$([char] 0xdc80)",
             [char]::ConvertFromUtf32(0x1f4a9), '%kv1-1.0'
         foreach ($name in $names) {
             Set-KvKey "root/odd/$name" found -WarningAction Ignore

@@ -385,7 +385,7 @@ Describe 'The libraries that read files' -Tag Extended {
     ) {
         # A process can import only one module of the same name, so each order runs in its own process.
         $script = @{
-            theirs = "Add-Type -Path '$(Get-OtherYaml)'; [YamlDotNet.Serialization.DeserializerBuilder]::new().Build().Deserialize[hashtable]('a: theirs')['a']"
+            theirs = "Add-Type -Path '$(Get-OtherYaml)'; [YamlDotNet.Serialization.DeserializerBuilder]::new().Build().Deserialize('a: theirs', [hashtable])['a']"
             ours   = "Import-Module '$((Get-Module Kv).Path)'; Connect-KvCluster '$((Get-KvConnection -Default).Endpoint[0])' | Out-Null; " +
             "Set-KvKey version/a ours; Export-KvKey '$TestDrive/$when.yaml' -Prefix version/ | Out-Null; Import-KvKey '$TestDrive/$when.yaml' | Out-Null; (Get-KvKey a).Value"
         }

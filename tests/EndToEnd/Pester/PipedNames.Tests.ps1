@@ -8,7 +8,7 @@ BeforeAll {
 Describe 'A piped key' {
     It 'selects only itself as <Form>' -ForEach @(
         @{ Form = 'a selected property'; Convert = { $_ | Select-Object Key, Value } }
-        @{ Form = 'the output of a job'; Convert = { $_ | ConvertTo-CliXml | ConvertFrom-CliXml } }
+        @{ Form = 'the output of a job'; Convert = { [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize($_)) } }
         @{ Form = 'a string'; Convert = { $_.Key } }
     ) {
         Set-KvKey a0 kept

@@ -131,7 +131,7 @@ Describe 'An object from another cluster' -Tag Extended {
         $output | Should -Be 'KvNotConnected'
     }
 
-    It 'is released in its own cluster, also from another runspace' {
+    It 'is released in its own cluster, also from another runspace' -Tag Core {
         $lock, $leader = (Lock-KvResource held -Connection $dev), (Enter-KvElection held2 -Connection $dev)
         $lease, $module = (Get-KvLease 42 -Connection $dev), (Get-Module Kv).Path
         $output = 1 | ForEach-Object -Parallel {
