@@ -138,6 +138,7 @@ Describe 'The recipes' {
         Get-KvConnection | Disconnect-KvCluster
         'dev', 'staging' | ForEach-Object { New-KvCluster $_ -Count 1 | Start-KvNode }
         try {
+            $null = 'dev', 'staging' | ForEach-Object { Connect-KvCluster $_ -NoDefault }
             $default = Connect-KvCluster spec
             Remove-KvKey app/ -Prefix -Force
             'dev', 'spec' | ForEach-Object { Set-KvKey app/name $_ -Connection $_ }
