@@ -49,7 +49,8 @@ public sealed partial class KvStoreProvider
     protected override object ItemExistsDynamicParameters(string path) => TestsPath;
 
     /// <inheritdoc/>
-    protected override object GetChildItemsDynamicParameters(string path, bool recurse) => ListsChildren;
+    protected override object? GetChildItemsDynamicParameters(string path, bool recurse) =>
+        recurse ? null : ListsChildren;
 
     /// <inheritdoc/>
     protected override bool IsItemContainer(string path) => path == _firstListed || IsFolder(Locate(path));

@@ -120,6 +120,10 @@ BeforeAll {
         if ($Command.Name -eq 'Rename-Item') { return $path.Split('/')[-1] -eq $Command.More.NewName }
         if ($null -eq $destination) { return $false }
 
+        # Folders are not stored, so only the file system has a new destination that the wildcard could match.
+        $isNew = -not (Test-Folder ($destination -replace '[^/]*$'))
+        if ($isNew -and $path -match '^(.*/)?[^/]*[*?]' -and $destination.StartsWith("$($Matches[1])")) { return $true }
+
         $isInto = $destination.EndsWith('/') -or (Test-Folder $destination)
         $sources = @(Resolve-Path "$files/$path" -ErrorAction Ignore | ForEach-Object { Get-Relative $_ $files })
         # Several items never overwrite each other.

@@ -252,6 +252,7 @@ Describe 'A drive with the prefix <_>' -ForEach '/', '/registry', 'a:b/', 'a//' 
 Describe 'A path that cannot be read' {
     It 'is named in the error if it is missing' {
         { Get-ChildItem kv:/typo } | Should -Throw "*'kv:/typo'*" -ErrorId 'PathNotFound,*'
+        { Get-ChildItem kv:/typo/key -Recurse } | Should -Throw "*'kv:?typo*" -ErrorId 'PathNotFound,*'
         { Get-ChildItem kv:/typo -Name } | Should-FailOnce PathNotFound
     }
 
