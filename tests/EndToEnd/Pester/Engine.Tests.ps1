@@ -1,4 +1,4 @@
-# Tests the private members of PowerShell that the module uses. PSModule/Local/Engine.cs lists them.
+# Tests the private members of PowerShell that the module uses. PSModule/Local/Runtime/Engine.cs lists them.
 
 BeforeDiscovery {
     $engine = [Kv.PowerShell.Model.KvNode].Assembly.GetType('Kv.PowerShell.Local.Engine')
