@@ -44,7 +44,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
     /// <summary>The specs that depend most on the version of PowerShell or of its libraries.</summary>
     private static readonly string[] MainSpecs =
-        ["Engine", "Values", "Drive", "DriveSafety", "LockSafety", "Recipes", "Libraries"];
+        ["Engine", "Values", "DriveSafety", "DriveSafety", "LockSafety", "Recipes", "Libraries"];
 
     /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
     private static readonly string[] NativeTiers = ["standard", "extended", "faults", "interop", "system"];
