@@ -77,11 +77,15 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     protected override void GetChildItems(string path, bool recurse, uint depth) => With(path, folder =>
     {
-        var filters = Filters;
+        var (filters, earlierKeys) = (Filters, new List<string>());
         var entries = recurse ? Descendants(folder, depth) : Children(folder, [], false);
         foreach (var (item, row) in entries.Where(entry => filters.Matches(entry.Item.Name)))
         {
-            Emit(item, row);
+            // A trailing slash hides a folder from completion in PowerShell 7.4. So PSPath has the slash only
+            // if a key has the same name. The keys between those two all start with that name.
+            earlierKeys.RemoveAll(key => !item.Text.StartsWith(key, System.StringComparison.Ordinal));
+            Emit(item with { IsFolderOnly = row is null && earlierKeys.Contains(item.Text) }, row);
+            earlierKeys.AddRange(row is null ? [] : [item.Text]);
         }
     });
 
@@ -143,11 +147,11 @@ public sealed partial class KvStoreProvider
     /// key.</summary>
     private void Emit(ItemPath item, KeyValue? row)
     {
-        var path = Exact(item) with { IsFolderOnly = row is null };
+        var path = Exact(item);
         var drive = DriveOf(path);
         KvClusterItem found = row is null ? new KvFolder(item.Folder) : new KvKey(row, ValueForm.Text);
         found.SetOrigin(ConnectionToken.Resolve(item.Token));
-        found.DrivePath = () => Text(path, drive);
+        found.DrivePath = () => Text(path with { IsFolderOnly = row is null }, drive);
 
         var shown = new PSObject(found);
         shown.TypeNames.Insert(0, "Kv.PowerShell.Model.Item");

@@ -62,9 +62,9 @@ Describe 'An object as a path' {
     }
 
     It 'never includes the key of the same name if it is a folder' {
-        Set-KvKey app/logs own
+        'logs', 'logs.txt' | ForEach-Object { Set-KvKey app/$_ own }
         Get-ChildItem kv:/ | Where-Object PSIsContainer | Remove-Item -Recurse
-        Get-State | Should -BeExactly 'logs=own'
+        Get-State | Should -BeExactly 'logs=own logs.txt=own'
     }
 
     It 'adds no column to the exports of keys' {
