@@ -56,6 +56,19 @@ public abstract class KvClusterItem
         return result;
     }
 
+    /// <summary>Returns a new instance of a name, which leads back to the connection.</summary>
+    internal static string NameIn(KvConnection? origin, string name)
+    {
+        if (origin is null || name.Length == 0)
+        {
+            return name;
+        }
+
+        var instance = new string(name.ToCharArray());
+        Conversions.Add(instance, [origin]);
+        return instance;
+    }
+
     /// <summary>Returns a copy whose text is the key instead of the path on a drive.</summary>
     internal KvClusterItem WithoutPath()
     {
@@ -75,6 +88,5 @@ public abstract class KvClusterItem
     }
 
     /// <summary>Returns the result for ToString, by which PowerShell converts the object to a name.</summary>
-    private protected string AsName(string name) =>
-        Origin is null || name.Length == 0 ? name : Converted(this, new string(name.ToCharArray()));
+    private protected string AsName(string name) => NameIn(Origin, name);
 }

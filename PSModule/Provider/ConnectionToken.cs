@@ -30,14 +30,15 @@ internal static class ConnectionToken
         return token;
     }
 
-    public static bool IsKnown(string token) => Known.ContainsKey(token);
+    public static KvConnection? Find(string token) =>
+        Known.TryGetValue(token, out var reference) ? (KvConnection?)reference.Target : null;
 
     /// <summary>Returns the token's connection, or an open one to the same cluster. A path without a token
     /// uses the default connection, and so does a path from another process if the cluster's id
     /// fits.</summary>
     public static KvConnection Resolve(string token)
     {
-        var origin = Known.TryGetValue(token, out var reference) ? (KvConnection?)reference.Target : null;
+        var origin = Find(token);
         var connection = origin switch
         {
             { IsOpen: true } => origin,

@@ -8,7 +8,7 @@ namespace Kv.PowerShell.Provider;
 /// <summary>A path of the provider, which identifies its item without a drive. The path
 /// %kv3-cdf818194e3a8c32.1/app/jobs/7 has a <see cref="ConnectionToken"/>, the number of names that belong to
 /// the drive's prefix, and the names of the whole key. A key and a folder can have the same name; a path with
-/// a trailing slash means only the folder, and one with .key after its token only the key.</summary>
+/// a trailing slash means only the folder, and one with .key after that number only the key.</summary>
 internal sealed record ItemPath(
     string Token, int PrefixLength, string[] Names, bool IsFolderOnly = false, bool IsKeyOnly = false)
 {
@@ -42,7 +42,7 @@ internal sealed record ItemPath(
         var names = KvPath.Names(path);
         var start = Array.FindLastIndex(names, IsToken);
         var head = start < 0 ? [string.Empty] : names[start].Split('.');
-        var length = int.TryParse(head.Last(), out var number) ? number : 0;
+        var length = int.TryParse(head.ElementAtOrDefault(1), out var number) ? number : 0;
         string[] prefix = [.. names.Skip(start + 1).Take(length)];
         var below = names.Skip(start + 1 + prefix.Length);
         var resolved = KvPath.Resolve(below) ?? throw new PSArgumentException(
@@ -57,5 +57,6 @@ internal sealed record ItemPath(
     public ItemPath Child(params string[] names) => new(Token, PrefixLength, [.. Names, .. names]);
 
     public override string ToString() =>
-        KvPath.Join([$"{Token}.{(IsKeyOnly ? "key" : PrefixLength)}", .. Names]) + (IsFolderOnly ? "/" : "");
+        KvPath.Join([$"{Token}.{PrefixLength}{(IsKeyOnly ? ".key" : "")}", .. Names])
+        + (IsFolderOnly ? "/" : "");
 }

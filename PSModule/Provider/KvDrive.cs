@@ -11,7 +11,7 @@ namespace Kv.PowerShell.Provider;
 public sealed class KvDrive : PSDriveInfo
 {
     internal KvDrive(PSDriveInfo drive, string[] prefix, KvConnection connection)
-        : base(drive.Name, drive.Provider, RootPath(prefix, connection), drive.Description, drive.Credential)
+        : base(drive.Name, drive.Provider, ToRoot(prefix, connection), drive.Description, drive.Credential)
     {
         Root = KvText.Decode(KvPath.ToKey(prefix)) + (prefix.LastOrDefault() == KvPath.EmptyName ? "/" : "");
         Connection = connection;
@@ -23,9 +23,12 @@ public sealed class KvDrive : PSDriveInfo
     /// <summary>The connection of the drive.</summary>
     public KvConnection Connection { get; }
 
+    internal string RootPath => base.Root;
+
     internal bool IsRemoved { get; set; }
 
-    /// <summary>True if the latest check has found an item that is named like the prefix.</summary>
+    /// <summary>True once the drive has found an item that is named like the prefix. Otherwise, removing that
+    /// item would turn its path into a path for the whole drive.</summary>
     internal bool HadNamesake { get; set; }
 
     /// <summary>Creates a global drive, or replaces the drive of this name.</summary>
@@ -59,7 +62,7 @@ public sealed class KvDrive : PSDriveInfo
 
     /// <summary>Ends with a slash. PowerShell cuts the root's text off the start of some paths, and on Linux
     /// a rest with a leading slash would mean a file.</summary>
-    private static string RootPath(string[] prefix, KvConnection connection) =>
+    private static string ToRoot(string[] prefix, KvConnection connection) =>
         new ItemPath(ConnectionToken.Of(connection), prefix.Length, prefix).Root.ToString();
 }
 

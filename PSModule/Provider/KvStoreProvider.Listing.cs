@@ -52,8 +52,9 @@ public sealed partial class KvStoreProvider
     protected override object? GetChildItemsDynamicParameters(string path, bool recurse) =>
         recurse ? null : ListsChildren;
 
-    /// <inheritdoc/>
-    protected override bool IsItemContainer(string path) => path == _firstListed || IsFolder(Locate(path));
+    /// <summary>A trailing slash also makes a new destination a folder for Copy-Item.</summary>
+    protected override bool IsItemContainer(string path) => path == _firstListed
+        || (KvPath.EndsWithSlash(path) && DynamicParameters != ListsChildren) || IsFolder(Locate(path));
 
     /// <inheritdoc/>
     protected override bool HasChildItems(string path) => IsExpanding || IsFolder(Locate(path));
@@ -84,7 +85,8 @@ public sealed partial class KvStoreProvider
             // A trailing slash hides a folder from completion in PowerShell 7.4. So PSPath has the slash only
             // if a key has the same name. The keys between those two all start with that name.
             earlierKeys.RemoveAll(key => !item.Text.StartsWith(key, System.StringComparison.Ordinal));
-            Emit(item with { IsFolderOnly = row is null && earlierKeys.Contains(item.Text) }, row);
+            var needsSlash = row is null && earlierKeys.Contains(item.Text);
+            Emit(item with { IsFolderOnly = needsSlash, IsKeyOnly = row is not null }, row);
             earlierKeys.AddRange(row is null ? [] : [item.Text]);
         }
     });
@@ -96,20 +98,21 @@ public sealed partial class KvStoreProvider
     private void WriteNames(string path, ItemPath folder, ReturnContainers returnContainers)
     {
         var (filters, pattern, names) = (Filters, NameFilter.PatternOf(Filter), new HashSet<string>());
-        if (pattern is "")
+        var writes = DynamicParameters is ContentWriterParameters || DynamicParameters == WritesValues;
+        if (pattern is "" || (writes && !WildcardPattern.ContainsWildcardCharacters(pattern ?? "*")))
         {
-            // With -Exclude, PowerShell looks for the root of a drive as a child without a name.
-            WriteItemObject(string.Empty, path, true);
+            // With -Exclude, PowerShell also looks for a key that is yet to be written, and for the root of a
+            // drive as a child without a name.
+            WriteItemObject(pattern, path, false);
             return;
         }
 
-        // A command that writes values would create a key for each folder that matches.
-        var skipsFolders = DynamicParameters is ContentWriterParameters || DynamicParameters == WritesValues;
         _firstListed ??= pattern is null && IsFolder(folder) ? path : null;
         foreach (var (item, row) in Candidates(folder, pattern))
         {
             var isOnTheWay = row is null && returnContainers == ReturnContainers.ReturnAllContainers;
-            var isMatch = filters.Matches(item.Name) && !(row is null && skipsFolders);
+            // A command that writes values would create a key for each folder that matches.
+            var isMatch = filters.Matches(item.Name) && !(row is null && writes);
             if ((isOnTheWay || isMatch) && names.Add(item.Name))
             {
                 WriteItemObject(item.Name, Exact(item).ToString(), row is null);
@@ -117,8 +120,7 @@ public sealed partial class KvStoreProvider
         }
     }
 
-    /// <summary>Returns a path that cannot be taken for a whole key, because its root has no
-    /// prefix.</summary>
+    /// <summary>Returns a path that cannot be taken for a whole key, because it has no prefix.</summary>
     private static ItemPath Exact(ItemPath item) =>
         item.RepeatsPrefix ? item with { PrefixLength = 0 } : item;
 
@@ -147,16 +149,16 @@ public sealed partial class KvStoreProvider
     /// key.</summary>
     private void Emit(ItemPath item, KeyValue? row)
     {
-        var path = Exact(item);
-        var drive = DriveOf(path);
+        var drive = DriveOf(item);
+        drive?.HadNamesake |= item.RepeatsPrefix;
         KvClusterItem found = row is null ? new KvFolder(item.Folder) : new KvKey(row, ValueForm.Text);
         found.SetOrigin(ConnectionToken.Resolve(item.Token));
-        found.DrivePath = () => Text(path with { IsFolderOnly = row is null }, drive);
+        found.DrivePath = () => Text(item with { IsFolderOnly = row is null }, drive);
 
         var shown = new PSObject(found);
         shown.TypeNames.Insert(0, "Kv.PowerShell.Model.Item");
         shown.Properties.Add(new PSNoteProperty("Name", item.Names.Length > 0 ? item.Name : ""), true);
         shown.Properties.Add(new PSNoteProperty("PSPath", null), true);
-        WriteItemObject(shown, path.ToString(), row is null);
+        WriteItemObject(shown, Exact(item).ToString(), row is null);
     }
 }

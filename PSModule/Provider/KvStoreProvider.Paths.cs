@@ -3,11 +3,14 @@
 
 using System;
 using System.Linq;
+using System.Text.RegularExpressions;
 
 namespace Kv.PowerShell.Provider;
 
 public sealed partial class KvStoreProvider
 {
+    private static readonly Regex KeyMark = new($@"(?<=^{ConnectionToken.Start}[^/\\]*)\.key");
+
     /// <inheritdoc/>
     protected override bool IsValidPath(string path) => true;
 
@@ -27,10 +30,14 @@ public sealed partial class KvStoreProvider
 
     /// <summary>Keeps a leading slash. The result follows the name of a drive, and without the slash it
     /// would be relative to the current location.</summary>
-    protected override string GetParentPath(string path, string? root) =>
-        KvPath.Names(path) is { Length: > 0 } names && !IsRoot(path)
+    protected override string GetParentPath(string path, string? root)
+    {
+        // The parent of a key is a folder, so its path must not be limited to a key.
+        var whole = KeyMark.Replace(path, string.Empty);
+        return KvPath.Names(whole) is { Length: > 0 } names && !IsRoot(whole)
             ? (path[0] is '/' or '\\' ? "/" : "") + KvPath.Join(KvPath.Parent(names))
             : string.Empty;
+    }
 
     /// <summary>A root has no name, because PowerShell would look for that name outside the drive.</summary>
     protected override string GetChildName(string path) =>

@@ -76,11 +76,11 @@ public sealed partial class KvStoreProvider
             return;
         }
 
-        if (!Force && IsFolder(item) && IsFolder(target))
+        // A piped item has no drive. The item that it would replace may come later in the pipeline.
+        if (PSDriveInfo is KvDrive ? !Force && IsFolder(item) && IsFolder(target) : Exists(target))
         {
-            throw new KvConflictException(
-                $"The folder '{target.Text}' already exists. Nothing was written. Use -Force to add to it.",
-                null);
+            var advice = "To replace it or add to it, use -Force with a path instead of a piped item.";
+            throw new KvConflictException($"'{target.Text}' already exists. {advice}", null);
         }
 
         Transfer(item, target, true, true);
@@ -150,7 +150,7 @@ public sealed partial class KvStoreProvider
         {
             var problem = sources.Contains(KvText.Decode(row.Key)) ? "It is also a source of this command."
                 : revisions.Contains(row.ModRevision) ? "It holds an earlier item of this command. "
-                    + "To put several items into a new folder, end the destination with a slash."
+                    + "Items need different names, and the path of a new folder must end with a slash."
                 : null;
             if (problem is not null || !Force)
             {

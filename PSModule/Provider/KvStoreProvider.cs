@@ -23,10 +23,6 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
 
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>Keeps the meaning of a path for the rest of a removal that has emptied the
-    /// namesake.</summary>
-    private string? _rootWithNamesake;
-
     private NameFilter Filters => new(Filter, Include, Exclude);
 
     /// <summary>Returns the PSPath of an object from Get-KvKey or Watch-KvKey. Item cmdlets would otherwise
@@ -76,39 +72,32 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     protected override void StopProcessing() => _stop.Cancel();
 
     /// <summary>Returns a path that means its item from any location.</summary>
-    private static string Text(ItemPath path, KvDrive? drive) =>
-        drive is { IsRemoved: false } && !path.IsKeyOnly
-            ? $"{drive.Name}:/{path.ToString().Substring(path.Root.ToString().Length)}"
-            : $@"Kv\{ProviderName}::{path}";
+    private static string Text(ItemPath path, KvDrive? drive) => drive is { IsRemoved: false }
+        ? $"{drive.Name}:/{(path with { IsKeyOnly = false }).ToString().Substring(drive.RootPath.Length)}"
+        : $@"Kv\{ProviderName}::{Exact(path)}";
 
     /// <summary>Returns the item that a path means. On a drive with the prefix app/, the path kv:/app/x is
-    /// the whole key app/x, unless the drive has an item app, the namesake of its prefix.</summary>
+    /// the whole key app/x, until the drive finds an item app, the namesake of its prefix.</summary>
     private ItemPath Locate(string path)
     {
         var item = ItemPath.Parse(path);
-        var root = item.Root;
-        if (!item.RepeatsPrefix || _rootWithNamesake == root.ToString())
+        if (!item.RepeatsPrefix || DriveOf(item) is not { HadNamesake: false } drive)
         {
             return item;
         }
 
-        // The current location keeps its meaning when its folder becomes empty.
-        var drive = DriveOf(item);
-        var isInside = root.Child(KvPath.Names(drive?.CurrentLocation)).RepeatsPrefix;
-        var exists = (isInside && drive!.HadNamesake) || Exists(root.Child(root.Names));
-        drive?.HadNamesake = exists;
-        _rootWithNamesake = exists ? root.ToString() : null;
-        return exists ? item : item with { Names = [.. item.Names.Skip(item.PrefixLength)] };
+        drive.HadNamesake = Exists(item.Root.Child(item.Root.Names));
+        return drive.HadNamesake ? item : item with { Names = [.. item.Names.Skip(item.PrefixLength)] };
     }
 
     /// <summary>PSDriveInfo is null for a piped item, and can be the drive of another argument.</summary>
     private KvDrive? DriveOf(ItemPath item)
     {
         var root = item.Root.ToString();
-        return PSDriveInfo?.Root == root
-            ? PSDriveInfo as KvDrive
-            : SessionState.Drive.GetAllForProvider(ProviderName)
-                .FirstOrDefault(drive => drive.Root == root) as KvDrive;
+        return PSDriveInfo is KvDrive current && current.RootPath == root
+            ? current
+            : SessionState.Drive.GetAllForProvider(ProviderName).OfType<KvDrive>()
+                .FirstOrDefault(drive => drive.RootPath == root);
     }
 
     /// <summary>Asks for confirmation, and names the whole key and the cluster.</summary>

@@ -318,6 +318,9 @@ Describe 'A new drive' -Tag Extended {
         It 'accepts the output of Convert-Path as a path and as a key' {
             $converted = Convert-Path kv:/c/x
             (Get-KvKey $converted).Key | Should -BeExactly "${Prefix}c/x"
+            (Get-KvKey "$(Convert-Path kv:/c)/" -Prefix).Key | Should -BeExactly "${Prefix}c/d/x", "${Prefix}c/x"
+            Get-KvKey "$(Convert-Path kv:/x)/" -Prefix | Should -BeNullOrEmpty
+            (Get-KvKey "$(Get-KvKey "${Prefix}c/x" | Split-Path)/d/x").Value | Should -BeExactly c/d/x
             Set-Location kv:/c/d
             Get-Content $converted | Should -BeExactly c/x
         }
@@ -343,9 +346,12 @@ Describe 'A new drive' -Tag Extended {
             Set-KvKey "$Prefix${Prefix}x" twin
             Remove-Item $path -Recurse
             Test-KvKey "$Prefix${Prefix}x" | Should -BeFalse
+            Remove-Item $path -Recurse -ErrorAction Ignore
             Get-Count | Should -Be ($Folders.Count + 1)
 
-            Remove-Item $path -Recurse
+            # The drive of a new connection has never had such a folder.
+            $null = Connect-KvCluster $endpoints -Drive fresh -Prefix $Prefix
+            Remove-Item "fresh:/$Prefix$_" -Recurse
             Get-Count | Should -Be 0
         }
 
@@ -354,6 +360,8 @@ Describe 'A new drive' -Tag Extended {
             { $items = Get-ChildItem "kv:/$Prefix"; 1, 2 | ForEach-Object { $items | Remove-Item -Recurse -ErrorAction Ignore } }
             { $item = Get-Item "kv:/$Prefix"; 1, 2 | ForEach-Object { Remove-Item $item -Recurse -ErrorAction Ignore } }
             { 1, 2 | ForEach-Object { Remove-Item "kv:/%72$($Prefix.Substring(1))" -Recurse -ErrorAction Ignore } }
+            { Remove-Item "kv:/${Prefix}c", "kv:/$Prefix*" -Recurse }
+            { Get-ChildItem kv:/ -Recurse | Where-Object Value -EQ twin | Remove-Item; Remove-Item "kv:/$Prefix*" -Recurse }
             { Set-Location "kv:/$Prefix"; 1, 2 | ForEach-Object { Remove-Item * -Recurse } }
         ) {
             Set-KvKey "$Prefix${Prefix}c" twin

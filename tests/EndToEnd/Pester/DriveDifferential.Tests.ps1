@@ -4,7 +4,8 @@
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
-    $endpoints = (Connect-SpecCluster).Endpoint
+    # One member answers the many small requests much faster than three.
+    $endpoints = (New-KvCluster single -Count 1 | Start-KvNode | Connect-KvCluster).Endpoint
     $ProgressPreference = $WarningPreference = 'SilentlyContinue'
 
     # A file and a folder cannot have the same name, so their names differ. One folder is named like the prefix.
@@ -110,7 +111,7 @@ BeforeAll {
     # Returns true for a command whose result differs on purpose.
     function Test-Difference($Command) {
         $path, $destination = $Command.Path, $Command.Destination
-        # If no item is named like the prefix, a path that starts with the prefix is a whole key.
+        # Until the drive has an item named like the prefix, a path that starts with the prefix is a whole key.
         if ($Prefix -and -not (Test-Folder app) -and ($path, $destination -match '^app(/|$)')) { return $true }
         # The root of a drive cannot be moved or removed, and its name is not that of the temporary folder.
         if (-not $path -and $Command.Name -notin 'Get-ChildItem', 'Test-Path', 'Resolve-Path') { return $true }
@@ -193,7 +194,10 @@ BeforeAll {
     }
 }
 
-AfterAll { Get-KvConnection | Disconnect-KvCluster }
+AfterAll {
+    Get-KvConnection | Disconnect-KvCluster
+    Remove-SpecCluster single
+}
 
 # In Windows PowerShell, a file does not convert to its full path.
 Describe 'A drive with the prefix "<Prefix>"' -Tag Extended, Core -ForEach @{ Prefix = '' }, @{ Prefix = 'app/' } {
@@ -223,10 +227,12 @@ Describe 'A drive with the prefix "<Prefix>"' -Tag Extended, Core -ForEach @{ Pr
             $actual = Invoke-In kv: $command
             Add-Folder $command
             $expected = Invoke-In $files $command
-            Set-Location $TestDrive
-            $expected += " | $([Collections.Generic.SortedSet[string]] [string[]] (@(Read-Tree) + $outside))"
-            $keys = foreach ($row in Get-KvKey) { "$($row.Key)=$($row.Value)" }
-            $actual += " | $([Collections.Generic.SortedSet[string]] [string[]] @($keys))"
+            if ($command.Name -notmatch '^(Get|Test|Resolve)-') {
+                Set-Location $TestDrive
+                $expected += " | $([Collections.Generic.SortedSet[string]] [string[]] (@(Read-Tree) + $outside))"
+                $keys = foreach ($row in Get-KvKey) { "$($row.Key)=$($row.Value)" }
+                $actual += " | $([Collections.Generic.SortedSet[string]] [string[]] @($keys))"
+            }
             if ($actual -cne $expected) {
                 $actual | Should -BeExactly $expected -Because "command $count is $($command | ConvertTo-Json -Compress) on $before"
             }

@@ -67,6 +67,14 @@ Describe 'An object as a path' {
         Get-State | Should -BeExactly 'logs=own logs.txt=own'
     }
 
+    It 'never includes the folder of the same name if it is a listed key' {
+        Set-KvKey app/logs own
+        $key = Get-ChildItem kv:/ | Where-Object { -not $_.PSIsContainer }
+        (Get-Item $key.PSParentPath).KeyPrefix | Should -BeExactly app/
+        $key | Move-Item -Destination kv:/moved/
+        Get-State | Should -BeExactly 'logs/old/1=logs/old/1 logs/today=logs/today moved/logs=own'
+    }
+
     It 'adds no column to the exports of keys' {
         $key = Get-KvKey app/logs/today
         "$($key | ConvertTo-Csv) $($key | ConvertTo-Json) $($key | Select-Object *)" | Should -Not -Match PSPath
@@ -106,9 +114,9 @@ Describe 'Copying and moving' {
         { Get-ChildItem kv:/jobs | Move-Item -Destination kv:/archive/ }
         { Copy-Item kv:/jobs/* kv:/archive/ -Recurse; Remove-Item kv:/jobs -Recurse }
     ) {
-        Reset-Keys jobs/0/x jobs/1 jobs/2
+        Reset-Keys jobs/0/x jobs/1 jobs/2/x
         & $_
-        Get-State | Should -BeExactly 'archive/0/x=jobs/0/x archive/1=jobs/1 archive/2=jobs/2'
+        Get-State | Should -BeExactly 'archive/0/x=jobs/0/x archive/1=jobs/1 archive/2/x=jobs/2/x'
     }
 
     It 'does not let one item overwrite another: <_>' -ForEach @(
@@ -129,6 +137,12 @@ Describe 'Copying and moving' {
         Reset-Keys a b
         { Get-ChildItem kv:/ | Rename-Item -NewName c -Force } | Should-FailOnce KvConflict
         Get-State | Should -BeExactly 'b=b c=a'
+    }
+
+    It 'does not rename a piped item over a later item' {
+        Reset-Keys 1 2
+        { Get-ChildItem kv:/ | Rename-Item -NewName { [int] $_.Name + 1 } -Force } | Should-FailOnce KvConflict
+        Get-State | Should -BeExactly '1=1 3=2'
     }
 
     It 'lets a later command overwrite a key with -Force' {
@@ -180,6 +194,8 @@ Describe 'Filters' {
         @{ Written = 'a.txt password'; Command = { Copy-Item kv:/dev kv:/prod -Recurse -Exclude sub } }
         @{ Written = 'a.txt'; Command = { Copy-Item kv:/dev/a.txt, kv:/dev/password kv:/prod/ -Exclude password } }
         @{ Written = 'a.txt'; Command = { Move-Item kv:/dev/a.txt, kv:/dev/password kv:/prod/ -Include *.txt } }
+        @{ Written = 'a.txt'; Command = { Set-Item kv:/prod/a.txt, kv:/prod/password 1 -Exclude password } }
+        @{ Written = 'a.txt'; Command = { Set-Content kv:/prod/a.txt 1 -Exclude password } }
         @{ Written = 'a.txt'; Command = { Set-Content -LiteralPath kv:/prod/a.txt, kv:/prod/password 1 -Exclude password } }
     ) {
         & $Command

@@ -97,6 +97,7 @@ Describe 'An object from another cluster' -Tag Extended {
         { New-KvOperation Put $key new | Invoke-KvTransaction }
         { Remove-KvKey -LiteralKey $key }
         { Copy-KvKey $key tmp/b }
+        { Remove-KvKey (Convert-Path dev:/tmp/a) }
         { $key | New-KvOperation Remove | Invoke-KvTransaction }
         { Watch-KvKey tmp/a -IncludeSnapshot -First 1 -Connection $dev | Remove-KvKey }
         { Remove-KvUser (Get-KvUser -Connection $dev) }
