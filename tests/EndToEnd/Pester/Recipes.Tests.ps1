@@ -108,6 +108,11 @@ Describe 'The recipes' {
         ./7.ps1 ls | Should -Contain 7.ps1
     }
 
+    It 'pass the items of a list as separate arguments' -Tag Unix {
+        $list = 'x', 'y'
+        ./7.ps1 printf '<%s>' $list z | Should -BeExactly '<x><y><z>'
+    }
+
     It 'work with pwsh -File: <_>' -Tag Core, Extended -ForEach '1.ps1 begin 43;1.ps1 deploy 43;1.ps1 end 43', '2.ps1 -Booted', '4.ps1', '8.ps1 -List' {
         foreach ($command in $_.Split(';')) { Invoke-File $command.Split(' ') | Select-Object -Last 1 | Should -Be 'exit 0' }
     }
