@@ -27,7 +27,8 @@ public sealed class GetKvNodeCommand : KvCommandBase
     /// <summary>PowerShell also converts a piped row that only supplies -Path to a name, such as
     /// "@{Folder=x}". No node can have that name.</summary>
     private bool HasRowAsName =>
-        Path is not null && Name is { Length: 1 } names && names[0].StartsWith("@{", StringComparison.Ordinal);
+        Path is not null && Name is { Length: 1 } names
+        && names[0].StartsWith("@{", StringComparison.Ordinal);
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try((object?)Path ?? Name, () =>

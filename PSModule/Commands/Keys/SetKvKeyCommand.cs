@@ -90,7 +90,9 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>Set if Import-Csv read the piped object from a file of Export-KvKey.</summary>
     private string? EscapeMark =>
-        _isValuePiped && Value is { BaseObject: PSCustomObject } row ? row.Properties[FormulaEscape.Column]?.Value as string : null;
+        _isValuePiped && Value is { BaseObject: PSCustomObject } row
+            ? row.Properties[FormulaEscape.Column]?.Value as string
+            : null;
 
     /// <inheritdoc/>
     protected override void BeginProcessing()

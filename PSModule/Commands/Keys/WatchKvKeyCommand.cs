@@ -114,7 +114,8 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         if (Key is not null && !Prefix)
         {
             // A watch of such a key would never emit anything and give no hint.
-            Key.Where((_, i) => ranges[i].IsSingle).Select(KeyAdvice.ForOne).OfType<string>().ToList().ForEach(WriteWarning);
+            Key.Where((_, i) => ranges[i].IsSingle).Select(KeyAdvice.ForOne).OfType<string>()
+                .ToList().ForEach(WriteWarning);
         }
     });
 

@@ -24,7 +24,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("system", 15, "tests that need root: networks, disks and services",
             "etcd compiler system machines", "Tier=system&Tier!=chart"),
         new("long", 3, "long variants, and the properties with a random seed", Filter: "Tier=long"),
-        new("shells", 10, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
+        new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
         new("remoting", 35, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
         new("chart", 15, "the Helm chart, and logins of pods", "compiler system kubernetes", "Tier=chart"),
