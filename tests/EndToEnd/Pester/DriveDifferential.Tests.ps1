@@ -199,8 +199,8 @@ AfterAll {
     Remove-SpecCluster single
 }
 
-# In Windows PowerShell, a file does not convert to its full path.
-Describe 'A drive with the prefix "<Prefix>"' -Tag Extended, Core -ForEach @{ Prefix = '' }, @{ Prefix = 'app/' } {
+# In Windows PowerShell, a file does not convert to its full path. Under Wine, the commands take too long.
+Describe 'A drive with the prefix "<Prefix>"' -Tag Extended, Core, NotOnWine -ForEach @{ Prefix = '' }, @{ Prefix = 'app/' } {
     BeforeAll {
         $null = Connect-KvCluster $endpoints
         $null = New-PSDrive kv KvStore $Prefix
