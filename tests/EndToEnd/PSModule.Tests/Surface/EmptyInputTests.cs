@@ -10,11 +10,21 @@ namespace PSModule.Tests.Surface;
 
 [Collection(nameof(Sandbox))]
 [Trait("Needs", "linux")]
-public sealed class EmptyInputTests(Sandbox sandbox) : IClassFixture<Sandbox>
+public sealed class EmptyInputTests : IAsyncLifetime, IDisposable
 {
     private const string Inputs = "$null, '', @(), @($null), @('')";
 
+    /// <summary>Each case has its own session. A session remembers the nodes that Start-KvNode has tried to
+    /// start, and Wait-KvCluster would wait for those nodes.</summary>
+    private readonly Sandbox _sandbox = new();
+
     public static TheoryData<string> Names => [.. Commands.Types.Keys];
+
+    public Task InitializeAsync() => _sandbox.InitializeAsync();
+
+    public Task DisposeAsync() => _sandbox.DisposeAsync();
+
+    public void Dispose() => _sandbox.Dispose();
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -22,14 +32,14 @@ public sealed class EmptyInputTests(Sandbox sandbox) : IClassFixture<Sandbox>
     {
         var command = Commands.Imported[name];
         var call = Sandbox.Call(command);
-        sandbox.Reset();
+        _sandbox.Reset();
         List<string> faults = [];
         foreach (var set in command.ParameterSets)
         {
-            var valid = sandbox.Arguments(set);
+            var valid = _sandbox.Arguments(set);
 
             // If the other arguments were invalid, no input would reach the cmdlet.
-            Assert.DoesNotContain(sandbox.Run(call, valid).Errors, static e => e.Exception is not KvException);
+            Assert.DoesNotContain(_sandbox.Run(call, valid).Errors, static e => e.Exception is not KvException);
             foreach (var parameter in Sandbox.Own(set))
             {
                 var others = new Hashtable(valid);
@@ -48,7 +58,8 @@ public sealed class EmptyInputTests(Sandbox sandbox) : IClassFixture<Sandbox>
     /// <summary>Without try, a refused connection or lock would end the loop.</summary>
     private IEnumerable<ErrorRecord> ErrorsOfAllInputs(string script, Hashtable others)
     {
-        var result = sandbox.Run($"foreach ($empty in {Inputs}) {{ try {{ {script} }} catch {{ $_ }} }}", others);
+        var result = _sandbox.Run(
+            $"foreach ($empty in {Inputs}) {{ try {{ {script} }} catch {{ $_ }} }}", others);
         return result.Errors.Concat(result.Output.Select(static item => item?.BaseObject).OfType<ErrorRecord>());
     }
 
