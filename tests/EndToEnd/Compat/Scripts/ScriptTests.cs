@@ -160,7 +160,8 @@ public sealed class ScriptTests
           echo '. ./tests/Support/Harness/patience.ps1'
           documented docs/powershell.md 'New-KvCluster -Count'
           echo 'Get-KvNode | Start-KvNode | Wait-KvCluster; Connect-KvCluster'
-          for text in Import-Csv -Drive -IfModRevision Invoke-KvTransaction Use-KvLock Export-KvKey -IfAbsent Save-KvSnapshot; do
+          for text in Import-Csv -Drive -IfModRevision Invoke-KvTransaction Use-KvLock \
+            Export-KvKey -IfAbsent Save-KvSnapshot; do
             documented docs/powershell.md $text
           done
         } >page.ps1
