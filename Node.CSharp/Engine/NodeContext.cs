@@ -30,6 +30,8 @@ internal sealed record NodeContext(
 
     public Arrivals Arrivals { get; } = new(Host.Clock);
 
+    public StatusWarnings Warnings { get; } = new();
+
     /// <summary>Records the inputs of the Raft loop; null if recording is disabled.</summary>
     public Recorder? Recorder { get; init; }
 

@@ -19,7 +19,8 @@ namespace Kv.Node.Api.Maintenance;
 /// <summary>Handles the Maintenance service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
 internal sealed class MaintenanceCalls(
     ReplicatedStore store, RaftLoop loop, Leadership leadership, LeadershipTransfer transfer, StoreQuota quota, KeySpaceHashes hashes,
-    EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers)
+    EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers,
+    NodeContext node)
 {
     public ValueTask<StatusResponse> StatusAsync(StatusRequest request, Caller caller, CallToken token)
     {
@@ -46,6 +47,7 @@ internal sealed class MaintenanceCalls(
             },
             EqualToEtcdAt = state.Etcd is null ? 0 : comparison.EqualAt,
         };
+        response.Warnings.Add(node.Warnings.Current);
         foreach (var (member, kind) in state.Alarms)
         {
             response.Errors.Add($"memberID:{member} alarm:{Alarms.NameOf(kind)} ");
