@@ -37,6 +37,10 @@ internal sealed class HealthMonitor(
     /// <summary>True if this member's data is damaged and must not be served.</summary>
     public bool IsFenced => store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt);
 
+    /// <summary>False if this member's disk is too full, or if its data is damaged or incomplete. Any thread
+    /// may read this.</summary>
+    public bool IsFitToLead => !IsTooFullToLead && !IsFenced && ValueProblem is null;
+
     /// <summary>Why the disk makes this member reject writes; null if it does not.</summary>
     public string? DiskProblem =>
         log.Shortage?.Message ?? values.Reserve.Problem ?? FullDisk;
@@ -54,6 +58,8 @@ internal sealed class HealthMonitor(
     public TimeSpan CommitWait => loop.State.UncommittedTicks * node.Options.HeartbeatInterval;
 
     public CancellationToken Fence => _fence.Token;
+
+    private bool IsTooFullToLead => log.Shortage is not null || store.IsTooFullToLead;
 
     /// <summary>Describes a stall that makes this member unhealthy; null if there is none.</summary>
     public string? DescribeStall() => DescribeStall(UnhealthyAfter) ?? DescribeCommitWait();
@@ -79,8 +85,7 @@ internal sealed class HealthMonitor(
         CheckDisk();
         CheckData();
         CheckProgress();
-        var isDiskFull = _shortage is not null || store.IsTooFullToLead;
-        if (Handover.IsNeeded(loop.State, isDiskFull, isDamaged: IsFenced))
+        if (Handover.IsNeeded(loop.State, IsTooFullToLead, isDamaged: IsFenced))
         {
             _handingOver.Start(transfer.HandOverAsync);
         }
