@@ -26,6 +26,7 @@ internal sealed class EtcdLink : IPeerLink
     private readonly EtcdOutlet _appends;
     private readonly EtcdOutlet _others;
     private readonly PeerQueue _posts;
+    private readonly EtcdReadContexts _reads = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim[] _wakes = [new(0, 1), new(0, 1)];
     private readonly Task _running;
@@ -83,6 +84,7 @@ internal sealed class EtcdLink : IPeerLink
 
     public void Send(Message message)
     {
+        message = _reads.ToEtcd(message);
         var outlet = message.Body.IsAppend ? _appends : _others;
         var isLarge = message.Body.IsPropose && MessageSize.Estimate(message) > StreamedProposalBytesMax;
         if ((isLarge || !outlet.TrySend(message)) && !_posts.TryAdd(message))
@@ -130,7 +132,8 @@ internal sealed class EtcdLink : IPeerLink
     /// <summary>Handles a message received from the peer by stream or request.</summary>
     public void Deliver(Protos.Raft.Message wire)
     {
-        if (wire.To == _options.MemberId && EtcdMessages.FromEtcd(wire) is { } message)
+        if (wire.To == _options.MemberId && EtcdMessages.FromEtcd(wire) is { } received
+            && _reads.FromEtcd(received) is { } message)
         {
             _handler.Received(message);
         }
