@@ -150,6 +150,42 @@ let private secondRead = {
         Goals = [ Election; ServedRead ]
 }
 
+/// A heartbeat response from a finished round arrives during the next round, after the leader was replaced.
+/// The delayed response takes one place in the network, and the election needs another.
+let private lateHeartbeat = {
+    three with
+        Name = "late-heartbeat"
+        PreVote = false
+        Chances = [ at 1 Read; at 1 Read; at 2 Timeout ]
+        Goals = [ Election; ServedRead ]
+}
+
+/// Member 1 leads again in term 2, and numbers its rounds from 1 again. The heartbeat of its first round in
+/// term 1 is still on its way to member 3.
+let private reelected = {
+    three with
+        Name = "reelected"
+        PreVote = false
+        Start =
+            led
+            @ [ Do(1, Read); Pass(1, 2); Pass(2, 1) ]
+            @ [ Do(1, Crash 0); Do(2, Crash 0); Do(1, Timeout) ]
+            @ List.concat (List.replicate 3 [ Pass(1, 2); Pass(2, 1) ])
+        Chances = [ at 1 Read; at 2 Timeout ]
+        Goals = [ Election; ServedRead ]
+}
+
+/// The leader loses an entry in a crash, and writes another one at that index in its next term. A follower's
+/// confirmation of the lost entry is still on its way.
+let private lateAcceptance = {
+    three with
+        Name = "late-acceptance"
+        PreVote = false
+        Chances = [ at 1 (Write 1); crash [ 1 ]; at 1 Timeout ]
+        SlowDisks = [ 1 ]
+        Goals = [ Election; Commit ]
+}
+
 /// The response to an abandoned round must not release a later reader.
 let private lateResponse = {
     three with
@@ -394,6 +430,9 @@ let short = [
     divergedLogs
     reads
     secondRead
+    lateHeartbeat
+    reelected
+    lateAcceptance
     lateResponse
     twoReads
     transfer

@@ -37,6 +37,7 @@ type Member(id: NodeId, disk: VirtualDisk, rng: SplitMix, around: Surroundings) 
     let mutable sequence = 0UL
     let mutable incarnation = 0
     let mutable isLoopScheduled = false
+    let mutable pausedUntil = 0L
 
     let event (kind: TraceKind) (a: uint64<'a>) (b: uint64<'b>) (c: uint64<'c>) =
         trace.Event(around.Queue.Now, id, kind, a, b, c)
@@ -119,7 +120,12 @@ type Member(id: NodeId, disk: VirtualDisk, rng: SplitMix, around: Surroundings) 
     member this.OnTick() =
         let skew = if options.TickSkewed then int (id % 3UL<node>) - 1 else 0
         schedule (int Time.unitsPerTick + skew) (SimEvent.Tick(id, incarnation))
-        this.Enqueue Input.Tick
+
+        if around.Queue.Now >= pausedUntil then
+            this.Enqueue Input.Tick
+
+    /// The member gets no ticks until the given time, so a leader does not notice that it lacks a quorum.
+    member _.StopTicks(until: int64) = pausedUntil <- until
 
     member this.OnReceived(message: Message) =
         event TraceKind.Receive message.From (uint64 (Body.tag message.Body)) message.Term

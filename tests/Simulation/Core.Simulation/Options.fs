@@ -73,6 +73,7 @@ type SimOptions = {
     // Crashes and disks.
     CrashPermille: int
     CrashAllPermille: int
+    PausePermille: int
     RestartTicksMax: int
     PersistUnitsMax: int
     PersistStallPermille: int
@@ -110,6 +111,8 @@ module SimOptions =
         let rng = SplitMix(seed ^^^ 0x6b76_73696dUL)
         let electionTicks = rng.Between(4, 12)
         let voters = rng.Pick [| 1; 2; 3; 3; 3; 3; 4; 5; 5; 5; 6; 7 |]
+        // Pauses have their own seeds, so that the seeds of the corpus keep their runs.
+        let hasPauses = seed % 8UL = 6UL
 
         {
             Seed = seed
@@ -142,6 +145,7 @@ module SimOptions =
             EncodesMessages = rng.Chance 300
             CrashPermille = sometimes rng 70 1 20
             CrashAllPermille = sometimes rng 30 1 6
+            PausePermille = (if hasPauses then rng.Between(20, 100) else 0)
             RestartTicksMax = rng.Between(1, 60)
             PersistUnitsMax = rng.Pick [| 0; 1; 5; 20; 60 |]
             PersistStallPermille = sometimes rng 30 1 30
@@ -157,7 +161,11 @@ module SimOptions =
             ProposePermille = rng.Between(50, 900)
             ProposeBurstMax = rng.Pick [| 1; 1; 4; 16 |]
             PayloadBytesMax = rng.Pick [| 8; 32; 200 |]
-            ReadPermille = sometimes rng 60 10 400
+            ReadPermille =
+                if hasPauses then
+                    rng.Between(300, 1000)
+                else
+                    sometimes rng 60 10 400
             ChangePermille = sometimes rng 60 5 60
             TransferPermille = sometimes rng 40 1 30
             CampaignPermille = sometimes rng 20 1 10

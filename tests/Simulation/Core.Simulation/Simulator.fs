@@ -30,9 +30,11 @@ module Simulator =
         let faults = Faults world
         let workload = Workload world
         let liveness = Liveness(world, workload)
+        let pauses = Pauses world
 
         for _ in 1 .. world.Options.SafetyTicks do
             faults.Tick()
+            pauses.Tick()
             workload.Tick()
             world.RunTick()
 
