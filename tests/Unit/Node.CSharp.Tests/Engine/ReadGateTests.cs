@@ -12,6 +12,8 @@ namespace Kv.Node.Tests.Engine;
 
 public sealed class ReadGateTests
 {
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
     [Fact]
     public void A_late_response_completes_the_read()
     {
@@ -27,6 +29,62 @@ public sealed class ReadGateTests
 
         Assert.True(read.IsCompletedSuccessfully);
         Assert.Equal(1, reads.Slow);
+    }
+
+    [Fact]
+    public void A_reader_that_arrives_during_a_round_is_not_released_by_that_round()
+    {
+        var (reads, applier) = Start(new ManualClock());
+        var earlier = reads.JoinAsync();
+        var context = reads.TryStartRound();
+        var later = reads.JoinAsync();
+        Assert.Equal(0UL, reads.TryStartRound());
+
+        reads.Release(context, 0, applier);
+        var next = reads.TryStartRound();
+        reads.Release(context, 0, applier);
+
+        Assert.Equal((true, false), (earlier.IsCompletedSuccessfully, later.IsCompleted));
+        reads.Release(next, 0, applier);
+        Assert.True(later.IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public void The_response_to_a_round_that_timed_out_releases_no_later_read_or_renewal()
+    {
+        var clock = new ManualClock();
+        var (reads, applier) = Start(clock);
+        var abandoned = reads.JoinAsync();
+        var context = reads.TryStartRound();
+        clock.Advance(Timeout);
+        reads.Tick();
+        Assert.NotNull(abandoned.Exception);
+        var (read, renewal) = (reads.JoinAsync(), reads.ConfirmAsync(() => true));
+        var next = reads.TryStartRound();
+
+        reads.Release(context, 0, applier);
+
+        Assert.Equal((false, false), (read.IsCompleted, renewal.IsCompleted));
+        reads.Release(next, 0, applier);
+        Assert.True(read.IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public void The_response_to_an_earlier_process_releases_no_read_even_if_the_clock_has_not_advanced()
+    {
+        var clock = new ManualClock();
+        var (before, _) = Start(clock);
+        _ = before.JoinAsync();
+        var context = before.TryStartRound();
+        var (restarted, applier) = Start(clock);
+        var read = restarted.JoinAsync();
+        var next = restarted.TryStartRound();
+
+        restarted.Release(context, 0, applier);
+
+        Assert.False(read.IsCompleted);
+        restarted.Release(next, 0, applier);
+        Assert.True(read.IsCompletedSuccessfully);
     }
 
     [Fact]
@@ -67,5 +125,13 @@ public sealed class ReadGateTests
 
         applying.Join();
         Assert.Equal(0, missed);
+    }
+
+    private static (ReadGate Reads, Applier Applier) Start(TimeProvider clock)
+    {
+        var (mailbox, host) = (new Mailbox(), HostServices.OfProcess with { Clock = clock });
+        var reads = new ReadGate(mailbox, host, Timeout, slowAfter: Timeout);
+        var proposals = new ProposalTable(host, Timeout);
+        return (reads, new Applier(TestNode.Context(), StoreState.Create(1, []), mailbox, proposals, reads));
     }
 }

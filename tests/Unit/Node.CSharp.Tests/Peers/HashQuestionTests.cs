@@ -35,6 +35,13 @@ public sealed class HashQuestionTests
             new KeySpaceHash(9, 2, 7), await HashQuestion.AskAsync(_ => Task.FromResult(answers.Dequeue()), 7, TimeProvider.System, default));
     }
 
+    [Theory]
+    [InlineData(2, 7, true)]
+    [InlineData(2, 6, false)]
+    [InlineData(1, 7, false)]
+    public void Only_hashes_of_the_same_revisions_are_compared(long compacted, long revision, bool expected) =>
+        Assert.Equal(expected, new KeySpaceHash(9, 2, 7).IsComparable(new KeySpaceHash(8, compacted, revision)));
+
     [Fact]
     public async Task No_answer_is_none() => Assert.Null(
         await HashQuestion.AskAsync(_ => Task.FromResult(new HashAnswer(null, IsFuture: false)), 7, TimeProvider.System, default));
