@@ -16,6 +16,7 @@ internal sealed class Writer : IAsyncDisposable
     private readonly IReadOnlyList<string> _urls;
     private readonly string _prefix;
     private readonly int _valueBytes;
+    private readonly TimeSpan _patience;
     private readonly Func<HttpMessageHandler>? _transport;
 
     /// <param name="urls">The members. Each client uses one, and moves to the next after a failure.</param>
@@ -23,10 +24,13 @@ internal sealed class Writer : IAsyncDisposable
     /// <param name="clients">The number of clients.</param>
     /// <param name="valueBytes">The size of a value, which begins with its key.</param>
     /// <param name="transport">Creates the message handler of a client; null for the default.</param>
+    /// <param name="patience">How long a client waits for a write. The default of 2 s lets it leave a failed member
+    /// soon, but a busy machine also exceeds that.</param>
     public Writer(
         IReadOnlyList<string> urls, string prefix, int clients = 4, int valueBytes = 0,
-        Func<HttpMessageHandler>? transport = null)
+        Func<HttpMessageHandler>? transport = null, TimeSpan? patience = null)
     {
+        _patience = patience ?? TimeSpan.FromSeconds(2);
         (_urls, _prefix, _valueBytes, _transport) = (urls, prefix, valueBytes, transport);
         AddClients(clients);
     }
@@ -34,14 +38,13 @@ internal sealed class Writer : IAsyncDisposable
     /// <summary>The keys and values of all acknowledged writes.</summary>
     public ConcurrentDictionary<string, string> Acknowledged { get; } = new();
 
-    /// <summary>The number of writes with an unknown outcome.</summary>
-    public int Failures => Volatile.Read(ref _failures);
+    /// <summary>The errors of the writes with an unknown outcome, and how often each occurred.</summary>
+    public ConcurrentDictionary<string, int> Failures { get; } = new();
 
     private readonly Lock _stalls = new();
     private TimeSpan _longestStall;
     private TimeSpan _longestWait;
     private long _lastAcknowledgedAt;
-    private int _failures;
 
     /// <summary>Adds clients.</summary>
     public void AddClients(int count)
@@ -107,16 +110,16 @@ internal sealed class Writer : IAsyncDisposable
             try
             {
                 await new KV.KVClient(channels[at % channels.Length]).PutAsync(
-                    request, deadline: DateTime.UtcNow.AddSeconds(2));
+                    request, deadline: DateTime.UtcNow + _patience);
                 Acknowledged[key] = value;
                 var now = Stopwatch.GetTimestamp();
                 Note(acknowledgedAt, now);
                 acknowledgedAt = now;
             }
-            catch (RpcException)
+            catch (RpcException error)
             {
                 // The outcome is unknown, so the value may be present or missing later.
-                Interlocked.Increment(ref _failures);
+                Failures.AddOrUpdate($"{error.StatusCode}: {error.Status.Detail}", 1, (_, count) => count + 1);
                 at++;
             }
         }

@@ -32,7 +32,8 @@ public sealed class TlsTests : IDisposable
         using var cluster = TestCluster.PlanSecure(3, TestCertificates.Flags(node.Certificate, node.Key, bundle));
         await cluster.StartAllAsync();
         using var newer = new TestCertificates(_directory, "newer");
-        var writer = new Writer([.. cluster.Nodes.Select(n => n.ClientUrl)], "k/", transport: () => new SocketsHttpHandler
+        string[] urls = [.. cluster.Nodes.Select(n => n.ClientUrl)];
+        var writer = new Writer(urls, "k/", patience: Eventually.Patience, transport: () => new SocketsHttpHandler
         {
             SslOptions = new SslClientAuthenticationOptions
             {
@@ -53,7 +54,7 @@ public sealed class TlsTests : IDisposable
             await writer.WaitForMoreAsync(50);
         }
 
-        Assert.Equal(0, writer.Failures);
+        Assert.Empty(writer.Failures);
         foreach (var member in cluster.Nodes)
         {
             member.Kill();
