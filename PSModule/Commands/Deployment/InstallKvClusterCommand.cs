@@ -17,6 +17,13 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
     [ValidateNotNull]
     public PSCredential Credential { get; set; } = PSCredential.Empty;
 
+    /// <summary>The machines that should lead whenever one of them can, by the computer names of their sessions. By
+    /// default, all new machines are equal.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    [AllowEmptyCollection]
+    public string[]? PreferredLeader { get; set; }
+
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
@@ -29,7 +36,7 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
 
     private protected override object? Run(Fleet fleet, Inspection inspection)
     {
-        var request = ReadSetup();
+        var request = ReadSetup() with { Leaders = PreferredLeaders.Of(PreferredLeader) };
         var facts = inspection.ForSetup(request, settles: false);
         var plan = InstallPlan.For(facts, request, Credential.GetNetworkCredential().Password);
         var ready = facts.Ready.FirstOrDefault(machine => machine.Members is not null);

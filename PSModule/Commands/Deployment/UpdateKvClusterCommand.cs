@@ -34,6 +34,13 @@ public sealed class UpdateKvClusterCommand : RolloutCommandBase
     [ValidateNotNullOrEmpty]
     public string[]? IdentityFile { get; set; }
 
+    /// <summary>The machines that should lead whenever one of them can, by the computer names of their sessions. The other
+    /// machines lose their priority. An empty list makes all machines equal.</summary>
+    [Parameter]
+    [ValidateNotNull]
+    [AllowEmptyCollection]
+    public string[]? PreferredLeader { get; set; }
+
     private protected override object? Run(Fleet fleet, Inspection inspection)
     {
         var changes = SettingChanges.Read(Setting);
@@ -53,6 +60,7 @@ public sealed class UpdateKvClusterCommand : RolloutCommandBase
         {
             HasNodePath = NodePath is not null,
             RestartsAll = Restart,
+            Leaders = PreferredLeaders.Of(PreferredLeader),
             Identity = IdentityFile is null ? null : new(Array.ConvertAll(IdentityFile, FullPath)),
             Snapshot = NoSnapshot ? null : snapshot,
             SnapshotExists = File.Exists(snapshot),

@@ -15,6 +15,8 @@ internal sealed record SetupRequest(
     IReadOnlyDictionary<string, string?> Changes,
     string? DataDirectory = null)
 {
+    public PreferredLeaders? Leaders { get; init; }
+
     public string? DataDirectoryOf(ClusterFacts facts, MachineFacts machine) =>
         DataDirectory?.Replace('\\', '/').TrimEnd('/')
         ?? (ModelFor(facts, machine) is { } model && model.System == machine.System
@@ -25,6 +27,7 @@ internal sealed record SetupRequest(
     public Installation[] Missing(ClusterFacts facts)
     {
         Require.Ownership(facts);
+        Leaders?.Check(facts, Changes);
         var complete = facts.Current.Where(m => m.IsInstalled).ToList();
         var oldest = complete.Min(m => m.Version);
         Installation[] missing = [.. facts.Machines.Except(complete).Select(m => InstallationOf(facts, m))];
@@ -42,7 +45,10 @@ internal sealed record SetupRequest(
     }
 
     public bool IsIgnoredBy(MachineFacts machine) =>
-        Changes.Any(change => machine.Settings?[change.Key] != change.Value);
+        ChangesFor(machine).Any(change => machine.Settings?[change.Key] != change.Value);
+
+    private IReadOnlyDictionary<string, string?> ChangesFor(MachineFacts machine) =>
+        Leaders?.AddTo(Changes, machine) ?? Changes;
 
     /// <summary>A new machine follows a member, preferably one with the same kind of paths.</summary>
     private static MachineFacts? ModelFor(ClusterFacts facts, MachineFacts machine) => facts.Current
@@ -56,12 +62,12 @@ internal sealed record SetupRequest(
         var keepsSettings = machine.Settings is not null && !facts.Returned.Contains(machine);
         var settings = keepsSettings ? machine.Settings! : SettingsLike(model, facts, machine);
         var backup = model?.Backup ?? BackupTarget.None;
-        return new(machine, Programs(machine), settings.With(Changes))
+        return new(machine, Programs(machine), settings.With(ChangesFor(machine)))
         {
             Key = facts.Current.Select(m => m.Key).FirstOrDefault(key => key is not null),
             IdentityFiles = (model ?? machine).IdentityFiles,
             Backup = keepsSettings ? backup with { Key = machine.Backup.Key ?? backup.Key } : backup,
-            Changes = [.. Changes.Keys],
+            Changes = [.. ChangesFor(machine).Keys],
         };
     }
 
@@ -79,7 +85,9 @@ internal sealed record SetupRequest(
             settings = settings.With(key, machine.Settings?[key]);
         }
 
+        // A priority depends on where a machine is, so it is never copied from another machine.
         return settings.Joining(machine.Host, facts.Hosts.Concat(model?.RecordedMembers ?? []))
+            .With(PreferredLeaders.Key, machine.Settings?[PreferredLeaders.Key])
             .With("data-dir", machine.Settings?["data-dir"] ?? DataDirectoryOf(facts, machine));
     }
 

@@ -17,10 +17,15 @@ internal sealed record UpdateRequest(
 
     public IdentityFiles? Identity { get; init; }
 
+    public PreferredLeaders? Leaders { get; init; }
+
     /// <summary>Where to save a snapshot first, or null.</summary>
     public string? Snapshot { get; init; }
 
     public bool SnapshotExists { get; init; }
+
+    public IReadOnlyDictionary<string, string?> ChangesFor(MachineFacts machine) =>
+        Leaders?.AddTo(Changes, machine) ?? Changes;
 }
 
 /// <summary>Restarts one member at a time with new programs or settings.</summary>
@@ -29,6 +34,7 @@ internal static class UpdatePlan
     public static Plan For(ClusterFacts facts, UpdateRequest request)
     {
         Require.Manageable(facts);
+        request.Leaders?.Check(facts, request.Changes);
         var all = Array.ConvertAll(
             facts.Machines, m => InstallationOf(m, request, KeepsPrograms(m, request)));
         var restarts = Restarts(facts, all, request.RestartsAll);
@@ -82,10 +88,10 @@ internal static class UpdatePlan
         new(
             machine,
             keepsPrograms ? null : request.Programs(machine),
-            machine.Settings!.With(request.Changes))
+            machine.Settings!.With(request.ChangesFor(machine)))
         {
             IsUpdate = true,
-            Changes = [.. request.Changes.Keys],
+            Changes = [.. request.ChangesFor(machine).Keys],
             IdentityFiles = request.Identity?.For(machine) ?? machine.IdentityFiles,
         };
 
@@ -158,7 +164,7 @@ internal static class UpdatePlan
         return request.RestartsAll
             || changesRules
             || (request.Programs(machine).Version is { } own
-                && (own < installed || (own == installed && request.Changes.Count > 0)));
+                && (own < installed || (own == installed && request.ChangesFor(machine).Count > 0)));
     }
 
     private static IEnumerable<string> Warnings(ClusterFacts facts, UpdateRequest request)
@@ -169,6 +175,11 @@ internal static class UpdatePlan
         {
             yield return $"The machines keep Kv {newer.Version}, because this computer has only "
                 + $"{request.Programs(newer).Version}. To downgrade, specify -NodePath.";
+        }
+
+        if (request.Leaders is not null && !HasAllVoters(facts))
+        {
+            yield return "Members that were left out keep their leader priority.";
         }
 
         if (request.Identity is not null && !HasAllVoters(facts))

@@ -14,15 +14,17 @@ AfterAll {
 Describe 'One machine' {
     It 'is installed and updated' {
         Copy-Program a
-        $null = Install-KvCluster short $machine -Credential $root | Connect-KvCluster
+        $null = Install-KvCluster short $machine -Credential $root -PreferredLeader a | Connect-KvCluster
+        (Get-KvMember).LeaderPriority | Should -Be 1
         Set-KvKey greeting hello
         $start = Get-Start a
-        $cluster = Update-KvCluster short $machine -Setting @{ 'max-txn-ops' = 200 }
+        $cluster = Update-KvCluster short $machine -Setting @{ 'max-txn-ops' = 200 } -PreferredLeader @()
         $cluster.Changed | Should -Be a
         $cluster.SnapshotPath | Should -Exist
         Get-Start a | Should -Not -Be $start
         "$env:MACHINES/a/etc/kvnode/kvnode.yaml" | Should -FileContentMatch '^max-txn-ops: 200'
         $null = $cluster | Connect-KvCluster -Credential $root
         Assert-Cluster a
+        (Get-KvMember).LeaderPriority | Should -Be 0
     }
 }

@@ -45,6 +45,53 @@ public sealed class PlanTests
     public void An_update_takes_failed_members_first_and_the_leader_last(string machines, string expected) =>
         Assert.Matches(expected, Outcome(() => UpdatePlan.For(Cluster(machines), Update)));
 
+    [Fact]
+    public void Preferred_leaders_get_a_priority_and_only_the_machines_that_change_restart()
+    {
+        var facts = Cluster("ready ready ready ready");
+        foreach (var i in new[] { 0, 2 })
+        {
+            var settings = facts.Machines[i].Settings!.With("leader-priority", "1");
+            facts.Machines[i] = facts.Machines[i] with { Settings = settings };
+        }
+
+        string Staged(params string[] names)
+        {
+            var request = new UpdateRequest(Update.Programs, Setup.Changes) { Leaders = new(names) };
+            return PrioritiesOf(UpdatePlan.For(facts, request));
+        }
+
+        Assert.Equal("b=1 c=", Staged("A", "b"));
+        Assert.Equal("a= c=", Staged());
+        Assert.Equal("", Staged("a", "c"));
+    }
+
+    [Fact]
+    public void A_new_machine_has_a_priority_only_if_it_is_preferred()
+    {
+        var facts = Cluster("ready new new");
+        var settings = facts.Machines[0].Settings!.With("leader-priority", "1");
+        facts.Machines[0] = facts.Machines[0] with { Settings = settings };
+
+        Assert.Equal("b= c=", PrioritiesOf(InstallPlan.For(facts, Setup, "pw")));
+        Assert.Equal("b=1 c=", PrioritiesOf(InstallPlan.For(facts, Setup with { Leaders = new(["a", "b"]) }, "pw")));
+        Assert.Contains(
+            InstallPlan.For(facts, Setup with { Leaders = new(["b"]) }, "pw").Warnings,
+            warning => warning.StartsWith("a: other programs or settings", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_preferred_leader_must_be_one_of_the_sessions()
+    {
+        const string Refusal = "refused -PreferredLeader names 'x', but the sessions are a, b.";
+        var leaders = new PreferredLeaders(["a", "x"]);
+        Assert.Equal(Refusal, Outcome(() => InstallPlan.For(Cluster("new new"), Setup with { Leaders = leaders }, "pw")));
+        Assert.Equal(Refusal, Outcome(() => UpdatePlan.For(Cluster("ready ready"), Update with { Leaders = leaders })));
+    }
+
+    private static string PrioritiesOf(Plan plan) =>
+        string.Join(' ', plan.Staged.Select(next => $"{next.Machine}={next.Settings["leader-priority"]}"));
+
     [Theory]
     [InlineData("older", false, false, false)]
     [InlineData("older", false, true, true)]
