@@ -17,8 +17,18 @@ type Handover private () =
         removed = raft.Node.Options.Id
         && (NodeState.configuration raft.Node).Voters.Length > 1
 
-    /// The active voter with the most complete log; 0 if there is none.
-    static member Successor(raft: RaftStatus, mayLead: Func<FollowerStatus, bool>) : NodeId =
+    /// The active voter with the highest priority that has all committed entries, or else the one with the most
+    /// complete log; 0 if there is none.
+    static member Successor
+        (raft: RaftStatus, mayLead: Func<FollowerStatus, bool>, priorityOf: Func<NodeId, int>)
+        : NodeId =
+        let rank (peer: FollowerStatus) =
+            (if peer.Match >= raft.Commit then
+                 priorityOf.Invoke peer.Node
+             else
+                 -1),
+            peer.Match
+
         let candidates =
             raft.Followers
             |> Array.filter (fun peer ->
@@ -27,4 +37,4 @@ type Handover private () =
         if candidates.Length = 0 then
             0UL<node>
         else
-            (candidates |> Array.maxBy (fun peer -> peer.Match)).Node
+            (Array.maxBy rank candidates).Node

@@ -53,6 +53,7 @@ internal sealed class NodeFigures : IAsyncDisposable
                 _ => "candidate",
             },
             Term = raft.Term,
+            LeaderPriority = _node.Options.LeaderPriority,
             StartedAt = _node.StartedAt.ToUnixTimeMilliseconds(),
             Memory = use.Memory,
             DiskFree = use.DiskFree,

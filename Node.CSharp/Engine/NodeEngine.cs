@@ -8,6 +8,7 @@ using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Priorities;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
@@ -69,6 +70,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer);
+        Priorities = new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);
         _backups = new(Context, storage, _pipeline, _replication, _snapshots.Keeper.Pins);
         PeerHandler = new PeerHandler(
@@ -98,6 +100,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     public Leadership Leadership => _replication.Leadership;
 
     public LeadershipTransfer Transfer => _membership.Transfer;
+
+    public MemberPriorities Priorities { get; }
 
     /// <summary>Leases; requests are forwarded to the leader.</summary>
     public LeaseKeeper Leases { get; }

@@ -79,6 +79,8 @@ internal static partial class FlagTable
             (o, v) => o with { HeartbeatInterval = v }, o => o.HeartbeatInterval),
         Milliseconds("election-timeout", Member, "Time without a leader before an election; at least 5 heartbeat intervals.",
             (o, v) => o with { ElectionTimeout = v }, o => o.ElectionTimeout),
+        Number("leader-priority", Member, "A leader hands over to a stable voter with a higher priority.", 0, 1_000_000,
+            (o, v) => o with { LeaderPriority = (int)v }, o => o.LeaderPriority),
         Boolean("pre-vote", Member, "Run a pre-vote before an election, to avoid disrupting a working leader.",
             (o, v) => o with { PreVote = v }, o => o.PreVote),
         Boolean("enable-v2", Member, "Also serve the v2 API.",

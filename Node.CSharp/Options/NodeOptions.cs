@@ -71,6 +71,9 @@ internal sealed record NodeOptions
 
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromMilliseconds(1000);
 
+    /// <summary>A leader hands over to a stable voter with a higher priority.</summary>
+    public int LeaderPriority { get; init; }
+
     /// <summary>The election timeout in Raft's ticks, which are heartbeat intervals.</summary>
     public int ElectionTicks => (int)Math.Ceiling(ElectionTimeout / HeartbeatInterval);
 

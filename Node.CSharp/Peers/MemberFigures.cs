@@ -17,6 +17,9 @@ internal sealed record MemberFigures : IPeerDocument
 
     public required ulong Term { get; init; }
 
+    /// <summary>0 for a release without priorities.</summary>
+    public int LeaderPriority { get; init; }
+
     /// <summary>Milliseconds since 1970.</summary>
     public required long StartedAt { get; init; }
 

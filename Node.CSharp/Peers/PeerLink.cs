@@ -75,6 +75,8 @@ internal sealed class PeerLink : IPeerLink
 
     public ulong? Clock => _clock?.Now;
 
+    public RoundTrips RoundTrips { get; } = new();
+
     /// <inheritdoc cref="IPeerNetwork.IsSendingTo"/>
     public bool IsSending => _main.IsWriting;
 
@@ -85,6 +87,7 @@ internal sealed class PeerLink : IPeerLink
         if (await _prober.MeasureAsync(Url, Address.Id, token) is { } answer)
         {
             _metrics.RoundTrip.Observe(answer.RoundTrip.TotalSeconds);
+            RoundTrips.Add(answer.RoundTrip);
             clock?.Set(answer);
         }
     }

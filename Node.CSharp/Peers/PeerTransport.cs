@@ -106,6 +106,9 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
 
     public TimeSpan? ConnectedFor(ulong peerId) => _links.GetValueOrDefault(peerId)?.ConnectedFor;
 
+    public TimeSpan? RoundTripTo(ulong peerId) =>
+        (_links.GetValueOrDefault(peerId) as PeerLink)?.RoundTrips.Shortest;
+
     public bool IsSendingTo(ulong peerId) => _links.GetValueOrDefault(peerId) is PeerLink { IsSending: true };
 
     public ulong? ClockOf(ulong peerId) => _links.GetValueOrDefault(peerId)?.Clock;

@@ -37,6 +37,9 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     /// <summary>True if it is the leader, according to the members that responded.</summary>
     public bool IsLeader { get; internal set; }
 
+    /// <summary>The member's --leader-priority; null if the member did not respond.</summary>
+    public int? LeaderPriority { get; internal set; }
+
     /// <summary>The availability of the member.</summary>
     public KvMemberStatus Status { get; internal set; }
 

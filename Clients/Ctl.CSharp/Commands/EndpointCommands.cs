@@ -190,6 +190,7 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
         foreach (var (_, status) in found)
         {
             status.EqualToEtcdAt = 0;
+            status.LeaderPriority = 0;
             if (!run.Output.Is36)
             {
                 (status.StorageVersion, status.DbSizeQuota, status.DowngradeInfo) = ("", 0, null);

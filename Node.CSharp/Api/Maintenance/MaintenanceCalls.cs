@@ -45,6 +45,7 @@ internal sealed class MaintenanceCalls(
                 Enabled = state.DowngradeTarget.Length > 0,
                 TargetVersion = state.DowngradeTarget,
             },
+            LeaderPriority = node.Options.LeaderPriority,
             EqualToEtcdAt = state.Etcd is null ? 0 : comparison.EqualAt,
         };
         response.Warnings.Add(node.Warnings.Current);

@@ -2,6 +2,7 @@ using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Priorities;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 
@@ -12,7 +13,11 @@ namespace Kv.Node.Engine.Membership;
 internal sealed class LeadershipTransfer(
     NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox, LeaseKeeper leases)
 {
-    /// <summary>Transfers leadership to a voter and waits until it is the leader.</summary>
+    /// <summary>Set while the engine is being created.</summary>
+    public MemberPriorities Priorities { get; set; } = null!;
+
+    /// <summary>Transfers leadership to the voter that an operator has chosen, and waits until it is the leader.
+    /// Priorities do not undo the choice for <see cref="LeaderPreference.ChoiceMs"/>.</summary>
     /// <param name="target">The voter's member id. Nothing changes if it is this member.</param>
     /// <param name="token">Cancels the wait; the transfer may still happen.</param>
     /// <exception cref="EtcdException">This member is not the leader, the target is not a voter, or it did not become
@@ -27,6 +32,11 @@ internal sealed class LeadershipTransfer(
         if (!store.State.Members.Any(member => member.Id == target && !member.IsLearner))
         {
             throw EtcdErrors.BadLeaderTransferee;
+        }
+
+        using (var limit = new CancellationTokenSource(node.Options.ElectionTimeout, node.Clock))
+        {
+            await Priorities.AnnounceAsync(target, limit.Token);
         }
 
         if (target != node.MemberId)
@@ -58,7 +68,7 @@ internal sealed class LeadershipTransfer(
         }
     }
 
-    /// <summary>If this member is the leader, transfers leadership to the follower with the most complete log. Gives
+    /// <summary>If this member is the leader, transfers leadership to its <see cref="Handover.Successor"/>. Gives
     /// up after two election timeouts.</summary>
     public Task HandOverAsync() => HandOverAsync(_ => true);
 
@@ -66,7 +76,7 @@ internal sealed class LeadershipTransfer(
     public async Task HandOverAsync(Func<FollowerStatus, bool> mayLead)
     {
         var status = loop.State.Status;
-        var successor = Handover.Successor(status, mayLead);
+        var successor = Handover.Successor(status, mayLead, Priorities.PriorityOf);
         if (status.Role != Role.Leader)
         {
             return;

@@ -4,6 +4,7 @@ using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Priorities;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Engine.Values;
@@ -46,6 +47,9 @@ internal static class PeerCatalog
             return query;
         })
     { Timeout = TimeSpan.FromSeconds(30) });
+
+    public static readonly PeerRequest<PriorityQuery, PriorityReport> Priority = Add<PriorityQuery, PriorityReport>(new(
+        HttpMethod.Post, "/members/priority", static (engine, query, _) => new(engine.Priorities.ReportTo(query))));
 
     /// <summary>Reads all keys, so it takes long.</summary>
     public static readonly PeerRequest<HashQuery, EtcdHashAnswer> Hash = Add<HashQuery, EtcdHashAnswer>(new(
@@ -122,6 +126,8 @@ internal static class PeerCatalog
 [JsonSerializable(typeof(MembershipRequestDocument))]
 [JsonSerializable(typeof(MembershipResultDocument))]
 [JsonSerializable(typeof(LeaderTransferRequest))]
+[JsonSerializable(typeof(PriorityQuery))]
+[JsonSerializable(typeof(PriorityReport))]
 [JsonSerializable(typeof(HashQuery))]
 [JsonSerializable(typeof(EtcdHashAnswer))]
 [JsonSerializable(typeof(StoreRoom))]

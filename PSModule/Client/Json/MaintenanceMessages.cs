@@ -93,6 +93,9 @@ internal sealed class StatusResponse : Response
     [JsonProperty("isLearner")]
     public bool IsLearner { get; set; }
 
+    [JsonProperty("leaderPriority")]
+    public int LeaderPriority { get; set; }
+
     [JsonProperty("equalToEtcdAt")]
     public long EqualToEtcdAt { get; set; }
 }

@@ -110,6 +110,7 @@ internal static class MemberSurvey
     {
         member.Status = status.Leader == 0 ? KvMemberStatus.NoLeader : KvMemberStatus.Online;
         member.ServerVersion = status.Version;
+        member.LeaderPriority = status.LeaderPriority;
         member.DbSize = status.DbSize;
         member.RaftTerm = status.RaftTerm;
         member.RaftIndex = status.RaftIndex;

@@ -1,6 +1,7 @@
 // Upgrades a cluster of an older release member by member, and goes back through a snapshot. Members miss so many writes while
 // they are down that they need a snapshot, so snapshots with large values travel between the releases in both directions.
 using System.Globalization;
+using System.Net;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
@@ -26,6 +27,7 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         await cluster.StartAllAsync();
         await test.RestartAsync(first, program: null, leader: second, "the first member is upgraded and gets a snapshot from an old one");
         RequireSnapshot(first);
+        await test.TakeOverByPriorityAsync(first, oldLeader: second);
         await test.RestartAsync(third, old, leader: first, "an old member gets a snapshot from a new one");
         RequireSnapshot(third);
         // The store is now so large that members may catch up from the log instead.
@@ -70,6 +72,24 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         await node.Start().WhenReadyAsync();
         await CheckAsync(node, leader);
         Console.WriteLine($"ok: {title}");
+    }
+
+    private async Task TakeOverByPriorityAsync(Node upgraded, Node oldLeader)
+    {
+        // The oldest releases do not report their commit index, so no member requests the leadership from them.
+        using var http = new HttpClient { Timeout = Eventually.Patience };
+        using var position = await http.GetAsync($"{oldLeader.PeerUrl}/members/position");
+        if (position.StatusCode == HttpStatusCode.NotFound)
+        {
+            return;
+        }
+
+        upgraded.Kill();
+        await upgraded.Start("--leader-priority=1").WhenReadyAsync();
+        using var client = new Client(upgraded.ClientUrl);
+        await Eventually.Holds(client.LeadsAsync, $"{upgraded.Name} leads");
+        await CheckAsync(upgraded, oldLeader);
+        Console.WriteLine("ok: an upgraded member with a priority takes over from an old leader");
     }
 
     private async Task DowngradeAsync(string old)

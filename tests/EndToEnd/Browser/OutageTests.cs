@@ -26,6 +26,7 @@ public sealed class OutageTests
                 await Expect(page.Column("Health")).ToHaveTextAsync(["healthy", "healthy", "healthy"]);
                 await Expect(page.Column("Version")).ToHaveTextAsync([version, version, version]);
                 await Expect(page.Column("Entries behind")).ToHaveTextAsync(["0", "0", "0"]);
+                await Expect(page.Column("Leader priority")).ToHaveTextAsync(["0", "0", "0"]);
 
                 // The connections of a suspended process stay open.
                 first.Process!.Pause();

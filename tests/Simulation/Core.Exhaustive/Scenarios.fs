@@ -228,6 +228,15 @@ let private transfer = {
         Goals = [ Election; Commit; ServedRead ]
 }
 
+/// The leader hands over to member 3, while member 2 requests the leadership for itself.
+let private priorities = {
+    three with
+        Name = "priorities"
+        Chances = [ at 1 ComparePriorities; at 2 ComparePriorities; at 1 (Write 1); at 1 Read ]
+        InFlight = 2
+        Goals = [ Election; Commit; ServedRead ]
+}
+
 let private addMember = {
     three with
         Name = "add-member"
@@ -436,6 +445,7 @@ let short = [
     lateResponse
     twoReads
     transfer
+    priorities
     addMember
     promote
     removeOfTwo

@@ -41,6 +41,9 @@ internal sealed record SwarmOptions
     /// <summary>The release that the etcd members run after a restart.</summary>
     public string EtcdUpgrade { get; init; } = "";
 
+    /// <summary>The --leader-priority of the first members; all others have 0.</summary>
+    public int[] Priorities { get; init; } = [];
+
     public bool PreVote { get; init; } = true;
 
     public int HeartbeatMs { get; init; } = 100;
@@ -84,6 +87,11 @@ internal sealed record SwarmOptions
 
     /// <summary>Constant delay of each direction between members.</summary>
     public long PeerDelay { get; init; }
+
+    /// <summary>The member whose links have <see cref="FarDelay"/> in addition; 0 for none.</summary>
+    public int FarMember { get; init; }
+
+    public long FarDelay { get; init; }
 
     /// <summary>Bandwidth of each direction between members; 0 for unlimited.</summary>
     public long PeerBytesPerSecond { get; init; }
@@ -320,9 +328,24 @@ internal sealed record SwarmOptions
         };
     }
 
-    /// <summary>Every tenth seed has a hardship; all others have random faults.</summary>
+    /// <summary>Every tenth seed has a hardship; all others have random faults. Every fifth seed has sites.</summary>
     public static SwarmOptions Of(ulong seed) =>
-        seed % 10 == 5 ? OfHardship(seed, new Chance(seed).Pick(Enum.GetValues<Hardship>()[1..])) : OfFaults(seed);
+        seed % 10 == 5 ? OfHardship(seed, new Chance(seed).Pick(Enum.GetValues<Hardship>()[1..]))
+        : seed % 5 == 3 ? WithSites(OfFaults(seed))
+        : OfFaults(seed);
+
+    /// <summary>Moves one member to another site, and gives members priorities, which may prefer that site.</summary>
+    private static SwarmOptions WithSites(SwarmOptions usual)
+    {
+        var chance = new Chance(usual.Seed ^ 0x7369746573);
+        return usual with
+        {
+            Priorities = [.. Enumerable.Range(0, usual.MembersMax).Select(_ => chance.Below(3))],
+            FarMember = 1 + chance.Below(usual.Members),
+            FarDelay = chance.Between(10, 40) * VirtualTime.Millisecond,
+            SafetyTime = 2 * usual.SafetyTime,
+        };
+    }
 
     private static SwarmOptions OfFaults(ulong seed)
     {

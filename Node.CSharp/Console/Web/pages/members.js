@@ -20,7 +20,7 @@ export async function show(element, parameters, signal) {
   let isRoot = false;
   const said = make('span', { class: 'muted' });
   const head = make('div', { class: 'head' }, said);
-  const list = table('Members', ['Member', ...statusHeadings, 'URLs', 'Actions'], []);
+  const list = table('Members', ['Member', ...statusHeadings, 'Leader priority', 'URLs', 'Actions'], []);
   const act = change => change.then(isDone => isDone && readCluster()).catch(error => signal.aborted || notify(error.message, true));
   fill(element, head, list);
   addEventListener('cluster', draw, { signal });
@@ -50,6 +50,7 @@ export async function show(element, parameters, signal) {
           make('div', { class: 'muted' }, make('span', { class: 'mono' }, member.id), ' ', copyButton(`Copy the member ID ${member.id}`, () => member.id)),
         ],
         ...statusCells(view, member),
+        String(member.figures?.leaderPriority ?? 'unknown'),
         [['peer', member.peerUrls], ['client', member.clientUrls]].map(([kind, urls]) =>
           urls.map(url => make('div', null, url, make('span', { class: 'muted' }, ` (${kind})`)))),
         isRoot && menu(`Change ${member.name || member.id}`, [

@@ -38,6 +38,9 @@ internal sealed class Member : IDisposable
     /// <summary>The kvnode for its next start.</summary>
     public string Program { get; set; } = Tools.KvNode;
 
+    /// <summary>Flags that only this member has.</summary>
+    public string[] OwnFlags { get; set; } = [];
+
     /// <summary>The value of --join for its next start.</summary>
     public string? JoinHosts { get; set; }
 
@@ -95,10 +98,11 @@ internal sealed class Member : IDisposable
         Started = DateTime.UtcNow;
         // With the default sizes, this workload moves hardly any value to a file. So two of three processes use small ones.
         var environment = new Dictionary<string, string>(System.Environment) { ["KVNODE_SMALL_FILES"] = (Host + _starts++) % 3 == 0 ? "0" : "1" };
+        string[] flags = [.. _flags, .. OwnFlags];
         Process = _hosts.Start(
             Host, IsEtcd ? Tools.Etcd : Program,
-            JoinHosts is not null ? [.. _flags, "--join", JoinHosts]
-                : joins is null ? _flags : [.. _flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
+            JoinHosts is not null ? [.. flags, "--join", JoinHosts]
+                : joins is null ? flags : [.. flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
             IsEtcd ? null : environment);
     }
 

@@ -153,6 +153,7 @@ let private start (turn: Turn) (action: Action) =
             )
         )
     | Transfer target -> turn.Step(Input.TransferRequested(NodeId target))
+    | ComparePriorities -> Priorities.check turn
     | TakeSnapshot -> Storage.takeSnapshot turn
     | ReportPosition -> Transfers.reportPosition turn
     | GrantLease -> Leases.grant turn

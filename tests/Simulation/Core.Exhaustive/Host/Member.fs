@@ -104,6 +104,8 @@ type Action =
     | GiveUp
     | Change of ConfigurationOperation * Node: int
     | Transfer of Target: int
+    /// The member compares the priorities, after all voters have been stable for long enough.
+    | ComparePriorities
     | TakeSnapshot
     | ReportPosition
     | GrantLease

@@ -47,6 +47,7 @@ internal sealed class SimMember
             HeartbeatInterval = TimeSpan.FromMilliseconds(swarm.HeartbeatMs),
             ElectionTimeout = TimeSpan.FromMilliseconds(swarm.ElectionMs),
             PreVote = swarm.PreVote,
+            LeaderPriority = Priority,
             SnapshotCount = swarm.SnapshotCount,
             SnapshotCatchUpEntries = swarm.CatchUpEntries,
             CompactionBatchLimit = swarm.CompactionBatch,
@@ -68,6 +69,8 @@ internal sealed class SimMember
     public int Number { get; }
 
     public string Name => $"m{Number}";
+
+    public int Priority => _world.Swarm.Priorities.ElementAtOrDefault(Number - 1);
 
     public Uri Url => UrlOf(Number);
 

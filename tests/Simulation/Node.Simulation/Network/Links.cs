@@ -55,6 +55,10 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
         return there.IsCut || back.IsCut ? null : events.Now - Math.Max(there.MendedAt, back.MendedAt);
     }
 
+    /// <summary>The constant part of the delay between two members.</summary>
+    public long Distance(int from, int to) =>
+        swarm.PeerDelay + (from == swarm.FarMember || to == swarm.FarMember ? swarm.FarDelay : 0);
+
     /// <summary>The delay of a message; -1 if it is lost.</summary>
     public long MessageDelay(int from, int to, Message message)
     {
@@ -64,7 +68,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
             return -1;
         }
 
-        var delay = swarm.PeerDelay + chance.Between(0, swarm.NetworkDelayMax);
+        var delay = Distance(from, to) + chance.Between(0, swarm.NetworkDelayMax);
         if (events.Now < link.SlowUntil)
         {
             delay += swarm.SlowLinkDelay;
@@ -89,7 +93,7 @@ internal sealed class Links(SwarmOptions swarm, EventQueue events, Chance chance
         var link = Get(from, to);
         return link.IsCut ? -1
             : chance.Between(0, swarm.NetworkDelayMax) + (events.Now < link.SlowUntil ? swarm.SlowLinkDelay : 0)
-                + (from == Clients || to == Clients ? 0 : swarm.PeerDelay);
+                + (from == Clients || to == Clients ? 0 : Distance(from, to));
     }
 
     private Link Get(int from, int to)

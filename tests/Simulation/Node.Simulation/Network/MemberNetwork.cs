@@ -63,6 +63,10 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
             ? ConnectedFor(peer)
             : null;
 
+    public TimeSpan? RoundTripTo(ulong peerId) => _peers.TryGetValue(peerId, out var peer)
+        ? TimeSpan.FromTicks(2 * world.Links.Distance(self.Number, peer.Number))
+        : null;
+
     /// <summary>An etcd member assumes that every other leader is an etcd member. If it is the leader itself, it does
     /// not know.</summary>
     public bool? IsOfEtcd(ulong peerId) =>

@@ -61,6 +61,11 @@ internal static class Simulator
             new LivenessCheck(world, clients, operators).Run();
         }
 
+        if (world.Observers.Broken is null && swarm.Priorities.Length > 0)
+        {
+            new PriorityCheck(world).Run();
+        }
+
         if (world.Observers.Broken is null)
         {
             clients.Check();

@@ -50,7 +50,10 @@ let ``A leader hands over only for a reason, and if enough members remain`` () =
         || Handover.PrecedesRemoval(ofVoters 1, NodeId 1)
     )
 
-    Assert.Equal(0, int (Handover.Successor((leader () |> ticks 10).Status, fun _ -> true)))
+    Assert.Equal(
+        0,
+        int (Handover.Successor((leader () |> ticks 10).Status, (fun _ -> true), (fun _ -> 0)))
+    )
 
 [<Fact>]
 let ``A change is proposed only for the members that it was checked for, and to a leader`` () =

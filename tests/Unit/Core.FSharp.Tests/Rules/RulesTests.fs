@@ -26,9 +26,8 @@ type RulesTests() =
         First.accept [ 3; 4 ] node
 
         let except (ids: int list) =
-            int (
-                Handover.Successor(node.Status, fun peer -> not (List.contains (int peer.Node) ids))
-            )
+            let mayLead (peer: FollowerStatus) = not (List.contains (int peer.Node) ids)
+            int (Handover.Successor(node.Status, mayLead, (fun _ -> 0)))
 
         Assert.Equal((3, 2, 0), (except [], except [ 3 ], except [ 2; 3 ]))
 

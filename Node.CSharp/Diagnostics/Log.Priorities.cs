@@ -1,0 +1,13 @@
+// Messages about the priorities of leaders (event IDs 740 to 749).
+namespace Kv.Node.Diagnostics;
+
+internal static partial class Log
+{
+    [LoggerMessage(740, LogLevel.Information,
+        "transferring leadership to {Member}, which has a higher --leader-priority")]
+    public static partial void HandingOverByPriority(this ILogger logger, string member);
+
+    [LoggerMessage(741, LogLevel.Information,
+        "requesting leadership, because this member has a higher --leader-priority than the leader")]
+    public static partial void LeadershipRequested(this ILogger logger);
+}
