@@ -39,7 +39,8 @@ type LeaderPreference = internal {
 
 [<RequireQualifiedAccess>]
 module internal LeaderPreferences =
-    /// Each handover doubles the time for which the same voter must be stable, up to this many times.
+    /// From the second one on, each handover doubles the time for which the same voter must be stable, up to this
+    /// many times. One repetition is free, because a single failure is no flapping.
     let private doublingsMax = 6
 
     /// The doublings end after this time without a handover to the voter.
@@ -84,10 +85,11 @@ module internal LeaderPreferences =
         |> Option.defaultValue 0
 
     let isStable (voter: NodeId) (nowMs: int64) (self: LeaderPreference) =
+        let doublings = min doublingsMax (max 0 (attemptsAt voter self - 1))
+
         self.FitSinceMs
         |> Map.tryFind voter
-        |> Option.exists (fun since ->
-            nowMs - since >= (self.StableMs <<< min doublingsMax (attemptsAt voter self)))
+        |> Option.exists (fun since -> nowMs - since >= (self.StableMs <<< doublings))
 
     let attempted (voter: NodeId) (nowMs: int64) (self: LeaderPreference) =
         let attempts = {

@@ -96,7 +96,7 @@ let ``A new leader hands over without a further wait, but not to the previous le
     Assert.Equal((40, 2), towards 2)
 
 [<Fact>]
-let ``Each handover to the same voter doubles the wait, up to about ten minutes`` () =
+let ``Repeated handovers to the same voter double the wait, up to about ten minutes`` () =
     let raft = (leader ()).State
 
     let seconds =
@@ -105,10 +105,10 @@ let ``Each handover to the same voter doubles the wait, up to about ten minutes`
     let waits =
         List.pairwise (-1 :: seconds) |> List.map (fun (last, next) -> next - last - 1)
 
-    Assert.Equal<int list>([ 10; 20; 40; 80; 160; 320; 640; 640 ], waits)
+    Assert.Equal<int list>([ 10; 10; 20; 40; 80; 160; 320; 640; 640 ], waits)
 
 [<Fact>]
-let ``A voter that fails every minute causes three handovers in an hour`` () =
+let ``A voter that fails every minute causes four handovers in an hour`` () =
     let raft = (leader ()).State
 
     let flapping second =
@@ -122,7 +122,7 @@ let ``A voter that fails every minute causes three handovers in an hour`` () =
         ],
         0
 
-    Assert.Equal<int list>([ 10; 31; 100 ], handovers 3699 flapping |> List.map fst)
+    Assert.Equal<int list>([ 10; 21; 42; 100 ], handovers 3699 flapping |> List.map fst)
     Assert.Equal((3700, 2), (handovers 3700 flapping |> List.last))
 
 [<Fact>]
