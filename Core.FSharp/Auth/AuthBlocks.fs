@@ -30,17 +30,17 @@ module internal AuthBlocks =
         seq {
             yield fun writer -> writeHead writer state
 
-            for role in state.RoleMap.Values do
+            for entry in state.Tables.Roles.Values do
                 yield
                     fun writer ->
                         writer.Byte Role
-                        AuthCodec.writeRole writer role
+                        AuthCodec.writeRole writer entry.Role
 
-            for entry in state.Entries.Values do
+            for user in state.Tables.Users.Values do
                 yield
                     fun writer ->
                         writer.Byte User
-                        AuthCodec.writeUser writer entry.User
+                        AuthCodec.writeUser writer user
         }
 
 /// Restores the state. Checks everything that the reducer relies on.

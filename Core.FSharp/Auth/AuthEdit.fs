@@ -16,10 +16,9 @@ type internal GrantRules = {
 
 [<RequireQualifiedAccess>]
 module internal AuthEdit =
-    let entryOf (roles: Map<string, Role>) (user: User) : UserEntry = {
-        User = user
-        Grants = lazy (Grants.ofUser roles user)
-    }
+    /// The number of revisions for which a state knows the users that may have lost a permission.
+    [<Literal>]
+    let private RestrictedRevisions = 64
 
     let create
         (isEnabled: bool)
@@ -27,17 +26,26 @@ module internal AuthEdit =
         (users: seq<User>)
         (roles: Map<string, Role>)
         : AuthState =
-        let entries =
-            users |> Seq.map (fun user -> user.Name, entryOf roles user) |> Map.ofSeq
+        let tables =
+            Map.foldBack AuthTables.setRole roles AuthTables.empty
+            |> Seq.foldBack (fun (user: User) -> AuthTables.setUser user.Name user) users
 
-        AuthState(isEnabled, revision, entries, roles)
+        AuthState(isEnabled, revision, tables, [])
 
     let private refused (error: StoreError) (state: AuthState) : struct (StoreError * AuthState) =
         struct (error, state)
 
-    /// The state after a change that increases the revision.
-    let private changed (state: AuthState) users roles : struct (StoreError * AuthState) =
-        struct (StoreError.None, AuthState(state.IsEnabled, state.Revision + 1UL, users, roles))
+    /// The state after a change that increases the revision. The users in `restricted` may have lost a
+    /// permission.
+    let private changed
+        (state: AuthState)
+        (restricted: Set<string>)
+        (edit: AuthTables -> AuthTables)
+        : struct (StoreError * AuthState) =
+        let latest = List.truncate RestrictedRevisions (restricted :: state.Restricted)
+
+        struct (StoreError.None,
+                AuthState(state.IsEnabled, state.Revision + 1UL, edit state.Tables, latest))
 
     let private enable (state: AuthState) =
         let root = state.FindUser Names.RootUser
@@ -50,18 +58,16 @@ module internal AuthEdit =
             refused StoreError.RootRoleMissing state
         else
             // As in etcd, this change alone does not increase the revision.
-            struct (StoreError.None, AuthState(true, state.Revision, state.Entries, state.RoleMap))
+            struct (StoreError.None, AuthState(true, state.Revision, state.Tables, []))
 
     let private disable (state: AuthState) =
         if not state.IsEnabled then
             refused StoreError.None state
         else
-            struct (StoreError.None,
-                    AuthState(false, state.Revision + 1UL, state.Entries, state.RoleMap))
+            struct (StoreError.None, AuthState(false, state.Revision + 1UL, state.Tables, []))
 
     let private withUser (state: AuthState) (user: User) =
-        let entry = entryOf state.RoleMap user
-        changed state (Map.add user.Name entry state.Entries) state.RoleMap
+        changed state Set.empty (AuthTables.setUser user.Name user)
 
     let private userAdd (state: AuthState) (name: string) (hash: string) =
         if name.Length = 0 then
@@ -77,7 +83,7 @@ module internal AuthEdit =
         elif isNull (state.FindUser name) then
             refused StoreError.UserNotFound state
         else
-            changed state (Map.remove name state.Entries) state.RoleMap
+            changed state (Set.singleton name) (AuthTables.setUser name null)
 
     /// A user without a password remains without one, but the change still increases the revision.
     let private userPassword (state: AuthState) (name: string) (hash: string) =
@@ -85,7 +91,7 @@ module internal AuthEdit =
         | null -> refused StoreError.UserNotFound state
         | user ->
             let hash = if user.HasPassword then hash else ""
-            withUser state (User(name, hash, user.Roles))
+            withUser state (User(user.Name, hash, user.Roles))
 
     let private userGrant (state: AuthState) (name: string) (role: string) =
         match state.FindUser name with
@@ -96,7 +102,7 @@ module internal AuthEdit =
         | user ->
             let roles = Array.append user.Roles [| role |]
             Array.Sort(roles, StringComparer.Ordinal)
-            withUser state (User(name, user.PasswordHash, roles))
+            withUser state (User(user.Name, user.PasswordHash, roles))
 
     let private withoutRole (role: string) (user: User) : User =
         User(user.Name, user.PasswordHash, Array.filter (fun held -> held <> role) user.Roles)
@@ -109,17 +115,11 @@ module internal AuthEdit =
             | null -> refused StoreError.UserNotFound state
             | user when not (Array.contains role user.Roles) ->
                 refused StoreError.RoleNotGranted state
-            | user -> withUser state (withoutRole role user)
+            | user ->
+                changed state (Set.singleton name) (AuthTables.setUser name (withoutRole role user))
 
-    /// Recomputes the permissions of the users that have the changed role.
-    let private withRoles (state: AuthState) (changedRole: string) (roles: Map<string, Role>) =
-        let renew _ (entry: UserEntry) =
-            if Array.contains changedRole entry.User.Roles then
-                entryOf roles entry.User
-            else
-                entry
-
-        changed state (Map.map renew state.Entries) roles
+    let private withRole (state: AuthState) (restricted: Set<string>) (role: Role) =
+        changed state restricted (AuthTables.setRole role.Name role)
 
     let private roleAdd (state: AuthState) (name: string) =
         if name.Length = 0 then
@@ -127,7 +127,7 @@ module internal AuthEdit =
         elif not (isNull (state.FindRole name)) then
             refused StoreError.RoleExists state
         else
-            withRoles state name (Map.add name (Role(name, [||])) state.RoleMap)
+            withRole state Set.empty (Role(name, [||]))
 
     /// Also revokes the role from its users.
     let private roleDelete (state: AuthState) (name: string) =
@@ -136,15 +136,12 @@ module internal AuthEdit =
         elif isNull (state.FindRole name) then
             refused StoreError.RoleNotFound state
         else
-            let roles = Map.remove name state.RoleMap
+            let holders = AuthTables.holdersOf name state.Tables
 
-            let strip _ (entry: UserEntry) =
-                if Array.contains name entry.User.Roles then
-                    entryOf roles (withoutRole name entry.User)
-                else
-                    entry
+            let strip (user: string) (tables: AuthTables) =
+                AuthTables.setUser user (withoutRole name tables.Users[user]) tables
 
-            changed state (Map.map strip state.Entries) roles
+            changed state holders (Set.foldBack strip holders >> AuthTables.setRole name null)
 
     let private isRange (permission: Permission) : bool =
         permission.Key.Length > 0
@@ -158,9 +155,6 @@ module internal AuthEdit =
                )
                    <
                    0
-
-    let private replaceRole (state: AuthState) (role: Role) =
-        withRoles state role.Name (Map.add role.Name role state.RoleMap)
 
     let private isOther (key: byte[]) (rangeEnd: byte[]) (permission: Permission) : bool =
         not (permission.IsAbout(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rangeEnd))
@@ -206,7 +200,16 @@ module internal AuthEdit =
                     else
                         withPermission
 
-                replaceRole state (Role(name, add permission role.Permissions))
+                // The permission may replace one that allowed both reading and writing.
+                let restricted =
+                    if
+                        Array.forall (isOther permission.Key permission.RangeEnd) role.Permissions
+                    then
+                        Set.empty
+                    else
+                        AuthTables.holdersOf name state.Tables
+
+                withRole state restricted (Role(name, add permission role.Permissions))
 
     let private roleRevoke (state: AuthState) (name: string) (key: byte[]) (rangeEnd: byte[]) =
         match state.FindRole name with
@@ -217,7 +220,7 @@ module internal AuthEdit =
             if others.Length = role.Permissions.Length then
                 refused StoreError.PermissionNotGranted state
             else
-                replaceRole state (Role(name, others))
+                withRole state (AuthTables.holdersOf name state.Tables) (Role(name, others))
 
     /// The state after a change. Returns the same object if the change had no effect or was refused.
     let apply (state: AuthState) (change: AuthChange) (rules: GrantRules) =

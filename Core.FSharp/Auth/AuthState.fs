@@ -2,91 +2,109 @@
 namespace Kv.Core.Auth
 
 open System
+open System.Collections.Concurrent
 open System.Collections.Generic
 open Kv.Core
 open Kv.Core.Mvcc
 
-/// The permissions of a user, computed on first use.
+/// The permissions of a user: the covers of each of its roles.
 [<NoEquality; NoComparison>]
 type internal Grants = {
     IsRoot: bool
-    Read: KeyCover
-    Write: KeyCover
+    Read: KeyCover[]
+    Write: KeyCover[]
 }
 
-[<NoEquality; NoComparison>]
-type internal UserEntry = { User: User; Grants: Lazy<Grants> }
+/// The users, the roles, and whether authentication is enabled. Immutable; belongs to one applied index.
+/// `restricted` has the users that may have lost a permission in each of the latest revisions, newest first.
+/// That list is not replicated.
+[<Sealed; AllowNullLiteral>]
+type AuthState
+    internal (isEnabled: bool, revision: uint64, tables: AuthTables, restricted: Set<string> list) =
 
-[<RequireQualifiedAccess>]
-module internal Grants =
-    /// The next key in byte order.
-    let private successor (key: byte[]) : byte[] = Array.append key [| 0uy |]
+    let users = tables.Users
+    let roles = tables.Roles
 
-    let private interval (permission: Permission) : KeyInterval =
-        match permission.RangeEnd with
-        | [||] -> KeyInterval(permission.Key, successor permission.Key)
-        | [| 0uy |] -> KeyInterval(permission.Key, null)
-        | rangeEnd -> KeyInterval(permission.Key, rangeEnd)
+    // Filled on first use, so that a change costs nothing for users that send no requests.
+    let resolved = ConcurrentDictionary<string, Grants>()
 
-    let private cover (permissions: Permission[]) (other: PermissionKind) : KeyCover =
-        permissions
-        // Some etcd releases allow permissions for the empty key, which grant nothing.
-        |> Seq.filter (fun permission -> permission.Kind <> other && permission.Key.Length > 0)
-        |> Seq.map interval
-        |> KeyCover.Of
-
-    let ofUser (roles: Map<string, Role>) (user: User) : Grants =
-        let permissions =
-            user.Roles
-            |> Array.collect (fun name ->
-                match Map.tryFind name roles with
-                | Some role -> role.Permissions
-                | None -> [||])
+    let resolve (user: User) : Grants =
+        let held = user.Roles |> Array.choose roles.TryFind
 
         {
             IsRoot = Array.contains Names.RootRole user.Roles
-            Read = cover permissions PermissionKind.Write
-            Write = cover permissions PermissionKind.Read
+            Read = held |> Array.map _.Read
+            Write = held |> Array.map _.Write
         }
 
-/// The users, the roles, and whether authentication is enabled. Immutable; belongs to one applied index.
-[<Sealed; AllowNullLiteral>]
-type AuthState
-    internal
-    (isEnabled: bool, revision: uint64, users: Map<string, UserEntry>, roles: Map<string, Role>) =
+    let grantsOf (name: string) : Grants voption =
+        match resolved.TryGetValue name with
+        | true, grants -> ValueSome grants
+        | false, _ ->
+            match Map.tryFind name users with
+            | Some user -> ValueSome(resolved.GetOrAdd(user.Name, resolve user))
+            | None -> ValueNone
 
     /// Authentication is disabled, and there are no users or roles.
-    static member val Empty = AuthState(false, 1UL, Map.empty, Map.empty)
+    static member val Empty = AuthState(false, 1UL, AuthTables.empty, [])
 
     /// Callers must authenticate, and their roles determine their permissions.
     member _.IsEnabled = isEnabled
     /// Increases with each change; initially 1.
     member _.Revision = revision
 
-    member internal _.Entries = users
-    member internal _.RoleMap = roles
+    member internal _.Tables: AuthTables = tables
+    member internal _.Restricted: Set<string> list = restricted
+
+    /// The memory that the users and roles need.
+    member _.Bytes: int64 = tables.Bytes
 
     /// Sorted by name.
-    member _.Users: IReadOnlyList<User> = [| for entry in users.Values -> entry.User |]
+    member _.Users: IReadOnlyList<User> = Array.ofSeq users.Values
 
     /// Sorted by name.
-    member _.Roles: IReadOnlyList<Role> = Array.ofSeq roles.Values
+    member _.Roles: IReadOnlyList<Role> = [| for entry in roles.Values -> entry.Role |]
 
     /// True if nothing was ever changed.
     member internal _.IsUntouched =
         not isEnabled && revision = 1UL && users.IsEmpty && roles.IsEmpty
 
     /// The user, or null.
-    member _.FindUser(name: string) : User =
-        match Map.tryFind name users with
-        | Some entry -> entry.User
-        | None -> null
+    member _.FindUser(name: string) : User = Option.toObj (Map.tryFind name users)
 
     /// The role, or null.
     member _.FindRole(name: string) : Role =
         match Map.tryFind name roles with
-        | Some role -> role
+        | Some entry -> entry.Role
         | None -> null
+
+    /// The users that may have lost a permission since an older state; null if that can be anybody.
+    member _.RestrictedSince(older: AuthState) : string seq =
+        let changes = revision - older.Revision
+
+        if older.IsEnabled && changes <= uint64 restricted.Length then
+            Seq.concat (List.take (int changes) restricted)
+        else
+            null
+
+    /// The most that a change adds to `Bytes`; 0 if the change adds nothing.
+    member this.GrowthOf(change: AuthChange) : int64 =
+        match change with
+        | AuthChange.UserAdd(name, hash) -> AuthBytes.ofUser (User(name, hash, [||]))
+        | AuthChange.UserPassword(name, hash) ->
+            match this.FindUser name with
+            | null -> 0L
+            | user ->
+                max 0L (AuthBytes.ofUser (User(name, hash, user.Roles)) - AuthBytes.ofUser user)
+        | AuthChange.UserGrant(_, role) -> AuthBytes.ofHeldRole role
+        | AuthChange.RoleAdd name -> AuthBytes.ofRole (Role(name, [||]))
+        | AuthChange.RoleGrant(_, permission) -> AuthBytes.ofPermission permission
+        | AuthChange.Enable
+        | AuthChange.Disable
+        | AuthChange.UserDelete _
+        | AuthChange.UserRevoke _
+        | AuthChange.RoleDelete _
+        | AuthChange.RoleRevoke _ -> 0L
 
     /// Checks the current permissions of the caller, whenever it authenticated.
     member private _.Demand(caller: Caller, allows: Grants -> bool) : StoreError =
@@ -95,11 +113,10 @@ type AuthState
         elif caller.Name.Length = 0 then
             StoreError.UserEmpty
         else
-            match Map.tryFind caller.Name users with
-            | Some entry when entry.Grants.Value.IsRoot || allows entry.Grants.Value ->
-                StoreError.None
-            | Some _
-            | None -> StoreError.PermissionDenied
+            match grantsOf caller.Name with
+            | ValueSome grants when grants.IsRoot || allows grants -> StoreError.None
+            | ValueSome _
+            | ValueNone -> StoreError.PermissionDenied
 
     /// Like `Demand`, but refuses a caller that authenticated before the last change: its name may now belong
     /// to a different user.
@@ -119,13 +136,16 @@ type AuthState
     member this.CheckRead
         (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
         =
-        this.DemandNow(caller, (fun grants -> grants.Read.Covers(key.Span, rangeEnd.Span)))
+        this.DemandNow(
+            caller,
+            (fun grants -> KeyCover.Covers(grants.Read, key.Span, rangeEnd.Span))
+        )
 
     /// The same for an open stream, whose caller was checked when it began.
     member this.CheckStillReads
         (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
         =
-        this.Demand(caller, (fun grants -> grants.Read.Covers(key.Span, rangeEnd.Span)))
+        this.Demand(caller, (fun grants -> KeyCover.Covers(grants.Read, key.Span, rangeEnd.Span)))
 
     /// The parts of an interval that the caller may read, in key order; all in etcd's notation, with a range end.
     member this.ReadableParts
@@ -134,19 +154,22 @@ type AuthState
         match this.CheckRead(caller, key, rangeEnd) with
         | StoreError.None -> struct (StoreError.None, [| struct (key, rangeEnd) |])
         | StoreError.PermissionDenied ->
-            match Map.tryFind caller.Name users with
-            | Some entry ->
-                match entry.Grants.Value.Read.PartsOf(key, rangeEnd) with
+            match grantsOf caller.Name with
+            | ValueSome grants ->
+                match KeyCover.Union(grants.Read).PartsOf(key, rangeEnd) with
                 | [||] -> struct (StoreError.PermissionDenied, [||])
                 | parts -> struct (StoreError.None, parts)
-            | None -> struct (StoreError.PermissionDenied, [||])
+            | ValueNone -> struct (StoreError.PermissionDenied, [||])
         | error -> struct (error, [||])
 
     /// Checks that the caller may write the whole interval.
     member this.CheckWrite
         (caller: Caller, key: ReadOnlyMemory<byte>, rangeEnd: ReadOnlyMemory<byte>)
         =
-        this.DemandNow(caller, (fun grants -> grants.Write.Covers(key.Span, rangeEnd.Span)))
+        this.DemandNow(
+            caller,
+            (fun grants -> KeyCover.Covers(grants.Write, key.Span, rangeEnd.Span))
+        )
 
     /// Users may read their own entry; root may read all.
     member this.CheckUserRead(caller: Caller, name: string) : StoreError =

@@ -63,19 +63,46 @@ type internal KeyCover private (intervals: KeyInterval[]) =
 
         KeyCover(merged.ToArray())
 
-    /// True if all keys of an interval in etcd's notation are covered. As in etcd, an empty interval counts
-    /// as covered if its first key is.
-    member _.Covers(key: ReadOnlySpan<byte>, rangeEnd: ReadOnlySpan<byte>) : bool =
+    member private _.Intervals: KeyInterval[] = intervals
+
+    static member Union(covers: KeyCover[]) : KeyCover =
+        KeyCover.Of(covers |> Array.collect _.Intervals)
+
+    /// The position of the interval that contains the key; -1 if there is none.
+    member private _.Around(key: ReadOnlySpan<byte>) : int =
         let at = find key
 
-        if at < 0 then
-            false
+        if at >= 0 && (isNull intervals[at].End || compare key intervals[at].End < 0) then
+            at
         else
-            let stop = intervals[at].End
-            let isInside = isNull stop || compare key stop < 0
-            let isOpen = rangeEnd.Length = 1 && rangeEnd[0] = 0uy
+            -1
 
-            isInside && (isNull stop || (not isOpen && compare rangeEnd stop <= 0))
+    /// True if the covers together contain all keys of an interval in etcd's notation. As in etcd, an empty
+    /// interval counts as covered if its first key is.
+    static member Covers
+        (covers: KeyCover[], key: ReadOnlySpan<byte>, rangeEnd: ReadOnlySpan<byte>)
+        : bool =
+        let isOpen = rangeEnd.Length = 1 && rangeEnd[0] = 0uy
+        // The first key that is not known to be covered, and the number of covers that lack this key.
+        let mutable next = key
+        let mutable misses = 0
+        let mutable turn = 0
+        let mutable isCovered = false
+
+        while not isCovered && misses < covers.Length do
+            let cover = covers[turn]
+            let at = cover.Around next
+            turn <- (turn + 1) % covers.Length
+
+            if at < 0 then
+                misses <- misses + 1
+            else
+                let stop = cover.Intervals[at].End
+                isCovered <- isNull stop || (not isOpen && compare rangeEnd stop <= 0)
+                next <- ReadOnlySpan<byte> stop
+                misses <- 0
+
+        isCovered
 
     /// The covered parts of an interval, in key order. The interval and its parts are in etcd's notation, with
     /// a range end.

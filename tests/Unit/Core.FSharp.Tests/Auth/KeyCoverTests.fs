@@ -36,7 +36,7 @@ let private interval (start: byte[], stop: byte[]) =
     | stop -> KeyInterval(start, stop)
 
 let private covers (cover: KeyCover) (start: byte[]) (stop: byte[]) =
-    cover.Covers(ReadOnlySpan<byte> start, ReadOnlySpan<byte> stop)
+    KeyCover.Covers([| cover |], ReadOnlySpan<byte> start, ReadOnlySpan<byte> stop)
 
 let private randomRange (random: Random) =
     let pick () =
@@ -60,7 +60,14 @@ let ``an interval is covered if each of its keys is`` (seed: int) =
     let random = Random seed
     let range () = randomRange random
     let permitted = List.init (random.Next 6) (fun _ -> range ())
-    let cover = permitted |> List.map interval |> KeyCover.Of
+
+    // Each of up to three roles has some of the permissions.
+    let roles =
+        permitted
+        |> List.groupBy (fun _ -> random.Next 3)
+        |> List.map (snd >> List.map interval >> KeyCover.Of)
+        |> Array.ofList
+
     let start, stop = range ()
 
     // Longer keys than the model's lie between two of its keys. Only intervals can contain them, never single
@@ -76,7 +83,8 @@ let ``an interval is covered if each of its keys is`` (seed: int) =
         |> List.filter (fun key -> isIn key start stop)
         |> List.forall (fun key -> permitted |> List.exists (fun (a, b) -> isIn key a b))
 
-    Assert.Equal(expected, covers cover start stop)
+    Assert.Equal(expected, KeyCover.Covers(roles, ReadOnlySpan start, ReadOnlySpan stop))
+    Assert.Equal(expected, covers (KeyCover.Union roles) start stop)
 
 [<Property(MaxTest = 2_000)>]
 let ``the covered parts of an interval contain exactly its covered keys`` (seed: int) =
