@@ -55,6 +55,19 @@ module internal Leases =
     [<Literal>]
     let EtcdTtlMax = 9_000_000_000L
 
+    /// The memory of a lease on the leader, which also has a timer for it.
+    [<Literal>]
+    let Bytes = 320L
+
+    /// The memory of a key in the index of its lease, which has a copy of the key.
+    let keyBytes (length: int) : int64 = 48L + int64 length
+
+    /// The sum of `keyBytes` for all attached keys.
+    let allKeyBytes (entries: LeaseEntry[]) : int64 =
+        entries
+        |> Array.sumBy (fun entry ->
+            entry.Keys.ToArray() |> Array.sumBy (fun key -> keyBytes key.Array.Length))
+
     /// The lease, or null.
     let find (leases: LeaseTree) (id: LeaseId) : Lease =
         let mutable entry = Unchecked.defaultof<LeaseEntry>
@@ -70,20 +83,17 @@ module internal Leases =
         (after: LeaseId)
         (leases: LeaseTree)
         =
-        if before = after then
-            leases
-        else
-            let mutable result = leases
+        let mutable result = leases
 
-            if before <> 0L then
-                let mutable detach = AttachEdit(key, false, token)
-                result <- result.Update<AttachEdit>(token, before, &detach)
+        if before <> 0L then
+            let mutable detach = AttachEdit(key, false, token)
+            result <- result.Update<AttachEdit>(token, before, &detach)
 
-            if after <> 0L then
-                let mutable attach = AttachEdit(key, true, token)
-                result <- result.Update<AttachEdit>(token, after, &attach)
+        if after <> 0L then
+            let mutable attach = AttachEdit(key, true, token)
+            result <- result.Update<AttachEdit>(token, after, &attach)
 
-            result
+        result
 
     /// Replaces the lease with this id and keeps its keys.
     let replace (token: EditToken) (lease: Lease) (leases: LeaseTree) : LeaseTree =

@@ -148,6 +148,7 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
             Configuration = configuration
             Space = Keyspace.Empty
             Leases = LeaseTree.Empty
+            LeasedKeyBytes = 0L
             Cluster = {
                 Members = members
                 Removed = removed
@@ -347,6 +348,7 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
                         data with
                             Space = space
                             Leases = LeaseTree.Build(entries, entries.Length)
+                            LeasedKeyBytes = Leases.allKeyBytes entries
                             V2 = v2State
                             Auth = finishAuth ()
                     }

@@ -169,6 +169,7 @@ type StateImport() =
                 rest.Data with
                     Space = space
                     Leases = LeaseTree.Build(entries, entries.Length)
+                    LeasedKeyBytes = Leases.allKeyBytes entries
             }
 
     /// Continues an existing etcd cluster instead of starting a new one.
@@ -230,6 +231,7 @@ type StateImport() =
                         AppliedTerm = term
                         Space = space
                         Leases = LeaseTree.Build(entries, entries.Length)
+                        LeasedKeyBytes = Leases.allKeyBytes entries
                         Cluster = cluster
                         Auth = AuthEdit.create isAuthEnabled authRevision users roles
                 }

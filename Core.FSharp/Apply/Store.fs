@@ -23,6 +23,8 @@ type Outcome(index: LogIndex, requestId: uint64, error: StoreError, reply: Reply
 [<Sealed; AllowNullLiteral>]
 type StoreState internal (data: StoreData) =
     let space = data.Space
+    let leaseBytes = Leases.Bytes * int64 data.Leases.Weight
+    let otherBytes = leaseBytes + data.V2.Bytes + data.Auth.Bytes
 
     member internal _.Data = data
 
@@ -95,10 +97,19 @@ type StoreState internal (data: StoreData) =
     /// Size of live keys and retained history: keys, values and a fixed overhead per row. Includes
     /// compacted rows until they are removed, so members at the same index may briefly differ. Not part of
     /// any hash.
-    member _.SizeBytes: int64 = space.SizeBytes
+    member _.RowBytes: int64 = space.SizeBytes
 
-    /// The memory that the rows of `SizeBytes` need, without values of 1 KiB and more.
-    member _.MemoryBytes: int64 = space.MemoryBytes
+    /// The size of the leases, without their keys.
+    member _.LeaseBytes: int64 = leaseBytes
+
+    /// The size that counts toward the quota: the rows, the leases, the v2 tree, and the users and roles.
+    member _.SizeBytes: int64 = space.SizeBytes + otherBytes
+
+    /// The memory that everything in `SizeBytes` needs. Rows keep values of 1 KiB and more in files.
+    member _.MemoryBytes: int64 = space.MemoryBytes + data.LeasedKeyBytes + otherBytes
+
+    /// What one more lease adds to `SizeBytes`.
+    static member BytesPerLease: int64 = Leases.Bytes
 
     /// The part of `SizeBytes` that consists of values in files.
     member _.DiskBytes: int64 = space.Pages.DiskBytes

@@ -15,6 +15,8 @@ type internal StoreData = {
     Configuration: Configuration
     Space: Keyspace
     Leases: LeaseTree
+    /// See `Leases.allKeyBytes`.
+    LeasedKeyBytes: int64
     Cluster: ClusterState
     V2: V2State
     Auth: AuthState
@@ -34,6 +36,7 @@ type internal StoreData = {
             Configuration = Configuration(ids false, ids true)
             Space = Keyspace.Empty
             Leases = LeaseTree.Empty
+            LeasedKeyBytes = 0L
             Cluster = ClusterState.create members
             V2 = V2State.Empty
             Auth = AuthState.Empty

@@ -17,6 +17,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
     let space = KeyspaceEditor(start.Space, token)
     let plan = TxnPlan values
     let mutable leases = start.Leases
+    let mutable leasedKeyBytes = start.LeasedKeyBytes
     let mutable cluster = start.Cluster
     let mutable v2: V2Editor = null
     let mutable auth = start.Auth
@@ -31,6 +32,16 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
     let refused (error: StoreError) : struct (StoreError * Reply) = struct (error, null)
 
+    /// Moves a key from its old lease to the new one; 0 means no lease.
+    let moveKey (key: KeySlice) (before: LeaseId) (after: LeaseId) : unit =
+        if before <> after then
+            leases <- Leases.move token key before after leases
+
+            if before = 0L then
+                leasedKeyBytes <- leasedKeyBytes + Leases.keyBytes key.Length
+            elif after = 0L then
+                leasedKeyBytes <- leasedKeyBytes - Leases.keyBytes key.Length
+
     let put (request: PutRequest) : PutReply =
         let mutable previous: Row = null
 
@@ -39,7 +50,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         else
             let row = space.Put(request, &previous)
             let before = if isNull previous then 0L else previous.Lease
-            leases <- Leases.move token row.KeyBytes before row.Lease leases
+            moveKey row.KeyBytes before row.Lease
 
         if request.PreviousWanted then
             PutReply(space.VisibleRevision, previous)
@@ -49,8 +60,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
             plainPut
 
-    let detach (row: Row) : unit =
-        leases <- Leases.move token row.KeyBytes row.Lease 0L leases
+    let detach (row: Row) : unit = moveKey row.KeyBytes row.Lease 0L
 
     let flush () : unit =
         if space.HasDeferred then
@@ -152,6 +162,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
         for key in keys do
             space.Delete(space.View.Newest(KeySlice key.Array))
+            leasedKeyBytes <- leasedKeyBytes - Leases.keyBytes key.Array.Length
 
         leases <- leases.Remove(token, id)
         space.Commit()
@@ -238,7 +249,9 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             match auth.FindUser user with
             | null -> refused StoreError.UserNotFound
             | found ->
-                let reply = TokenReply(space.VisibleRevision, user, found.PasswordHash, digest)
+                let reply =
+                    TokenReply(space.VisibleRevision, found.Name, found.PasswordHash, digest)
+
                 struct (StoreError.None, reply)
 
     /// The error from active alarms. They do not affect the v2 tree.
@@ -370,6 +383,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             start with
                 Space = space.Seal()
                 Leases = leases
+                LeasedKeyBytes = leasedKeyBytes
                 Cluster = cluster
                 V2 = if isNull v2 then start.V2 else v2.Seal()
                 Auth = auth

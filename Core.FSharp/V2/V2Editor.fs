@@ -43,6 +43,8 @@ type internal V2Editor(start: V2State, token: EditToken) =
     let mutable index = start.Index
     let mutable endings = start.Endings
     let mutable events = start.Events
+    let mutable bytes = start.Bytes
+    let mutable historyBytes = start.HistoryBytes
 
     let refused (code: V2Code) (cause: byte[]) : struct (V2Error * V2Change) =
         struct (V2Error(code, ReadOnlyMemory<byte> cause, index), null)
@@ -95,10 +97,12 @@ type internal V2Editor(start: V2State, token: EditToken) =
         if before <> after then
             if before <> 0L then
                 endings <- endings.Remove(token, V2Ending(before, path))
+                bytes <- bytes - V2Bytes.ofExpiry path.Length
 
             if after <> 0L then
                 let ending = V2Ending(after, path)
                 endings <- endings.Put(token, ending, ending)
+                bytes <- bytes + V2Bytes.ofExpiry path.Length
 
     /// Removes the expiry entries of a deleted node and of everything in it.
     let dropExpiries (path: byte[]) (node: V2Node) : unit =
@@ -119,8 +123,12 @@ type internal V2Editor(start: V2State, token: EditToken) =
         index <- index + 1UL
         check "v2.index" (event.Index = index) "an event is out of order"
         events <- events.Put(token, index, event)
+        historyBytes <- historyBytes + V2Bytes.ofEvent event
 
         if events.Weight > V2Limits.Events then
+            let mutable oldest: V2Event = null
+            events.TryAt(0, &oldest) |> ignore
+            historyBytes <- historyBytes - V2Bytes.ofEvent oldest
             events <- events.Remove(token, index - uint64 V2Limits.Events)
 
         struct (null, V2Change(event, removed))
@@ -167,6 +175,7 @@ type internal V2Editor(start: V2State, token: EditToken) =
 
         for i in found.Depth .. parents - 1 do
             found.Nodes[i] <- V2Node.directory found.Names[i - 1] (index + 1UL) 0L
+            bytes <- bytes + V2Bytes.ofNode found.Nodes[i]
 
         found
 
@@ -203,6 +212,7 @@ type internal V2Editor(start: V2State, token: EditToken) =
                     V2Node.file name (Mvcc.RowBytes.retained value) (index + 1UL) endNs
 
             replace (withParents found) node
+            bytes <- bytes + V2Bytes.ofNode node - V2Bytes.ofNode before
             setExpiry path (if isNull before then 0L else before.ExpiresNs) endNs
 
             let previous =
@@ -245,6 +255,7 @@ type internal V2Editor(start: V2State, token: EditToken) =
 
         let node = V2Node.changed value (index + 1UL) request.ExpiresNs before
         replace found node
+        bytes <- bytes + V2Bytes.ofNode node - V2Bytes.ofNode before
         setExpiry path before.ExpiresNs request.ExpiresNs
         let previous = V2Image.ofNode path request.NowNs before
         let image = V2Image.ofNode path request.NowNs node
@@ -288,6 +299,7 @@ type internal V2Editor(start: V2State, token: EditToken) =
     let remove (action: V2Action) (path: byte[]) (found: V2Lookup) (nowNs: int64) =
         let node = found.Last
         replace found null
+        bytes <- bytes - V2Bytes.ofTree node
         dropExpiries path node
         let image = V2Image.removed path (index + 1UL) node
         let previous = V2Image.ofNode path nowNs node
@@ -363,4 +375,4 @@ type internal V2Editor(start: V2State, token: EditToken) =
 
     /// Returns the state after all writes. Do not use the editor afterwards.
     member _.Seal() : V2State =
-        V2State(root, index, endings, events, counts)
+        V2State(root, index, endings, events, counts, bytes, historyBytes)

@@ -26,6 +26,10 @@ type V2Reserved private () =
     static member Contains(path: ReadOnlySpan<byte>) : bool =
         isIn path security || isIn path cluster
 
+    /// A write whose only purpose is its event, which pushes the oldest event out of the history.
+    static member Filler(nowNs: int64) : V2Request =
+        V2Request(V2Operation.Set, ReadOnlyMemory<byte>(Array.append cluster "/filler"B), nowNs)
+
     /// The first writes to an empty tree. etcd stores its members and version there before any client writes,
     /// so the first write of a client has index 4 with one member, and 8 with three. Clients rely on this
     /// when they wait for an index from 2 on. These are ordinary writes, so members of every release that

@@ -329,4 +329,11 @@ type internal V2BlockReader() =
                 ends <- ends.Put(token, ending, ending)
 
             let known = V2EventTree.Build(events.ToArray(), events.Count)
-            V2State(opened.Pop().Build(), index, ends, known, counts)
+            let root = opened.Pop().Build()
+            let nodeBytes = V2Bytes.ofTree root - V2Bytes.ofNode root
+
+            let expiryBytes =
+                endings |> Seq.sumBy (fun ending -> V2Bytes.ofExpiry ending.Path.Length)
+
+            let historyBytes = Seq.sumBy V2Bytes.ofEvent events
+            V2State(root, index, ends, known, counts, nodeBytes + expiryBytes, historyBytes)

@@ -118,7 +118,15 @@ type private V2EventCollector =
 [<Sealed; AllowNullLiteral>]
 type V2State
     internal
-    (root: V2Node, index: uint64, endings: V2EndingTree, events: V2EventTree, counts: uint64[]) =
+    (
+        root: V2Node,
+        index: uint64,
+        endings: V2EndingTree,
+        events: V2EventTree,
+        counts: uint64[],
+        bytes: int64,
+        historyBytes: int64
+    ) =
 
     static let empty =
         V2State(
@@ -126,7 +134,9 @@ type V2State
             0UL,
             V2EndingTree.Empty,
             V2EventTree.Empty,
-            Array.zeroCreate V2Limits.Counters
+            Array.zeroCreate V2Limits.Counters,
+            0L,
+            0L
         )
 
     static member internal Empty = empty
@@ -137,6 +147,15 @@ type V2State
 
     /// Index of the last change; the first change has index 1.
     member _.Index = index
+
+    /// The memory that the nodes and their expiry index need.
+    member _.Bytes: int64 = bytes
+
+    /// The size of the paths and values in the latest events.
+    member _.HistoryBytes: int64 = historyBytes
+
+    /// What a write adds to `Bytes` if it succeeds; 0 if it adds nothing.
+    member _.GrowthOf(request: V2Request) : int64 = V2Bytes.growthOf root request
 
     /// True if no write was ever attempted.
     member internal _.IsUntouched = index = 0UL && Array.forall (fun n -> n = 0UL) counts
@@ -206,3 +225,18 @@ type V2State
         let mutable collector = V2EventCollector into
         events.ScanFrom(after + 1UL, false, &collector) |> ignore
         into.ToArray()
+
+    /// The number of further events after which the present ones use at most `bytesMax` of the history.
+    member this.EventsToShrinkHistory(bytesMax: int64) : int =
+        let known = this.EventsAfter 0UL
+        let mutable left = historyBytes
+        let mutable dropped = 0
+
+        while left > bytesMax do
+            left <- left - V2Bytes.ofEvent known[dropped]
+            dropped <- dropped + 1
+
+        if dropped = 0 then
+            0
+        else
+            V2Limits.Events - known.Length + dropped

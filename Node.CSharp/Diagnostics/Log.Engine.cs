@@ -54,12 +54,13 @@ internal static partial class Log
     public static partial void QuotaExceeded(this ILogger logger, long bytes, long quota, string advice);
 
     [LoggerMessage(238, LogLevel.Warning,
-        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, "
+        "the store uses {Bytes} bytes of memory, and the limit is {Limit}, "
         + "half of the available memory: raised the alarm NOSPACE; {Advice}")]
     public static partial void MemoryExceeded(this ILogger logger, long bytes, long limit, string advice);
 
     [LoggerMessage(239, LogLevel.Warning,
-        "keys and small values use {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: restart this member with more memory")]
+        "the store uses {Bytes} bytes of memory, and the limit is {Limit}, half of the available memory: "
+        + "restart this member with more memory")]
     public static partial void MemoryTooSmall(this ILogger logger, long bytes, long limit);
 
     [LoggerMessage(215, LogLevel.Information,

@@ -109,6 +109,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     /// <summary>Membership changes; requests are forwarded to the leader.</summary>
     public MembershipKeeper Membership => _membership.Keeper;
 
+    public V2History V2History => _quotas.V2History;
+
     public JoinSubsystem Joins { get; }
 
     public UnansweredChanges UnansweredChanges => _membership.Unanswered;

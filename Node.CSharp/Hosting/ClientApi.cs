@@ -55,6 +55,7 @@ internal static class ClientApi
             .AddSingleton(engine.Leases)
             .AddSingleton(engine.Membership)
             .AddSingleton(engine.Quota)
+            .AddSingleton(engine.V2History)
             .AddSingleton(engine.Cleaner)
             .AddSingleton(engine.Health)
             .AddSingleton(engine.Hashes)

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
+using Kv.Node.Engine;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.V2.Auth;
@@ -11,7 +12,7 @@ namespace Kv.Node.V2;
 
 /// <summary>Serves as a v2 discovery registry for new clusters. GET /new?size=N creates a token, and members register under it
 /// with the regular v2 keys API. This directory is available even if the v2 API is disabled.</summary>
-internal sealed class DiscoveryService(ReplicatedStore store, V2Access access)
+internal sealed class DiscoveryService(NodeContext node, ReplicatedStore store, V2Access access)
 {
     public const string CreateTokenPath = "/new";
 
@@ -24,6 +25,13 @@ internal sealed class DiscoveryService(ReplicatedStore store, V2Access access)
 
     /// <summary>Time to live of a token. A cluster that has not formed within a week never will.</summary>
     private static readonly TimeSpan TokenLifetime = TimeSpan.FromDays(7);
+
+    private readonly LimitWarning _warning = new(
+        node,
+        TokensMax,
+        () => CountTokens(store),
+        $"The cluster has more than 80 % of its maximum of {TokensMax} discovery tokens; delete unused "
+        + "tokens in the v2 directory /_etcd/registry.");
 
     private static ReadOnlySpan<byte> Registry => "/_etcd/registry"u8;
 
@@ -59,8 +67,9 @@ internal sealed class DiscoveryService(ReplicatedStore store, V2Access access)
             return;
         }
 
-        var (error, registry) = store.State.V2.Find(Registry.ToArray());
-        if (error is null && registry.ChildCount >= TokensMax)
+        var tokens = CountTokens(store);
+        _warning.Check(tokens + 1);
+        if (tokens >= TokensMax)
         {
             await TextResponses.ErrorAsync(
                 context.Response, StatusCodes.Status503ServiceUnavailable, $"the maximum of {TokensMax} tokens has been reached; try again when some have expired");
@@ -78,6 +87,9 @@ internal sealed class DiscoveryService(ReplicatedStore store, V2Access access)
             await TextResponses.ErrorAsync(context.Response, StatusCodes.Status503ServiceUnavailable, failure.Message);
         }
     }
+
+    private static int CountTokens(ReplicatedStore store) =>
+        store.State.V2.Find(Registry.ToArray()) is (null, var registry) ? registry.ChildCount : 0;
 
     private async Task CreateTokenAsync(string directory, int size, CancellationToken token)
     {

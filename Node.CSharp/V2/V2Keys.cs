@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
+using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.V2.Auth;
@@ -12,6 +13,7 @@ namespace Kv.Node.V2;
 internal sealed class V2Keys(
     ReplicatedStore store,
     V2WatchHub hub,
+    V2History history,
     V2ReadCounts counts,
     V2Responses responses,
     V2Access access,
@@ -108,6 +110,7 @@ internal sealed class V2Keys(
 
     private async Task WriteAsync(HttpContext context, V2KeysRequest call)
     {
+        await history.ShortenIfDueAsync().WaitAsync(context.RequestAborted);
         var request = call.ToWrite(context.Request.Method, DateTimeOffset.UtcNow);
         var reply = await store.WriteV2Async(request, context.RequestAborted);
         if (reply.Error is not null)

@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Auth;
 using Kv.Core.V2;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
@@ -12,7 +13,9 @@ internal static class V2Writes
     /// <exception cref="EtcdException">The request did not reach the tree, or its outcome is unknown.</exception>
     public static async Task<V2Reply> WriteV2Async(this ReplicatedStore store, V2Request request, CancellationToken token)
     {
-        var outcome = await store.ProposeOwnAsync(Command.NewV2Write(request), await store.HearCallerAsync(token));
+        var caller = await store.HearCallerAsync(token);
+        var cost = store.State.V2.GrowthOf(request);
+        var outcome = await store.ProposeAsync(Command.NewV2Write(request), Caller.Node, cost, caller);
         return outcome.Reply as V2Reply ?? throw StoreErrors.ToException(outcome.Error);
     }
 }

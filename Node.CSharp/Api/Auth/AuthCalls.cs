@@ -220,7 +220,8 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
 
     private async ValueTask<ResponseHeader> ChangeAsync(AuthChange change, Caller caller, CallToken token)
     {
-        var outcome = await store.ProposeAsync(Command.NewAuth(change), caller, token);
+        var cost = store.State.Auth.GrowthOf(change);
+        var outcome = await store.ProposeAsync(Command.NewAuth(change), caller, cost, token);
         return headers.At(outcome.ReplyOrThrow<Reply>().Revision);
     }
 

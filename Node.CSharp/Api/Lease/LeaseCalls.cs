@@ -33,7 +33,8 @@ internal sealed class LeaseCalls(ReplicatedStore store, LeaseKeeper leases, Resp
 
         var id = request.ID == 0 ? NewId() : request.ID;
         var ttl = Math.Max(request.TTL, leases.MinimumTtl);
-        var outcome = await store.ProposeAsync(Command.NewLeaseGrant(id, ttl), caller, StoreQuota.LeaseCost, token);
+        var grant = Command.NewLeaseGrant(id, ttl);
+        var outcome = await store.ProposeAsync(grant, caller, StoreState.BytesPerLease, token);
         var reply = outcome.ReplyOrThrow<LeaseReply>();
         return new LeaseGrantResponse { Header = headers.At(reply.Revision), ID = reply.Id, TTL = reply.Ttl };
     }

@@ -187,7 +187,10 @@ internal sealed class LockQueue(ReplicatedStore store, WatchHub hub, IHostApplic
     private async Task<TxnReply> TxnAsync(
         Compare guard, Operation[] success, Operation[] failure, Caller caller, CallToken token)
     {
-        var outcome = await store.ProposeAsync(Command.NewTxn(new TxnRequest([guard], success, failure)), caller, token);
+        var cost = success.OfType<Operation.Put>()
+            .Sum(put => StoreQuota.PutOverhead + put.Put.Key.Length + put.Put.Value.Length);
+        var txn = Command.NewTxn(new TxnRequest([guard], success, failure));
+        var outcome = await store.ProposeAsync(txn, caller, cost, token);
         return outcome.ReplyOrThrow<TxnReply>();
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
@@ -22,6 +23,8 @@ internal sealed class MaintenanceCalls(
     EtcdComparison comparison, ValueCleaner cleaner, HealthMonitor health, ResponseHeaders headers,
     NodeContext node)
 {
+    private const int AlarmsMax = 1_000;
+
     public ValueTask<StatusResponse> StatusAsync(StatusRequest request, Caller caller, CallToken token)
     {
         var state = store.State;
@@ -123,6 +126,13 @@ internal sealed class MaintenanceCalls(
         if (kind is not (AlarmKind.NoSpace or AlarmKind.Corrupt) || store.State.HasAlarm(request.MemberID, kind) == raises)
         {
             return response;
+        }
+
+        // As in etcd, a client can raise an alarm for any id.
+        if (raises && store.State.Alarms.Count >= AlarmsMax)
+        {
+            throw new EtcdException(
+                StatusCode.ResourceExhausted, "etcdserver: too many alarms; disarm some alarms first");
         }
 
         var command = raises

@@ -15,8 +15,12 @@ internal sealed class QuotaSubsystem
         var alarm = new QuotaAlarm(node, store, quota, rooms);
         var space = new ClusterSpace(node, store, quota, rooms);
         Full = new FullMembers(node, replication, rooms, snapshots);
+        V2History = new V2History(node, store, quota);
+        var warnings = new QuotaWarnings(node, store, quota);
 
         store.QuotaExceeded += alarm.Raise;
+        store.PartRefused += warnings.OnRefused;
+        node.Warnings.Add(warnings.Current);
         snapshots.Exchange.Room = Full;
         var timer = node.Timers.Housekeeping;
         timer.Every(EngineTimers.ShortInterval, rooms.Refresh);
@@ -24,7 +28,17 @@ internal sealed class QuotaSubsystem
         timer.Every(EngineTimers.CheckInterval, alarm.ClearIfRoom);
         timer.Every(EngineTimers.CheckInterval, Members.Check);
         timer.Every(FullMembers.Interval, Full.SendSnapshots);
+        // Deleted and expired values also enter the history.
+        timer.Every(EngineTimers.CheckInterval, () =>
+        {
+            if (replication.Leadership.Leader == node.MemberId)
+            {
+                _ = V2History.ShortenIfDueAsync();
+            }
+        });
     }
+
+    public V2History V2History { get; }
 
     public MemberQuotas Members { get; }
 

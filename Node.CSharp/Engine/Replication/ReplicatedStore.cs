@@ -3,6 +3,7 @@ using Kv.Core.Apply;
 using Kv.Core.Mvcc;
 using Kv.Core.Raft;
 using Kv.Core.Rules;
+using Kv.Core.V2;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Values;
@@ -35,6 +36,10 @@ internal sealed class ReplicatedStore(
 
     /// <summary>Raised when a write is refused because it would exceed the quota.</summary>
     public event Action? QuotaExceeded;
+
+    /// <summary>Raised when a write is refused because a part of the store may not grow by its
+    /// cost.</summary>
+    public event Action<StorePart, long>? PartRefused;
 
     /// <summary>True if the node is stopping and accepts no proposals or reads.</summary>
     public bool IsStopped => _isStopped;
@@ -196,7 +201,10 @@ internal sealed class ReplicatedStore(
 
     /// <summary>True for the commands that may use the rest of the log's last segment.</summary>
     private static bool FreesSpace(Command command, long cost) =>
-        command.IsDeleteRange || command.IsCompact || command.IsLeaseRevoke || command.IsAlarmClear || (command.IsTxn && cost == 0);
+        command.IsDeleteRange || command.IsCompact || command.IsLeaseRevoke || command.IsAlarmClear
+        || ((command.IsTxn || command.IsAuth) && cost == 0)
+        || (command as Command.V2Write)?.Request.Operation
+            is V2Operation.Delete or V2Operation.CompareAndDelete;
 
     private static async ValueTask<T> TracedAsync<T>(Activity part, ValueTask<T> work)
     {
@@ -248,9 +256,18 @@ internal sealed class ReplicatedStore(
     private ValueTask<Outcome> ProposeNow(Command command, Caller caller, long cost, CallToken token)
     {
         var state = State;
-        if (cost > 0 && quota.Bytes != 0 && state.SizeBytes + cost >= quota.LimitFor(state) && node.Policy.For(state).EnforcesQuota)
+        var admission = cost > 0 ? quota.Admit(state, command, cost) : Admission.Admitted;
+        if (admission != Admission.Admitted && node.Policy.For(state).EnforcesQuota)
         {
-            QuotaExceeded?.Invoke();
+            if (admission == Admission.StoreFull)
+            {
+                QuotaExceeded?.Invoke();
+            }
+            else
+            {
+                PartRefused?.Invoke(StorePart.Of(command)!, cost);
+            }
+
             throw EtcdErrors.NoSpace;
         }
 

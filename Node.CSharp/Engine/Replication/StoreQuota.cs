@@ -1,5 +1,6 @@
-// Two limits bound a store: the quota for all keys, values and history, and a share of the memory for what does not move to
-// disk. All members hold the same data, so they would run out of memory simultaneously, and again after each restart.
+// Two limits bound a store: the quota for everything in it, and a share of the memory for what does not move
+// to disk. All members hold the same data, so they would run out of memory simultaneously, and again after
+// each restart.
 // Deleting and compacting lowers both sizes immediately, without defragmentation.
 using System.Text.Json.Serialization;
 using Kv.Core.Apply;
@@ -14,9 +15,6 @@ internal sealed class StoreQuota
 {
     /// <summary>Overhead of a put in addition to its key and value, as estimated by etcd.</summary>
     public const long PutOverhead = 256;
-
-    /// <summary>Cost of a lease, as estimated by etcd.</summary>
-    public const long LeaseCost = 64;
 
     /// <summary>Reported size of a store without keys. etcd never reports 0 either: some clients divide by the size,
     /// and JSON omits zero values.</summary>
@@ -98,19 +96,64 @@ internal sealed class StoreQuota
         var growth = Cluster.For(state) != LimitFor(state) ? $"add disk space on {Cluster.Disk?.Name}"
             : Effective.IsBoundByMemory(state) ? "add memory"
             : "raise --quota-backend-bytes";
-        var historyPercent = 100 * (state.SizeBytes - state.LiveBytes) / Math.Max(1, state.SizeBytes);
-        if (historyPercent < 50)
+        var remedies = StorePart.All
+            .Where(part => part.IsLarge(state, Effective))
+            .Select(part =>
+                $"{PercentOf(state, part.BytesIn(state))} % of the store is {part.Name}: {part.Remedy}")
+            .ToList();
+        if (remedies.Count == 0 || PercentOf(state, state.RowBytes) >= 10)
         {
-            return $"delete keys and compact, or {growth}";
+            remedies.Add(AdviceForKeys(state));
+        }
+
+        return $"{string.Join("; ", remedies)}, or {growth}";
+    }
+
+    /// <summary>Decides whether the quota and the memory limit allow a command.</summary>
+    /// <param name="cost">The bytes that the command may add to the store.</param>
+    public Admission Admit(StoreState state, Command command, long cost)
+    {
+        var part = StorePart.Of(command);
+        if (part is not null && part.IsFull(state, Effective, cost))
+        {
+            return Admission.PartFull;
+        }
+
+        // As in etcd, a store full of keys refuses leases, but neither v2 keys nor users and roles.
+        var sharesQuota = part is null || command.IsLeaseGrant;
+        return sharesQuota && Bytes != 0 && state.SizeBytes + cost >= LimitFor(state)
+            ? Admission.StoreFull
+            : Admission.Admitted;
+    }
+
+    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
+
+    private static long PercentOf(StoreState state, long bytes) => 100 * bytes / Math.Max(1, state.SizeBytes);
+
+    private string AdviceForKeys(StoreState state)
+    {
+        var historyPercent = PercentOf(state, state.RowBytes - state.LiveBytes);
+        if (2 * state.LiveBytes > state.RowBytes || state.RowBytes == 0)
+        {
+            return "delete keys and compact";
         }
 
         var remedy = _compaction.IsOn
             ? $"compact it and lower --auto-compaction-retention from {_compaction.Retention}"
             : "compact it and set --auto-compaction-retention, for example to 24h";
-        return $"{historyPercent} % of the store is history: {remedy}, or {growth}";
+        return $"{historyPercent} % of the store is history: {remedy}";
     }
+}
 
-    public StoreRoom RoomOf(StoreState state) => new(state.SizeBytes, Own.For(state), state.Revision, Own);
+internal enum Admission
+{
+    Admitted,
+
+    /// <summary>Refused without an alarm; see <see cref="StorePart"/>.</summary>
+    PartFull,
+
+    /// <summary>Refused, and the alarm NOSPACE is due.</summary>
+    StoreFull,
 }
 
 /// <summary>The limits of a store in bytes; 0 for none.</summary>

@@ -190,6 +190,26 @@ public sealed class QuotaTests : IDisposable
     }
 
     [Fact]
+    public async Task Leaked_leases_are_refused_before_the_heap_is_full_and_keys_can_still_be_written()
+    {
+        using var cluster = TestCluster.Plan(1);
+        var node = cluster.Nodes[0];
+        node.Environment["DOTNET_GCHeapHardLimit"] = $"0x{96 << 20:X}";
+        await cluster.StartAllAsync();
+        using var client = new Client(node.ClientUrl);
+
+        var refused = await Assert.ThrowsAsync<RpcException>(() => Parallel.ForAsync(
+            0, 1_000_000, new ParallelOptions { MaxDegreeOfParallelism = 64 },
+            async (_, cancel) =>
+                await client.Lease.LeaseGrantAsync(new() { TTL = 3600 }, cancellationToken: cancel)));
+
+        Assert.Equal(Refusal, refused.Status.Detail);
+        await node.Process!.WhenLoggedAsync("of the store is leases: revoke unused leases");
+        await client.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k") });
+        Assert.Empty((await client.Maintenance.StatusAsync(new())).Errors);
+    }
+
+    [Fact]
     public async Task A_node_whose_store_has_filled_a_tiny_heap_shuts_down_normally()
     {
         using var cluster = TestCluster.Plan(1);

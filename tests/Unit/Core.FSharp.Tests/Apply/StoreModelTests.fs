@@ -66,13 +66,20 @@ let private checkTotals (state: StoreState) (model: Model) =
 
     Assert.Equal(bytes (Model.living model), state.LiveBytes)
     let retained = bytes (Model.retained model)
-    Assert.InRange(state.SizeBytes, retained, Int64.MaxValue)
+    Assert.InRange(state.RowBytes, retained, Int64.MaxValue)
 
     if Object.ReferenceEquals(StoreMachine.CompactSlice(state, 1), state) then
-        Assert.Equal(retained, state.SizeBytes)
+        Assert.Equal(retained, state.RowBytes)
 
 let private checkLeases (state: StoreState) (model: Model) =
     Assert.Equal(model.Leases.Count, state.LeaseCount)
+    Assert.Equal(state.RowBytes + 320L * int64 model.Leases.Count, state.SizeBytes)
+
+    Assert.Equal(
+        Model.living model
+        |> List.sumBy (fun row -> if row.Lease = 0L then 0L else 48L + int64 row.Key.Length),
+        state.Data.LeasedKeyBytes
+    )
 
     Assert.Equal<(int64 * (int64 * int64)) list>(
         Map.toList model.Leases,
@@ -157,6 +164,9 @@ let private checkExport (random: Random) (state: StoreState) (model: Model) =
     // A file in etcd's format cannot contain the v2 tree.
     let exported = StoreState { state.Data with V2 = loaded.Data.V2 }
     Assert.Equal<byte[][]>(Snapshot.blocks exported, Snapshot.blocks loaded)
+
+    for copy in [ loaded; Snapshot.read (Snapshot.blocks state) ] do
+        Assert.Equal(state.Data.LeasedKeyBytes, copy.Data.LeasedKeyBytes)
 
 let private check (random: Random) (commands: RandomCommand) (state: StoreState) (model: Model) =
     checkTotals state model

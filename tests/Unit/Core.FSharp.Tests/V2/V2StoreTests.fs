@@ -137,6 +137,19 @@ let private checkState (random: Random) (state: V2State) (model: V2Model) =
     Assert.Equal((if ends.IsEmpty then Int64.MaxValue else List.min ends), state.NextEndNs)
     checkFind random state model
 
+    let words (length: int) = int64 ((length + 7) / 8 * 8)
+
+    let bytesOf (KeyValue(path: string, node: V2ModelNode)) =
+        (if node.IsDirectory then
+             256L
+         else
+             160L + words node.Value.Length)
+        + words (path.Length - path.LastIndexOf '/' - 1)
+        + (if node.Ends = 0L then 0L else 64L + words path.Length)
+
+    Assert.Equal(Seq.sumBy bytesOf model.Nodes, state.Bytes)
+    Assert.Equal(Array.sumBy V2Bytes.ofEvent (state.EventsAfter 0UL), state.HistoryBytes)
+
 let private run (seed: int) (steps: int) (check: Random -> TestStore -> V2Model -> unit) =
     let random = Random seed
     let store = TestStore()
@@ -155,8 +168,16 @@ let private run (seed: int) (steps: int) (check: Random -> TestStore -> V2Model 
         else
             let asked = request random now model.Index
             let expected = model.Write asked
+            let before = store.State.V2
             let reply = store.Get<V2Reply>(Command.V2Write asked)
             Assert.Equal(expected, result reply)
+
+            Assert.InRange(
+                store.State.V2.Bytes - before.Bytes,
+                Int64.MinValue,
+                before.GrowthOf asked
+            )
+
             Assert.Equal(model.Index, reply.Index)
 
         check random store model
@@ -337,3 +358,49 @@ let ``seconds left are counted as begun`` () =
     Assert.Equal(5L, V2Time.TtlSeconds(start + 4L * second + 1L, start))
     Assert.Equal(0L, V2Time.TtlSeconds(start, start))
     Assert.Equal(-1L, V2Time.TtlSeconds(start - second - 1L, start))
+
+let private setting (path: string) (value: string) =
+    V2Request(V2Operation.Set, Text.bytes path, start, Value = Text.bytes value)
+
+[<Fact>]
+let ``deletes, refreshes and values of the same size do not count as growth`` () =
+    let store = TestStore()
+    let leased = setting "/a/b" "true"
+    leased.ExpiresNs <- start + second
+    store.Get<V2Reply>(Command.V2Write leased) |> ignore
+
+    let change operation =
+        V2Request(operation, Text.bytes "/a/b", start, ExpiresNs = start + 2L * second)
+
+    let refresh = change V2Operation.Update
+    refresh.IsRefresh <- true
+
+    for request in
+        [
+            refresh
+            setting "/a/b" "false"
+            change V2Operation.Delete
+            change V2Operation.CompareAndDelete
+        ] do
+        Assert.Equal(0L, store.State.V2.GrowthOf request)
+
+[<Theory; InlineData 30; InlineData 1_200>]
+let ``fillers push only the oldest events out of the history`` (writes: int) =
+    let store = TestStore()
+
+    for i in 1..writes do
+        store.Get<V2Reply>(Command.V2Write(setting $"/{i:D4}" (String('v', 95))))
+        |> ignore
+
+    Assert.Equal(0, store.State.V2.EventsToShrinkHistory 100_000L)
+
+    for _ in 1 .. store.State.V2.EventsToShrinkHistory 1_000L do
+        store.Get<V2Reply>(Command.V2Write(V2Reserved.Filler start)) |> ignore
+
+    let state = store.State.V2
+    let events = state.EventsAfter 0UL
+    Assert.Equal(uint64 writes - 9UL, events[0].Index)
+    Assert.Equal(Array.sumBy V2Bytes.ofEvent events, state.HistoryBytes)
+    let struct (error, found) = state.FindEvent([||], true, uint64 writes + 1UL)
+    Assert.Null error
+    Assert.Null found
