@@ -66,7 +66,7 @@ internal static class ClientApi
             .AddSingleton<WatchHub>(NewHub)
             .AddSingleton<ResponseHeaders>()
             .AddSingleton(_ => new Passwords(options.BcryptCost))
-            .AddSingleton(_ => NewTokens(engine.Store, engine.Applier, options))
+            .AddSingleton(_ => NewTokens(engine.Store, engine.Applier, engine.Context))
             .AddSingleton<AuthCalls>()
             .AddSingleton(services => new CallLog(options, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))
             .AddSingleton<RpcGate>()
@@ -187,14 +187,14 @@ internal static class ClientApi
 
     private static long BodyBytesMax(NodeOptions options) => GrpcMessage.ReceiveBytesMax(options) + BodyLimit.Default;
 
-    private static ITokens NewTokens(ReplicatedStore store, Applier applier, NodeOptions options)
+    private static ITokens NewTokens(ReplicatedStore store, Applier applier, NodeContext node)
     {
-        if (JwtOptions.Parse(options.AuthToken) is { } jwt)
+        if (JwtOptions.Parse(node.Options.AuthToken) is { } jwt)
         {
             return new JwtTokens(jwt, JwtKey.Load(jwt), TimeProvider.System);
         }
 
-        var tokens = new SimpleTokens(store, options);
+        var tokens = new SimpleTokens(node, store);
         // Runs before the state is published, so that a member that has applied the entry knows the token.
         applier.Applying += tokens.OnApplying;
         applier.Published += tokens.OnPublished;
@@ -214,6 +214,7 @@ internal static class ClientApi
         var hub = new WatchHub(
             () => applier.State, services.GetRequiredService<WatchSettings>(), services.GetRequiredService<ResponseLoader>(),
             HostServices.OfProcess, node.Metrics, node.OnFault);
+        hub.Memory.WarnIn(node);
         hub.Start();
         applier.Published += batch => hub.Publish(batch.After);
         return hub;

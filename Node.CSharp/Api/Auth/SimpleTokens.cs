@@ -1,14 +1,13 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
+using Kv.Node.Engine;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
-using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
 
@@ -16,18 +15,36 @@ namespace Kv.Node.Api.Auth;
 
 /// <summary>etcd's simple tokens: random letters followed by the index of the log entry that issued them. The log contains only a
 /// digest of the letters. Each member tracks independently how long a token has been unused.</summary>
-internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) : ITokens
+internal sealed class SimpleTokens : ITokens
 {
     private const int Letters = 16;
 
     private const string Alphabet = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-    /// <summary>Milliseconds between removals of expired tokens.</summary>
-    private const long SweepEvery = 30_000;
+    /// <summary>Dropping tokens from a larger table would delay the applier noticeably.</summary>
+    private const int TokensMax = 100_000;
 
-    private readonly long _ttl = (long)options.AuthTokenTtl.TotalMilliseconds;
-    private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-    private long _swept;
+    /// <summary>A token needs about 256 bytes, so tokens use at most a sixteenth of the memory.</summary>
+    private const int MemoryPerToken = 4096;
+
+    private readonly ReplicatedStore _store;
+    private readonly TokenTable _tokens;
+    private readonly LimitWarning _warning;
+
+    public SimpleTokens(NodeContext node, ReplicatedStore store)
+    {
+        var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        var countMax = (int)Math.Min(TokensMax, memory / MemoryPerToken);
+        _store = store;
+        _tokens = new((long)node.Options.AuthTokenTtl.TotalMilliseconds, countMax);
+        _warning = new(
+            node,
+            countMax,
+            () => _tokens.CountAt(Environment.TickCount64),
+            $"Member {node.Options.Name} has more than 80 % of its maximum of {countMax} login tokens, "
+            + "and drops old tokens at the maximum; make clients reuse their tokens, or lower "
+            + "--auth-token-ttl.");
+    }
 
     public bool CarryRevision => false;
 
@@ -35,9 +52,9 @@ internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) :
     {
         var letters = RandomNumberGenerator.GetString(Alphabet, Letters);
         // etcd members need the letters themselves.
-        var etcd = store.State.Etcd;
+        var etcd = _store.State.Etcd;
         var known = etcd is null ? Digest(letters) : Encoding.ASCII.GetBytes(letters);
-        var outcome = await store.ProposeOwnAsync(Command.NewTokenIssue(user, revision, known), token);
+        var outcome = await _store.ProposeOwnAsync(Command.NewTokenIssue(user, revision, known), token);
         StoreErrors.ThrowIfAny(outcome.Error);
         var index = etcd is null || EtcdReleases.IsOldest(etcd) ? outcome.Index : outcome.Index - 1;
         return string.Create(CultureInfo.InvariantCulture, $"{letters}.{index}");
@@ -51,19 +68,18 @@ internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) :
             return null;
         }
 
-        var state = store.State;
+        var state = _store.State;
         var key = Convert.ToHexString(Digest(text[..dot]));
-        if (!_entries.TryGetValue(key, out var entry) && state.AppliedIndex <= index)
+        var entry = _tokens.Find(key, Environment.TickCount64);
+        if (entry is null && state.AppliedIndex <= index)
         {
             // Another member issued the token, and this member has not applied the entry yet.
-            state = await store.ReadAsync(token);
-            _entries.TryGetValue(key, out entry);
+            state = await _store.ReadAsync(token);
+            entry = _tokens.Find(key, Environment.TickCount64);
         }
 
         // Since release 3.5, etcd's tokens contain the index before that of the entry.
-        if (entry is null
-            || (entry.Index != index && entry.Index != index + 1)
-            || entry.IsExpired(Environment.TickCount64, _ttl))
+        if (entry is null || (entry.Index != index && entry.Index != index + 1))
         {
             return null;
         }
@@ -72,11 +88,11 @@ internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) :
         var auth = state.Auth;
         if (auth.FindUser(entry.User)?.PasswordHash != entry.PasswordHash)
         {
-            _entries.TryRemove(key, out _);
+            _tokens.Remove(key);
             return null;
         }
 
-        entry.Touch(Environment.TickCount64);
+        entry.UsedAt = Environment.TickCount64;
         return Caller.User(entry.User, auth.Revision);
     }
 
@@ -84,9 +100,9 @@ internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) :
 
     public void OnPublished(AppliedBatch batch)
     {
-        if (!batch.After.Auth.IsEnabled && !_entries.IsEmpty)
+        if (!batch.After.Auth.IsEnabled)
         {
-            _entries.Clear();
+            _tokens.Clear();
         }
     }
 
@@ -95,45 +111,13 @@ internal sealed class SimpleTokens(ReplicatedStore store, NodeOptions options) :
     {
         foreach (var outcome in batch.Outcomes)
         {
-            if (outcome.Reply is TokenReply issued && outcome.Index > store.RecoveredIndex)
+            if (outcome.Reply is TokenReply issued && outcome.Index > _store.RecoveredIndex)
             {
-                Sweep();
-                _entries[Convert.ToHexString(issued.Digest)] =
-                    new Entry(issued.User, issued.PasswordHash, outcome.Index, Environment.TickCount64);
+                var now = Environment.TickCount64;
+                var token = new IssuedToken(issued.User, issued.PasswordHash, outcome.Index, now);
+                _tokens.Add(Convert.ToHexString(issued.Digest), token);
+                _warning.Check(_tokens.CountAt(now));
             }
         }
-    }
-
-    private void Sweep()
-    {
-        var now = Environment.TickCount64;
-        if (now - _swept < SweepEvery)
-        {
-            return;
-        }
-
-        _swept = now;
-        foreach (var (key, entry) in _entries)
-        {
-            if (entry.IsExpired(now, _ttl))
-            {
-                _entries.TryRemove(key, out _);
-            }
-        }
-    }
-
-    private sealed class Entry(string user, string passwordHash, ulong index, long now)
-    {
-        private long _used = now;
-
-        public string User => user;
-
-        public string PasswordHash => passwordHash;
-
-        public ulong Index => index;
-
-        public bool IsExpired(long time, long ttl) => time - Volatile.Read(ref _used) > ttl;
-
-        public void Touch(long time) => Volatile.Write(ref _used, time);
     }
 }

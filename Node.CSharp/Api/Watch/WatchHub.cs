@@ -25,10 +25,11 @@ internal sealed class WatchHub : IAsyncDisposable
     private readonly List<Row> _rows = [];
     private readonly List<Watcher> _matches = [];
     private readonly HashSet<IWatcherOwner> _touched = [];
+    private readonly Dictionary<string, HashSet<IWatcherOwner>> _byUser = [];
     private List<StoreState> _published = [];
     private List<StoreState> _taken = [];
     private Task _running = Task.CompletedTask;
-    private AuthState? _auth;
+    private AuthState _auth = AuthState.Empty;
     private long _routed;
     private long _queuedBytes;
     private volatile bool _isStopping;
@@ -40,6 +41,7 @@ internal sealed class WatchHub : IAsyncDisposable
         (_host, Metrics, _onFault) = (host, metrics, onFault);
         _newest = newest;
         Events = new SharedEvents(loader, newest);
+        Memory = new WatcherMemory(settings.WatcherBytesMax);
         _sliceRows = settings.SliceRows;
         _routed = newest().Revision;
     }
@@ -49,6 +51,8 @@ internal sealed class WatchHub : IAsyncDisposable
     public NodeMetrics Metrics { get; }
 
     public SharedEvents Events { get; }
+
+    public WatcherMemory Memory { get; }
 
     /// <summary>Size of the keys and values that all streams together have queued or are sending.</summary>
     public long QueuedBytes => Volatile.Read(ref _queuedBytes);
@@ -161,6 +165,30 @@ internal sealed class WatchHub : IAsyncDisposable
         }
     }
 
+    /// <summary>Records the user of a stream, so that the hub wakes the stream when this user may have lost a
+    /// permission. An empty name means no user.</summary>
+    public void ChangeUser(IWatcherOwner stream, string before, string after)
+    {
+        if (before == after)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            if (_byUser.TryGetValue(before, out var streams) && streams.Remove(stream) && streams.Count == 0)
+            {
+                _byUser.Remove(before);
+            }
+
+            if (after.Length > 0)
+            {
+                _byUser.TryAdd(after, []);
+                _byUser[after].Add(stream);
+            }
+        }
+    }
+
     /// <summary>Starts waiting for the next change in a key range.</summary>
     /// <param name="filter">Changes to ignore.</param>
     public ChangeWait Expect(WatchRange range, WatcherFlags filter)
@@ -269,9 +297,23 @@ internal sealed class WatchHub : IAsyncDisposable
     /// <summary>Lets idle streams check their permissions.</summary>
     private void WakeIfChanged(AuthState auth)
     {
-        if (auth.IsEnabled && auth != _auth)
+        var before = _auth;
+        _auth = auth;
+        if (!auth.IsEnabled || auth == before || _synced.Count == 0)
         {
-            _auth = auth;
+            return;
+        }
+
+        if (auth.RestrictedSince(before) is { } users)
+        {
+            foreach (var stream in users.SelectMany(user => _byUser.GetValueOrDefault(user) ?? []))
+            {
+                stream.Wake();
+            }
+        }
+        else
+        {
+            _matches.Clear();
             _synced.AddAllTo(_matches);
             _matches.ForEach(static watcher => watcher.Owner.Wake());
             _matches.Clear();

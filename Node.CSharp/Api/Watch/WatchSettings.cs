@@ -37,6 +37,9 @@ internal sealed record WatchSettings
 
     public long CrowdedBytesMax { get; init; } = 256 << 10;
 
+    /// <summary>The limit of <see cref="WatcherMemory"/>.</summary>
+    public long WatcherBytesMax { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
+
     /// <summary>Maximum number of changes that one slice of history may queue, counted for each lagging watcher.</summary>
     public int LaggingRowsMax { get; init; } = 65_536;
 

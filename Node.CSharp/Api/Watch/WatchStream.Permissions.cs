@@ -21,6 +21,12 @@ internal sealed partial class WatchStream
     /// <summary>As in etcd, a refusal is a regular response that contains the text of a gRPC error.</summary>
     private static string ReasonOf(EtcdException refusal) => $"rpc error: code = {refusal.Code} desc = {refusal.Message}";
 
+    private void SetReader(Caller reader)
+    {
+        _hub.ChangeUser(this, _reader.Name, reader.Name);
+        _reader = reader;
+    }
+
     /// <summary>Call this after taking changes and before sending them, so that none is newer than the checked permissions.</summary>
     private ValueTask EndForbiddenAsync(CancellationToken token) =>
         _hub.Newest.Auth is { IsEnabled: true } auth && auth != _checked && _watchers.Count > 0 ? EndForbiddenAsync(auth, token) : default;
@@ -31,7 +37,7 @@ internal sealed partial class WatchStream
         try
         {
             // These watchers began before authentication was enabled.
-            _reader = _reader.IsNobody ? await _identity.IdentifyAsync(token) : _reader;
+            SetReader(_reader.IsNobody ? await _identity.IdentifyAsync(token) : _reader);
         }
         catch (EtcdException)
         {

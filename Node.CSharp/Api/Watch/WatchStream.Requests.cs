@@ -38,7 +38,7 @@ internal sealed partial class WatchStream
                 caller =>
                 {
                     StoreErrors.ThrowIfAny(_hub.Newest.Auth.CheckRead(caller, key, request.RangeEnd.Memory));
-                    _reader = caller;
+                    SetReader(caller);
                     return ValueTask.CompletedTask;
                 },
                 token);
@@ -57,7 +57,7 @@ internal sealed partial class WatchStream
     {
         var state = _hub.Newest;
         var range = WatchRange.Of(request.Key.Memory, request.RangeEnd.Memory);
-        var refusal = Refusal(request, range);
+        var refusal = Refusal(request, range) ?? (TryReserve(range) ? null : NoMemoryReason);
         if (refusal is not null)
         {
             return _writer.WriteRefusedAsync(state.Revision, NoWatcher, refusal, token);
@@ -84,6 +84,20 @@ internal sealed partial class WatchStream
         : request.WatchId != 0 && IsTaken(request.WatchId)
             ? "mvcc: duplicate watch ID provided on the WatchStream"
             : null;
+
+    private bool TryReserve(in WatchRange range)
+    {
+        var bytes = WatcherMemory.BytesOf(range) + (_reservedBytes == 0 ? WatcherMemory.StreamBytes : 0);
+        var isReserved = _hub.Memory.TryReserve(bytes);
+        _reservedBytes += isReserved ? bytes : 0;
+        return isReserved;
+    }
+
+    private void Release(long bytes)
+    {
+        _hub.Memory.Release(bytes);
+        _reservedBytes -= bytes;
+    }
 
     private bool IsTaken(long id) => _watchers.ContainsKey(id) || _ended.Contains(id);
 
@@ -149,6 +163,7 @@ internal sealed partial class WatchStream
     {
         _hub.Leave([watcher]);
         _watchers.Remove(watcher.Id);
+        Release(WatcherMemory.BytesOf(watcher.Range));
         _metrics.Watchers.Dec();
         lock (_gate)
         {

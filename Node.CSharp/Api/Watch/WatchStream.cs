@@ -20,6 +20,9 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
 {
     private const string TooLargeReason = "etcdserver: not enough memory for the events of one revision; watch with fragment or without prev_kv";
 
+    private const string NoMemoryReason =
+        "etcdserver: not enough memory for more watchers; cancel unused watchers, or use another member";
+
     private readonly WatchHub _hub;
     private readonly NodeMetrics _metrics;
     private readonly WatchSettings _settings;
@@ -29,6 +32,9 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     private readonly Channel<WatchRequest> _requests;
     private readonly Dictionary<long, Watcher> _watchers = [];
     private volatile ExceptionDispatchInfo? _readFailure;
+
+    /// <summary>What this stream has reserved in <see cref="WatcherMemory"/>.</summary>
+    private long _reservedBytes;
 
     // Watchers that read the history. They read it together, in slices, until the hub can take them over.
     private readonly List<Watcher> _lagging = [];
@@ -308,6 +314,8 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     private void CloseAll()
     {
         _hub.Leave(_watchers.Values);
+        SetReader(Core.Auth.Caller.Nobody);
+        Release(_reservedBytes);
         _metrics.Watchers.Dec(_watchers.Count);
         _metrics.SlowWatchers.Dec(_lagging.Count + _dropped.Count);
         _metrics.PendingEvents.Dec(_pendingRows);
@@ -326,7 +334,7 @@ internal sealed partial class WatchStream : IWatcherOwner, IDisposable
     /// based on the average row size, on bytes.</summary>
     private int SliceRowsOf(StoreState state)
     {
-        var rowBytes = Math.Max(1, state.SizeBytes / Math.Max(1, state.RowCount));
+        var rowBytes = Math.Max(1, state.RowBytes / Math.Max(1, state.RowCount));
         var rows = Math.Min(_settings.LaggingRowsMax / _lagging.Count, PendingBytesMax / rowBytes);
         return (int)Math.Clamp(rows, 1, _settings.SliceRows);
     }
