@@ -122,6 +122,7 @@ internal sealed class BackupArchive
 
     /// <summary>Downloads an intact copy.</summary>
     /// <exception cref="InvalidDataException">There is none, so the object is now excluded.</exception>
+    /// <exception cref="BackupStoreException">The store did not return a copy that may be intact.</exception>
     public async Task<byte[]> ReadAsync(StoredObject stored, CancellationToken token)
     {
         if (Verified?.Find(stored.Path) is { } known)
@@ -131,11 +132,18 @@ internal sealed class BackupArchive
 
         byte[]? content = null;
         string? problem = null;
+        BackupStoreException? failure = null;
         foreach (var path in stored.Paths.Where(path => path == stored.Path || (Lists(path) && (content is null || Verified is not null))))
         {
             var copy = await stored.ReadAsync(Store, path, token);
             content ??= copy.Content;
             problem ??= copy.Content is null ? copy.Problem : null;
+            failure ??= copy.Failure;
+        }
+
+        if (content is null && failure is not null)
+        {
+            throw failure;
         }
 
         if (content is null)

@@ -43,6 +43,11 @@ internal static class BackupFiles
         }
 
         ArrayPool<byte>.Shared.Return(buffer);
+        if (content.Length < length)
+        {
+            throw new IOException($"the download ended after {content.Length} of {length} bytes");
+        }
+
         return content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();
     }
 
@@ -103,21 +108,27 @@ internal static class BackupFiles
         return all;
     }
 
-    /// <summary>Downloads an object; null if it does not exist. If that keeps failing while the store responds to other requests, the fault
-    /// is the object's: it is archived, for example, or on a bad sector.</summary>
+    /// <summary>Downloads an object; null if it does not exist. The object counts as unreadable only if each
+    /// attempt fails with <see cref="BackupStoreException.IsObjectFault"/>, while listings work.</summary>
     /// <exception cref="InvalidDataException">The object is unreadable or damaged.</exception>
-    /// <exception cref="BackupStoreException">The whole store fails, or a key is missing.</exception>
+    /// <exception cref="BackupStoreException">The state of the object is unknown, or a key is missing.</exception>
     public static async Task<byte[]?> FetchAsync(this IBackupStore store, string name, CancellationToken token)
     {
+        var isObjectFault = true;
         for (var attempt = 1; ; attempt++)
         {
             try
             {
                 return await store.GetAsync(name, token);
             }
-            catch (BackupStoreException failure)
-                when (!failure.IsKeyMissing && !(failure.IsTransient && attempt == ReadAttempts))
+            catch (BackupStoreException failure) when (!failure.IsKeyMissing)
             {
+                isObjectFault &= failure.IsObjectFault;
+                if (attempt == ReadAttempts && !isObjectFault)
+                {
+                    throw;
+                }
+
                 if (attempt > 1)
                 {
                     await store.ListAsync(BackupNames.Checks, token);

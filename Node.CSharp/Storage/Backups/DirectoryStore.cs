@@ -113,6 +113,17 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     {
     }
 
+    /// <summary>True for missing permissions and for errors of the medium, but not for those of a share's
+    /// connection, a lock or a lack of resources.</summary>
+    internal static bool IsObjectFault(Exception error)
+    {
+        const int ioError = 5, badChecksum = 74, badStructure = 117;
+        const uint windowsCrc = 0x80070017, windowsCorrupt = 0x80070570, windowsChecksum = 0x80070143;
+        return error is UnauthorizedAccessException
+            || (uint)error.HResult is ioError or windowsCrc or windowsCorrupt or windowsChecksum
+            || (OperatingSystem.IsLinux() && error.HResult is badChecksum or badStructure);
+    }
+
     private static bool IsFailure(Exception error) => error is IOException or UnauthorizedAccessException;
 
     private static void Tidy(DirectoryInfo folder)
@@ -226,5 +237,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     private string PathOf(string name) => Path.Combine(directory, name.Replace('/', Path.DirectorySeparatorChar));
 
     private BackupStoreException Failure(string operation, string name, Exception cause) =>
-        new($"cannot {operation} {PathOf(name)}: {cause.Message.ReplaceLineEndings(" ")}", cause);
+        new($"cannot {operation} {PathOf(name)}: {cause.Message.ReplaceLineEndings(" ")}", cause)
+        {
+            IsObjectFault = IsObjectFault(cause),
+        };
 }

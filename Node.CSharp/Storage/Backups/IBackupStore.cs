@@ -60,8 +60,9 @@ internal sealed class BackupStoreException(string message, Exception? cause = nu
     /// <summary>True if the destination works, but returned other bytes than were written.</summary>
     public bool IsChanged { get; private init; }
 
-    /// <summary>True if the store is busy or out of reach, which says nothing about the object.</summary>
-    public bool IsTransient { get; init; }
+    /// <summary>True if the store has named a lasting fault of the object, such as an archive class or a bad
+    /// sector. Any other failure says nothing about the object.</summary>
+    public bool IsObjectFault { get; init; }
 
     public static BackupStoreException KeyMissing(IBackupStore store, string name, string key) => new(store.Keys.Count == 0
         ? $"{name} is encrypted: --backup-key-file is required"

@@ -247,15 +247,14 @@ internal sealed class S3Store : IBackupStore
         UseChunkEncoding = false,
     };
 
-    /// <summary>Status 500 is not transient: stores also send it for an object that they cannot
-    /// read.</summary>
-    internal static bool IsTransient(Exception failure) => failure
-        is HttpRequestException
-        or AmazonServiceException { ErrorCode: "SlowDown" }
-        or AmazonServiceException
-        {
-            StatusCode: HttpStatusCode.TooManyRequests or >= HttpStatusCode.BadGateway,
-        };
+    /// <summary>True if the object is archived, or its permissions or its server-side key forbid reading it.
+    /// Status 500 is not among these responses: AWS says to retry it.</summary>
+    internal static bool IsObjectFault(Exception failure) => failure is AmazonServiceException
+    {
+        StatusCode: < HttpStatusCode.InternalServerError,
+        ErrorCode: "InvalidObjectState" or "AccessDenied"
+            or "KMS.DisabledException" or "KMS.NotFoundException" or "KMS.KMSInvalidStateException",
+    };
 
     private async Task<T> TryAsync<T>(string operation, string name, Func<Task<T>> work)
     {
@@ -272,7 +271,7 @@ internal sealed class S3Store : IBackupStore
                 : failure.Message;
             throw new BackupStoreException($"cannot {operation} {name} in {Address}: {reason.ReplaceLineEndings(" ")}", failure)
             {
-                IsTransient = IsTransient(failure),
+                IsObjectFault = IsObjectFault(failure),
             };
         }
     }

@@ -25,13 +25,20 @@ internal sealed record StoredObject(string Path, string? Key, Func<byte[], bool>
         {
             return new(path, null, $"{path} is damaged");
         }
+        catch (BackupStoreException failure) when (!failure.IsKeyMissing)
+        {
+            // Throws if the store serves no reads. Otherwise the other copy and other objects are worth a try.
+            await store.GetAsync(BackupNames.Checks + "probe", token);
+            return new(path, null, null, failure);
+        }
     }
 }
 
 /// <param name="Content">Null unless it is intact.</param>
-/// <param name="Damage">Null if it is intact or missing.</param>
-internal sealed record ObjectCopy(string Path, byte[]? Content, string? Damage)
+/// <param name="Damage">Null unless it is known to be damaged.</param>
+/// <param name="Failure">Why the store did not return it, if that leaves its state unknown.</param>
+internal sealed record ObjectCopy(string Path, byte[]? Content, string? Damage, BackupStoreException? Failure = null)
 {
     /// <summary>Why it has no content.</summary>
-    public string Problem => Damage ?? $"{Path} is missing";
+    public string Problem => Damage ?? Failure?.Message ?? $"{Path} is missing";
 }

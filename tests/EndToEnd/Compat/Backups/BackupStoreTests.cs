@@ -52,6 +52,31 @@ public sealed class BackupStoreTests : BackupTestBase
     }
 
     [Fact]
+    [Trait("Tier", "faults")]
+    public async Task Repeated_internal_errors_are_reported_and_mark_no_object_as_damaged()
+    {
+        await using var store = new StrictStore();
+        await store.StartAsync();
+        var address = $"s3://bucket/kv?endpoint={store.Url}&region={StrictStore.Region}";
+        using var cluster = TestCluster.Plan(1, "--backup-to", address, "--backup-check-interval=1s");
+        var node = cluster.Nodes[0];
+        node.Launcher = [.. ObjectStore.Isolated(Folder, store.Url), "AWS_ACCESS_KEY_ID=issued", "AWS_SECRET_ACCESS_KEY=s"];
+        await node.Start().WhenReadyAsync();
+        await node.Process!.WhenLoggedAsync("snapshot of revision");
+        await EtcdCtl.RunAsync(node.ClientUrl, "put", "k", "v");
+        await WhenUploadedAsync(node);
+
+        foreach (var name in store.Names.Where(name => name.StartsWith("kv/log/", StringComparison.Ordinal)))
+        {
+            store.Failing[name] = true;
+        }
+
+        await node.Process.WhenLoggedAsync("InternalError");
+        Assert.DoesNotContain(store.Names, name => name.EndsWith("damaged", StringComparison.Ordinal));
+        Assert.Equal(0, (int?)(await StatusAsync(node))!["damaged"] ?? 0);
+    }
+
+    [Fact]
     public async Task A_backup_recovers_from_an_archive_rule_and_a_restore_from_cut_downloads()
     {
         await using var store = new StrictStore();

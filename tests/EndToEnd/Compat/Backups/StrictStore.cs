@@ -37,6 +37,9 @@ internal sealed class StrictStore : IAsyncDisposable
     /// <summary>The objects whose next download ends in the middle.</summary>
     public ConcurrentDictionary<string, bool> Cut { get; } = [];
 
+    /// <summary>The objects whose downloads fail with status 500.</summary>
+    public ConcurrentDictionary<string, bool> Failing { get; } = [];
+
     public Task StartAsync() => _server.StartAsync();
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
@@ -65,6 +68,8 @@ internal sealed class StrictStore : IAsyncDisposable
                 return List(request.Query["prefix"].ToString());
             case "GET" when Archived.ContainsKey(name):
                 return Error(403, "InvalidObjectState");
+            case "GET" when Failing.ContainsKey(name):
+                return Error(500, "InternalError");
             case "GET" when Cut.TryRemove(name, out _):
                 request.HttpContext.Response.ContentLength = _objects[name].Length;
                 await request.HttpContext.Response.Body.WriteAsync(_objects[name].AsMemory(0, _objects[name].Length / 2));

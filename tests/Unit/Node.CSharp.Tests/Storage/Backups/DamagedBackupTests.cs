@@ -98,28 +98,103 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(HttpStatusCode.TooManyRequests)]
-    [InlineData(HttpStatusCode.BadGateway)]
-    [InlineData(HttpStatusCode.ServiceUnavailable)]
-    public async Task A_busy_store_is_not_taken_for_damage(HttpStatusCode status)
+    [InlineData(500, "InternalError", false)]
+    [InlineData(500, null, false)]
+    [InlineData(502, null, false)]
+    [InlineData(503, "SlowDown", false)]
+    [InlineData(504, null, false)]
+    [InlineData(429, null, false)]
+    [InlineData(408, null, false)]
+    [InlineData(409, "OperationAborted", false)]
+    [InlineData(400, "RequestTimeout", false)]
+    [InlineData(400, "ExpiredToken", false)]
+    [InlineData(400, "KMS.ThrottlingException", false)]
+    [InlineData(403, "RequestTimeTooSkewed", false)]
+    [InlineData(403, null, false)]
+    [InlineData(403, "InvalidObjectState", true)]
+    [InlineData(403, "AccessDenied", true)]
+    [InlineData(400, "KMS.DisabledException", true)]
+    public async Task An_object_is_marked_only_if_S3_names_a_fault_of_the_object(int status, string? code, bool isMarked)
     {
-        var isTransient = S3Store.IsTransient(new AmazonS3Exception("busy") { StatusCode = status });
-        _backup.OnRead = _ => throw new BackupStoreException("busy") { IsTransient = isTransient };
+        var response = new AmazonS3Exception("refused") { StatusCode = (HttpStatusCode)status, ErrorCode = code };
+        FailReads(name => name == _pieces[1].Path, S3Store.IsObjectFault(response));
+
+        var failure = await Record.ExceptionAsync(async () => await _backup.CheckAsync(await _backup.OpenAsync(), new()));
+
+        Assert.Equal(isMarked ? [_pieces[1].Path] : [], (await _backup.OpenAsync()).Marked);
+        Assert.Equal(isMarked ? null : "cannot read", failure?.Message);
+    }
+
+    [Fact]
+    public void Only_errors_of_the_medium_and_of_permissions_are_faults_of_a_file()
+    {
+        const int ioError = 5, tooManyFiles = 24, timedOut = 110, staleHandle = 116;
+        const int sharingViolation = unchecked((int)0x80070020);
+
+        Assert.True(DirectoryStore.IsObjectFault(new IOException("", ioError)));
+        Assert.True(DirectoryStore.IsObjectFault(new UnauthorizedAccessException()));
+        Assert.All(
+            [tooManyFiles, timedOut, staleHandle, sharingViolation],
+            code => Assert.False(DirectoryStore.IsObjectFault(new IOException("", code))));
+    }
+
+    [Fact]
+    public async Task A_download_that_ends_early_is_an_error_and_not_the_content() =>
+        await Assert.ThrowsAsync<IOException>(() => BackupFiles.ReadAllAsync(new MemoryStream([1]), 2, default));
+
+    [Fact]
+    public async Task No_command_takes_an_object_that_the_store_fails_to_return_for_lost()
+    {
+        FailReads(name => name == _pieces[1].Path);
 
         await Assert.ThrowsAsync<BackupStoreException>(() => _backup.RestoreAsync());
+        await Assert.ThrowsAsync<BackupStoreException>(_backup.VerifyAsync);
+        var partial = new PartialRestore(await _backup.OpenAsync(), null, null, default);
+        await Assert.ThrowsAsync<BackupStoreException>(partial.RunAsync);
+    }
+
+    [Fact]
+    public async Task A_restore_uses_the_other_copy_of_an_object_that_the_store_fails_to_return()
+    {
+        FailReads(name => name.StartsWith(BackupNames.Parts, StringComparison.Ordinal));
+        var warnings = new List<string>();
+
+        var restored = await new BackupRestore(await _backup.OpenAsync(), null, warnings.Add, default)
+            .RunAsync(new(null, null));
+
+        Assert.Equal(_backup.State.StateHash(), restored.State.StateHash());
+        Assert.Equal(["restored from other objects, because cannot read"], warnings);
+    }
+
+    [Fact]
+    public async Task An_object_that_the_store_fails_to_return_does_not_hide_damage_after_it()
+    {
+        FailReads(name => name == _pieces[0].Path);
+        _backup.Flip(_pieces[2].Path);
+
+        await Assert.ThrowsAsync<BackupStoreException>(async () => await _backup.CheckAsync(await _backup.OpenAsync(), new()));
+
+        Assert.Equal([_pieces[2].Path], (await _backup.OpenAsync()).Marked);
+    }
+
+    [Fact]
+    public async Task A_check_does_not_count_as_done_while_all_reads_fail()
+    {
+        var archive = await _backup.OpenAsync();
+        await archive.DescribeAllAsync(default);
+        FailReads(_ => true);
+
+        await Assert.ThrowsAsync<BackupStoreException>(() => _backup.CheckAsync(archive, new()));
+
+        Assert.Empty(_backup.NamesIn(BackupNames.Checks));
+        Assert.Empty((await _backup.OpenAsync()).Marked);
     }
 
     [Fact]
     public async Task An_object_that_is_readable_again_is_not_damaged_until_the_next_check()
     {
         var works = _backup.OnRead;
-        _backup.OnRead = name =>
-        {
-            if (name == _pieces[1].Path)
-            {
-                throw new BackupStoreException("internal error");
-            }
-        };
+        FailReads(name => name == _pieces[1].Path, isObjectFault: true);
         await _backup.CheckAsync(await _backup.OpenAsync(), new BackupOptions());
         Assert.Single((await _backup.OpenAsync()).Marked);
 
@@ -257,4 +332,7 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
 
     private static string KeysOf(RestoredState restored) =>
         string.Concat(restored.State.Range(RangeRequest.OfPrefix(Array.Empty<byte>())).Item2.Rows.Select(row => Encoding.UTF8.GetString(row.Key.Span)));
+
+    private void FailReads(Func<string, bool> fails, bool isObjectFault = false) => _backup.OnRead = name =>
+        _ = fails(name) ? throw new BackupStoreException("cannot read") { IsObjectFault = isObjectFault } : name;
 }
