@@ -18,6 +18,13 @@ internal static partial class Log
     [LoggerMessage(103, LogLevel.Information, "ready to serve client requests on {Addresses}")]
     public static partial void Ready(this ILogger logger, string addresses);
 
+    [LoggerMessage(722, LogLevel.Information, "received {Signal}, shutting down")]
+    public static partial void StopSignalReceived(this ILogger logger, string signal);
+
+    [LoggerMessage(723, LogLevel.Warning,
+        "ignoring SIGHUP: certificates are reloaded automatically, and other settings require a restart")]
+    public static partial void HangUpIgnored(this ILogger logger);
+
     [LoggerMessage(104, LogLevel.Information, "stopping")]
     public static partial void Stopping(this ILogger logger);
 

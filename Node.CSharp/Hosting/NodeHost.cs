@@ -34,7 +34,7 @@ internal static class NodeHost
     /// large or malicious requests can block two of them.</summary>
     private const int PoolThreadsMin = 8;
 
-    /// <summary>Runs until SIGTERM, SIGINT, a fatal error, or the member's removal from its cluster.</summary>
+    /// <summary>Runs until one of the <see cref="StopSignals"/>, a fatal error, or the member's removal from its cluster.</summary>
     /// <returns>0 after a normal shutdown or, as in etcd, a removal; 1 if the node could not start or failed.</returns>
     public static async Task<int> RunAsync(LoadedOptions loaded)
     {
@@ -68,6 +68,7 @@ internal static class NodeHost
         logger.Starting(ProductVersion.Product, ProductVersion.Etcd);
         logger.ChangedSettings(EffectiveConfiguration.DescribeChanges(loaded.Options));
         logger.EffectiveConfiguration(EffectiveConfiguration.Describe(loaded.Options));
+        stop.LogTo(logger);
         try
         {
             return await RunNodeAsync(loaded.Options, warmUp, loggers, logger, stop, onReady, Fail);
