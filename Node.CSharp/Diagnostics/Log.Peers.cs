@@ -1,4 +1,4 @@
-// Messages about other members (event IDs 400 to 499). Member IDs are passed as hexadecimal text.
+// Messages about other members (event IDs 400 to 499, 720 and 721). Member IDs are passed as hexadecimal text.
 namespace Kv.Node.Diagnostics;
 
 internal static partial class Log
@@ -56,6 +56,13 @@ internal static partial class Log
 
     [LoggerMessage(412, LogLevel.Warning, "receiving a snapshot from peer {Peer} failed: {Reason}")]
     public static partial void SnapshotReceiveFailed(this ILogger logger, string peer, string reason);
+
+    [LoggerMessage(720, LogLevel.Warning, "sending a snapshot to peer {Peer} was interrupted: {Reason}")]
+    public static partial void SnapshotInterrupted(this ILogger logger, string peer, string reason);
+
+    [LoggerMessage(721, LogLevel.Information,
+        "resuming the snapshot at index {Index} for peer {Peer} after {Bytes} bytes")]
+    public static partial void SnapshotResumed(this ILogger logger, ulong index, string peer, long bytes);
 
     [LoggerMessage(413, LogLevel.Error, "unexpected error while sending to peer {Peer}, reconnecting")]
     public static partial void PeerLinkFaulted(this ILogger logger, Exception error, string peer);

@@ -18,6 +18,9 @@ internal interface IPeerHandler
 
     StoreState State { get; }
 
+    /// <summary>The latest term that this member knows.</summary>
+    ulong Term { get; }
+
     /// <summary>The rules for applying entries to a snapshot received from an etcd member, which does not contain
     /// them. Null if the cluster has no etcd members.</summary>
     EtcdRules? RulesForEtcdState { get; }

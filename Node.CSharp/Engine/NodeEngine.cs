@@ -76,7 +76,7 @@ internal sealed class NodeEngine : IAsyncDisposable
         PeerHandler = new PeerHandler(
             Context, Store, _pipeline.Mailbox, _membership.Members, _etcd, _pipeline.Log, _pipeline.Guard,
             Roster,
-            _quotas.Full);
+            _quotas.Full, Leadership);
 
         _recoveredBytes = storage.Entries.Sum(entry => (long)entry.Data.Length);
         storage.Forget();

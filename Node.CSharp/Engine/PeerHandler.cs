@@ -12,9 +12,11 @@ namespace Kv.Node.Engine;
 /// <summary>Passes the messages of other members to the components of the engine.</summary>
 internal sealed class PeerHandler(
     NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdSubsystem etcd,
-    LogWriter log, PromotionGuard guard, RosterKeeper roster, FullMembers full) : IPeerHandler
+    LogWriter log, PromotionGuard guard, RosterKeeper roster, FullMembers full, Leadership leadership) : IPeerHandler
 {
     public StoreState State => store.State;
+
+    public ulong Term => leadership.Term;
 
     public EtcdRules? RulesForEtcdState => etcd.Rules;
 

@@ -20,7 +20,10 @@ internal static class PeerEndpoints
         var etcd = new EtcdEndpoints(context, gate, stopping);
         endpoints.MapGet(PeerPaths.EtcdStreamRoute, etcd.StreamAsync);
         endpoints.MapPost(PeerPaths.EtcdMessage, etcd.MessageAsync);
-        endpoints.MapPost(PeerPaths.Snapshot, gate.Upload(new SnapshotReceiver(context, logger, stopping).HandleAsync));
+        var snapshots = new SnapshotReceiver(context, logger, stopping);
+        endpoints.MapPost(PeerPaths.Snapshot, gate.Upload(snapshots.HandleAsync));
+        endpoints.MapGet(PeerPaths.Snapshot, gate.Upload(snapshots.ReportAsync));
+        endpoints.MapDelete(PeerPaths.Snapshot, gate.Upload(snapshots.AbandonAsync));
         endpoints.MapPost(PeerPaths.EtcdPromotion + "{id}", etcd.PromoteAsync);
         endpoints.MapGet(PeerPaths.DowngradeEnabled, etcd.DowngradeEnabledAsync);
         foreach (var request in PeerCatalog.All)

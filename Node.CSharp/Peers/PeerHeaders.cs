@@ -33,6 +33,12 @@ internal static class PeerHeaders
     /// <summary>The sender's monotonic clock in milliseconds.</summary>
     public const string Clock = "X-Clock";
 
+    /// <summary>The random id of a snapshot transfer. Not used by etcd and older releases.</summary>
+    public const string Transfer = "X-Raft-Transfer";
+
+    /// <summary>The number of bytes after which a snapshot transfer continues, in decimal digits.</summary>
+    public const string Offset = "X-Raft-Offset";
+
     /// <summary>The value of the header Upgrade for a message stream without HTTP.</summary>
     public const string Frames = "kv-frames";
 
@@ -78,6 +84,10 @@ internal static class PeerHeaders
 
         return urls.Count <= PeerUrlsMax ? urls : [];
     }
+
+    /// <summary>Returns the value of <see cref="Offset"/>; null if it is missing or malformed.</summary>
+    public static long? ParseOffset(string? text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset) ? offset : null;
 
     /// <summary>Returns an id from a header; 0 if it is missing or malformed.</summary>
     public static ulong ReadId(IHeaderDictionary headers, string name) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using Kv.Core.Apply;
+using Kv.Node.Engine.Snapshots;
 using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
 
@@ -70,8 +71,15 @@ internal sealed record PeerOptions
     /// <summary>Interval of round-trip measurements.</summary>
     public TimeSpan ProbeInterval { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>Time without progress after which a snapshot is aborted.</summary>
+    /// <summary>Time without progress after which a snapshot's connection is closed.</summary>
     public TimeSpan SnapshotStallTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <inheritdoc cref="LogSender.OutageMax"/>
+    public TimeSpan SnapshotResumeTimeout { get; init; } = LogSender.OutageMax;
+
+    /// <summary>How many of a snapshot's latest bytes the sender keeps for the next connection. This exceeds
+    /// the default buffers of both sockets, whose content a cut can lose.</summary>
+    public int SnapshotReplayBytes { get; init; } = 16 << 20;
 
     /// <summary>How long to wait for the peer to install a snapshot after all data was sent.</summary>
     public TimeSpan SnapshotInstallTimeout { get; init; } = TimeSpan.FromMinutes(5);

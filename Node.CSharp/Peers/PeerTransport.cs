@@ -41,7 +41,9 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
         ILogger<PeerTransport> logger)
     {
         (_options, _metrics, _logger) = (options, metrics, logger);
-        _snapshots = new SnapshotSender(options, id => _links.GetValueOrDefault(id)?.Address, writeSnapshot, metrics, logger, _stopping.Token);
+        _snapshots = new SnapshotSender(
+            options, id => _links.GetValueOrDefault(id)?.Address, () => _handler?.Term ?? 0, writeSnapshot,
+            metrics, logger, _stopping.Token);
         _prober = new RoundTripProber(options);
     }
 

@@ -17,6 +17,10 @@ internal sealed class LogSender(
     NodeContext node, WalOptions options, Func<AppliedLog> open, SnapshotKeeper snapshots, IPeerNetwork network, IPeerQuestions peers,
     Func<RaftState> latest)
 {
+    /// <summary>How long an interrupted transfer waits for the other member. Until then, the leader keeps the
+    /// state and the log that the follower needs.</summary>
+    public static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(5);
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The newest transfer for each follower.</summary>
@@ -63,8 +67,7 @@ internal sealed class LogSender(
     {
         using var cursor = new LogCursor(open());
         var isLogged = false;
-        while (await WaitForResponseAsync(transfer)
-            && await peers.AskAsync(transfer.Peer, PeerCatalog.Position, NoQuery.Value, node.Stopping) is { Value: { } position })
+        while (await WaitForResponseAsync(transfer) && await ReadPositionAsync(transfer) is { } position)
         {
             transfer.Pin.Index = position.Index;
             if (position.IsBusy)
@@ -87,6 +90,26 @@ internal sealed class LogSender(
             }
 
             SendWindow(transfer, request, cursor);
+        }
+    }
+
+    /// <summary>Waits out an outage once the transfer keeps a part of the log. Without that part, the follower
+    /// would need another snapshot.</summary>
+    private async Task<LogPosition?> ReadPositionAsync(Transfer transfer)
+    {
+        var started = node.Clock.GetTimestamp();
+        while (true)
+        {
+            var reply = await peers.AskAsync(transfer.Peer, PeerCatalog.Position, NoQuery.Value, node.Stopping);
+            if (reply.Outcome is not (PeerOutcome.Unreachable or PeerOutcome.NoResponse or PeerOutcome.Declined)
+                || transfer.Pin.Index == ulong.MaxValue
+                || node.Clock.GetElapsedTime(started) >= OutageMax
+                || !IsAwaited(transfer))
+            {
+                return reply.Value;
+            }
+
+            await node.PauseAsync(node.Stopping);
         }
     }
 

@@ -1,9 +1,13 @@
+using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
+using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
+using Kv.Node.Tests.Leases;
 using Kv.Node.Tests.Storage.Snapshots;
 using Xunit;
 using static Kv.Node.Tests.Storage.Log.WalFixture;
@@ -70,10 +74,61 @@ public sealed class LogSenderTests : IDisposable
         Assert.Equal(3UL, _snapshots.OldestIndex);
     }
 
+    [Theory]
+    [InlineData(10UL, 5)]
+    [InlineData(ulong.MaxValue, 1)]
+    public async Task A_transfer_that_keeps_a_part_of_the_log_waits_five_minutes_for_its_follower(ulong kept, int requests)
+    {
+        var (follower, raft) = (new UnreachableFollower(), LeaderThatAwaitsASnapshot());
+        var node = TestNode.Context(new NodeOptions { HeartbeatInterval = TimeSpan.Zero }, follower.Clock);
+        var writer = new LogWriter(_log, new Mailbox(), send: null!, new NodeMetrics());
+        var sender = new LogSender(
+            node, _log.Options, () => new(_disk, WalDirectory, writer.Written), _snapshots, network: null!,
+            follower, () => raft);
+        var transfer = sender.Begin(new PeerAddress(2, []), term: 2);
+        transfer.Pin.Index = kept;
+
+        await sender.SendAsync(transfer).WaitAsync(Eventually.Patience);
+
+        Assert.Equal(requests, follower.Requests);
+    }
+
+    private static RaftState LeaderThatAwaitsASnapshot()
+    {
+        var mark = new SnapshotMark(500, 1, Configuration.OfVoters([1, 2]));
+        var raft = RaftMachine.Restore(new RaftOptions(1, 10, 1, 1) { PreVote = false }, new HardState(1, 0, 500), mark, []);
+        Input[] inputs =
+        [
+            Input.CampaignRequested, Input.NewPersisted(1), From(MessageBody.NewVoteResponse(true)),
+            From(MessageBody.NewAppendRejected(500, 10, 1)),
+        ];
+        return inputs.Aggregate(raft, (state, input) => RaftMachine.Step(state, input, new StepOutput()));
+
+        static Input From(MessageBody body) => Input.NewReceived(new Message(2, 1, 2, body));
+    }
+
     private LogSender.Transfer Begin(ulong peer, ulong index)
     {
         var transfer = _sender.Begin(new PeerAddress(peer, []), term: 1);
         transfer.Pin.Index = index;
         return transfer;
+    }
+
+    /// <summary>Each request fails after a minute.</summary>
+    private sealed class UnreachableFollower : IPeerQuestions
+    {
+        public ManualClock Clock { get; } = new();
+
+        public int Requests { get; private set; }
+
+        public Task<PeerReply<TAnswer>> AskAsync<TQuery, TAnswer>(
+            PeerAddress peer, PeerRequest<TQuery, TAnswer> request, TQuery query, CancellationToken token)
+            where TQuery : class
+            where TAnswer : class
+        {
+            Requests++;
+            Clock.Advance(TimeSpan.FromMinutes(1));
+            return Task.FromResult(new PeerReply<TAnswer>(PeerOutcome.Unreachable));
+        }
     }
 }

@@ -33,6 +33,8 @@ internal sealed class RecordingHandler : IPeerHandler
 
     public StoreState State { get; } = StoreState.Create(1, []);
 
+    public ulong Term { get; set; }
+
     public EtcdRules? RulesForEtcdState => State.Etcd;
 
     public Roster Roster => Roster.Empty;
