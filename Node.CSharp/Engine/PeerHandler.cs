@@ -12,7 +12,8 @@ namespace Kv.Node.Engine;
 /// <summary>Passes the messages of other members to the components of the engine.</summary>
 internal sealed class PeerHandler(
     NodeContext node, ReplicatedStore store, Mailbox mailbox, MemberList members, EtcdSubsystem etcd,
-    LogWriter log, PromotionGuard guard, RosterKeeper roster, FullMembers full, Leadership leadership) : IPeerHandler
+    LogWriter log, PromotionGuard guard, RosterKeeper roster, FullMembers full,
+    Leadership leadership) : IPeerHandler
 {
     public StoreState State => store.State;
 

@@ -34,7 +34,8 @@ internal static class NodeHost
     /// large or malicious requests can block two of them.</summary>
     private const int PoolThreadsMin = 8;
 
-    /// <summary>Runs until one of the <see cref="StopSignals"/>, a fatal error, or the member's removal from its cluster.</summary>
+    /// <summary>Runs until one of the <see cref="StopSignals"/>, a fatal error, or the member's removal from
+    /// its cluster.</summary>
     /// <returns>0 after a normal shutdown or, as in etcd, a removal; 1 if the node could not start or failed.</returns>
     public static async Task<int> RunAsync(LoadedOptions loaded)
     {

@@ -4,9 +4,10 @@ using Kv.Node.Platform;
 
 namespace Kv.Node.Hosting;
 
-/// <summary>Logs SIGTERM, SIGINT, SIGQUIT and SIGHUP, and cancels a token for a normal shutdown. A second signal
-/// ends the process immediately. SIGHUP stops only a node that runs in a terminal, where it means that the
-/// terminal was closed. Operators send it to services to reload them. After nohup, it never arrives.</summary>
+/// <summary>Logs SIGTERM, SIGINT, SIGQUIT and SIGHUP, and cancels a token for a normal shutdown. A second
+/// signal ends the process immediately. SIGHUP stops only a node that runs in a terminal, where it means that
+/// the terminal was closed. Operators send it to services to reload them. After nohup, it never
+/// arrives.</summary>
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();

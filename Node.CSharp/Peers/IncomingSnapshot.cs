@@ -15,7 +15,8 @@ internal sealed class IncomingSnapshot
         useSynchronizationContext: false));
 
     /// <summary>Completes when the transfer is given up.</summary>
-    private readonly TaskCompletionSource _abandoned = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _abandoned =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>The newest connection, which replaces all earlier ones.</summary>
     private Connection? _connection;
@@ -23,7 +24,8 @@ internal sealed class IncomingSnapshot
     private long _progressAt = Stopwatch.GetTimestamp();
     private volatile bool _isComplete;
 
-    /// <param name="read">Reads the snapshot. Returns the reason for a failure; empty after a success.</param>
+    /// <param name="read">Reads the snapshot. Returns the reason for a failure; empty after a
+    /// success.</param>
     public IncomingSnapshot(Func<IncomingSnapshot, Stream, CancellationToken, Task<string>> read) =>
         Result = Task.Run(() => ReadAsync(read));
 
@@ -37,7 +39,8 @@ internal sealed class IncomingSnapshot
     public ulong Term { get; set; } = ulong.MaxValue;
 
     /// <summary>True if bytes are missing, and no connection delivers them.</summary>
-    public bool IsWaiting => !_isComplete && Volatile.Read(ref _connection) is { Ended.Task.IsCompleted: true };
+    public bool IsWaiting =>
+        !_isComplete && Volatile.Read(ref _connection) is { Ended.Task.IsCompleted: true };
 
     public bool IsAbandoned => _abandoned.Task.IsCompleted;
 
@@ -56,7 +59,8 @@ internal sealed class IncomingSnapshot
     /// that one still looks open.</summary>
     /// <param name="start">The offset of the body, at most <see cref="Offset"/>.</param>
     /// <param name="exchange">Cancels the reads of the body.</param>
-    /// <returns>False if the connection broke or was replaced before the reader had all that it needs.</returns>
+    /// <returns>False if the connection broke or was replaced before the reader had all that it
+    /// needs.</returns>
     public async Task<bool> FeedAsync(Stream body, long start, CancellationTokenSource exchange)
     {
         var own = new Connection();
@@ -117,7 +121,8 @@ internal sealed class IncomingSnapshot
         await _pipe.Writer.CompleteAsync();
     }
 
-    /// <summary>Hands the written bytes to the reader, even if the token is cancelled, and waits for room.</summary>
+    /// <summary>Hands the written bytes to the reader, even if the token is cancelled, and waits for
+    /// room.</summary>
     private async Task FlushAsync(CancellationToken token)
     {
         if (!_isComplete)
@@ -143,7 +148,8 @@ internal sealed class IncomingSnapshot
 
     private sealed class Connection
     {
-        public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Replaced { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

@@ -34,7 +34,8 @@ internal sealed class OutgoingSnapshot(
     /// <summary>Size of the snapshot, as far as it was sent.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>True if the transfer has failed because of an outage, and not because of its content.</summary>
+    /// <summary>True if the transfer has failed because of an outage, and not because of its
+    /// content.</summary>
     public bool IsLost { get; private set; }
 
     /// <summary>Passes on the exceptions of the writer. Call this only once.</summary>
@@ -109,8 +110,10 @@ internal sealed class OutgoingSnapshot(
         }
     }
 
-    /// <summary>Waits until the receiver responds, and returns its offset or why the transfer has ended.</summary>
-    private async Task<Reply> FindReceiverAsync(Stopwatch sinceProgress, string problem, CancellationToken token)
+    /// <summary>Waits until the receiver responds, and returns its offset or why the transfer has
+    /// ended.</summary>
+    private async Task<Reply> FindReceiverAsync(
+        Stopwatch sinceProgress, string problem, CancellationToken token)
     {
         for (var delay = options.ReconnectDelayMin; ; delay = options.ReconnectDelayMax)
         {
@@ -129,7 +132,9 @@ internal sealed class OutgoingSnapshot(
                     // An older release also cuts the connection to refuse a snapshot, but is back at once.
                     var isRefusal = reply.Status == HttpStatusCode.UnprocessableEntity;
                     (_url, IsLost) = (url, IsLost && !isRefusal);
-                    return isRefusal ? reply : reply with { Problem = $"{problem}; the peer cannot continue" };
+                    return isRefusal
+                        ? reply
+                        : reply with { Problem = $"{problem}; the peer cannot continue" };
                 }
             }
 
@@ -208,20 +213,24 @@ internal sealed class OutgoingSnapshot(
 
         try
         {
-            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit);
+            using var response =
+                await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit);
             if (!response.IsSuccessStatusCode)
             {
                 var reason = (await response.Content.ReadAsStringAsync(limit)).Trim().ReplaceLineEndings(" ");
                 return new($"{(int)response.StatusCode} {reason}", response.StatusCode);
             }
 
-            var offset = response.Headers.TryGetValues(PeerHeaders.Offset, out var values) ? values.First() : null;
+            var offset =
+                response.Headers.TryGetValues(PeerHeaders.Offset, out var values) ? values.First() : null;
             return new("", response.StatusCode, PeerHeaders.ParseOffset(offset));
         }
         catch (Exception problem) when (PeerClient.IsNoAnswer(problem, token))
         {
             // A peer that refuses a large snapshot also resets the connection before its response is read.
-            return new(problem is OperationCanceledException ? "timeout without progress" : PeerHttp.Describe(problem));
+            return new(problem is OperationCanceledException
+                ? "timeout without progress"
+                : PeerHttp.Describe(problem));
         }
     }
 
@@ -230,8 +239,10 @@ internal sealed class OutgoingSnapshot(
     /// <param name="Offset">Number of bytes that the receiver has, if it has reported that.</param>
     private sealed record Reply(string Problem, HttpStatusCode? Status = null, long? Offset = null)
     {
-        /// <summary>Also true for the responses of a proxy without a connection, and of a starting member.</summary>
+        /// <summary>Also true for the responses of a proxy without a connection, and of a starting
+        /// member.</summary>
         public bool IsOutage => Status
-            is null or HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout;
+            is null or HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable
+                or HttpStatusCode.GatewayTimeout;
     }
 }

@@ -19,7 +19,8 @@ internal static class PeerPaths
     public const string EtcdMessage = "/raft";
 
     /// <summary>POST: one frame with the message, followed by the frames of the state. GET: the offset at
-    /// which an interrupted transfer continues. DELETE: ends a transfer. Older releases support only POST.</summary>
+    /// which an interrupted transfer continues. DELETE: ends a transfer. Older releases support only
+    /// POST.</summary>
     public const string Snapshot = "/raft/snapshot";
 
     /// <summary>GET: measures the round-trip time.</summary>

@@ -7,7 +7,8 @@ internal sealed class ReplayBuffer(Stream source, int keptBytes)
 {
     private const int ChunkBytes = 64 << 10;
 
-    /// <summary>A ring. The additional chunks are the one that is being filled, and one for rounding.</summary>
+    /// <summary>A ring. The additional chunks are the one that is being filled, and one for
+    /// rounding.</summary>
     private readonly byte[]?[] _chunks = new byte[(keptBytes / ChunkBytes) + 2][];
 
     /// <summary>Number of bytes that were read from the stream.</summary>
@@ -15,7 +16,8 @@ internal sealed class ReplayBuffer(Stream source, int keptBytes)
 
     public bool Has(long offset) => offset >= Math.Max(0, Length - keptBytes) && offset <= Length;
 
-    /// <summary>Returns the bytes at an offset, which are valid until the next call; none at the end.</summary>
+    /// <summary>Returns the bytes at an offset, which are valid until the next call; none at the
+    /// end.</summary>
     public async ValueTask<ReadOnlyMemory<byte>> ReadAsync(long offset, CancellationToken token)
     {
         var chunk = _chunks[offset / ChunkBytes % _chunks.Length] ??= new byte[ChunkBytes];

@@ -19,7 +19,8 @@ internal sealed class SnapshotReceiver
     private readonly ILogger _logger;
     private readonly CancellationToken _stopping;
 
-    /// <summary>A finished transfer stays until the next one begins, because its response may be lost.</summary>
+    /// <summary>A finished transfer stays until the next one begins, because its response may be
+    /// lost.</summary>
     private readonly ConcurrentDictionary<(ulong Sender, ulong Id), IncomingSnapshot> _transfers = new();
 
     public SnapshotReceiver(PeerServerContext context, ILogger logger, CancellationToken stopping)
@@ -46,7 +47,9 @@ internal sealed class SnapshotReceiver
         if (!await transfer.FeedAsync(body, offset ?? 0, exchange))
         {
             http.Abort();
-            await (key.Id == 0 || _stopping.IsCancellationRequested ? transfer.AbandonAsync() : Task.CompletedTask);
+            await (key.Id == 0 || _stopping.IsCancellationRequested
+                ? transfer.AbandonAsync()
+                : Task.CompletedTask);
             return;
         }
 
@@ -59,7 +62,8 @@ internal sealed class SnapshotReceiver
         http.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    /// <summary>Serves GET /raft/snapshot. Responds with the offset at which the sender has to continue.</summary>
+    /// <summary>Serves GET /raft/snapshot. Responds with the offset at which the sender has to
+    /// continue.</summary>
     public async Task ReportAsync(HttpContext http, ulong sender)
     {
         if (Find(KeyOf(http, sender)) is not { } transfer)
@@ -73,7 +77,8 @@ internal sealed class SnapshotReceiver
         }
         else
         {
-            http.Response.Headers[PeerHeaders.Offset] = transfer.Offset.ToString(CultureInfo.InvariantCulture);
+            http.Response.Headers[PeerHeaders.Offset] =
+                transfer.Offset.ToString(CultureInfo.InvariantCulture);
         }
     }
 
@@ -93,7 +98,8 @@ internal sealed class SnapshotReceiver
         // Each waiting transfer holds a part of a state, so they must not accumulate.
         await ForgetIdleAsync();
         var isOfEtcd = EtcdSnapshots.IsOne(http);
-        var transfer = new IncomingSnapshot((own, body, token) => ReadAsync(own, key.Sender, isOfEtcd, body, token));
+        var transfer =
+            new IncomingSnapshot((own, body, token) => ReadAsync(own, key.Sender, isOfEtcd, body, token));
         if (key.Id != 0)
         {
             _transfers[key] = transfer;
@@ -105,7 +111,8 @@ internal sealed class SnapshotReceiver
 
     private async Task ForgetIdleAsync()
     {
-        foreach (var idle in _transfers.Where(entry => entry.Value.IsWaiting || entry.Value.Result.IsCompleted))
+        foreach (var idle in _transfers.Where(
+            entry => entry.Value.IsWaiting || entry.Value.Result.IsCompleted))
         {
             _transfers.TryRemove(idle);
             await idle.Value.AbandonAsync();
@@ -119,7 +126,8 @@ internal sealed class SnapshotReceiver
         while (await Task.WhenAny(transfer.Result, Task.Delay(options.ReconnectDelayMax)) != transfer.Result)
         {
             if (_stopping.IsCancellationRequested || (transfer.IsWaiting
-                && (transfer.SinceProgress >= options.SnapshotResumeTimeout || transfer.Term < _context.Handler.Term)))
+                && (transfer.SinceProgress >= options.SnapshotResumeTimeout
+                    || transfer.Term < _context.Handler.Term)))
             {
                 await transfer.AbandonAsync();
             }

@@ -93,15 +93,17 @@ internal sealed class LogSender(
         }
     }
 
-    /// <summary>Waits out an outage once the transfer keeps a part of the log. Without that part, the follower
-    /// would need another snapshot.</summary>
+    /// <summary>Waits out an outage once the transfer keeps a part of the log. Without that part, the
+    /// follower would need another snapshot.</summary>
     private async Task<LogPosition?> ReadPositionAsync(Transfer transfer)
     {
         var started = node.Clock.GetTimestamp();
         while (true)
         {
-            var reply = await peers.AskAsync(transfer.Peer, PeerCatalog.Position, NoQuery.Value, node.Stopping);
-            if (reply.Outcome is not (PeerOutcome.Unreachable or PeerOutcome.NoResponse or PeerOutcome.Declined)
+            var reply =
+                await peers.AskAsync(transfer.Peer, PeerCatalog.Position, NoQuery.Value, node.Stopping);
+            if (reply.Outcome
+                    is not (PeerOutcome.Unreachable or PeerOutcome.NoResponse or PeerOutcome.Declined)
                 || transfer.Pin.Index == ulong.MaxValue
                 || node.Clock.GetElapsedTime(started) >= OutageMax
                 || !IsAwaited(transfer))

@@ -25,7 +25,8 @@ internal sealed class BackupChecker(BackupOptions options, ValueReader values, T
     /// <summary>A younger piece of the log can wait for the next renewal, and is usually pruned before it.</summary>
     private readonly TimeSpan _recentLog = options.Retention / 4;
 
-    /// <summary>The objects that could not be read or written. They do not hold up a check, and are tried again after it.</summary>
+    /// <summary>The objects that could not be read or written. They do not hold up a check, and are tried
+    /// again after it.</summary>
     private readonly HashSet<string> _unwritten = [];
 
     /// <summary>Null between checks.</summary>

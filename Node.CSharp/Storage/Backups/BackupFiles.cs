@@ -111,7 +111,8 @@ internal static class BackupFiles
     /// <summary>Downloads an object; null if it does not exist. The object counts as unreadable only if each
     /// attempt fails with <see cref="BackupStoreException.IsObjectFault"/>, while listings work.</summary>
     /// <exception cref="InvalidDataException">The object is unreadable or damaged.</exception>
-    /// <exception cref="BackupStoreException">The state of the object is unknown, or a key is missing.</exception>
+    /// <exception cref="BackupStoreException">The state of the object is unknown, or a key is
+    /// missing.</exception>
     public static async Task<byte[]?> FetchAsync(this IBackupStore store, string name, CancellationToken token)
     {
         var isObjectFault = true;

@@ -45,7 +45,8 @@ internal sealed class BackupRepair(BackupArchive archive, StoreState state, Valu
         item is { Piece: null, Stored.Key: not null } && !PathsOf(item.Stored).All(archive.Lists) && !archive.Marked.Contains(item.Stored.Path);
 
     /// <param name="renews">Whether to write intact copies too.</param>
-    /// <returns>Why a copy could not be written, or the object could not be checked; null if there was no such failure.</returns>
+    /// <returns>Why a copy could not be written, or the object could not be checked; null if there was no
+    /// such failure.</returns>
     /// <exception cref="BackupStoreException">The whole store fails.</exception>
     public async Task<BackupStoreException?> RunAsync(RetainedObject item, bool renews)
     {
@@ -81,7 +82,8 @@ internal sealed class BackupRepair(BackupArchive archive, StoreState state, Valu
 
         // Kv 0.3.0 wrote no second copies, so a missing one is not worth a warning.
         var bad = copies.Find(copy => copy.Damage is not null) ?? copies[0];
-        if (bad is { Content: null, Failure: null } && (isUsable ? failure is null : bad.Damage is not null && !archive.Marked.Contains(stored.Path)))
+        if (bad is { Content: null, Failure: null }
+            && (isUsable ? failure is null : bad.Damage is not null && !archive.Marked.Contains(stored.Path)))
         {
             onDamage(bad, isUsable);
         }

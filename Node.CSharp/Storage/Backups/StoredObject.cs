@@ -27,7 +27,8 @@ internal sealed record StoredObject(string Path, string? Key, Func<byte[], bool>
         }
         catch (BackupStoreException failure) when (!failure.IsKeyMissing)
         {
-            // Throws if the store serves no reads. Otherwise the other copy and other objects are worth a try.
+            // Throws if the store serves no reads. Otherwise the other copy and other objects are worth a
+            // try.
             await store.GetAsync(BackupNames.Checks + "probe", token);
             return new(path, null, null, failure);
         }
@@ -37,7 +38,8 @@ internal sealed record StoredObject(string Path, string? Key, Func<byte[], bool>
 /// <param name="Content">Null unless it is intact.</param>
 /// <param name="Damage">Null unless it is known to be damaged.</param>
 /// <param name="Failure">Why the store did not return it, if that leaves its state unknown.</param>
-internal sealed record ObjectCopy(string Path, byte[]? Content, string? Damage, BackupStoreException? Failure = null)
+internal sealed record ObjectCopy(
+    string Path, byte[]? Content, string? Damage, BackupStoreException? Failure = null)
 {
     /// <summary>Why it has no content.</summary>
     public string Problem => Damage ?? Failure?.Message ?? $"{Path} is missing";

@@ -29,16 +29,21 @@ public sealed class SignalTests
     [Theory]
     [InlineData("", "SIGHUP")]
     [InlineData("nohup", "SIGTERM")]
-    public async Task A_node_in_a_terminal_shuts_down_on_SIGHUP_unless_it_runs_under_nohup(string prefix, string cause)
+    public async Task A_node_in_a_terminal_shuts_down_on_SIGHUP_unless_it_runs_under_nohup(
+        string prefix, string cause)
     {
         using var cluster = TestCluster.Plan(1);
         var node = cluster.Nodes[0];
         // script provides the terminal. The pipe keeps nohup from writing the log to a file.
         var command = $"""sh -c 'echo pid=\$\$; exec {prefix} $0 $*' 2>&1 | cat""";
         node.Launcher =
-            ["env", "--default-signal", "SHELL=/bin/sh", "sh", "-c", $"exec script -qec \"{command}\" /dev/null"];
+        [
+            "env", "--default-signal", "SHELL=/bin/sh", "sh", "-c",
+            $"exec script -qec \"{command}\" /dev/null",
+        ];
         await node.Start().WhenReadyAsync();
-        var pid = int.Parse(Regex.Match(node.Process!.Log, @"pid=(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
+        var pid = int.Parse(
+            Regex.Match(node.Process!.Log, @"pid=(\d+)").Groups[1].Value, CultureInfo.InvariantCulture);
 
         await SendAsync("HUP", pid);
         if (cause == "SIGTERM")

@@ -137,7 +137,9 @@ internal sealed class BucketStore(
 
     public async Task<byte[]?> GetAsync(string name, CancellationToken token) =>
         await requestAsync(false, () => objects().GetValueOrDefault(bucket.LastRead = name)) is not byte[] content ? null
-        : bucket.Archived.Contains(name) ? throw new BackupStoreException($"cannot read {name}: it is archived") { IsObjectFault = true }
+        : bucket.Archived.Contains(name)
+            ? throw new BackupStoreException($"cannot read {name}: it is archived")
+            { IsObjectFault = true }
         : content;
 
     public async Task<bool> ExistsAsync(string name, CancellationToken token) => await requestAsync(false, () => objects().ContainsKey(name)) is true;

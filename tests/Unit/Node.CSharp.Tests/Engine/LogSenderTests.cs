@@ -77,7 +77,8 @@ public sealed class LogSenderTests : IDisposable
     [Theory]
     [InlineData(10UL, 5)]
     [InlineData(ulong.MaxValue, 1)]
-    public async Task A_transfer_that_keeps_a_part_of_the_log_waits_five_minutes_for_its_follower(ulong kept, int requests)
+    public async Task A_transfer_that_keeps_a_part_of_the_log_waits_five_minutes_for_its_follower(
+        ulong kept, int requests)
     {
         var (follower, raft) = (new UnreachableFollower(), LeaderThatAwaitsASnapshot());
         var node = TestNode.Context(new NodeOptions { HeartbeatInterval = TimeSpan.Zero }, follower.Clock);
@@ -96,7 +97,8 @@ public sealed class LogSenderTests : IDisposable
     private static RaftState LeaderThatAwaitsASnapshot()
     {
         var mark = new SnapshotMark(500, 1, Configuration.OfVoters([1, 2]));
-        var raft = RaftMachine.Restore(new RaftOptions(1, 10, 1, 1) { PreVote = false }, new HardState(1, 0, 500), mark, []);
+        var raft = RaftMachine.Restore(
+            new RaftOptions(1, 10, 1, 1) { PreVote = false }, new HardState(1, 0, 500), mark, []);
         Input[] inputs =
         [
             Input.CampaignRequested, Input.NewPersisted(1), From(MessageBody.NewVoteResponse(true)),

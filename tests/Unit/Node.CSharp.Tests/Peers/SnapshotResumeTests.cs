@@ -11,7 +11,7 @@ using Xunit;
 namespace Kv.Node.Tests.Peers;
 
 /// <summary>Sends real states between two peer ports, over a link that is cut.</summary>
-public sealed class SnapshotResumeTests : IAsyncLifetime
+public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
 {
     private const int CutAfter = 300_000;
 
@@ -36,8 +36,9 @@ public sealed class SnapshotResumeTests : IAsyncLifetime
     {
         await _sender.DisposeAsync();
         await _receiver.DisposeAsync();
-        _link.Dispose();
     }
+
+    public void Dispose() => _link.Dispose();
 
     [Theory]
     [InlineData(500, false)]
@@ -150,7 +151,8 @@ public sealed class SnapshotResumeTests : IAsyncLifetime
         leader.Transport.SetPeers([_receiver.Address]);
         await Eventually.Holds(() => Volatile.Read(ref _uploads) == 0, "the receiver has noticed the cut");
 
-        Assert.True(await leader.Transport.Snapshots.SendAsync(Install(from: 3), null!, ValueReader.Local, default));
+        Assert.True(
+            await leader.Transport.Snapshots.SendAsync(Install(from: 3), null!, ValueReader.Local, default));
 
         Assert.Equal(1, ReceiverFailures);
         Repair();
@@ -216,7 +218,8 @@ public sealed class SnapshotResumeTests : IAsyncLifetime
         await StartAsync(isSilent: false, adjust);
         _link.NextLimit = () => CutAfter;
         _link.StaysDown = true;
-        _link.BeforeCut = () => Eventually.Holds(() => !_receiver.Handler.Snapshots.IsEmpty, "the transfer begins");
+        _link.BeforeCut =
+            () => Eventually.Holds(() => !_receiver.Handler.Snapshots.IsEmpty, "the transfer begins");
         var sending = SendAsync();
         await Eventually.Holds(() => _link.Cuts > 0, "the link is cut");
         return sending;
@@ -225,10 +228,12 @@ public sealed class SnapshotResumeTests : IAsyncLifetime
     private async Task StartAsync(bool isSilent = false, Func<PeerOptions, PeerOptions>? adjust = null)
     {
         var store = new SnapshotStore(
-            _disk, SnapshotFixture.SnapDirectory, SnapshotFixture.ClusterId, new ValueDirectory(_disk, "/values"));
+            _disk, SnapshotFixture.SnapDirectory, SnapshotFixture.ClusterId,
+            new ValueDirectory(_disk, "/values"));
         _sender = new TestMember(1, Patient)
         {
-            WriteSnapshot = (stream, token) => SnapshotEncoder.WriteAsync(_state, null, ValueReader.Local, stream, token),
+            WriteSnapshot =
+                (stream, token) => SnapshotEncoder.WriteAsync(_state, null, ValueReader.Local, stream, token),
         };
         _receiver = new TestMember(2, Patient) { Intercept = InterceptAsync };
         _receiver.Handler.OnSnapshot = async (_, frames, token) =>
@@ -246,7 +251,8 @@ public sealed class SnapshotResumeTests : IAsyncLifetime
 
     private async Task InterceptAsync(HttpContext http, RequestDelegate next)
     {
-        var count = http.Request.Path == PeerPaths.Snapshot && HttpMethods.IsPost(http.Request.Method) ? 1 : 0;
+        var count =
+            http.Request.Path == PeerPaths.Snapshot && HttpMethods.IsPost(http.Request.Method) ? 1 : 0;
         if (count > 0)
         {
             _onUpload(http);

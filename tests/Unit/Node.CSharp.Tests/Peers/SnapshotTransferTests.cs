@@ -163,7 +163,11 @@ public sealed class SnapshotTransferTests
     }
 
     private static PeerOptions WithShortTimeouts(PeerOptions options) =>
-        options with { SnapshotStallTimeout = TimeSpan.FromMilliseconds(100), SnapshotResumeTimeout = TimeSpan.Zero };
+        options with
+        {
+            SnapshotStallTimeout = TimeSpan.FromMilliseconds(100),
+            SnapshotResumeTimeout = TimeSpan.Zero,
+        };
 
     private static async Task WriteForeverAsync(Stream stream, CancellationToken token)
     {

@@ -114,12 +114,15 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
     [InlineData(403, "InvalidObjectState", true)]
     [InlineData(403, "AccessDenied", true)]
     [InlineData(400, "KMS.DisabledException", true)]
-    public async Task An_object_is_marked_only_if_S3_names_a_fault_of_the_object(int status, string? code, bool isMarked)
+    public async Task An_object_is_marked_only_if_S3_names_a_fault_of_the_object(
+        int status, string? code, bool isMarked)
     {
-        var response = new AmazonS3Exception("refused") { StatusCode = (HttpStatusCode)status, ErrorCode = code };
+        var response =
+            new AmazonS3Exception("refused") { StatusCode = (HttpStatusCode)status, ErrorCode = code };
         FailReads(name => name == _pieces[1].Path, S3Store.IsObjectFault(response));
 
-        var failure = await Record.ExceptionAsync(async () => await _backup.CheckAsync(await _backup.OpenAsync(), new()));
+        var failure = await Record.ExceptionAsync(async () =>
+            await _backup.CheckAsync(await _backup.OpenAsync(), new()));
 
         Assert.Equal(isMarked ? [_pieces[1].Path] : [], (await _backup.OpenAsync()).Marked);
         Assert.Equal(isMarked ? null : "cannot read", failure?.Message);
@@ -140,7 +143,8 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
 
     [Fact]
     public async Task A_download_that_ends_early_is_an_error_and_not_the_content() =>
-        await Assert.ThrowsAsync<IOException>(() => BackupFiles.ReadAllAsync(new MemoryStream([1]), 2, default));
+        await Assert.ThrowsAsync<IOException>(() =>
+            BackupFiles.ReadAllAsync(new MemoryStream([1]), 2, default));
 
     [Fact]
     public async Task No_command_takes_an_object_that_the_store_fails_to_return_for_lost()
@@ -172,7 +176,8 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
         FailReads(name => name == _pieces[0].Path);
         _backup.Flip(_pieces[2].Path);
 
-        await Assert.ThrowsAsync<BackupStoreException>(async () => await _backup.CheckAsync(await _backup.OpenAsync(), new()));
+        await Assert.ThrowsAsync<BackupStoreException>(async () =>
+            await _backup.CheckAsync(await _backup.OpenAsync(), new()));
 
         Assert.Equal([_pieces[2].Path], (await _backup.OpenAsync()).Marked);
     }
@@ -334,5 +339,7 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
         string.Concat(restored.State.Range(RangeRequest.OfPrefix(Array.Empty<byte>())).Item2.Rows.Select(row => Encoding.UTF8.GetString(row.Key.Span)));
 
     private void FailReads(Func<string, bool> fails, bool isObjectFault = false) => _backup.OnRead = name =>
-        _ = fails(name) ? throw new BackupStoreException("cannot read") { IsObjectFault = isObjectFault } : name;
+        _ = fails(name)
+            ? throw new BackupStoreException("cannot read") { IsObjectFault = isObjectFault }
+            : name;
 }
