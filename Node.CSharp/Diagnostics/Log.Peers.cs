@@ -1,5 +1,4 @@
-// Messages about other members (event IDs 400 to 499, 720 and 721). Member IDs are passed as hexadecimal
-// text.
+// Messages about other members (event IDs 400 to 499, 720 and 721). Member IDs are hexadecimal text.
 namespace Kv.Node.Diagnostics;
 
 internal static partial class Log

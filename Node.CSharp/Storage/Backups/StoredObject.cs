@@ -27,8 +27,7 @@ internal sealed record StoredObject(string Path, string? Key, Func<byte[], bool>
         }
         catch (BackupStoreException failure) when (!failure.IsKeyMissing)
         {
-            // Throws if the store serves no reads. Otherwise the other copy and other objects are worth a
-            // try.
+            // Throws if the store serves no reads. Otherwise other copies and objects may be readable.
             await store.GetAsync(BackupNames.Checks + "probe", token);
             return new(path, null, null, failure);
         }

@@ -60,8 +60,8 @@ public sealed class BackupStoreTests : BackupTestBase
         var address = $"s3://bucket/kv?endpoint={store.Url}&region={StrictStore.Region}";
         using var cluster = TestCluster.Plan(1, "--backup-to", address, "--backup-check-interval=1s");
         var node = cluster.Nodes[0];
-        node.Launcher = [.. ObjectStore.Isolated(
-            Folder, store.Url), "AWS_ACCESS_KEY_ID=issued", "AWS_SECRET_ACCESS_KEY=s"];
+        node.Launcher =
+            [.. ObjectStore.Isolated(Folder, store.Url), "AWS_ACCESS_KEY_ID=issued", "AWS_SECRET_ACCESS_KEY=s"];
         await node.Start().WhenReadyAsync();
         await node.Process!.WhenLoggedAsync("snapshot of revision");
         await EtcdCtl.RunAsync(node.ClientUrl, "put", "k", "v");
