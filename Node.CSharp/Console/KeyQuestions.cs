@@ -13,7 +13,7 @@ using Kv.Node.Api.Http;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Responses;
-using Kv.Node.Engine;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -25,7 +25,8 @@ namespace Kv.Node.Console;
 /// <summary>Serves the console's requests for keys that the API could only answer slowly: the folders among a million keys, a
 /// search inside keys and values, the changes between two revisions, and the queues of locks. Responses contain only keys that
 /// the caller may read. They use this member's own state, like serializable reads.</summary>
-internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revisions, RpcGate gate, ResponseLoader loader, NodeContext node)
+internal sealed class KeyQuestions(
+    ReplicatedStore store, RevisionTimes revisions, RpcGate gate, ResponseLoader loader, ClusterClock clock)
 {
     /// <summary>Maximum number of folder items per response.</summary>
     private const int ItemsMax = 10_000;
@@ -233,7 +234,7 @@ internal sealed class KeyQuestions(ReplicatedStore store, RevisionTimes revision
         var state = store.State;
         List<Contender> contenders = [];
         Dictionary<ByteString, long> lastHolders = [];
-        var now = node.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (var lease in state.Leases.Take(LeasesMax))
         {
             var end = new QueueKeys(ByteString.Empty).KeyOf(lease.Id);

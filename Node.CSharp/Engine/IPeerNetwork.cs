@@ -34,6 +34,9 @@ internal interface IPeerNetwork
     /// yet, 0 if the peer runs an older version that does not report its clock.</summary>
     ulong? ClockOf(ulong peerId);
 
+    /// <summary>Bounds for the time of day on a peer, in milliseconds since 1970; null if unknown.</summary>
+    (long Earliest, long Latest)? TimeOfDayOf(ulong peerId);
+
     /// <summary>Whether a peer is an etcd member; null if unknown.</summary>
     bool? IsOfEtcd(ulong peerId);
 

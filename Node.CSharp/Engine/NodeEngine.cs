@@ -1,6 +1,7 @@
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Compaction;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Integrity;
@@ -50,7 +51,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     {
         (_storage, _network) = (storage, network);
         var (identity, clock) = (storage.Identity, host.Clock);
-        var times = new TimeIndex(storage.Times, clock, logger);
+        ClusterClock = new ClusterClock(identity.MemberId, clock, network, () => Applier.State);
+        var times = new TimeIndex(storage.Times, ClusterClock, logger);
         Context = new NodeContext(identity.MemberId, identity.ClusterId, options, host, metrics, logger, OnFault, _stopping.Token)
         {
             AppendTimes = storage.Backup is null ? null : times.Entries,
@@ -63,9 +65,11 @@ internal sealed class NodeEngine : IAsyncDisposable
         _pipeline = new(Context, storage, network, repair, () => _etcd!.IsUnproven());
         _snapshots = new(Context, storage, network, peers, _pipeline, () => Raft.State);
         _values = new(Context, storage, peers, repair, _pipeline, _snapshots, PublishAgain);
-        _replication = new(Context, storage, network, peers, _pipeline, SnapshotExchange, _values, times);
+        _replication = new(
+            Context, storage, network, peers, _pipeline, SnapshotExchange, _values, times, ClusterClock);
         Leases = new LeaseSubsystem(Context, _pipeline, _replication).Keeper;
-        AutoCompactor.Schedule(Context, Store, Leadership, RevisionTimes);
+        RevisionAges = new RevisionAges(RevisionTimes, ClusterClock);
+        AutoCompactor.Schedule(Context, _replication, network, RevisionAges);
         _quotas = new(Context, network, _replication, _snapshots);
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Joins = new(Context, network, peers, _replication, Membership);
@@ -137,6 +141,10 @@ internal sealed class NodeEngine : IAsyncDisposable
 
     /// <summary>Records when each revision was the latest on this member.</summary>
     public RevisionTimes RevisionTimes => _replication.Times.Revisions;
+
+    public RevisionAges RevisionAges { get; }
+
+    public ClusterClock ClusterClock { get; }
 
     public RosterKeeper Roster => _membership.Roster;
 

@@ -61,6 +61,7 @@ internal static class ClientApi
             .AddSingleton(engine.Hashes)
             .AddSingleton(engine.EtcdComparison)
             .AddSingleton(engine.RevisionTimes)
+            .AddSingleton(engine.ClusterClock)
             .AddSingleton(WatchSettings.Of(options))
             .AddSingleton(ResponseLoader.Of(engine.Context, engine.Store, TimeProvider.System))
             .AddSingleton<WatchHub>(NewHub)

@@ -15,6 +15,9 @@ internal interface IPeerLink : IAsyncDisposable
     /// <inheritdoc cref="PeerClock.Now"/>
     ulong? Clock { get; }
 
+    /// <summary>From the last response to a probe; null if there is none.</summary>
+    PeerTimeOfDay? TimeOfDay { get; }
+
     /// <summary>Queues a message, or drops it and reports the peer as unreachable.</summary>
     void Send(Message message);
 

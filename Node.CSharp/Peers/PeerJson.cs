@@ -9,5 +9,6 @@ namespace Kv.Node.Peers;
 [JsonSerializable(typeof(EtcdMemberText))]
 [JsonSerializable(typeof(MemberDocument[]))]
 [JsonSerializable(typeof(PeerVersions))]
+[JsonSerializable(typeof(ProbeResponse))]
 [JsonSerializable(typeof(VersionReport))]
 internal sealed partial class PeerJson : JsonSerializerContext;

@@ -80,6 +80,8 @@ internal sealed class PeerLink : IPeerLink
     /// <inheritdoc cref="IPeerNetwork.IsSendingTo"/>
     public bool IsSending => _main.IsWriting;
 
+    public PeerTimeOfDay? TimeOfDay { get; private set; }
+
     /// <summary>Measures the round-trip time and updates the estimate of the peer's clock.</summary>
     public async Task ProbeAsync(CancellationToken token)
     {
@@ -88,6 +90,7 @@ internal sealed class PeerLink : IPeerLink
         {
             _metrics.RoundTrip.Observe(answer.RoundTrip.TotalSeconds);
             RoundTrips.Add(answer.RoundTrip);
+            TimeOfDay = answer.TimeOfDay;
             clock?.Set(answer);
         }
     }

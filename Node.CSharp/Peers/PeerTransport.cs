@@ -115,6 +115,9 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
 
     public ulong? ClockOf(ulong peerId) => _links.GetValueOrDefault(peerId)?.Clock;
 
+    public (long Earliest, long Latest)? TimeOfDayOf(ulong peerId) =>
+        _links.GetValueOrDefault(peerId)?.TimeOfDay?.Now;
+
     public bool? IsOfEtcd(ulong peerId) =>
         _options.Etcd.Contains(peerId) ? true : ConnectedFor(peerId) is null ? null : false;
 

@@ -19,7 +19,10 @@ internal sealed class RoundTripProber(PeerOptions options) : IDisposable
         {
             using var response = await Client.SendAsync(request, limit.Token);
             var process = response.Headers.TryGetValues(PeerHeaders.Process, out var values) ? values.First() : null;
-            return response.IsSuccessStatusCode ? new PeerProbe(Stopwatch.GetElapsedTime(start), ReadClock(response), process) : null;
+            var body = await response.Content.ReadAsByteArrayAsync(limit.Token);
+            var roundTrip = Stopwatch.GetElapsedTime(start);
+            var time = PeerTimeOfDay.Parse(body, roundTrip, TimeProvider.System);
+            return response.IsSuccessStatusCode ? new(roundTrip, ReadClock(response), process, time) : null;
         }
         catch (Exception problem) when (problem is HttpRequestException or OperationCanceledException)
         {
@@ -38,4 +41,5 @@ internal sealed class RoundTripProber(PeerOptions options) : IDisposable
 
 /// <param name="Clock">The peer's monotonic clock in milliseconds; null if it does not report its clock.</param>
 /// <param name="Process">Its header <see cref="PeerHeaders.Process"/>, if any.</param>
-internal sealed record PeerProbe(TimeSpan RoundTrip, ulong? Clock, string? Process = null);
+internal sealed record PeerProbe(
+    TimeSpan RoundTrip, ulong? Clock, string? Process = null, PeerTimeOfDay? TimeOfDay = null);

@@ -4,6 +4,7 @@ using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
 using Kv.Node.Engine;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 using Kv.Node.V2.Auth;
@@ -12,7 +13,8 @@ namespace Kv.Node.V2;
 
 /// <summary>Serves as a v2 discovery registry for new clusters. GET /new?size=N creates a token, and members register under it
 /// with the regular v2 keys API. This directory is available even if the v2 API is disabled.</summary>
-internal sealed class DiscoveryService(NodeContext node, ReplicatedStore store, V2Access access)
+internal sealed class DiscoveryService(
+    NodeContext node, ReplicatedStore store, V2Access access, ClusterClock clock)
 {
     public const string CreateTokenPath = "/new";
 
@@ -93,7 +95,7 @@ internal sealed class DiscoveryService(NodeContext node, ReplicatedStore store, 
 
     private async Task CreateTokenAsync(string directory, int size, CancellationToken token)
     {
-        var now = DateTimeOffset.UtcNow.ToUnixTimeNanoseconds();
+        var now = clock.GetUtcNow().ToUnixTimeNanoseconds();
         await WriteAsync(new V2Request(V2Operation.Create, Encoding.ASCII.GetBytes(directory), now)
         {
             IsDirectory = true,

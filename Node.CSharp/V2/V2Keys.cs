@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Kv.Core.V2;
 using Kv.Node.Api.Http;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
@@ -17,6 +18,7 @@ internal sealed class V2Keys(
     V2ReadCounts counts,
     V2Responses responses,
     V2Access access,
+    ClusterClock clock,
     IHostApplicationLifetime lifetime)
 {
     public static ReadOnlySpan<byte> Prefix => "/v2/keys"u8;
@@ -103,7 +105,8 @@ internal sealed class V2Keys(
         }
 
         var json = new V2Json();
-        new V2Listing(json, call.IsRecursive, DateTimeOffset.UtcNow.ToUnixTimeNanoseconds()).Write(call.Path, node);
+        var nowNs = clock.GetUtcNow().ToUnixTimeNanoseconds();
+        new V2Listing(json, call.IsRecursive, nowNs).Write(call.Path, node);
         responses.SetIndexes(context.Response, state.V2.Index, state);
         await V2Responses.WriteAsync(context, StatusCodes.Status200OK, json.Written);
     }
@@ -111,7 +114,7 @@ internal sealed class V2Keys(
     private async Task WriteAsync(HttpContext context, V2KeysRequest call)
     {
         await history.ShortenIfDueAsync().WaitAsync(context.RequestAborted);
-        var request = call.ToWrite(context.Request.Method, DateTimeOffset.UtcNow);
+        var request = call.ToWrite(context.Request.Method, clock.GetUtcNow());
         var reply = await store.WriteV2Async(request, context.RequestAborted);
         if (reply.Error is not null)
         {

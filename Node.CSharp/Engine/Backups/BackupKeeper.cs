@@ -66,8 +66,8 @@ internal sealed class BackupKeeper : IDisposable
         NodeContext node, ReplicationSubsystem replication, IBackupStore destination, AppliedLog log,
         BackupIdentity identity, LogPins pins)
     {
-        // Nothing that gets this context can stop the node.
-        node = node with { OnFault = Fail };
+        // Nothing that gets this context can stop the node, or dates the backup by a clock that is outvoted.
+        node = node with { OnFault = Fail, Host = node.Host with { Clock = replication.Clock } };
         (_node, _store, _leadership, _identity) = (node, replication.Store, replication.Leadership, identity);
         _times = replication.Times;
         _barrier = node.NewBarrier("backup");
@@ -77,7 +77,9 @@ internal sealed class BackupKeeper : IDisposable
         _peers = new BackupPeers(node, _store, _leadership, replication.Calls, identity);
         _reads = new TimedReads(node, _store);
         _writer = new BackupWriter(node, destination, log, new BackupLocator(node, _store, destination, log, identity), _peers);
-        _upkeep = new BackupUpkeep(node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier), () => _advancedAt);
+        _upkeep = new BackupUpkeep(
+            node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier),
+            replication.Clock, () => _advancedAt);
         (_round, _timing) = (new BackgroundTask(Fail), new BackgroundTask(_barrier.Report));
         (_report, _advancedAt) = (new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", []), node.Clock.GetTimestamp());
     }

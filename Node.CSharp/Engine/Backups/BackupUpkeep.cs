@@ -1,4 +1,5 @@
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Values;
 
@@ -8,7 +9,8 @@ namespace Kv.Node.Engine.Backups;
 /// that.</summary>
 /// <param name="advancedAt">Returns when any member last extended the backup, as a timestamp of the node's clock.</param>
 internal sealed class BackupUpkeep(
-    NodeContext node, IBackupStore destination, ValueReader values, BackupWriter writer, BackupPeers peers, BackupFailures failures, Func<long> advancedAt)
+    NodeContext node, IBackupStore destination, ValueReader values, BackupWriter writer, BackupPeers peers,
+    BackupFailures failures, ClusterClock clock, Func<long> advancedAt)
 {
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(10);
 
@@ -143,8 +145,9 @@ internal sealed class BackupUpkeep(
 
     private async Task PruneAsync(BackupOwner owner) => await PruneAsync(await OpenAsync(owner));
 
-    private Task PruneAsync(BackupArchive archive) =>
-        _pruner.PruneAsync(archive, node.Clock.GetElapsedTime(Math.Max(writer.ProgressAt, advancedAt())), node.Stopping);
+    private Task PruneAsync(BackupArchive archive) => _pruner.PruneAsync(
+        archive, clock.GetConfirmedTime(),
+        node.Clock.GetElapsedTime(Math.Max(writer.ProgressAt, advancedAt())), node.Stopping);
 
     /// <param name="first">The piece with which the log begins; null if the backup has the log up to the snapshot.</param>
     private async Task UploadAsync(BackupArchive archive, BackupOwner owner, TimedState read, HistoryHash history, SnapshotName? previous, LogPieceName? first)

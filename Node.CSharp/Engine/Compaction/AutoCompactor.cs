@@ -5,42 +5,59 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
-using Kv.Node.Storage.Times;
 
 namespace Kv.Node.Engine.Compaction;
 
-/// <summary>Implements --auto-compaction-mode and --auto-compaction-retention. Every member tracks the schedule so
-/// that a new leader can continue it, but only the leader compacts.</summary>
+/// <summary>Implements --auto-compaction-mode and --auto-compaction-retention. Only the leader compacts. In
+/// periodic mode, a majority of the voters must confirm the age of the revision.</summary>
 internal sealed class AutoCompactor(
-    NodeContext node, ReplicatedStore store, Leadership leadership, CompactionSchedule schedule)
+    NodeContext node, ReplicatedStore store, Leadership leadership, ExpiryPoll poll)
 {
     private readonly AutoCompactionOptions _options = node.Options.AutoCompaction;
-    private readonly Lock _lock = new();
+    private readonly CompactionSchedule _schedule = new(node.Options.AutoCompaction, node.Clock);
     private readonly BackgroundTask _compacting = new(node.OnFault);
 
     public static void Schedule(
-        NodeContext node, ReplicatedStore store, Leadership leadership, RevisionTimes times)
+        NodeContext node, ReplicationSubsystem replication, IPeerNetwork network, RevisionAges ages)
     {
+        // The leader may have a retention even if this member has none.
+        node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, ages.NoteJumps);
         if (node.Options.AutoCompaction.IsOn)
         {
-            var schedule = new CompactionSchedule(node.Options.AutoCompaction, times, node.Clock);
-            var compactor = new AutoCompactor(node, store, leadership, schedule);
-            node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, compactor.CompactIfDue);
+            var poll = new ExpiryPoll(node, replication.Store, replication.Calls, network, ages);
+            var compactor = new AutoCompactor(node, replication.Store, replication.Leadership, poll);
+            node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, compactor.Check);
         }
     }
 
-    private void CompactIfDue()
+    private void Check() => _compacting.Start(CompactIfDueAsync);
+
+    private async Task CompactIfDueAsync()
     {
-        long revision;
         var (leads, term) = (leadership.IsHere, leadership.Term);
-        lock (_lock)
+        // Before the first entry of this term, the state may have an outdated list of voters.
+        if (!leads || store.State.AppliedTerm != term || !_schedule.TryBegin())
         {
-            revision = schedule.RevisionDue(store.State.Revision, store.State.CompactRevision, leads);
+            return;
         }
 
-        if (revision > 0)
+        try
         {
-            _compacting.Start(() => CompactAsync(revision, term));
+            var target = _options.Revisions > 0
+                ? store.State.Revision - _options.Revisions
+                : await poll.RunAsync(_options.Period);
+            if (target is not { } revision)
+            {
+                node.Logger.AutoCompactionUnconfirmed(_schedule.RetryInterval);
+            }
+            else if (revision > Math.Max(0, store.State.CompactRevision) && revision <= store.State.Revision)
+            {
+                await CompactAsync(revision, term);
+            }
+        }
+        catch (OperationCanceledException) when (node.Stopping.IsCancellationRequested)
+        {
+            // The node stopped while it was waiting for the other voters.
         }
     }
 
@@ -58,11 +75,7 @@ internal sealed class AutoCompactor(
                 return;
             }
 
-            lock (_lock)
-            {
-                schedule.Done();
-            }
-
+            _schedule.Done();
             node.Logger.AutoCompacted(_options.Mode, revision, (long)node.Clock.GetElapsedTime(started).TotalMilliseconds);
         }
         catch (EtcdException error)
@@ -72,5 +85,5 @@ internal sealed class AutoCompactor(
     }
 
     private void Failed(long revision, string reason) =>
-        node.Logger.AutoCompactionFailed(_options.Mode, revision, schedule.RetryInterval, reason);
+        node.Logger.AutoCompactionFailed(_options.Mode, revision, _schedule.RetryInterval, reason);
 }

@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Requests;
 using Kv.Node.Engine.Snapshots;
@@ -22,22 +23,25 @@ internal sealed class ReplicationSubsystem
 
     public ReplicationSubsystem(
         NodeContext node, NodeStorage storage, IPeerNetwork network, IPeerQuestions peers, PipelineSubsystem pipeline, SnapshotExchange snapshots,
-        ValueSubsystem values, TimeIndex times)
+        ValueSubsystem values, TimeIndex times, ClusterClock clock)
     {
-        (_node, _pipeline, Values, Times) = (node, pipeline, values, times);
+        (_node, _pipeline, Values, Times, Clock) = (node, pipeline, values, times, clock);
         Leadership = new Leadership(node, new LeadershipHistory(NameOf, node.Clock));
         var restored = RaftMachine.Restore(NewRaftOptions(storage.State), storage.HardState, storage.State.Mark, storage.Entries);
         Raft = new RaftLoop(node, restored, pipeline, snapshots, network, Leadership);
         Quota = new StoreQuota(node.Options, storage.Values.Space, node.Logger);
         Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values, pipeline.Log, Raft);
         Calls = new PeerCalls(node, Store, Leadership, peers);
-        var v2 = new V2Keeper(node, Store);
+        var v2 = new V2Keeper(node, Store, clock);
+        var clocks = new ClockMonitor(node, clock, NameOf);
 
         Leadership.Changed += (role, term, _) => v2.OnLeadership(role, term);
         Leadership.Changed += OnLeadership;
         pipeline.Applier.Applying += v2.OnApplying;
         node.Timers.Housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         node.Timers.DiskWork.Every(TimeIndex.Interval, RecordRevision);
+        node.Timers.Housekeeping.Every(ClockMonitor.CheckInterval, clocks.LogDifferences);
+        node.Warnings.Add(clocks.Warnings);
     }
 
     public Leadership Leadership { get; }
@@ -53,6 +57,8 @@ internal sealed class ReplicationSubsystem
     public PeerCalls Calls { get; }
 
     public TimeIndex Times { get; }
+
+    public ClusterClock Clock { get; }
 
     /// <summary>Starts the threads. Call this before the timers start.</summary>
     public void Start()

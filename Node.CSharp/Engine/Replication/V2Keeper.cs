@@ -1,6 +1,7 @@
 using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Core.V2;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
@@ -8,7 +9,7 @@ using Kv.Node.Protocol;
 namespace Kv.Node.Engine.Replication;
 
 /// <summary>The leader's duties for the v2 store: initializes an empty store and deletes expired nodes.</summary>
-internal sealed class V2Keeper(NodeContext node, ReplicatedStore store)
+internal sealed class V2Keeper(NodeContext node, ReplicatedStore store, ClusterClock clock)
 {
     /// <summary>Interval at which to call <see cref="ExpireDue"/>, as in etcd.</summary>
     public static readonly TimeSpan ExpiryInterval = TimeSpan.FromMilliseconds(500);
@@ -19,7 +20,7 @@ internal sealed class V2Keeper(NodeContext node, ReplicatedStore store)
     /// <summary>The term in which this member is the leader, until it has checked whether the store is empty; then 0.</summary>
     private ulong _newTerm;
 
-    private long NowNs => node.Clock.GetUtcNow().ToUnixTimeNanoseconds();
+    private long NowNs => clock.GetUtcNow().ToUnixTimeNanoseconds();
 
     /// <summary>Called on the Raft loop when leadership changes.</summary>
     public void OnLeadership(Role role, ulong term)
@@ -49,13 +50,20 @@ internal sealed class V2Keeper(NodeContext node, ReplicatedStore store)
         }
     }
 
-    /// <summary>Proposes to delete expired nodes, unless such a proposal is in progress.</summary>
+    /// <summary>Proposes to delete the nodes that have expired for a majority of the voters, unless such a
+    /// proposal is in progress.</summary>
     public void ExpireDue()
     {
         var term = Volatile.Read(ref _leaderTerm);
-        var now = NowNs;
         var state = store.State;
-        if (term != 0 && node.Policy.For(state).MaintainsStore && state.V2.NextEndNs <= now)
+        // Before the first entry of this term, the state may have an outdated list of voters.
+        if (term == 0 || state.AppliedTerm != term || !node.Policy.For(state).MaintainsStore)
+        {
+            return;
+        }
+
+        var now = clock.GetConfirmedTime().ToUnixTimeNanoseconds();
+        if (state.V2.NextEndNs <= now)
         {
             _expiring.Start(() => ExpireAsync(now, term));
         }

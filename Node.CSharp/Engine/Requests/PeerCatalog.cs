@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Kv.Core.Auth;
 using Kv.Node.Engine.Backups;
+using Kv.Node.Engine.Compaction;
 using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Joining;
 using Kv.Node.Engine.Membership;
@@ -78,6 +79,11 @@ internal static class PeerCatalog
     public static readonly PeerRequest<NoQuery, ValueStatus> Values = Add<NoQuery, ValueStatus>(new(
         HttpMethod.Get, "/members/values", static (engine, _, _) => new(engine.ValueStatus)));
 
+    public static readonly PeerRequest<ExpiryQuery, ExpiryReport> Expiry = Add<ExpiryQuery, ExpiryReport>(new(
+        HttpMethod.Get, "/members/expiry",
+        static (engine, query, _) =>
+            new(new ExpiryReport(engine.RevisionAges.LatestOlderThan(query.Retention)))));
+
     /// <summary>Declined by a member that makes no backups.</summary>
     public static readonly PeerRequest<BackupQuery, BackupReport> Backup = Add<BackupQuery, BackupReport>(new(
         HttpMethod.Get, "/members/backup", static (engine, query, _) => new(engine.Backups?.ReportTo(query.TimesAfter))));
@@ -135,6 +141,8 @@ internal static class PeerCatalog
 [JsonSerializable(typeof(ValueQuery))]
 [JsonSerializable(typeof(ValueStatus))]
 [JsonSerializable(typeof(byte[]))]
+[JsonSerializable(typeof(ExpiryQuery))]
+[JsonSerializable(typeof(ExpiryReport))]
 [JsonSerializable(typeof(BackupQuery))]
 [JsonSerializable(typeof(BackupReport))]
 internal sealed partial class CatalogJson : JsonSerializerContext;

@@ -80,6 +80,8 @@ internal sealed class EtcdLink : IPeerLink
     /// <summary>etcd does not report its clock.</summary>
     public ulong? Clock => 0;
 
+    public PeerTimeOfDay? TimeOfDay { get; private set; }
+
     private Uri Url => Address.Urls[_urlIndex % Address.Urls.Count];
 
     public void Send(Message message)
@@ -119,6 +121,7 @@ internal sealed class EtcdLink : IPeerLink
         if (await _prober.MeasureAsync(Url, Address.Id, token) is { } answer)
         {
             _metrics.RoundTrip.Observe(answer.RoundTrip.TotalSeconds);
+            TimeOfDay = answer.TimeOfDay;
         }
     }
 

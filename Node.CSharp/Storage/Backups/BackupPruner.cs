@@ -14,11 +14,15 @@ internal sealed class BackupPruner(BackupOptions options, ulong member, TimeProv
 
     /// <summary>This member must not be uploading a snapshot. The archive forgets expired objects even if they cannot be deleted, so that they
     /// are not renewed.</summary>
+    /// <param name="confirmed">The time that a majority confirms. Nothing ages beyond it.</param>
     /// <param name="stalled">How long it has tried in vain to extend the log.</param>
-    public async Task PruneAsync(BackupArchive archive, TimeSpan stalled, CancellationToken token)
+    public async Task PruneAsync(
+        BackupArchive archive, DateTimeOffset confirmed, TimeSpan stalled, CancellationToken token)
     {
         var now = clock.GetUtcNow().ToUnixTimeSeconds();
-        var trusted = BackupRetention.TrustedTime(archive.Pieces, now, (long)stalled.TotalSeconds);
+        var trusted = Math.Min(
+            confirmed.ToUnixTimeSeconds(),
+            BackupRetention.TrustedTime(archive.Pieces, now, (long)stalled.TotalSeconds));
         var snapshots = await archive.DescribeAllAsync(token);
         var intact = snapshots.Where(snapshot => snapshot.Problem is null).Select(snapshot => snapshot.Name).ToArray();
         var start = BackupRetention.Base(intact, archive.Pieces, options, trusted, now);

@@ -225,5 +225,5 @@ internal sealed class RevisionTimes
 }
 
 /// <summary>The latest revision at a point in time.</summary>
-/// <param name="Time">Milliseconds since 1970 (UTC) by this member's clock.</param>
+/// <param name="Time">Milliseconds since 1970 (UTC).</param>
 internal readonly record struct RevisionPoint(long Time, long Revision);

@@ -15,8 +15,8 @@ public sealed partial class RoomsTests
 
     private static readonly string[] Subsystems =
     [
-        "Pipeline", "Snapshots", "Values", "Replication", "Leases", "Compaction", "Quotas", "Membership", "Joining", "Integrity", "EtcdInterop",
-        "Backups", "Startup",
+        "Pipeline", "Snapshots", "Values", "Clocks", "Replication", "Leases", "Compaction", "Quotas", "Membership", "Joining", "Integrity",
+        "EtcdInterop", "Backups", "Startup",
     ];
 
     private static readonly string Root = Path.Combine(DocsPage.Repository, "Node.CSharp");

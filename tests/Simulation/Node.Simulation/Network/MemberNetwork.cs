@@ -99,6 +99,12 @@ internal sealed class MemberNetwork(World world, SimMember self, SimProcess proc
         : connected >= ClockReadAfter ? (ulong)peer.Clock.GetElapsedTime(0).TotalMilliseconds
         : null;
 
+    public (long Earliest, long Latest)? TimeOfDayOf(ulong peerId) =>
+        ConnectedFor(peerId) >= ClockReadAfter
+            && _peers[peerId].Clock.GetUtcNow().ToUnixTimeMilliseconds() is var now
+            ? (now, now)
+            : null;
+
     public void Send(Message message)
     {
         if (!_peers.TryGetValue(message.To, out var peer))

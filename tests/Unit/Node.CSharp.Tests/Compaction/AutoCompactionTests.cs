@@ -25,6 +25,19 @@ public sealed class AutoCompactionTests
     }
 
     [Fact]
+    public async Task Nothing_is_compacted_twice()
+    {
+        await using var cluster = new EngineCluster(1, Keep(AutoCompactionOptions.Periodic, "1s"));
+        var engine = await cluster.LeaderAsync();
+        await engine.PutAsync("k");
+        await cluster.PassUntilAsync(() => engine.Store.State.CompactRevision == 2);
+
+        var (index, since) = (engine.Store.State.AppliedIndex, cluster.Clock.GetTimestamp());
+        await cluster.PassUntilAsync(() => cluster.Clock.GetElapsedTime(since).TotalSeconds > 3);
+        Assert.Equal(index, engine.Store.State.AppliedIndex);
+    }
+
+    [Fact]
     public async Task By_revision_the_newest_are_kept()
     {
         await using var cluster = new EngineCluster(1, Keep(AutoCompactionOptions.Revision, "5"));

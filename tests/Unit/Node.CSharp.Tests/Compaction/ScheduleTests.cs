@@ -26,18 +26,11 @@ public sealed class ScheduleTests
         Assert.Equal([(110, 10), (120, 20)], Run(Start("100s"), seconds: 125, succeeds: false));
 
     [Fact]
-    public void Nothing_is_compacted_twice()
-    {
-        _compacted = 50;
-        Assert.Empty(Run(Start("10s"), seconds: 60));
-    }
-
-    [Fact]
     public void A_follower_compacts_as_soon_as_it_leads()
     {
-        var schedule = Start("10s");
-        Assert.Empty(Run(schedule, seconds: 30, leads: false));
-        Assert.Equal([(31, 21)], Run(schedule, seconds: 1));
+        var schedule = Start("10s").Schedule;
+        _clock.Pass(TimeSpan.FromSeconds(30));
+        Assert.True(schedule.TryBegin());
     }
 
     [Fact]
@@ -58,21 +51,42 @@ public sealed class ScheduleTests
     }
 
     [Fact]
+    public void Hundreds_of_jumps_delete_no_history_early()
+    {
+        var member = Start("1000s");
+        for (var jump = 0; jump < 200; jump++)
+        {
+            Assert.Empty(Run(member, seconds: 1));
+            _clock.Set(TimeSpan.FromDays(1));
+        }
+
+        Assert.Empty(Run(member, seconds: 800));
+        Assert.NotEmpty(Run(member, seconds: 300));
+    }
+
+    [Fact]
     public void Revision_mode_keeps_a_number_of_revisions() =>
         Assert.Equal([(1_200, 200), (1_500, 500)], Run(Start("1000", "revision"), seconds: 1_500));
 
-    private CompactionSchedule Start(string retention, string mode = AutoCompactionOptions.Periodic) =>
-        new(new(mode, retention), _times, _clock);
-
-    private List<(int At, long Revision)> Run(
-        CompactionSchedule schedule, int seconds, bool leads = true, bool succeeds = true)
+    private Member Start(string retention, string mode = AutoCompactionOptions.Periodic)
     {
+        var options = new AutoCompactionOptions(mode, retention);
+        return new(options, new(options, _clock), new(_times, _clock));
+    }
+
+    private List<(int At, long Revision)> Run(Member member, int seconds, bool succeeds = true)
+    {
+        var (options, schedule, ages) = member;
         var due = new List<(int, long)>();
         for (var i = 0; i < seconds; i++)
         {
             _clock.Pass(TimeSpan.FromSeconds(1));
             _times.Add(new(_clock.GetUtcNow().ToUnixTimeMilliseconds(), ++_revision));
-            if (schedule.RevisionDue(_revision, _compacted, leads) is > 0 and var target)
+            ages.NoteJumps();
+            var target = options.Revisions > 0
+                ? _revision - options.Revisions
+                : ages.LatestOlderThan(options.Period);
+            if (schedule.TryBegin() && target > Math.Max(0, _compacted))
             {
                 due.Add((_revision, target));
                 if (succeeds)
@@ -85,4 +99,7 @@ public sealed class ScheduleTests
 
         return due;
     }
+
+    private sealed record Member(
+        AutoCompactionOptions Options, CompactionSchedule Schedule, RevisionAges Ages);
 }

@@ -195,6 +195,12 @@ internal sealed class EngineCluster : IAsyncDisposable
 
         public ulong? ClockOf(ulong peerId) => (ulong)cluster.Clock.GetElapsedTime(0).TotalMilliseconds;
 
+        public (long Earliest, long Latest)? TimeOfDayOf(ulong peerId)
+        {
+            var now = cluster.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+            return cluster.Cut.Contains(peerId) ? null : (now, now);
+        }
+
         public ISnapshotSender Snapshots => this;
 
         public Task<bool> SendAsync(Message installSnapshot, StoreState state, ValueReader values, CancellationToken token) =>

@@ -466,6 +466,7 @@ public sealed class PeerTransportTests
         a.Transport.SetPeers([b.Address]);
         await Eventually.Holds(() => a.Transport.ClockOf(2) is not null, "the clock is read at once");
         Assert.InRange(a.Transport.ClockOf(2)!.Value, 1UL, (ulong)Stopwatch.GetElapsedTime(0).TotalMilliseconds);
+        Assert.NotNull(a.Transport.TimeOfDayOf(2));
 
         await b.StopServingAsync();
         await Eventually.Holds(() => a.Transport.ClockOf(2) is null, "another process may answer next");

@@ -131,7 +131,8 @@ public sealed class BackupStoreTests : IDisposable
         var (day, clock) = (TimeSpan.FromDays(1), new JumpingClock());
         clock.Set(DateTimeOffset.FromUnixTimeSeconds(names[^1].Second) - clock.GetUtcNow());
         await new BackupPruner(new BackupOptions { KeepSnapshots = day, KeepDaily = 2 * day }, 1, clock)
-            .PruneAsync(await BackupArchive.OpenAsync(store, default), stalled: day, default);
+            .PruneAsync(
+                await BackupArchive.OpenAsync(store, default), clock.GetUtcNow(), stalled: day, default);
 
         Assert.Equal(names[2..], await BackupArchive.ListSnapshotsAsync(store, default));
         Assert.Equal(names[2..], (await store.ListAsync(BackupNames.Parts, default)).Select(SnapshotName.Parse));

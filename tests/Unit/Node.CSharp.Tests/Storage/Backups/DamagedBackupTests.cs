@@ -250,7 +250,8 @@ public sealed class DamagedBackupTests : IAsyncLifetime, IDisposable
         var (archive, before) = (await _backup.OpenAsync(), _backup.Objects.ToDictionary());
         var expired = (await archive.DescribeAllAsync(default))[0].Name;
         _backup.OnRequest = () => throw new BackupStoreException("access denied");
-        await Assert.ThrowsAsync<BackupStoreException>(() => new BackupPruner(options, 1, _backup.Clock).PruneAsync(archive, default, default));
+        await Assert.ThrowsAsync<BackupStoreException>(() => new BackupPruner(options, 1, _backup.Clock)
+            .PruneAsync(archive, _backup.Clock.GetUtcNow(), default, default));
         _backup.OnRequest = () => Task.CompletedTask;
 
         await _backup.CheckAsync(archive, options);

@@ -122,7 +122,9 @@ public sealed class SharedPartsTests(ITestOutputHelper output)
         async Task PruneAsync()
         {
             backup.OnRequest = () => Task.CompletedTask;
-            await (backup.NamesIn(BackupNames.Snapshots).Length == 1 ? pruner.PruneAsync(await backup.OpenAsync(), default, default) : Task.CompletedTask);
+            await (backup.NamesIn(BackupNames.Snapshots).Length == 1
+                ? pruner.PruneAsync(await backup.OpenAsync(), backup.Clock.GetUtcNow(), default, default)
+                : Task.CompletedTask);
             backup.OnRequest = PruneAsync;
         }
     }

@@ -90,7 +90,9 @@ internal sealed class TestBackup : IBackupStore
     public Task<BackupArchive> OpenAsync() => BackupArchive.OpenAsync(Store, default, _catalog);
 
     /// <summary>Prunes as the member that uploads, so that all unfinished snapshots count as failed.</summary>
-    public async Task PruneAsync(BackupOptions options) => await new BackupPruner(options, 1, Clock).PruneAsync(await OpenAsync(), default, default);
+    public async Task PruneAsync(BackupOptions options) =>
+        await new BackupPruner(options, 1, Clock)
+            .PruneAsync(await OpenAsync(), Clock.GetUtcNow(), default, default);
 
     public async Task<RestoredState> RestoreAsync(long? before = null, long? revision = null) =>
         await new BackupRestore(await OpenAsync(), null, Assert.Fail, default).RunAsync(new(before, revision));
