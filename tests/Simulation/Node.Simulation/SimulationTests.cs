@@ -40,7 +40,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
         // A simulation with few events finds few errors.
         Assert.True(
             total.Elections > 80 && total.Starts > 300 && total.Ends > 150 && total.Operations > 5_000 && total.Snapshots > 20
-            && total.WatchEvents > 1_000 && total.CountOf("handovers by priority") > 0,
+            && total.WatchEvents > 1_000 && total.CountOf("handovers by priority") > 0
+            && total.CountOf("compactions with a wrong clock") > 10,
             total.ToString());
     }
 

@@ -78,6 +78,9 @@ internal sealed record SwarmOptions
 
     public int ClockJumpPermille { get; init; }
 
+    /// <summary>The number of the only member whose clock is wrong; 0 for none.</summary>
+    public int WrongClockMember { get; init; }
+
     public int PausePermille { get; init; }
 
     public long PauseMax { get; init; } = 5 * VirtualTime.Second;
@@ -331,8 +334,7 @@ internal sealed record SwarmOptions
     /// <summary>Every tenth seed has a hardship; all others have random faults. Every fifth seed has sites.</summary>
     public static SwarmOptions Of(ulong seed) =>
         seed % 10 == 5 ? OfHardship(seed, new Chance(seed).Pick(Enum.GetValues<Hardship>()[1..]))
-        : seed % 5 == 3 ? WithSites(OfFaults(seed))
-        : OfFaults(seed);
+        : WrongClock.AddTo(seed % 5 == 3 ? WithSites(OfFaults(seed)) : OfFaults(seed));
 
     /// <summary>Moves one member to another site, and gives members priorities, which may prefer that site.</summary>
     private static SwarmOptions WithSites(SwarmOptions usual)

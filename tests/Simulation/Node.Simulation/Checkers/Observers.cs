@@ -22,6 +22,9 @@ internal sealed class Observers(World world)
     /// <summary>Null in a run without joins.</summary>
     public JoinSafety? Joins { get; } = world.Swarm.Joins ? new(world) : null;
 
+    /// <summary>Null in a run without a wrong clock.</summary>
+    public RetentionCheck? Retention { get; } = world.Swarm.WrongClockMember > 0 ? new(world) : null;
+
     /// <summary>The first violation.</summary>
     public Violation? Broken { get; private set; }
 
@@ -106,6 +109,7 @@ internal sealed class Observers(World world)
         {
             Joins?.OnPublished(state);
             Ledger.OnPublished(state);
+            Retention?.OnPublished(state);
             _states.OnPublished(member, state);
         });
     }

@@ -40,6 +40,11 @@ internal static class Simulator
         faults.Begin();
         operators.Begin();
         clients.Begin();
+        if (swarm.WrongClockMember > 0)
+        {
+            new WrongClock(world).Begin();
+        }
+
         var joins = swarm.Joins ? new JoinRun(world, faults) : null;
         if (joins is not null)
         {
@@ -69,6 +74,11 @@ internal static class Simulator
         if (world.Observers.Broken is null)
         {
             clients.Check();
+        }
+
+        if (world.Observers.Broken is null && world.Observers.Retention is { } retention)
+        {
+            world.Observers.Guard(retention.AwaitExpiry);
         }
 
         if (world.Observers.Broken is null && swarm.LosesMajority)

@@ -76,7 +76,7 @@ internal sealed class ClientGroup
     /// <summary>The highest revision that may have been compacted, acknowledged or not.</summary>
     private long CompactedMax() =>
         _history.Operations.Select(operation => operation.Request).OfType<CompactionRequest>().Select(request => request.Revision)
-            .DefaultIfEmpty().Max();
+            .Append(_world.Observers.Retention?.Compacted ?? 0).Max();
 
     private void Add(int count, Func<int, Client> make)
     {
