@@ -61,6 +61,8 @@ internal sealed class NodeFigures : IAsyncDisposable
             Stall = _health.DescribeStall(),
             DiskProblem = _health.DiskProblem,
             ValueProblem = _health.ValueProblem,
+            Problems = [.. _health.FindProblems()],
+            Warnings = [.. _node.Warnings.Current],
             Lags = raft.Followers.ToDictionary(
                 follower => PeerHeaders.Hex(follower.Node), follower => raft.Commit - Math.Min(raft.Commit, follower.Match)),
             Story = _leadership.History.Events,

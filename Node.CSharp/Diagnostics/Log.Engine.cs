@@ -89,6 +89,14 @@ internal static partial class Log
     [LoggerMessage(217, LogLevel.Information, "disk space is available again, accepting writes")]
     public static partial void DiskEnough(this ILogger logger);
 
+    [LoggerMessage(710, LogLevel.Error,
+        "this member is not ready, because its disk is full or cannot be written; "
+        + "the other members serve the clients. Free space on this disk")]
+    public static partial void ClientsTurnedAway(this ILogger logger);
+
+    [LoggerMessage(711, LogLevel.Information, "this member serves its clients again")]
+    public static partial void ClientsNoLongerTurnedAway(this ILogger logger);
+
     [LoggerMessage(218, LogLevel.Error, "cannot write a snapshot, will retry: {Problem}")]
     public static partial void SnapshotFailed(this ILogger logger, string problem);
 
@@ -116,7 +124,7 @@ internal static partial class Log
     public static partial void ValueListDamaged(this ILogger logger, string file);
 
     [LoggerMessage(281, LogLevel.Error,
-        "the disk is full: less than {Size} MiB are free; rejecting writes that add data. Delete keys and compact, or free other space")]
+        "the disk is full: less than {Size} MiB are free. Delete keys and compact, or free other space")]
     public static partial void DiskReserveReached(this ILogger logger, long size);
 
     [LoggerMessage(282, LogLevel.Warning,

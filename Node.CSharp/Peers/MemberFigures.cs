@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Kv.Node.Engine.Integrity;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
 
@@ -41,6 +42,13 @@ internal sealed record MemberFigures : IPeerDocument
     /// <inheritdoc cref="HealthMonitor.ValueProblem"/>
     public string? ValueProblem { get; init; }
 
+    /// <summary>See <see cref="HealthMonitor.FindProblems"/>. Null from Kv 0.5.0 and earlier, which send and
+    /// read only the three properties above.</summary>
+    public IReadOnlyList<HealthProblem>? Problems { get; init; }
+
+    /// <summary>See <see cref="Engine.StatusWarnings"/>. Null from Kv 0.5.0 and earlier.</summary>
+    public IReadOnlyList<string>? Warnings { get; init; }
+
     /// <summary>On the leader, the number of entries that each member lags behind, by member id.</summary>
     public required IReadOnlyDictionary<string, ulong> Lags { get; init; }
 
@@ -52,7 +60,24 @@ internal sealed record MemberFigures : IPeerDocument
     public required IReadOnlyList<long[]> Rows { get; init; }
 
     [JsonIgnore]
-    public bool IsValid => Rows.All(row => row is { Length: Columns }) && Story.All(line => line is not null);
+    public bool IsValid => Rows.All(row => row is { Length: Columns }) && Story.All(line => line is not null)
+        && (Problems ?? []).All(problem => problem is not null)
+        && (Warnings ?? []).All(warning => warning is not null);
+
+    /// <summary>Returns these figures with <see cref="Problems"/>, whichever release sent them.</summary>
+    public MemberFigures WithProblems()
+    {
+        (string Kind, string? Reason)[] reported =
+        [
+            (HealthProblem.Stall, Stall),
+            (HealthProblem.Values, ValueProblem),
+            (HealthProblem.NoWrites, DiskProblem),
+        ];
+        var problems = reported
+            .Where(problem => problem.Reason is not null)
+            .Select(problem => new HealthProblem(problem.Kind, problem.Reason!));
+        return this with { Problems = Problems ?? [.. problems] };
+    }
 }
 
 /// <summary>A request for a member's data.</summary>

@@ -159,6 +159,10 @@ internal static class EtcdErrors
 
     public static EtcdException Unhealthy => Unavailable("etcdserver: unhealthy cluster");
 
+    /// <summary>Not in etcd. The request has had no effect, so Kv's clients repeat it.</summary>
+    public static EtcdException MemberDiskFull =>
+        Unavailable("etcdserver: this member's disk is full or cannot be written; use another member");
+
     public static EtcdException Corrupt => new(StatusCode.DataLoss, "etcdserver: corrupt cluster");
 
     public static EtcdException RequestCanceled => new(StatusCode.Cancelled, "etcdserver: request canceled");

@@ -70,7 +70,7 @@ public static class KvErrorId
     /// <summary>The member does not exist.</summary>
     public const string MemberNotFound = "KvMemberNotFound";
 
-    /// <summary>The store has reached its space quota.</summary>
+    /// <summary>The store has reached its quota, or a disk is full.</summary>
     public const string NoSpace = "KvNoSpace";
 
     /// <summary>The request exceeds the server's size limit.</summary>

@@ -3,6 +3,7 @@
 
 using System;
 using System.Management.Automation;
+using Kv.Node.Net;
 
 namespace Kv.PowerShell.Errors;
 
@@ -56,6 +57,19 @@ internal static class ServerError
             };
         }
 
+        if (ClientRules.IsDiskFull(message))
+        {
+            return new KvConnectionException(
+                KvErrorId.EndpointUnavailable, ErrorCategory.ResourceUnavailable, message)
+            {
+                Code = KvStatusCode.Unavailable,
+                Endpoint = endpoint,
+                NotSent = true,
+                RecommendedAction =
+                    "Connect with the addresses of all members, and free space on this member's disk.",
+            };
+        }
+
         if (Has(message, "timed out"))
         {
             return new KvTimeoutException(message) { Code = KvStatusCode.Unavailable, Endpoint = endpoint };
@@ -102,7 +116,8 @@ internal static class ServerError
             {
                 Code = code,
                 Endpoint = endpoint,
-                RecommendedAction = "Compact the history and clear the NOSPACE alarm, or raise the quota.",
+                RecommendedAction = "Get-KvClusterStatus shows whether the quota or a disk is the limit. "
+                    + "Remove keys and run Compress-KvHistory, or raise that limit.",
             };
         }
 

@@ -180,7 +180,10 @@ internal sealed class Connection : IDisposable
 
                 var isHarmless = policy.IsRepeatable || headers is null || status.DialFailure() is not null
                     || status.IsWrongMember() || (needsLeader && status.IsLeaderless());
-                if (status.IsWrongMember() ? ++refusals >= _members.Count : !status.IsTemporary())
+                // A full disk may have room again soon, so an application waits as it does for a leader.
+                var isFinal =
+                    status.IsWrongMember() && (Settings.IsCommand || !ClientRules.IsDiskFull(status.Detail));
+                if (isFinal ? ++refusals >= _members.Count : !status.IsTemporary())
                 {
                     throw Refusal(status, isHarmless, problem);
                 }
@@ -226,6 +229,7 @@ internal sealed class Connection : IDisposable
     private KvException Refusal(Status status, bool isHarmless, Exception cause) =>
         !isHarmless && (Failures.IsResponseTooLarge(status.Detail) || status.StatusCode is StatusCode.Unknown or StatusCode.DataLoss)
             && status.Detail != "etcdserver: too many requests" ? Unknown(status, status.Describe(), cause)
+        : ClientRules.IsDiskFull(status.Detail) ? new KvUnavailableException(status.Detail, cause)
         : status.Detail == KvHistoryLostException.Compacted ? new KvHistoryLostException(status.Detail, cause)
         : new KvException(status.Describe(), status.StatusCode, cause);
 

@@ -19,7 +19,12 @@ internal static class ClientRules
 
     /// <summary>The member rejects all such calls before it runs them, but another may serve them.</summary>
     public static bool IsWrongMember(string error) =>
-        Has(error, "rpc not supported for learner", "etcdserver: corrupt cluster");
+        Has(error, "rpc not supported for learner", "etcdserver: corrupt cluster") || IsDiskFull(error);
+
+    /// <summary>The member rejects calls before it runs them, until its own disk has room again. This differs
+    /// from "database space exceeded", which concerns the cluster, and which etcd may return after it has
+    /// applied the write.</summary>
+    public static bool IsDiskFull(string error) => Has(error, "etcdserver: this member's disk is full");
 
     /// <summary>The time between two renewals of a lease.</summary>
     public static TimeSpan RenewalInterval(TimeSpan timeToLive) => TimeSpan.FromTicks(timeToLive.Ticks / 3);

@@ -50,6 +50,7 @@ internal sealed class SimpleTokens : ITokens
 
     public async Task<string> IssueAsync(string user, ulong revision, CallToken token)
     {
+        _store.ThrowIfClientsAreTurnedAway();
         var letters = RandomNumberGenerator.GetString(Alphabet, Letters);
         // etcd members need the letters themselves.
         var etcd = _store.State.Etcd;

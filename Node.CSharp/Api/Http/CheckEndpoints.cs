@@ -22,6 +22,7 @@ internal sealed class CheckEndpoints
             new("linearizable_read", token => new(checks.LinearizableReadAsync(token))),
             new("non_learner", _ => new(checks.NonLearner())),
             new("values", _ => new(checks.Values()), IsQuiet: true),
+            new("disk", _ => new(checks.Disk()), IsQuiet: true),
         ];
         _informative = checks.HasBackup ? [new("backup", _ => new(checks.Backup()), () => checks.BackupAge)] : [];
     }

@@ -18,23 +18,21 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
     /// <summary>True once clients can connect. The ports for metrics open earlier.</summary>
     public bool IsClientPortOpen { get; set; }
 
-    /// <summary>Returns the first active alarm that is not excluded.</summary>
-    public string? Alarm(IReadOnlyCollection<string?> excluded)
+    /// <summary>Returns the first of the member's problems that counts for this request.</summary>
+    /// <param name="excluded">The names of alarms to ignore. NOSPACE includes a full disk.</param>
+    /// <param name="isSerializable">True to check only that this member can read its own data.</param>
+    public string? Verdict(IReadOnlyCollection<string?> excluded, bool isSerializable)
     {
-        foreach (var (member, kind) in store.State.Alarms)
+        var problem = health.FindProblems().FirstOrDefault(problem => problem.Kind switch
         {
-            if (Concerns(member, kind) && !excluded.Contains(Alarms.NameOf(kind)))
-            {
-                return $"ALARM {Alarms.NameOf(kind)}";
-            }
-        }
-
-        return null;
+            HealthProblem.Stall or HealthProblem.NoLeader or HealthProblem.Values => !isSerializable,
+            HealthProblem.NoWrites or HealthProblem.LowDisk =>
+                !isSerializable && !excluded.Contains("NOSPACE"),
+            var alarm => !excluded.Contains(alarm),
+        });
+        return problem?.Kind == HealthProblem.Stall ? WithCause(problem.Reason)
+            : problem?.Reason ?? (isSerializable ? LongStall() : null);
     }
-
-    /// <summary>A corruption alarm affects only the damaged member; a full store affects all members.</summary>
-    private bool Concerns(ulong member, AlarmKind kind) =>
-        kind != AlarmKind.Corrupt || member == node.MemberId || store.State.Members.All(known => known.Id != member);
 
     /// <summary>Whether this member makes backups.</summary>
     public bool HasBackup => backup is not null;
@@ -49,25 +47,15 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
         ? "the latest restorable point is unknown, or there is none"
         : string.Create(CultureInfo.InvariantCulture, $"the latest restorable point is {backup?.Age.TotalSeconds:F0} s old");
 
-    public string? Leader() => leadership.IsKnown ? null : "RAFT NO LEADER";
-
-    public string? DataCorruption()
-    {
-        foreach (var (member, kind) in store.State.Alarms)
-        {
-            if (kind == AlarmKind.Corrupt && Concerns(member, kind))
-            {
-                return "alarm activated: CORRUPT";
-            }
-        }
-
-        return null;
-    }
+    public string? DataCorruption() =>
+        health.FindProblems().Contains(HealthProblem.Of(AlarmKind.Corrupt))
+            ? "alarm activated: CORRUPT" : null;
 
     public string? Values() => health.ValueProblem;
 
-    /// <summary>Omits the details, which contain paths: health checks need no login.</summary>
-    public string? Disk() => health.FullDisk;
+    /// <summary>Fails only if other members can serve the writes. If the whole cluster is full, clients need
+    /// this member to read and to delete.</summary>
+    public string? Disk() => store.TurnsClientsAway ? health.FullDisk : null;
 
     public string? Stall() => WithCause(health.DescribeStall());
 
@@ -97,11 +85,11 @@ internal sealed class HealthChecks(ReplicatedStore store, NodeContext node, Lead
         }
         catch (EtcdException e)
         {
-            return WithCause(e.Message);
+            return e.Message == EtcdErrors.MemberDiskFull.Message ? e.Message : WithCause(e.Message);
         }
     }
 
     /// <summary>A member with a full disk stalls or falls behind, which would hide the cause.</summary>
     private string? WithCause(string? failure) =>
-        failure is not null && Disk() is { } disk ? $"{failure}: {disk}" : failure;
+        failure is not null && health.FullDisk is { } disk ? $"{failure}: {disk}" : failure;
 }

@@ -28,10 +28,7 @@ internal sealed class HealthEndpoint(HealthChecks checks)
     public async Task<string?> ReasonAsync(IQueryCollection query, CancellationToken token)
     {
         var isSerializable = query["serializable"] == "true";
-        var reason = checks.Alarm(query["exclude"])
-            ?? (isSerializable ? checks.LongStall() : checks.Stall() ?? checks.Leader() ?? checks.Values())
-            ?? (isSerializable || query["exclude"].Contains("NOSPACE") ? null : checks.Disk());
-        if (reason is not null)
+        if (checks.Verdict(query["exclude"], isSerializable) is { } reason)
         {
             return reason;
         }

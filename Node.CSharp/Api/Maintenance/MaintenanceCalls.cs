@@ -62,14 +62,27 @@ internal sealed class MaintenanceCalls(
             response.Errors.Add(EtcdErrors.NoLeader.Message);
         }
 
-        response.Errors.Add(new[] { health.DescribeStall(), health.ValueProblem, health.DiskProblem }.OfType<string>());
+        var verdict = new HealthVerdict();
+        foreach (var problem in health.FindProblems())
+        {
+            verdict.Problems.Add(problem.Detail ?? problem.Reason);
+            // The errors already have the alarms and the missing leader, in etcd's words.
+            if (problem.Kind is HealthProblem.Stall or HealthProblem.Values
+                or HealthProblem.NoWrites or HealthProblem.LowDisk)
+            {
+                response.Errors.Add(problem.Detail ?? problem.Reason);
+            }
+        }
+
         // Tools treat any error as a failure, so the advice appears only once writes are refused.
         var hasAlarm = state.Alarms.Any(alarm => alarm.Item2 == AlarmKind.NoSpace);
         if ((hasAlarm || store.FullMember is not null) && quota.IsNearlyFull(state))
         {
             response.Errors.Add(quota.AdviceFor(state));
+            verdict.Problems.Add(quota.AdviceFor(state));
         }
 
+        response.Verdict = response.Errors.Count > 0 ? verdict : null;
         return new(response);
     }
 

@@ -5,6 +5,7 @@ using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
@@ -19,7 +20,8 @@ namespace Kv.Node.Engine.Integrity;
 /// accepts essential records (terms, votes, and entries from other members), and reads continue.</remarks>
 #pragma warning disable CA1001 // The token source holds no resources, and calls may outlive the node.
 internal sealed class HealthMonitor(
-    NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, ValueSubsystem values, LeadershipTransfer transfer)
+    NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, ValueSubsystem values, LeadershipTransfer transfer,
+    Leadership leadership, MemberRooms rooms)
 #pragma warning restore CA1001
 {
     /// <summary>On a slow disk, every sync is a stall.</summary>
@@ -33,21 +35,25 @@ internal sealed class HealthMonitor(
     private DiskFailureException? _shortage;
     private long _stallLoggedAt;
     private bool _isStallLogged;
+    private bool _turnedClientsAway;
 
     /// <summary>True if this member's data is damaged and must not be served.</summary>
     public bool IsFenced => store.State.HasAlarm(node.MemberId, AlarmKind.Corrupt);
 
     /// <summary>False if this member's disk is too full, or if its data is damaged or incomplete. Any thread
     /// may read this.</summary>
-    public bool IsFitToLead => !IsTooFullToLead && !IsFenced && ValueProblem is null;
+    public bool IsFitToLead =>
+        !IsTooFullToLead && !values.Reserve.IsFull && !store.TurnsClientsAway
+            && !IsFenced && ValueProblem is null;
 
-    /// <summary>Why the disk makes this member reject writes; null if it does not.</summary>
+    /// <summary>Describes a full disk here, or on a member that stops the writes; otherwise null.</summary>
     public string? DiskProblem =>
         log.Shortage?.Message ?? values.Reserve.Problem ?? FullDisk;
 
     /// <summary>The same without details, which contain paths.</summary>
     public string? FullDisk =>
-        log.Shortage is not null || values.Reserve.IsFull ? "the disk is full or cannot be written"
+        log.Shortage is not null || values.Reserve.IsFull || store.TurnsClientsAway
+            ? "the disk is full or cannot be written"
         : store.FullMember is { } name ? $"the disk is full on {name}"
         : null;
 
@@ -60,6 +66,48 @@ internal sealed class HealthMonitor(
     public CancellationToken Fence => _fence.Token;
 
     private bool IsTooFullToLead => log.Shortage is not null || store.IsTooFullToLead;
+
+    /// <summary>The verdict on this member, which is healthy if there is no problem. The health endpoints,
+    /// the status and the console all report these problems, of which the first is the most
+    /// serious.</summary>
+    public IEnumerable<HealthProblem> FindProblems()
+    {
+        var state = store.State;
+        foreach (var (member, kind) in state.Alarms)
+        {
+            // A corruption alarm affects only the damaged member; a full store affects all members.
+            if (kind != AlarmKind.Corrupt || member == node.MemberId
+                || state.Members.All(m => m.Id != member))
+            {
+                yield return HealthProblem.Of(kind);
+            }
+        }
+
+        if (DescribeStall() is { } stall)
+        {
+            yield return new(HealthProblem.Stall, stall);
+        }
+
+        if (!leadership.IsKnown)
+        {
+            yield return new(HealthProblem.NoLeader, "RAFT NO LEADER");
+        }
+
+        if (ValueProblem is { } missing)
+        {
+            yield return new(HealthProblem.Values, missing);
+        }
+
+        if (FullDisk is { } disk)
+        {
+            var refusesWrites =
+                store.TurnsClientsAway || store.FullMember is not null || log.Shortage is not null;
+            yield return new(refusesWrites ? HealthProblem.NoWrites : HealthProblem.LowDisk, disk)
+            {
+                Detail = DiskProblem,
+            };
+        }
+    }
 
     /// <summary>Describes a stall that makes this member unhealthy; null if there is none.</summary>
     public string? DescribeStall() => DescribeStall(UnhealthyAfter) ?? DescribeCommitWait();
@@ -87,8 +135,22 @@ internal sealed class HealthMonitor(
         CheckProgress();
         if (Handover.IsNeeded(loop.State, IsTooFullToLead, isDamaged: IsFenced))
         {
-            _handingOver.Start(transfer.HandOverAsync);
+            _handingOver.Start(HandOverAsync);
         }
+    }
+
+    /// <summary>Prefers a member with room. Otherwise, a member whose log can still grow may at least commit
+    /// deletions.</summary>
+    private Task HandOverAsync()
+    {
+        var state = store.State;
+        bool IsSound(FollowerStatus follower) => !state.HasAlarm(follower.Node, AlarmKind.Corrupt);
+        bool HasRoom(FollowerStatus follower) =>
+            IsSound(follower)
+            && state.Members.Any(member => member.Id == follower.Node && !rooms.Of(member).IsShort);
+
+        var anyHasRoom = Handover.Successor(loop.State.Status, HasRoom, priorityOf: _ => 0) != 0;
+        return transfer.HandOverAsync(anyHasRoom ? HasRoom : IsSound);
     }
 
     /// <summary>Reads can still succeed while all writes time out. A missing leader has its own check.</summary>
@@ -110,6 +172,14 @@ internal sealed class HealthMonitor(
             Action report = _shortage.IsForWantOfRoom ? node.Logger.DiskEnough : node.Logger.LogExtended;
             report();
             node.Recorder?.Note(NoteKind.DiskEnough);
+        }
+
+        if (store.TurnsClientsAway != _turnedClientsAway)
+        {
+            _turnedClientsAway = !_turnedClientsAway;
+            Action report =
+                _turnedClientsAway ? node.Logger.ClientsTurnedAway : node.Logger.ClientsNoLongerTurnedAway;
+            report();
         }
 
         _shortage = shortage;

@@ -1,5 +1,6 @@
 using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Pipeline;
+using Kv.Node.Engine.Quotas;
 using Kv.Node.Engine.Replication;
 
 namespace Kv.Node.Engine.Integrity;
@@ -8,9 +9,12 @@ namespace Kv.Node.Engine.Integrity;
 internal sealed class IntegritySubsystem
 {
     public IntegritySubsystem(
-        NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication, LeadershipTransfer transfer)
+        NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication, LeadershipTransfer transfer,
+        MemberRooms rooms)
     {
-        Health = new HealthMonitor(node, replication.Store, pipeline.Log, replication.Raft, replication.Values, transfer);
+        Health = new HealthMonitor(
+            node, replication.Store, pipeline.Log, replication.Raft, replication.Values, transfer,
+            replication.Leadership, rooms);
         var compactions = new CompactionHashes(node.Host.Threads, node.OnFault);
         Hashes = new KeySpaceHashes(replication.Store, compactions);
         Corruption = new CorruptionMonitor(node, replication.Store, replication.Leadership, network, replication.Calls, Hashes);

@@ -2,6 +2,8 @@ using Kv.Core.Apply;
 using Kv.Core.Raft;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Snapshots;
+using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
 
 namespace Kv.Node.Engine.Quotas;
 
@@ -14,6 +16,8 @@ internal sealed class FullMembers(
 {
     /// <summary>The time between attempts, because even a smaller store may not fit.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly BackgroundTask _catchingUp = new(node.OnFault);
 
     /// <summary>True if this member takes no entry at present.</summary>
     public bool IsPaused => replication.Store.DeclinesEntries && !snapshots.Keeper.AwaitsEntry(State);
@@ -29,6 +33,8 @@ internal sealed class FullMembers(
 
     public bool Fits(StoreState received, long fileBytes) =>
         IsNeeded || received.SizeBytes < State.SizeBytes || snapshots.Reserve.HasRoomFor(fileBytes);
+
+    public void NoteMissed() => replication.Quota.HasMissedEntries = true;
 
     /// <summary>Cuts an append to the entries that fit. To the leader, the others are lost.</summary>
     /// <returns>Null if none does.</returns>
@@ -64,6 +70,20 @@ internal sealed class FullMembers(
         return new Message(message.From, message.To, message.Term, part);
     }
 
+    /// <summary>A disk near its reserve has room for a few entries now and then. So a member that has
+    /// declined entries counts as behind until it has caught up. Called several times per second.</summary>
+    public void CheckProgress()
+    {
+        if (snapshots.Reserve.IsExhausted)
+        {
+            NoteMissed();
+        }
+        else if (replication.Quota.HasMissedEntries)
+        {
+            _catchingUp.Start(CatchUpAsync);
+        }
+    }
+
     /// <summary>Called once per <see cref="Interval"/>.</summary>
     public void SendSnapshots()
     {
@@ -80,6 +100,19 @@ internal sealed class FullMembers(
             {
                 snapshots.Exchange.SendInstead(member.Id, raft.Term, state);
             }
+        }
+    }
+
+    private async Task CatchUpAsync()
+    {
+        try
+        {
+            await replication.Store.WhenCurrentAsync();
+            replication.Quota.HasMissedEntries = false;
+        }
+        catch (EtcdException)
+        {
+            // The member is still behind, or has no leader. The next check tries again.
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class QuotaSubsystem
     {
         var (store, quota) = (replication.Store, replication.Quota);
         Members = new MemberQuotas(node, store, quota, replication.Calls);
-        var rooms = new MemberRooms(node, store, network, replication.Calls);
+        var rooms = Rooms = new MemberRooms(node, store, network, replication.Calls);
         var alarm = new QuotaAlarm(node, store, quota, rooms);
         var space = new ClusterSpace(node, store, quota, rooms);
         Full = new FullMembers(node, replication, rooms, snapshots);
@@ -25,6 +25,7 @@ internal sealed class QuotaSubsystem
         var timer = node.Timers.Housekeeping;
         timer.Every(EngineTimers.ShortInterval, rooms.Refresh);
         timer.Every(EngineTimers.ShortInterval, space.Check);
+        timer.Every(EngineTimers.ShortInterval, Full.CheckProgress);
         timer.Every(EngineTimers.CheckInterval, alarm.ClearIfRoom);
         timer.Every(EngineTimers.CheckInterval, Members.Check);
         timer.Every(FullMembers.Interval, Full.SendSnapshots);
@@ -41,6 +42,8 @@ internal sealed class QuotaSubsystem
     public V2History V2History { get; }
 
     public MemberQuotas Members { get; }
+
+    public MemberRooms Rooms { get; }
 
     public FullMembers Full { get; }
 }

@@ -66,11 +66,23 @@ internal sealed class ReplicatedStore(
     public bool DeclinesEntries => values.Reserve.IsSpent && !quota.IsNeeded;
 
     /// <summary>A leader cannot decline entries, so it has to leave earlier.</summary>
-    public bool IsTooFullToLead => DeclinesEntries || (values.Reserve.IsOverrun && !quota.IsNeeded);
+    public bool IsTooFullToLead =>
+        DeclinesEntries
+        || (values.Reserve.IsOverrun && !quota.IsNeeded)
+        || (values.Reserve.IsFull && quota.Cluster.HasOtherMajority);
+
+    /// <summary>True if this member's disk keeps it from returning the results of writes, while the other
+    /// voters have room. Its clients must then use another member.</summary>
+    public bool TurnsClientsAway =>
+        IsLeftBehind || (log.Shortage is not null && quota.Cluster.HasOtherMajority);
+
+    /// <summary>True if the other voters continue without this member, because of its disk.</summary>
+    private bool IsLeftBehind =>
+        (values.Reserve.IsExhausted || quota.HasMissedEntries) && quota.Cluster.HasOtherMajority;
 
     private bool IsLogFull => log.Shortage is { IsForWantOfRoom: true };
 
-    private bool IsDiskFull => values.Reserve.IsFull || quota.FullMember is not null;
+    private bool IsDiskFull => quota.FullMember is not null;
 
     /// <summary>True if a disk has to free space, or to report again, before the store may grow.</summary>
     private bool AwaitsRoom => State.SizeBytes > quota.Cluster.AdmittedBytes;
@@ -106,9 +118,20 @@ internal sealed class ReplicatedStore(
     public ValueTask<Outcome> ProposeAsync(Command command, Caller caller, long cost, CallToken token)
     {
         token.ThrowIfCancellationRequested();
+        ThrowIfClientsAreTurnedAway();
         return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsRoom
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
+    }
+
+    /// <summary>Refuses a client's write before it is proposed, so that the client may repeat it.</summary>
+    /// <exception cref="EtcdException">See <see cref="TurnsClientsAway"/>.</exception>
+    public void ThrowIfClientsAreTurnedAway()
+    {
+        if (TurnsClientsAway)
+        {
+            throw EtcdErrors.MemberDiskFull;
+        }
     }
 
     /// <summary>Proposes a command on behalf of this member.</summary>
@@ -160,7 +183,8 @@ internal sealed class ReplicatedStore(
     }
 
     /// <summary>Returns a state that includes every write acknowledged before this call (ReadIndex).</summary>
-    /// <exception cref="EtcdException">There is no leader, the read timed out, or the node is stopping.</exception>
+    /// <exception cref="EtcdException">There is no leader, the read timed out, this member takes no entries,
+    /// or the node is stopping.</exception>
     public ValueTask<StoreState> ReadAsync(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
@@ -174,10 +198,18 @@ internal sealed class ReplicatedStore(
             return new ValueTask<StoreState>(present);
         }
 
+        if (IsLeftBehind)
+        {
+            throw EtcdErrors.MemberDiskFull;
+        }
+
         var part = Tracing.StartPart("read index");
         var state = new ValueTask<StoreState>(reads.JoinAsync());
         return part is null ? state : TracedAsync(part, state);
     }
+
+    /// <summary>Like <see cref="ReadAsync"/>, but also waits while this member is left behind.</summary>
+    public Task WhenCurrentAsync() => reads.JoinAsync();
 
     /// <summary>Like <see cref="ReadAsync"/>, but only the set of leases is then current. It does not wait until writes of keys
     /// are applied. Only for a leader that has applied an entry of its term.</summary>
@@ -246,6 +278,8 @@ internal sealed class ReplicatedStore(
             await node.PauseAsync(token);
         }
 
+        // The disk may have filled up during the waits above.
+        ThrowIfClientsAreTurnedAway();
         return await ProposeNow(command, caller, cost, token);
     }
 

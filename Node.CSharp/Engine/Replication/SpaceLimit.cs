@@ -49,9 +49,10 @@ internal sealed record SpaceLimit(StoreLimits Limits)
         long Admitted(VoterRoom voter) => voter.IsShort ? -1 : SizeAt(voter, keptBytes: 0);
 
         var connected = voters.Where(voter => voter.IsConnected).OrderByDescending(Admitted).ToList();
+        // Without a majority, which is normal after a start, only this member's own disk is certain to count.
         var disk = connected
             .Where((voter, rank) => rank == voters.Count / 2 || voter.LimitsCluster)
-            .Prepend(self)
+            .Concat(connected.Count > voters.Count / 2 ? [] : [self])
             .MinBy(Admitted)!;
         return new(limits ?? self.Room!.Limits!)
         {

@@ -67,6 +67,10 @@ internal sealed class StoreQuota
     /// <summary>True if the other voters cannot commit without this member.</summary>
     public bool IsNeeded { get; set; }
 
+    /// <summary>True if entries or a snapshot did not fit on this member's disk, and the member has not
+    /// caught up since.</summary>
+    public bool HasMissedEntries { get; set; }
+
     /// <summary>The member whose disk makes writes that add data fail; null if there is none.</summary>
     public string? FullMember { get; set; }
 

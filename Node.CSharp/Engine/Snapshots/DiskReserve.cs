@@ -74,6 +74,9 @@ internal sealed class DiskReserve(NodeContext node, Func<DiskSpace> measure, Fun
     /// <summary>True if further entries would take the space that a snapshot needs.</summary>
     public bool IsSpent => Volatile.Read(ref _spentAt) < logged();
 
+    /// <summary>True if <see cref="IsSpent"/> will last until space is freed.</summary>
+    public bool IsExhausted => _isShort && IsSpent;
+
     /// <summary>True if entries used up their room on a shared disk between the last two checks.</summary>
     public bool IsOverrun { get; private set; }
 

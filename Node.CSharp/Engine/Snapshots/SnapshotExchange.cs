@@ -117,6 +117,7 @@ internal sealed class SnapshotExchange(
             if (problem is DiskFailureException)
             {
                 Volatile.Write(ref _shortAt, node.Clock.GetTimestamp());
+                Room?.NoteMissed();
             }
 
             return false;
@@ -207,4 +208,7 @@ internal interface ISnapshotRoom
 
     /// <summary>True if this member can keep a snapshot that it has just written.</summary>
     bool Fits(StoreState received, long fileBytes);
+
+    /// <summary>Records that a snapshot did not fit on the disk.</summary>
+    void NoteMissed();
 }

@@ -120,6 +120,8 @@ public sealed class FailoverTests
     [Theory]
     [InlineData(503, 14, "etcdserver: no leader", KvErrorId.NoLeader)]
     [InlineData(503, 14, "etcdserver: request timed out", KvErrorId.Timeout)]
+    [InlineData(
+        503, 14, "etcdserver: this member's disk is full or cannot be written", KvErrorId.EndpointUnavailable)]
     [InlineData(429, 8, "etcdserver: mvcc: database space exceeded", KvErrorId.NoSpace)]
     [InlineData(400, 3, "etcdserver: request is too large", KvErrorId.RequestTooLarge)]
     [InlineData(500, 2, "etcdserver: too many requests", KvErrorId.TooManyRequests)]

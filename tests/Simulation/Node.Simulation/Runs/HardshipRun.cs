@@ -54,6 +54,17 @@ internal sealed class HardshipRun(World world, ClientGroup clients)
         var elections = world.Observers.Statistics.Elections;
         Inflict(voters, victims, leader);
         Simulator.RunFor(world, _swarm.Hardship == Hardship.FullBudget ? ResponseBudget.WaitMax.Ticks : _swarm.SafetyTime);
+        if (_swarm.Hardship == Hardship.FullDisk && victims[0].Engine is { Health.FullDisk: not null } full)
+        {
+            world.Observers.Statistics.Count("members with a full log");
+            if (full.Leadership.IsHere || HealthProbe.ChecksOf(full).Disk() is null)
+            {
+                world.Observers.Break(
+                    new Violation(
+                        "health", $"{victims[0].Name} cannot write its log, but leads or is ready"));
+            }
+        }
+
         Array.ForEach(down, member => member.Start());
         if (world.Observers.Statistics.Elections - elections is var changes && changes > victims.Length + 1)
         {

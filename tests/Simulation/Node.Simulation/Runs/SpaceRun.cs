@@ -18,6 +18,9 @@ internal sealed class SpaceRun(World world)
     {
         Dedicated,
         Shared,
+
+        /// <summary>Another program leaves less than the reserve.</summary>
+        Taken,
         Down,
     }
 
@@ -35,16 +38,28 @@ internal sealed class SpaceRun(World world)
             world.Log(small, $"has the small disk: {kind}");
             world.Observers.Statistics.Count($"small disks {kind}");
             Pass(seconds: 20);
-            small.Disk.ForeignBytes = kind == SmallDisk.Shared ? small.Disk.Size / 4 : 0;
+            small.Disk.ForeignBytes = kind switch
+            {
+                SmallDisk.Shared => small.Disk.Size / 4,
+                SmallDisk.Taken => small.Disk.Size - small.Disk.UsedBytes - (small.Disk.Size / 10),
+                _ => 0,
+            };
             Pass(seconds: 16);
+            if (kind == SmallDisk.Taken)
+            {
+                Require(!small.Engine!.Leadership.IsHere, "a leader with a full disk hands over");
+                Require(IsReady(small), "a member that still takes entries is ready");
+                Require(Put(small).Kind == AnswerKind.Value, "a member that is ready serves a write");
+            }
+
             if (kind == SmallDisk.Down)
             {
                 small.Kill(cutsPower: true);
             }
 
             var mustStop = kind == SmallDisk.Dedicated;
-            var entry = _chance.Pick([.. world.Members.Where(member => mustStop || member != small)]);
-            if (Fill(entry, small.Disk.Size) != mustStop)
+            var entry = _chance.Pick([.. world.Members.Where(member => member.Engine is not null)]);
+            if (Fill(ref entry, small.Disk.Size) != mustStop)
             {
                 // A burst can be faster than the member's reports. It then falls behind, and must recover.
                 var isOverrun = mustStop && small.Engine?.Store.Room.IsSpent == true;
@@ -52,6 +67,16 @@ internal sealed class SpaceRun(World world)
                 world.Observers.Statistics.Count("dedicated disks overrun");
             }
 
+            if (kind is SmallDisk.Shared or SmallDisk.Taken)
+            {
+                Until(() => !small.Engine!.Leadership.IsHere, "a leader with a full disk hands over");
+                Require(
+                    Put(small).Kind == AnswerKind.Value || !IsReady(small),
+                    "a member serves a write, or is not ready");
+            }
+
+            // Only an operator can return a reserve that another program has taken.
+            small.Disk.ForeignBytes = kind == SmallDisk.Taken ? 0 : small.Disk.ForeignBytes;
             if (_chance.Permille(300))
             {
                 small.Kill(cutsPower: true);
@@ -60,7 +85,7 @@ internal sealed class SpaceRun(World world)
             small.Start();
             Pass(seconds: _chance.Pick([0, 15]));
             Until(
-                () => Call(entry, EmptyAsync).Kind == AnswerKind.Value,
+                () => Call(IsReady(entry) ? entry : Other(entry), EmptyAsync).Kind == AnswerKind.Value,
                 "a deletion and a compaction succeed");
             AllAcceptWrites();
         }
@@ -102,12 +127,22 @@ internal sealed class SpaceRun(World world)
         }
     }
 
+    /// <summary>False if the member's disk makes <c>/readyz</c> fail.</summary>
+    private static bool IsReady(SimMember member) =>
+        member.Engine is { } engine && HealthProbe.ChecksOf(engine).Disk() is null;
+
+    private SimMember Other(SimMember member) =>
+        world.Members.FirstOrDefault(other => other != member) ?? member;
+
     /// <summary>Returns true if a write was refused for lack of space.</summary>
-    private bool Fill(SimMember entry, long bytes)
+    /// <param name="entry">The member in use. The client leaves it if it refuses because of its
+    /// own disk.</param>
+    private bool Fill(ref SimMember entry, long bytes)
     {
-        var (engine, isWarned) = (entry.Engine!, false);
-        for (var failures = 0; engine.Store.State.SizeBytes < bytes;)
+        var isWarned = false;
+        for (var failures = 0; entry.Engine!.Store.State.SizeBytes < bytes;)
         {
+            var engine = entry.Engine;
             var isNearlyFull = engine.Quota.IsNearlyFull(engine.Store.State);
             var answer = Put(entry);
             if (answer.Error?.Message == EtcdErrors.NoSpace.Message)
@@ -115,6 +150,14 @@ internal sealed class SpaceRun(World world)
                 Require(isWarned, "a write succeeds between the warning and the refusal");
                 Require(engine.Store.State.SizeBytes > bytes / 8, "the store may use an eighth of the disk");
                 return true;
+            }
+
+            if (answer.Error?.Message == EtcdErrors.MemberDiskFull.Message)
+            {
+                Require(entry.Disk.Size == bytes, "only the member with the small disk sends clients away");
+                world.Observers.Statistics.Count("clients sent to another member");
+                entry = Other(entry);
+                continue;
             }
 
             isWarned |= isNearlyFull;

@@ -1,4 +1,5 @@
 using Kv.Node.Api.Http;
+using Kv.Node.Engine;
 using Kv.Simulation.Cluster;
 using Kv.Simulation.Network;
 using Kv.Simulation.Time;
@@ -12,6 +13,10 @@ internal sealed class HealthProbe(World world, History history, int number, SimM
     /// <summary>In election timeouts. Slow disks get ten before they count as hung.</summary>
     private const int WaitMax = 15;
 
+    public static HealthChecks ChecksOf(NodeEngine engine) =>
+        new(engine.Store, engine.Context, engine.Leadership, engine.Health, backup: null)
+            { IsClientPortOpen = true };
+
     protected override async Task WorkAsync()
     {
         var election = World.Swarm.ElectionMs * VirtualTime.Millisecond;
@@ -19,11 +24,8 @@ internal sealed class HealthProbe(World world, History history, int number, SimM
         while (!IsStopping)
         {
             var answer = await AskAsync(member, services =>
-            {
-                var engine = services.Engine;
-                var checks = new HealthChecks(engine.Store, engine.Context, engine.Leadership, engine.Health, backup: null) { IsClientPortOpen = true };
-                return new HealthEndpoint(checks).ReasonAsync(QueryCollection.Empty, CancellationToken.None);
-            });
+                new HealthEndpoint(ChecksOf(services.Engine))
+                    .ReasonAsync(QueryCollection.Empty, CancellationToken.None));
             var all = World.Serving.Select(serving => serving.Engine!.Raft.State.Status).ToList();
             if (all.Exists(raft => raft.Commit > commit) || all.TrueForAll(raft => raft.LastIndex <= commit))
             {

@@ -17,7 +17,11 @@ public sealed class SpaceLimitTests
     [InlineData("900 own, 800 own, 100 down", "800 own", 400, false)]
     [InlineData("900 own, 800 down, 100 shared", "100 shared", 50, false)]
     [InlineData("900 own, -1 shared, -1 shared", "-1 shared", -1, false)]
-    [InlineData("-1 shared, 800 own, 700 own", "-1 shared", -1, true)]
+    [InlineData("-1 shared, 800 own, 700 own", "700 own", 350, true)]
+    [InlineData("-1 spent, 800 own, 700 own", "700 own", 350, true)]
+    [InlineData("-1 own, 800 own, 700 own", "-1 own", -1, true)]
+    [InlineData("-1 shared, 800 own, 700 down", "-1 shared", -1, false)]
+    [InlineData("-1 shared, 800 down, 700 down", "-1 shared", -1, false)]
     [InlineData("100 shared", "100 shared", 50, false)]
     public void The_first_dedicated_disk_or_a_majority_of_disks_limits_the_store(
         string disks, string first, long admitted, bool hasOtherMajority)

@@ -42,6 +42,7 @@ public sealed class EtcdErrorsTests
         LeaseTtlTooLarge 11 etcdserver: too large lease TTL
         LockSessionExpired 2 mutex: session is expired
         MemberBadUrls 3 etcdserver: given member URLs are invalid
+        MemberDiskFull 14 etcdserver: this member's disk is full or cannot be written; use another member
         MemberExists 9 etcdserver: member ID already exist
         MemberHasLastValues 9 etcdserver: the member may have the last copy of some values: wait until another member has repaired its value files
         MemberNotEnoughStarted 2 etcdserver: re-configuration failed due to not enough started members

@@ -80,6 +80,24 @@ public sealed class ConsoleTests(NodeFixture fixture) : IClassFixture<NodeFixtur
     }
 
     [Fact]
+    public async Task The_status_and_the_console_report_the_same_problems_and_warnings()
+    {
+        await using var node = await RunningNode.StartAsync();
+        node.Engine.Context.Warnings.Add(() => ["A warning."]);
+        await node.PostAsync(
+            "v3/maintenance/alarm", """{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"1"}""");
+
+        var status = (await node.PostAsync("v3/maintenance/status", "{}")).Body;
+        var view = (await node.GetAsync("console/api/cluster")).Body;
+
+        Assert.Contains("""{"problems":["ALARM NOSPACE"]}""", status, StringComparison.Ordinal);
+        Assert.Contains("""[{"kind":"NOSPACE","reason":"ALARM NOSPACE",""", view, StringComparison.Ordinal);
+        Assert.Contains("ALARM NOSPACE", (await node.GetAsync("health")).Body, StringComparison.Ordinal);
+        Assert.All(
+            [status, view], body => Assert.Contains("""["A warning."]""", body, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task The_figures_are_for_users_only_once_there_are_any()
     {
         await using var node = await RunningNode.StartAsync(configure: options => options with { BcryptCost = 4 });
