@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 
@@ -16,11 +17,19 @@ public sealed class KvClusterStatus : KvClusterItem
         var voters = members.Where(static m => !m.IsLearner).ToArray();
         Online = members.Count(static m => m.Status == KvMemberStatus.Online);
         Leader = members.FirstOrDefault(static m => m.IsLeader)?.ToString();
-        var isQuorate = voters.Count(static m => m.Status == KvMemberStatus.Online) > voters.Length / 2;
-        Health = !isQuorate || Leader is null || alarms.Length > 0 ? KvHealth.Unhealthy
-            : Online < members.Length ? KvHealth.Degraded
-            : KvHealth.Healthy;
-        FailuresTolerated = isQuorate ? voters.Count(static m => m.Status == KvMemberStatus.Online) - ((voters.Length / 2) + 1) : 0;
+        var spare = voters.Count(static m => m.IsHealthy) - ((voters.Length / 2) + 1);
+        Health = spare < 0 || Leader is null || alarms.Length > 0 ? KvHealth.Unhealthy
+            : members.All(static m => m.IsHealthy) ? KvHealth.Healthy
+            : KvHealth.Degraded;
+        FailuresTolerated = Math.Max(0, spare);
+        Problem =
+        [
+            .. members
+                .SelectMany(static m => m.Problem.Distinct().Select(text => (Member: m, Text: text)))
+                .GroupBy(static problem => problem.Text, static problem => problem.Member)
+                .Select(static same => $"{string.Join(", ", same)}: {same.Key}"),
+        ];
+        Warning = [.. members.SelectMany(static m => m.Warnings).Distinct()];
         SetOrigin(connection);
     }
 
@@ -54,6 +63,13 @@ public sealed class KvClusterStatus : KvClusterItem
     /// <summary>The active alarms.</summary>
     public KvAlarm[] Alarm { get; }
 
+    /// <summary>The problems that members report about themselves, each with the names of these
+    /// members.</summary>
+    public string[] Problem { get; }
+
+    /// <summary>Conditions that an operator should correct. They do not affect the health.</summary>
+    public string[] Warning { get; }
+
     /// <summary>The continuous backup; null if there is none. It does not affect the health.</summary>
     public KvBackup? Backup { get; internal set; }
 
@@ -68,12 +84,13 @@ public sealed class KvClusterStatus : KvClusterItem
 /// <summary>The health of a cluster.</summary>
 public enum KvHealth
 {
-    /// <summary>All members respond, there is a leader, and no alarm is active.</summary>
+    /// <summary>All members respond and report no problem, there is a leader, and no alarm is
+    /// active.</summary>
     Healthy,
 
-    /// <summary>The cluster is available, but a member is missing.</summary>
+    /// <summary>The cluster is available, but a member is missing or reports a problem.</summary>
     Degraded,
 
-    /// <summary>The cluster has no majority or no leader, or an alarm is active.</summary>
+    /// <summary>The cluster has no healthy majority or no leader, or an alarm is active.</summary>
     Unhealthy,
 }

@@ -43,6 +43,12 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     /// <summary>The availability of the member.</summary>
     public KvMemberStatus Status { get; internal set; }
 
+    /// <summary>The problems that the member reports about itself, such as a full disk or an alarm.</summary>
+    public string[] Problem { get; internal set; } = [];
+
+    /// <summary>True if the member is online and reports no problem.</summary>
+    public bool IsHealthy => Status == KvMemberStatus.Online && Problem.Length == 0;
+
     /// <summary>The version of etcd that the member runs or is compatible with; null if the member did not respond.</summary>
     public string? ServerVersion { get; internal set; }
 
@@ -86,6 +92,8 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     /// <summary>Leader, Follower, Learner, or empty if unknown.</summary>
     public string Role => IsLeader ? "Leader" : IsLearner ? "Learner"
         : Status is KvMemberStatus.Online ? "Follower" : string.Empty;
+
+    internal string[] Warnings { get; set; } = [];
 
     /// <inheritdoc/>
     public bool Equals(KvMember? other) => other is not null && Id == other.Id;

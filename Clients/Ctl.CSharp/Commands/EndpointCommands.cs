@@ -92,7 +92,8 @@ internal abstract class EndpointCommand(string name, string help, Flag<bool> clu
         problem.Message.Replace($"{member.Endpoints[0]}: ", "", StringComparison.Ordinal);
 }
 
-/// <summary><c>endpoint health</c>: checks that each member can answer a linearizable read, and that there is no alarm.</summary>
+/// <summary><c>endpoint health</c>: checks that each member can answer a linearizable read, and
+/// reports no problem.</summary>
 internal sealed class EndpointHealthCommand(Flag<bool> cluster)
     : EndpointCommand("health", "Checks whether each member can serve requests.", cluster)
 {
@@ -163,10 +164,11 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
             }
 
             var alarms = await connection.ReadAsync(Rpc.Alarm, new AlarmRequest());
-            if (alarms.Alarms.Count > 0)
-            {
-                error = $"Active Alarm(s): {string.Concat(alarms.Alarms.Select(alarm => $"{AlarmCommand.Text(alarm.Alarm)} "))}";
-            }
+            var status = await ReadStatusAsync(connection);
+            // An alarm may concern only another member, which a verdict takes into account.
+            error = alarms.Alarms.Count > 0 && status.Verdict is not { Problems.Count: 0 }
+                ? $"Active Alarm(s): {string.Concat(alarms.Alarms.Select(alarm => $"{AlarmCommand.Text(alarm.Alarm)} "))}"
+                : string.Join("; ", status.Verdict?.Problems ?? status.Errors);
         }
         catch (KvException problem)
         {
@@ -174,6 +176,20 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
         }
 
         return new Check(member.Endpoints[0], GoTime.Duration(clock.Elapsed), error);
+    }
+
+    /// <summary>Returns an empty status if the user may not read it, because etcd requires root.</summary>
+    private static async Task<StatusResponse> ReadStatusAsync(Connection connection)
+    {
+        try
+        {
+            return await connection.ReadAsync(Rpc.Status, new StatusRequest());
+        }
+        catch (KvException problem)
+            when (problem.Message.EndsWith("permission denied", StringComparison.Ordinal))
+        {
+            return new StatusResponse();
+        }
     }
 
     private sealed record Check(string Endpoint, string Took, string Error);
@@ -187,10 +203,16 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
         var (found, failure) = await AskAsync(
             await MembersAsync(run), "status",
             connection => connection.ReadAsync(Rpc.Status, new StatusRequest()));
+        foreach (var warning in found.SelectMany(one => one.Response.Warnings).Distinct())
+        {
+            await Console.Error.WriteLineAsync($"Warning: {warning}");
+        }
+
         foreach (var (_, status) in found)
         {
-            status.EqualToEtcdAt = 0;
-            status.LeaderPriority = 0;
+            // Scripts parse this output, so it has only the fields of etcd.
+            (status.EqualToEtcdAt, status.LeaderPriority, status.Verdict) = (0, 0, null);
+            status.Warnings.Clear();
             if (!run.Output.Is36)
             {
                 (status.StorageVersion, status.DbSizeQuota, status.DowngradeInfo) = ("", 0, null);

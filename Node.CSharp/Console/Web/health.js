@@ -1,4 +1,5 @@
-// Judges the health of the cluster and its members. A grade is good, warn or bad, or empty if the health was not checked.
+// Shows the verdict that each member reports about itself, and sums the verdicts up for the cluster.
+// A grade is good, warn or bad, or empty if the health was not checked.
 
 import { settings } from './api.js';
 import { cluster } from './cluster.js';
@@ -12,6 +13,17 @@ const outages = {
   },
   leader: { text: 'No leader', detail: 'Sign-ins, changes and most reads fail until the members elect one. If this lasts, check their logs.' },
   stall: { text: 'This node is stalled', detail: 'Its disk may be hanging, or the cluster cannot commit. Check its log, and use another member.' },
+};
+
+/** The badges for the kinds of problems that members report. */
+const problems = {
+  CORRUPT: { text: 'corrupt', grade: 'bad' },
+  NOSPACE: { text: 'out of space', grade: 'bad' },
+  stall: { text: 'stalled', grade: 'bad' },
+  leader: { text: 'no leader', grade: 'warn' },
+  values: { text: 'incomplete data', grade: 'bad' },
+  writes: { text: 'cannot write', grade: 'bad' },
+  disk: { text: 'disk nearly full', grade: 'warn' },
 };
 
 /** Returns why the node cannot serve most requests, which is also known before sign-in: { text, detail, grade }, or null. */
@@ -29,10 +41,15 @@ export function health(view) {
   const count = grades.length;
   const [healthy, unchecked] = ['good', ''].map(wanted => grades.filter(grade => grade === wanted).length);
   const kinds = view.alarms.map(alarm => alarm.kind);
+  const voters = view.members.filter(member => !member.isLearner);
+  const failed = voters.filter(member => !member.isConnected || problemsOf(member).length > 0);
+  const hasMajority = voters.length - failed.length > voters.length / 2;
+  const isFull = failed.some(member => problemsOf(member).some(({ kind }) => kind === 'writes'));
   return outage() ?? (!view.leader ? { text: 'No leader', grade: 'bad' }
     : kinds.includes('NOSPACE') ? { text: 'Out of space: writes are rejected', grade: 'bad' }
     : kinds.includes('CORRUPT') ? { text: 'The data of a member is corrupt', grade: 'bad' }
-    : healthy + unchecked < count ? { text: `${healthy} of ${count} members are healthy${unchecked > 0 ? `, ${unchecked} unknown` : ''}`, grade: 'warn' }
+    : !hasMajority && isFull ? { text: 'A disk is full: writes are rejected', grade: 'bad' }
+    : healthy + unchecked < count ? { text: `${healthy} of ${count} members are healthy${unchecked > 0 ? `, ${unchecked} unknown` : ''}`, grade: hasMajority ? 'warn' : 'bad' }
     : unchecked > 0 ? { text: `All ${count} members are connected`, grade: '' }
     : { text: count === 1 ? 'The member is healthy' : `All ${count} members are healthy`, grade: 'good' });
 }
@@ -40,6 +57,11 @@ export function health(view) {
 /** Returns the statistics of a member; null if they are missing or out of date. */
 export function currentFigures({ isConnected, isReporting, figures }) {
   return cluster.isCurrent && isConnected && isReporting ? figures : null;
+}
+
+/** Returns the problems that a member currently reports: { kind, reason, detail }. */
+export function problemsOf(member) {
+  return currentFigures(member)?.problems ?? [];
 }
 
 /** Whether a member can help to form a quorum. */
@@ -50,19 +72,20 @@ export function isResponsive(member) {
 /** Returns { text, grade, detail }. */
 function memberHealth(view, member) {
   const figures = currentFigures(member);
+  const [problem] = problemsOf(member);
+  // Members that report nothing, such as etcd, are still subject to their alarms.
   const hasAlarm = kind => view.alarms.some(alarm => alarm.member === member.id && alarm.kind === kind);
   return !cluster.isCurrent ? { text: 'unknown', grade: '' }
     : member.isJoining && !figures ? joining(view, member)
     : member.name === '' ? { text: 'not started yet', grade: 'warn' }
     : !member.isConnected ? { text: 'not responding', grade: 'bad' }
-    : hasAlarm('CORRUPT') ? { text: 'corrupt', grade: 'bad' }
-    : hasAlarm('NOSPACE') ? { text: 'out of space', grade: 'bad' }
+    : hasAlarm('CORRUPT') ? problems.CORRUPT
+    : hasAlarm('NOSPACE') ? problems.NOSPACE
     : !figures ? { text: 'connected', grade: '', detail: 'It has not reported its health.' }
-    : figures.stall ? { text: 'stalled', grade: 'bad', detail: figures.stall }
-    : figures.diskProblem ? { text: 'cannot write', grade: 'bad', detail: figures.diskProblem }
-    : figures.valueProblem ? { text: 'incomplete data', grade: 'bad', detail: figures.valueProblem }
-    : view.outage === 'quorum' ? { text: 'no quorum', grade: 'warn' }
-    : !view.leader || figures.role === 'candidate' ? { text: 'no leader', grade: 'warn' }
+    : view.outage === 'quorum' && (!problem || problem.kind === 'leader') ? { text: 'no quorum', grade: 'warn' }
+    : problem ? { text: 'unhealthy', grade: 'bad', ...problems[problem.kind],
+        detail: problem.detail ?? problem.reason }
+    : !view.leader || figures.role === 'candidate' ? problems.leader
     : member.isJoining ? joining(view, member)
     : { text: 'healthy', grade: 'good' };
 }

@@ -98,6 +98,22 @@ internal sealed class StatusResponse : Response
 
     [JsonProperty("equalToEtcdAt")]
     public long EqualToEtcdAt { get; set; }
+
+    [JsonProperty("errors")]
+    public string[]? Errors { get; set; }
+
+    [JsonProperty("warnings")]
+    public string[]? Warnings { get; set; }
+
+    /// <summary>Null without errors, and from etcd and from Kv 0.5.0 and earlier.</summary>
+    [JsonProperty("verdict")]
+    public HealthVerdict? Verdict { get; set; }
+}
+
+internal sealed class HealthVerdict
+{
+    [JsonProperty("problems")]
+    public string[]? Problems { get; set; }
 }
 
 /// <summary>One part of the file from /v3/maintenance/snapshot.</summary>

@@ -105,7 +105,8 @@ public sealed class WaitKvClusterCommand : KvCommandBase
                     return;
                 }
 
-                last = FormattableString.Invariant($"its state is {status.Health}, with {status.Online} of {status.Member.Length} members online");
+                last = FormattableString.Invariant($"its state is {status.Health}, with {status.Online} of {status.Member.Length} members online")
+                    + string.Concat(status.Problem.Select(static problem => $"; {problem}"));
             }
             catch (KvException failure) when (failure is KvConnectionException or KvTimeoutException)
             {

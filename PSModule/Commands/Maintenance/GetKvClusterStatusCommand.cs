@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Management.Automation;
 using System.Net;
 using System.Threading.Tasks;
@@ -19,6 +20,16 @@ public sealed class GetKvClusterStatusCommand : KvClusterCommandBase
         if (status.Backup is { Problem.Length: > 0 } backup)
         {
             WriteWarning($"The backup has a problem: {backup.Problem}.");
+        }
+
+        foreach (var text in status.Problem.Concat(status.Warning))
+        {
+            WriteWarning(KvDisplay.Line(text));
+        }
+
+        if (status.Alarm.Any(static alarm => alarm.Type == "NOSPACE"))
+        {
+            WriteWarning("The alarm NOSPACE blocks writes. Make room in the store, then run Clear-KvAlarm.");
         }
 
         WriteObject(status);

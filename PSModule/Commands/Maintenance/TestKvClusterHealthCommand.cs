@@ -9,7 +9,7 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(bool))]
 public sealed class TestKvClusterHealthCommand : KvClusterCommandBase
 {
-    /// <summary>Returns true only if no member is missing.</summary>
+    /// <summary>Returns true only if all members are healthy.</summary>
     [Parameter]
     public SwitchParameter RequireAllMember { get; set; }
 

@@ -109,6 +109,9 @@ internal static class MemberSurvey
     private static void Describe(KvMember member, StatusResponse status)
     {
         member.Status = status.Leader == 0 ? KvMemberStatus.NoLeader : KvMemberStatus.Online;
+        var problems = status.Verdict is { } verdict ? verdict.Problems : status.Errors;
+        member.Problem = Array.ConvertAll(problems ?? [], static problem => problem.Trim());
+        member.Warnings = status.Warnings ?? [];
         member.ServerVersion = status.Version;
         member.LeaderPriority = status.LeaderPriority;
         member.DbSize = status.DbSize;

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Harness;
 using Microsoft.Playwright;
@@ -115,6 +116,36 @@ public sealed class OverviewTests(Cluster cluster) : IClassFixture<Cluster>
         await Assertions.Expect(page.GetByRole(AriaRole.Status).First).ToContainTextAsync("Out of space: writes are rejected");
         await AlarmAsync("DEACTIVATE");
         await Assertions.Expect(page.Locator("header")).ToContainTextAsync("All 3 members are healthy");
+    });
+
+    [Theory]
+    [InlineData("disk", 1, "2 of 3 members are healthy", "disk nearly full")]
+    [InlineData("writes", 3, "A disk is full: writes are rejected", "cannot write")]
+    public Task It_shows_the_problems_that_members_report_and_each_warning_once(
+        string kind, int count, string headline, string badge) =>
+            Chromium.VisitAsync(cluster.Console(), async page =>
+    {
+        await page.RouteAsync("**/console/api/cluster*", async route =>
+        {
+            var response = await route.FetchAsync();
+            var view = JsonNode.Parse(await response.TextAsync())!;
+            var reports = view["members"]!.AsArray().Select(member => member!["figures"]).OfType<JsonNode>();
+            foreach (var (place, figures) in reports.Index())
+            {
+                var problem = new JsonObject { ["kind"] = kind, ["reason"] = "the disk is full" };
+                figures["problems"] = place < count ? new JsonArray(problem) : [];
+                figures["warnings"] = new JsonArray("The clock of n2 differs.");
+            }
+
+            await route.FulfillAsync(new() { Response = response, Body = view.ToJsonString() });
+        });
+
+        await Assertions.Expect(page.GetByRole(AriaRole.Status).First).ToContainTextAsync(headline);
+        await Assertions.Expect(page.Locator("tbody .badge", new() { HasText = badge }))
+            .ToHaveCountAsync(count);
+        await Assertions.Expect(page.GetByText("reports: the disk is full.")).ToHaveCountAsync(count);
+        await Assertions.Expect(page.GetByText("The clock of n2 differs.")).ToHaveCountAsync(1);
+        await page.UnrouteAllAsync(new() { Behavior = UnrouteBehavior.Wait });
     });
 
     [Fact]

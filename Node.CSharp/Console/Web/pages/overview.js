@@ -4,7 +4,7 @@ import { cluster, ownName, readCluster } from '../cluster.js';
 import { Chart } from '../chart.js';
 import { kvctl } from '../commands.js';
 import { copyButton, fill, make, setText, showBytes, showSeconds, table, updateTable } from '../dom.js';
-import { currentFigures, health, statusCells, statusHeadings } from '../health.js';
+import { currentFigures, health, problemsOf, statusCells, statusHeadings } from '../health.js';
 import { countVoters } from '../quorum.js';
 
 export const title = 'Overview';
@@ -171,9 +171,19 @@ function findAttention(view, names) {
     found.push({ text, todo: view.backup.problem || 'The log of the member that uploads it shows the reason.' });
   }
 
-  for (const { id, isConnected, figures } of view.members) {
+  const warnings = new Set(view.members.flatMap(member => currentFigures(member)?.warnings ?? []));
+  found.push(...[...warnings].map(text => ({ text, todo: '' })));
+
+  for (const member of view.members) {
+    const { id, isConnected, figures } = member;
+    const disk = problemsOf(member).find(({ kind }) => kind === 'writes' || kind === 'disk');
     if (!isConnected) {
       found.push({ text: `${names.get(id)} is not responding.`, todo: 'Check that its process is running and its peer port is reachable. Its log shows why it stopped.' });
+    } else if (disk) {
+      found.push({
+        text: `${names.get(id)} reports: ${disk.detail ?? disk.reason}.`,
+        todo: 'Free space on that disk, or delete keys and compact the history.',
+      });
     } else if (figures?.diskSize > 0 && figures.diskFree < figures.diskSize / 20) {
       found.push({ text: `The disk of ${names.get(id)} is nearly full.`, todo: 'Free some disk space: a member that cannot write its log gives up leadership and rejects writes.' });
     } else if (figures === null && id !== view.self && performance.now() > firstFiguresMs) {

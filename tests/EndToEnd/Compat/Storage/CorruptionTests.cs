@@ -63,6 +63,8 @@ public sealed class CorruptionTests : IDisposable
             Assert.Equal(System.Net.HttpStatusCode.ServiceUnavailable, (await http.GetAsync($"{damaged.ClientUrl}/health")).StatusCode);
         }
 
+        await KvCtl.RunAsync("--endpoints", sound.ClientUrl, "endpoint", "health");
+
         // The other members remain available, including the calls needed for the repair.
         await EtcdCtl.RunAsync(sound.ClientUrl, "put", "k", "w");
         Assert.Equal("k\nw\n", await EtcdCtl.RunAsync(cluster.Nodes[1].ClientUrl, "get", "k"));
