@@ -2,7 +2,6 @@ using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Pipeline;
-using Kv.Node.Engine.Priorities;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
 
@@ -14,7 +13,7 @@ internal sealed class LeadershipTransfer(
     NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox, LeaseKeeper leases)
 {
     /// <summary>Set while the engine is being created.</summary>
-    public MemberPriorities Priorities { get; set; } = null!;
+    public ILeaderPriorities Priorities { get; set; } = null!;
 
     /// <summary>Transfers leadership to the voter that an operator has chosen, and waits until it is the leader.
     /// Priorities do not undo the choice for <see cref="LeaderPreference.ChoiceMs"/>.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Kv.Core.Apply;
 using Kv.Core.Rules;
+using Kv.Node.Engine.Membership;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Engine.Requests;
 
@@ -11,6 +12,7 @@ namespace Kv.Node.Engine.Priorities;
 /// <param name="isFit">Returns whether this member could lead now.</param>
 internal sealed class MemberPriorities(
     NodeContext node, ReplicationSubsystem replication, IPeerNetwork network, Func<bool> isFit)
+    : ILeaderPriorities
 {
     /// <summary>The interval for the voters that a handover may involve.</summary>
     private static readonly TimeSpan CloseInterval = TimeSpan.FromSeconds(1);
@@ -40,7 +42,6 @@ internal sealed class MemberPriorities(
     private IEnumerable<Member> ConnectedVoters =>
         State.Members.Where(member => !member.IsLearner && network.ConnectedFor(member.Id) is not null);
 
-    /// <summary>Returns 0 for a member that has not reported a priority.</summary>
     public int PriorityOf(ulong member) => _answers.GetValueOrDefault(member)?.Report.Priority ?? 0;
 
     /// <summary>The connected voters whose last request succeeded, with their reports.</summary>
@@ -72,7 +73,6 @@ internal sealed class MemberPriorities(
         return Own;
     }
 
-    /// <summary>Announces that an operator moves the leadership. Waits only for the chosen member.</summary>
     public async Task AnnounceAsync(ulong chosen, CancellationToken token)
     {
         Chosen.Choose(chosen, replication.Leadership.Term);
