@@ -15,7 +15,7 @@ internal sealed class HealthProbe(World world, History history, int number, SimM
 
     public static HealthChecks ChecksOf(NodeEngine engine) =>
         new(engine.Store, engine.Context, engine.Leadership, engine.Health, backup: null)
-            { IsClientPortOpen = true };
+        { IsClientPortOpen = true };
 
     protected override async Task WorkAsync()
     {
