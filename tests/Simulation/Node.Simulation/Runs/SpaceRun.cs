@@ -75,8 +75,6 @@ internal sealed class SpaceRun(World world)
                     "a member serves a write, or is not ready");
             }
 
-            // Only an operator can return a reserve that another program has taken.
-            small.Disk.ForeignBytes = kind == SmallDisk.Taken ? 0 : small.Disk.ForeignBytes;
             if (_chance.Permille(300))
             {
                 small.Kill(cutsPower: true);
@@ -87,6 +85,13 @@ internal sealed class SpaceRun(World world)
             Until(
                 () => Call(IsReady(entry) ? entry : Other(entry), EmptyAsync).Kind == AnswerKind.Value,
                 "a deletion and a compaction succeed");
+            if (kind == SmallDisk.Taken)
+            {
+                // Only an operator can return a reserve that another program has taken.
+                Pass(seconds: 15);
+                small.Disk.ForeignBytes = 0;
+            }
+
             AllAcceptWrites();
         }
     }
