@@ -17,8 +17,8 @@ type Handover private () =
         removed = raft.Node.Options.Id
         && (NodeState.configuration raft.Node).Voters.Length > 1
 
-    /// The active voter with the highest priority that has all committed entries, or else the one with the most
-    /// complete log; 0 if there is none.
+    /// The active voter with the highest priority that has all committed entries, or else the one with the
+    /// most complete log; 0 if there is none.
     static member Successor
         (raft: RaftStatus, mayLead: Func<FollowerStatus, bool>, priorityOf: Func<NodeId, int>)
         : NodeId =

@@ -1,4 +1,5 @@
-// Compares how long voters need to reach a majority. Every write and linearizable read costs the leader that time.
+// Compares how long voters need to reach a majority. Every write and linearizable read costs the leader that
+// time.
 namespace Kv.Core.Rules
 
 open System

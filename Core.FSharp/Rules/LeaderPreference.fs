@@ -1,5 +1,5 @@
-// Moves the leadership to the voter with the highest priority. Elections ignore priorities, so any voter leads
-// when it must. The only action is an ordinary transfer: a wrong or outdated report cannot harm safety.
+// Moves the leadership to the voter with the highest priority. Elections ignore priorities, so any voter
+// leads when it must. The only action is an ordinary transfer: a wrong or outdated report cannot harm safety.
 namespace Kv.Core.Rules
 
 open Kv.Core
@@ -39,8 +39,8 @@ type LeaderPreference = internal {
 
 [<RequireQualifiedAccess>]
 module internal LeaderPreferences =
-    /// From the second one on, each handover doubles the time for which the same voter must be stable, up to this
-    /// many times. One repetition is free, because a single failure is no flapping.
+    /// From the second one on, each handover doubles the time for which the same voter must be stable, up to
+    /// this many times. One repetition is free, because a single failure is no flapping.
     let private doublingsMax = 6
 
     /// The doublings end after this time without a handover to the voter.

@@ -24,7 +24,8 @@ internal interface IPeerNetwork
     /// member is unknown.</summary>
     TimeSpan? ConnectedFor(ulong peerId);
 
-    /// <summary>The round trip to a Kv member while the link is idle; null if it has not been measured.</summary>
+    /// <summary>The round trip to a Kv member while the link is idle; null if it has not been
+    /// measured.</summary>
     TimeSpan? RoundTripTo(ulong peerId) => null;
 
     /// <summary>True while bulk messages to a Kv member are being transferred.</summary>

@@ -74,7 +74,8 @@ internal sealed class NodeEngine : IAsyncDisposable
         _membership = new(Context, storage, network, peers, _pipeline, _replication, Leases, _quotas.Members);
         Joins = new(Context, network, peers, _replication, Membership);
         _integrity = new(Context, network, _pipeline, _replication, Transfer, _quotas.Rooms);
-        Priorities = new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
+        Priorities =
+            new PrioritySubsystem(Context, network, _pipeline, _replication, Transfer, Health).Members;
         _etcd = new(Context, network, _pipeline, _replication, _membership, _quotas.Members, Hashes);
         _backups = new(Context, storage, _pipeline, _replication, _snapshots.Keeper.Pins);
         PeerHandler = new PeerHandler(

@@ -10,9 +10,9 @@ using Prometheus;
 
 namespace Kv.Node.Peers;
 
-/// <summary>Receives snapshots: one frame with the message, followed by the frames of the state, which are passed to
-/// the engine as they arrive. A transfer with an id outlives its connection, so that the sender can continue
-/// it. Its checksums form one chain across all connections.</summary>
+/// <summary>Receives snapshots: one frame with the message, followed by the frames of the state, which are
+/// passed to the engine as they arrive. A transfer with an id outlives its connection, so that the sender can
+/// continue it. Its checksums form one chain across all connections.</summary>
 internal sealed class SnapshotReceiver
 {
     private readonly PeerServerContext _context;
@@ -197,8 +197,8 @@ internal sealed class SnapshotReceiver
             : throw new InvalidDataException("the snapshot does not start with its message");
     }
 
-    // Close the connection after the response, because the sender may still be writing its body and would not read
-    // the response otherwise.
+    // Close the connection after the response, because the sender may still be writing its body and would not
+    // read the response otherwise.
     private static async Task RefuseAsync(HttpContext http, string reason)
     {
         if (http.RequestAborted.IsCancellationRequested)

@@ -20,8 +20,8 @@ namespace Kv.Node.Engine.Integrity;
 /// accepts essential records (terms, votes, and entries from other members), and reads continue.</remarks>
 #pragma warning disable CA1001 // The token source holds no resources, and calls may outlive the node.
 internal sealed class HealthMonitor(
-    NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, ValueSubsystem values, LeadershipTransfer transfer,
-    Leadership leadership, MemberRooms rooms)
+    NodeContext node, ReplicatedStore store, LogWriter log, RaftLoop loop, ValueSubsystem values,
+    LeadershipTransfer transfer, Leadership leadership, MemberRooms rooms)
 #pragma warning restore CA1001
 {
     /// <summary>On a slow disk, every sync is a stall.</summary>

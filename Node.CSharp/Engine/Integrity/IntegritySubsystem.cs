@@ -9,8 +9,8 @@ namespace Kv.Node.Engine.Integrity;
 internal sealed class IntegritySubsystem
 {
     public IntegritySubsystem(
-        NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication, LeadershipTransfer transfer,
-        MemberRooms rooms)
+        NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication,
+        LeadershipTransfer transfer, MemberRooms rooms)
     {
         Health = new HealthMonitor(
             node, replication.Store, pipeline.Log, replication.Raft, replication.Values, transfer,

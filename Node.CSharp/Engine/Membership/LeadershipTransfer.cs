@@ -15,8 +15,8 @@ internal sealed class LeadershipTransfer(
     /// <summary>Set while the engine is being created.</summary>
     public ILeaderPriorities Priorities { get; set; } = null!;
 
-    /// <summary>Transfers leadership to the voter that an operator has chosen, and waits until it is the leader.
-    /// Priorities do not undo the choice for <see cref="LeaderPreference.ChoiceMs"/>.</summary>
+    /// <summary>Transfers leadership to the voter that an operator has chosen, and waits until it is the
+    /// leader. Priorities do not undo the choice for <see cref="LeaderPreference.ChoiceMs"/>.</summary>
     /// <param name="target">The voter's member id. Nothing changes if it is this member.</param>
     /// <param name="token">Cancels the wait; the transfer may still happen.</param>
     /// <exception cref="EtcdException">This member is not the leader, the target is not a voter, or it did not become
@@ -67,8 +67,8 @@ internal sealed class LeadershipTransfer(
         }
     }
 
-    /// <summary>If this member is the leader, transfers leadership to its <see cref="Handover.Successor"/>. Gives
-    /// up after two election timeouts.</summary>
+    /// <summary>If this member is the leader, transfers leadership to its <see cref="Handover.Successor"/>.
+    /// Gives up after two election timeouts.</summary>
     public Task HandOverAsync() => HandOverAsync(_ => true);
 
     /// <summary>Like <see cref="HandOverAsync()"/>, but only to a follower that satisfies the predicate.</summary>

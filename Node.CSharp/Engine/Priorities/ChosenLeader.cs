@@ -17,7 +17,8 @@ internal sealed class ChosenLeader(TimeProvider clock)
         {
             lock (_gate)
             {
-                var remaining = _latest.RemainingMs - (long)clock.GetElapsedTime(_learnedAt).TotalMilliseconds;
+                var remaining =
+                    _latest.RemainingMs - (long)clock.GetElapsedTime(_learnedAt).TotalMilliseconds;
                 return remaining > 0 ? _latest with { RemainingMs = remaining } : null;
             }
         }
@@ -32,12 +33,14 @@ internal sealed class ChosenLeader(TimeProvider clock)
         }
     }
 
-    /// <summary>Ignores a choice that is already known. Its time would otherwise grow by each delay.</summary>
+    /// <summary>Ignores a choice that is already known. Its time would otherwise grow by each
+    /// delay.</summary>
     public void Learn(LeaderChoice? choice)
     {
         lock (_gate)
         {
-            if (choice is not null && (choice.Term, choice.Number).CompareTo((_latest.Term, _latest.Number)) > 0)
+            if (choice is not null
+                && (choice.Term, choice.Number).CompareTo((_latest.Term, _latest.Number)) > 0)
             {
                 (_latest, _learnedAt) = (choice, clock.GetTimestamp());
             }

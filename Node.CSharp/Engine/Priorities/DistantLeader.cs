@@ -17,7 +17,8 @@ internal sealed class DistantLeader(NodeContext node, Leadership leadership, Mem
         var nearer =
             from voter in members.Reported()
             where voter.Report is { IsFit: true, MajorityMs: { } otherMs }
-                && LeaderDistance.IsMuchFarther(TimeSpan.FromMilliseconds(ownMs), TimeSpan.FromMilliseconds(otherMs))
+                && LeaderDistance.IsMuchFarther(
+                    TimeSpan.FromMilliseconds(ownMs), TimeSpan.FromMilliseconds(otherMs))
             orderby voter.Report.MajorityMs
             select Describe(ownMs, voter.Member.Name, voter.Report);
         return nearer.Take(1);
@@ -29,10 +30,10 @@ internal sealed class DistantLeader(NodeContext node, Leadership leadership, Mem
         var advice = other.Priority <= node.Options.LeaderPriority
                 ? $"For faster requests, give {name} a higher --leader-priority than {leader}."
             : members.Chosen.Current?.Member == node.MemberId
-                ? $"{name} has a higher --leader-priority, but the leadership was recently moved to {leader} by hand."
+                ? $"{name} has a higher --leader-priority, but an operator has recently chosen {leader}."
             : $"{name} has a higher --leader-priority, and takes over once it is stable and has caught up.";
         var need = other.MajorityMs == 0 ? "less than 1" : Invariant($"{other.MajorityMs}");
-        return Invariant(
-            $"The leader {leader} needs {ownMs} ms to reach a majority, but {name} would need {need} ms. {advice}");
+        return Invariant($"The leader {leader} needs {ownMs} ms to reach a majority, ")
+            + $"but {name} would need {need} ms. {advice}";
     }
 }

@@ -7,8 +7,8 @@ using Kv.Node.Engine.Requests;
 
 namespace Kv.Node.Engine.Priorities;
 
-/// <summary>The priority and the condition of each voter. Members request them from each other: older releases
-/// could not apply a log entry for this.</summary>
+/// <summary>The priority and the condition of each voter. Members request them from each other: older
+/// releases could not apply a log entry for this.</summary>
 /// <param name="isFit">Returns whether this member could lead now.</param>
 internal sealed class MemberPriorities(
     NodeContext node, ReplicationSubsystem replication, IPeerNetwork network, Func<bool> isFit)
@@ -33,7 +33,8 @@ internal sealed class MemberPriorities(
             var connected = Array.FindAll(voters, voter => network.ConnectedFor(voter) is not null);
             var roundTrips = connected.Select(network.RoundTripTo).OfType<TimeSpan>().ToArray();
             var majorityMs = (int?)LeaderDistance.ToMajority(voters.Length, roundTrips)?.TotalMilliseconds;
-            return new(node.Options.LeaderPriority, isFit(), connected.Length + 1, majorityMs, Chosen.Current);
+            return new(
+                node.Options.LeaderPriority, isFit(), connected.Length + 1, majorityMs, Chosen.Current);
         }
     }
 
@@ -62,8 +63,8 @@ internal sealed class MemberPriorities(
             select answer.For(member.Id, network.ConnectedFor(member.Id));
 
         // A follower is as stable as its connection to the leader.
-        var own = new Answer(Own, AskedAt: 0).For(node.MemberId, network.ConnectedFor(replication.Leadership.Leader));
-        return [own, .. others];
+        var connectedFor = network.ConnectedFor(replication.Leadership.Leader);
+        return [new Answer(Own, AskedAt: 0).For(node.MemberId, connectedFor), .. others];
     }
 
     /// <summary>Serves the request of another member.</summary>
@@ -77,8 +78,8 @@ internal sealed class MemberPriorities(
     {
         Chosen.Choose(chosen, replication.Leadership.Term);
         var requests = ConnectedVoters.ToDictionary(member => member.Id, Request);
-        await requests.GetValueOrDefault(chosen, Task.CompletedTask).WaitAsync(token)
-            .ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        await requests.GetValueOrDefault(chosen, Task.CompletedTask).WaitAsync(token).ConfigureAwait(
+            ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Requests the reports that are due. Called several times per second.</summary>

@@ -13,7 +13,8 @@ internal sealed record PriorityQuery([property: JsonPropertyName("choice")] Lead
     public bool IsValid => Choice?.IsValid ?? true;
 }
 
-/// <summary>How well a member would do as the leader. <see cref="VoterReport"/> explains the fields.</summary>
+/// <summary>How well a member would do as the leader. <see cref="VoterReport"/> explains the
+/// fields.</summary>
 /// <param name="MajorityMs">Its round trip to a majority; null if that is unknown.</param>
 internal sealed record PriorityReport(
     [property: JsonPropertyName("priority")] int Priority,

@@ -59,7 +59,8 @@ internal sealed class PrioritySubsystem
         }
         else if (successor != 0)
         {
-            var name = _replication.Store.State.Members.FirstOrDefault(member => member.Id == successor)?.Name;
+            var name =
+                _replication.Store.State.Members.FirstOrDefault(member => member.Id == successor)?.Name;
             _node.Logger.HandingOverByPriority(name ?? $"{successor:x}");
             _handingOver.Start(() => _transfer.HandOverAsync(follower => follower.Node == successor));
         }

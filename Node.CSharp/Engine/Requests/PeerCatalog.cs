@@ -49,8 +49,10 @@ internal static class PeerCatalog
         })
     { Timeout = TimeSpan.FromSeconds(30) });
 
-    public static readonly PeerRequest<PriorityQuery, PriorityReport> Priority = Add<PriorityQuery, PriorityReport>(new(
-        HttpMethod.Post, "/members/priority", static (engine, query, _) => new(engine.Priorities.ReportTo(query))));
+    public static readonly PeerRequest<PriorityQuery, PriorityReport> Priority =
+        Add<PriorityQuery, PriorityReport>(new(
+            HttpMethod.Post, "/members/priority",
+            static (engine, query, _) => new(engine.Priorities.ReportTo(query))));
 
     /// <summary>Reads all keys, so it takes long.</summary>
     public static readonly PeerRequest<HashQuery, EtcdHashAnswer> Hash = Add<HashQuery, EtcdHashAnswer>(new(

@@ -17,8 +17,8 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
     [ValidateNotNull]
     public PSCredential Credential { get; set; } = PSCredential.Empty;
 
-    /// <summary>The machines that should lead whenever one of them can, by the computer names of their sessions. By
-    /// default, all new machines are equal.</summary>
+    /// <summary>The machines that should lead whenever one of them can, by the computer names of their
+    /// sessions. By default, all new machines are equal.</summary>
     [Parameter]
     [ValidateNotNull]
     [AllowEmptyCollection]

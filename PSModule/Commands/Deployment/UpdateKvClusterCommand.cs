@@ -34,8 +34,8 @@ public sealed class UpdateKvClusterCommand : RolloutCommandBase
     [ValidateNotNullOrEmpty]
     public string[]? IdentityFile { get; set; }
 
-    /// <summary>The machines that should lead whenever one of them can, by the computer names of their sessions. The other
-    /// machines lose their priority. An empty list makes all machines equal.</summary>
+    /// <summary>The machines that should lead whenever one of them can, by the computer names of their
+    /// sessions. The other machines lose their priority. An empty list makes all machines equal.</summary>
     [Parameter]
     [ValidateNotNull]
     [AllowEmptyCollection]

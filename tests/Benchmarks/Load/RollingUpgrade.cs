@@ -76,7 +76,8 @@ internal sealed class RollingUpgrade(TestCluster cluster)
 
     private async Task TakeOverByPriorityAsync(Node upgraded, Node oldLeader)
     {
-        // The oldest releases do not report their commit index, so no member requests the leadership from them.
+        // The oldest releases do not report their commit index, so no member requests the leadership from
+        // them.
         using var http = new HttpClient { Timeout = Eventually.Patience };
         using var position = await http.GetAsync($"{oldLeader.PeerUrl}/members/position");
         if (position.StatusCode == HttpStatusCode.NotFound)

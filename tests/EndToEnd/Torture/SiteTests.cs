@@ -21,8 +21,8 @@ public sealed class SiteTests(ITestOutputHelper output) : IDisposable
 
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-sites-").FullName;
 
-    private static int FlappingMinutes =>
-        int.Parse(Environment.GetEnvironmentVariable("KV_FLAPPING_MINUTES") ?? "1", CultureInfo.InvariantCulture);
+    private static int FlappingMinutes => int.Parse(
+        Environment.GetEnvironmentVariable("KV_FLAPPING_MINUTES") ?? "1", CultureInfo.InvariantCulture);
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
@@ -53,7 +53,8 @@ public sealed class SiteTests(ITestOutputHelper output) : IDisposable
     }
 
     private static async Task<StatusResponse> StatusOfAsync(Member member) => await Retry.CallAsync(
-        end => member.Client.Maintenance.StatusAsync(new StatusRequest(), deadline: end), "the status arrives");
+        end => member.Client.Maintenance.StatusAsync(new StatusRequest(), deadline: end),
+        "the status arrives");
 
     private static async Task MoveLeaderAsync(Cluster cluster, Member target)
     {
@@ -77,10 +78,10 @@ public sealed class SiteTests(ITestOutputHelper output) : IDisposable
             foreach (var call in new[] { "put", "range" })
             {
                 var timed = await cluster.Hosts.TryAsync(
-                    member.Host, "curl", "-sSf", "-o", "/dev/null", "-w", "%{time_total} ", "-d", """{"key":"aw=="}""",
-                    $"{member.ClientUrl}/v3/kv/{call}?[1-{Samples}]");
+                    member.Host, "curl", "-sSf", "-o", "/dev/null", "-w", "%{time_total} ",
+                    "-d", """{"key":"aw=="}""", $"{member.ClientUrl}/v3/kv/{call}?[1-{Samples}]");
                 Assert.Equal(0, timed.ExitCode);
-                var median = timed.Output.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+                var median = timed.Output.Trim().Split(' ')
                     .Select(seconds => 1000 * double.Parse(seconds, CultureInfo.InvariantCulture))
                     .Order().ElementAt(Samples / 2);
                 output.WriteLine($"leader {leader.Name}, {call} through {member.Name}: {median:F1} ms");
@@ -96,12 +97,13 @@ public sealed class SiteTests(ITestOutputHelper output) : IDisposable
         leader.Kill();
         await Cluster.LeaderAsync([other]);
         var terms = (await StatusOfAsync(other)).RaftTerm - term;
-        output.WriteLine($"{other.Name} leads {watch.Elapsed.TotalSeconds:F1} s and {terms} terms after the kill");
+        output.WriteLine($"{other.Name} leads after {watch.Elapsed.TotalSeconds:F1} s and {terms} terms");
         leader.Start();
         await leader.Process!.WhenReadyAsync();
     }
 
-    /// <summary>The times are those of the fault: the link is down for 1 to 12 s, and then up for 15 s.</summary>
+    /// <summary>The times are those of the fault: the link is down for 1 to 12 s, and then up for 15
+    /// s.</summary>
     private async Task FlapAsync(Cluster cluster, Member leader)
     {
         var (random, writes) = (new Random(TestSeed.Value), 0);

@@ -1,6 +1,6 @@
-// Pauses a leader for so long that the other members can replace it. The responses to its last messages wait in
-// the network, and reach it after the pause, when newer reads are waiting. Partitions do not have this effect,
-// because they lose the responses.
+// Pauses a leader for so long that the other members can replace it. The responses to its last messages wait
+// in the network, and reach it after the pause, when newer reads are waiting. Partitions do not have this
+// effect, because they lose the responses.
 namespace Kv.Core.Simulation
 
 open Kv.Core

@@ -331,12 +331,14 @@ internal sealed record SwarmOptions
         };
     }
 
-    /// <summary>Every tenth seed has a hardship; all others have random faults. Every fifth seed has sites.</summary>
+    /// <summary>Every tenth seed has a hardship; all others have random faults. Every fifth seed has
+    /// sites.</summary>
     public static SwarmOptions Of(ulong seed) =>
         seed % 10 == 5 ? OfHardship(seed, new Chance(seed).Pick(Enum.GetValues<Hardship>()[1..]))
         : WrongClock.AddTo(seed % 5 == 3 ? WithSites(OfFaults(seed)) : OfFaults(seed));
 
-    /// <summary>Moves one member to another site, and gives members priorities, which may prefer that site.</summary>
+    /// <summary>Moves one member to another site, and gives members priorities, which may prefer that
+    /// site.</summary>
     private static SwarmOptions WithSites(SwarmOptions usual)
     {
         var chance = new Chance(usual.Seed ^ 0x7369746573);

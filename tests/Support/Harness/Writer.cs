@@ -24,8 +24,8 @@ internal sealed class Writer : IAsyncDisposable
     /// <param name="clients">The number of clients.</param>
     /// <param name="valueBytes">The size of a value, which begins with its key.</param>
     /// <param name="transport">Creates the message handler of a client; null for the default.</param>
-    /// <param name="patience">How long a client waits for a write. The default of 2 s lets it leave a failed member
-    /// soon, but a busy machine also exceeds that.</param>
+    /// <param name="patience">How long a client waits for a write. The default of 2 s lets it leave a failed
+    /// member soon, but a busy machine also exceeds that.</param>
     public Writer(
         IReadOnlyList<string> urls, string prefix, int clients = 4, int valueBytes = 0,
         Func<HttpMessageHandler>? transport = null, TimeSpan? patience = null)
@@ -119,7 +119,8 @@ internal sealed class Writer : IAsyncDisposable
             catch (RpcException error)
             {
                 // The outcome is unknown, so the value may be present or missing later.
-                Failures.AddOrUpdate($"{error.StatusCode}: {error.Status.Detail}", 1, (_, count) => count + 1);
+                Failures.AddOrUpdate(
+                    $"{error.StatusCode}: {error.Status.Detail}", 1, (_, count) => count + 1);
                 at++;
             }
         }

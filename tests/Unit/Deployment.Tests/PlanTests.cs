@@ -74,7 +74,8 @@ public sealed class PlanTests
         facts.Machines[0] = facts.Machines[0] with { Settings = settings };
 
         Assert.Equal("b= c=", PrioritiesOf(InstallPlan.For(facts, Setup, "pw")));
-        Assert.Equal("b=1 c=", PrioritiesOf(InstallPlan.For(facts, Setup with { Leaders = new(["a", "b"]) }, "pw")));
+        var preferring = Setup with { Leaders = new(["a", "b"]) };
+        Assert.Equal("b=1 c=", PrioritiesOf(InstallPlan.For(facts, preferring, "pw")));
         Assert.Contains(
             InstallPlan.For(facts, Setup with { Leaders = new(["b"]) }, "pw").Warnings,
             warning => warning.StartsWith("a: other programs or settings", StringComparison.Ordinal));
@@ -85,8 +86,9 @@ public sealed class PlanTests
     {
         const string Refusal = "refused -PreferredLeader names 'x', but the sessions are a, b.";
         var leaders = new PreferredLeaders(["a", "x"]);
-        Assert.Equal(Refusal, Outcome(() => InstallPlan.For(Cluster("new new"), Setup with { Leaders = leaders }, "pw")));
-        Assert.Equal(Refusal, Outcome(() => UpdatePlan.For(Cluster("ready ready"), Update with { Leaders = leaders })));
+        var (setup, update) = (Setup with { Leaders = leaders }, Update with { Leaders = leaders });
+        Assert.Equal(Refusal, Outcome(() => InstallPlan.For(Cluster("new new"), setup, "pw")));
+        Assert.Equal(Refusal, Outcome(() => UpdatePlan.For(Cluster("ready ready"), update)));
     }
 
     private static string PrioritiesOf(Plan plan) =>

@@ -33,7 +33,8 @@ public sealed class TlsTests : IDisposable
         await cluster.StartAllAsync();
         using var newer = new TestCertificates(_directory, "newer");
         string[] urls = [.. cluster.Nodes.Select(n => n.ClientUrl)];
-        var writer = new Writer(urls, "k/", patience: Eventually.Patience, transport: () => new SocketsHttpHandler
+        var patience = Eventually.Patience;
+        var writer = new Writer(urls, "k/", patience: patience, transport: () => new SocketsHttpHandler
         {
             SslOptions = new SslClientAuthenticationOptions
             {

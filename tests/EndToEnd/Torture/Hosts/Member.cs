@@ -102,7 +102,8 @@ internal sealed class Member : IDisposable
         Process = _hosts.Start(
             Host, IsEtcd ? Tools.Etcd : Program,
             JoinHosts is not null ? [.. flags, "--join", JoinHosts]
-                : joins is null ? flags : [.. flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
+                : joins is null ? flags
+                : [.. flags, "--initial-cluster", joins, "--initial-cluster-state", "existing"],
             IsEtcd ? null : environment);
     }
 

@@ -4,8 +4,9 @@ using Kv.Simulation.Time;
 
 namespace Kv.Simulation.Runs;
 
-/// <summary>After the faults have ended, a voter with the highest priority must become the leader and stay the
-/// leader. The leader must warn if, and only if, it is much farther from a majority than another voter.</summary>
+/// <summary>After the faults have ended, a voter with the highest priority must become the leader and stay
+/// the leader. The leader must warn if, and only if, it is much farther from a majority than another
+/// voter.</summary>
 internal sealed class PriorityCheck(World world)
 {
     /// <summary>Leaves time for three handovers to the same voter that faults have spoiled.</summary>

@@ -11,7 +11,8 @@ public sealed class RenewalBatchesTests
     public async Task A_renewal_does_not_take_the_response_to_an_earlier_renewal_of_the_same_lease()
     {
         var responses = Channel.CreateUnbounded<long[]>();
-        var batches = new RenewalBatches(ProcessThreads.Instance, _ => responses.Reader.ReadAsync().AsTask(), () => 10);
+        var batches =
+            new RenewalBatches(ProcessThreads.Instance, _ => responses.Reader.ReadAsync().AsTask(), () => 10);
         var (earlier, later) = (batches.RenewAsync(5), batches.RenewAsync(5));
 
         await responses.Writer.WriteAsync([60]);

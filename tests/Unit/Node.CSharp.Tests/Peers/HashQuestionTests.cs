@@ -40,7 +40,8 @@ public sealed class HashQuestionTests
     [InlineData(2, 6, false)]
     [InlineData(1, 7, false)]
     public void Only_hashes_of_the_same_revisions_are_compared(long compacted, long revision, bool expected) =>
-        Assert.Equal(expected, new KeySpaceHash(9, 2, 7).IsComparable(new KeySpaceHash(8, compacted, revision)));
+        Assert.Equal(
+            expected, new KeySpaceHash(9, 2, 7).IsComparable(new KeySpaceHash(8, compacted, revision)));
 
     [Fact]
     public async Task No_answer_is_none() => Assert.Null(

@@ -17,7 +17,9 @@ public sealed class ReplayBufferTests
         while (!(await buffer.ReadAsync(buffer.Length, default)).IsEmpty)
         {
             var oldest = Math.Max(0, buffer.Length - keptBytes);
-            Assert.Equal((false, true, false), (buffer.Has(oldest - 1), buffer.Has(oldest), buffer.Has(buffer.Length + 1)));
+            Assert.Equal(
+                (false, true, false),
+                (buffer.Has(oldest - 1), buffer.Has(oldest), buffer.Has(buffer.Length + 1)));
             for (var at = oldest; at < buffer.Length;)
             {
                 var piece = await buffer.ReadAsync(at, default);

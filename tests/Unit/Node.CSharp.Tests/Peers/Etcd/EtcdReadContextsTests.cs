@@ -15,7 +15,8 @@ public sealed class EtcdReadContextsTests
     {
         var posted = Channel.CreateUnbounded<Wire.Message>();
         await using var follower = new TestMember(1);
-        await using var leader = new TestMember(2) { Intercept = (http, _) => ReceiveAsync(http, posted.Writer) };
+        await using var leader =
+            new TestMember(2) { Intercept = (http, _) => ReceiveAsync(http, posted.Writer) };
         await leader.ServeAsync();
         follower.Options.Etcd.Set(2, isOfEtcd: true);
         follower.Transport.SetPeers([leader.Address]);
@@ -28,7 +29,8 @@ public sealed class EtcdReadContextsTests
         Assert.NotEqual(first.Entries[0].Data, second.Entries[0].Data);
         foreach (var request in new[] { first, second })
         {
-            follower.Transport.ToEtcd(2)!.Deliver(EtcdMessages.ToEtcd(ResponseTo(EtcdMessages.FromEtcd(request)!))!);
+            follower.Transport.ToEtcd(2)!
+                .Deliver(EtcdMessages.ToEtcd(ResponseTo(EtcdMessages.FromEtcd(request)!))!);
             Assert.Equal((7UL, 40UL), ContentOf(await follower.Handler.NextMessageAsync()));
         }
     }
@@ -68,7 +70,8 @@ public sealed class EtcdReadContextsTests
         return (response.Context, response.Index);
     }
 
-    /// <summary>Acts as an etcd member that has no streams, and so receives each message as a request.</summary>
+    /// <summary>Acts as an etcd member that has no streams, and so receives each message as a
+    /// request.</summary>
     private static async Task ReceiveAsync(HttpContext http, ChannelWriter<Wire.Message> posted)
     {
         if (http.Request.Path != PeerPaths.EtcdMessage)
