@@ -114,7 +114,6 @@ module internal LeaderPreferences =
         match before.Led, NodeState.progress voter state with
         | Some(term, commit), ValueSome progress ->
             term = state.Term
-            && progress.IsActive
             && progress.Match >= commit
             && NodeState.hasCommittedInTerm state
         | _, _ ->

@@ -74,9 +74,25 @@ internal sealed class LeadershipTransfer(
     /// <summary>Like <see cref="HandOverAsync()"/>, but only to a follower that satisfies the predicate.</summary>
     public async Task HandOverAsync(Func<FollowerStatus, bool> mayLead)
     {
-        var status = loop.State.Status;
-        var successor = Handover.Successor(status, mayLead, Priorities.PriorityOf);
-        if (status.Role != Role.Leader)
+        var successor = FindSuccessor();
+        if (successor == 0 && loop.State.Status.Followers.Length > 0)
+        {
+            // Right after a quorum check, no follower counts as active. A periodic caller may always meet
+            // that moment.
+            await node.PauseAsync(CancellationToken.None);
+            successor = FindSuccessor();
+        }
+
+        await HandOverToAsync(successor);
+
+        ulong FindSuccessor() => Handover.Successor(loop.State.Status, mayLead, Priorities.PriorityOf);
+    }
+
+    /// <summary>Like <see cref="HandOverAsync()"/>, but to this voter. With 0, it only stores the remaining
+    /// time of the leases.</summary>
+    public async Task HandOverToAsync(ulong successor)
+    {
+        if (loop.State.Status.Role != Role.Leader)
         {
             return;
         }

@@ -62,7 +62,7 @@ internal sealed class PrioritySubsystem
             var name =
                 _replication.Store.State.Members.FirstOrDefault(member => member.Id == successor)?.Name;
             _node.Logger.HandingOverByPriority(name ?? $"{successor:x}");
-            _handingOver.Start(() => _transfer.HandOverAsync(follower => follower.Node == successor));
+            _handingOver.Start(() => _transfer.HandOverToAsync(successor));
         }
     }
 }

@@ -46,10 +46,15 @@ internal sealed class PriorityCheck(World world)
 
     private void CheckWarning(SimMember leader)
     {
-        var voters = VotersOf(leader);
-        var isDistant = leader.Number == world.Swarm.FarMember
-            && voters.Length - 1 > leader.Engine!.Store.State.Configuration.Voters.Length / 2;
-        var warns = leader.Engine!.Context.Warnings.Current
+        var voters = VotersOf(leader).Length;
+        if (voters < leader.Engine!.Store.State.Configuration.Voters.Length)
+        {
+            // A voter that has lost its data keeps restarting, so the distances keep changing.
+            return;
+        }
+
+        var isDistant = leader.Number == world.Swarm.FarMember && voters > 2;
+        var warns = leader.Engine.Context.Warnings.Current
             .Any(warning => warning.Contains("--leader-priority", StringComparison.Ordinal));
         world.Observers.Statistics.Count("distant leaders", warns ? 1 : 0);
         if (warns != isDistant)

@@ -72,15 +72,16 @@ let ``A voter that reaches fewer members than the leader does not take over`` ()
     Assert.Equal(None, first (leader ()) (fun _ -> [ report 1 0; { report 2 1 with Reach = 2 } ]))
 
 [<Fact>]
-let ``A learner, a silent voter and a voter that lacks committed entries do not take over`` () =
+let ``A learner and a voter that lacks committed entries do not take over`` () =
     let withLearner = First.leader [ 1; 2; 3 ] [ 4 ]
     Assert.Equal(None, first withLearner (fun _ -> [ report 1 0; report 4 1 ]))
 
-    let silent = leader () |> ticks 10
-    Assert.Equal(None, first silent (fun _ -> [ report 1 0; report 2 1 ]))
-
     let ahead = leader () |> write |> persist |> hear 3 1 (accepted 2)
     Assert.Equal(Some(10, 3), first ahead (fun _ -> [ report 1 0; report 2 2; report 3 1 ]))
+
+[<Fact>]
+let ``A leader that always observes right after its quorum check still hands over`` () =
+    Assert.Equal(Some(10, 2), first (leader () |> ticks 10) (fun _ -> [ report 1 0; report 2 1 ]))
 
 [<Fact>]
 let ``A new leader hands over without a further wait, but not to the previous leader`` () =
