@@ -91,6 +91,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Live("interop", "Compat", "-interop"),
         Live("system packages", "Compat", "-root", isRoot: true),
         Live("system", "PSModule.Tests", "-root", isRoot: true),
+        Live("system", "Client.Tests", "-root", isRoot: true),
         ("extended", Clusters, new("Pester-extended", [.. Pester, "-Tier", "extended"])),
         ("on-windows", Clusters, new("Windows", [.. Pester, "tests/EndToEnd/Windows"]) { Queue = "Pester-extended" }),
         ("standard", Clusters, new("Pester", [.. Pester, "-Tier", "standard"])),

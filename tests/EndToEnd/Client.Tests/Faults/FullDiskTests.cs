@@ -18,6 +18,7 @@ public sealed class FullDiskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "ci")]
     public async Task A_member_serves_writes_while_it_takes_entries_and_then_its_clients_leave_it()
     {
         using var disk = await SmallDisk.MountAsync("ext4", _directory, bytes: 1L << 30);
