@@ -1,5 +1,6 @@
 using Kv.Core.Raft;
 using Kv.Core.Rules;
+using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Leases;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Replication;
@@ -10,7 +11,8 @@ namespace Kv.Node.Engine.Membership;
 /// <summary>Transfers leadership to another member: on a client's request, when this member stops, or when it is
 /// unfit to lead.</summary>
 internal sealed class LeadershipTransfer(
-    NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox, LeaseKeeper leases)
+    NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox,
+    LeaseKeeper leases, IPeerNetwork network)
 {
     /// <summary>Set while the engine is being created.</summary>
     public ILeaderPriorities Priorities { get; set; } = null!;
@@ -85,7 +87,11 @@ internal sealed class LeadershipTransfer(
 
         await HandOverToAsync(successor);
 
-        ulong FindSuccessor() => Handover.Successor(loop.State.Status, mayLead, Priorities.PriorityOf);
+        // A follower that has just stopped counts as active until the next quorum check.
+        ulong FindSuccessor() => Handover.Successor(
+            loop.State.Status,
+            follower => network.ConnectedFor(follower.Node) is not null && mayLead(follower),
+            Priorities.PriorityOf);
     }
 
     /// <summary>Like <see cref="HandOverAsync()"/>, but to this voter. With 0, it only stores the remaining
@@ -108,6 +114,11 @@ internal sealed class LeadershipTransfer(
         while ((leadership.IsHere || leadership.Leader == 0) && node.Clock.GetElapsedTime(started) < node.Options.ElectionTimeout * 2)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(10), node.Clock);
+        }
+
+        if (leadership.IsHere)
+        {
+            node.Logger.HandoverFailed($"{successor:x}");
         }
     }
 

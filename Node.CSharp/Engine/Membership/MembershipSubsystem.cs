@@ -23,7 +23,7 @@ internal sealed class MembershipSubsystem
     {
         (_node, _pipeline, _store) = (node, pipeline, replication.Store);
         var (leadership, raft, calls) = (replication.Leadership, replication.Raft, replication.Calls);
-        Transfer = new LeadershipTransfer(node, _store, leadership, raft, pipeline.Mailbox, leases);
+        Transfer = new LeadershipTransfer(node, _store, leadership, raft, pipeline.Mailbox, leases, network);
         Members = new MemberList(node, storage.Entries, network);
         Unanswered = new UnansweredChanges(node, _store, Members, network, calls);
         Keeper = new MembershipKeeper(node, pipeline, replication, network, Transfer, quotas, Unanswered);
