@@ -116,8 +116,8 @@ internal static class ServerError
             {
                 Code = code,
                 Endpoint = endpoint,
-                RecommendedAction = "Get-KvClusterStatus shows whether the quota or a disk is the limit. "
-                    + "Remove keys and run Compress-KvHistory, or raise that limit.",
+                RecommendedAction = "Get-KvClusterStatus shows which limit is reached, and what uses the "
+                    + "space. Raise that limit, or remove data. After removing keys, run Compress-KvHistory.",
             };
         }
 

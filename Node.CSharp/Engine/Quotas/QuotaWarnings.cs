@@ -12,12 +12,18 @@ internal sealed class QuotaWarnings(NodeContext node, ReplicatedStore store, Sto
 
     /// <summary>The cost of the last refused write, and the time of the last log line.</summary>
     private readonly ConcurrentDictionary<StorePart, (long Cost, long LoggedAt)> _refusals = new();
+    private readonly Lock _refusing = new();
 
     public void OnRefused(StorePart part, long cost)
     {
-        var isDue = !_refusals.TryGetValue(part, out var last)
-            || node.Clock.GetElapsedTime(last.LoggedAt) >= LogInterval;
-        _refusals[part] = (cost, isDue ? node.Clock.GetTimestamp() : last.LoggedAt);
+        bool isDue;
+        lock (_refusing)
+        {
+            isDue = !_refusals.TryGetValue(part, out var last)
+                || node.Clock.GetElapsedTime(last.LoggedAt) >= LogInterval;
+            _refusals[part] = (cost, isDue ? node.Clock.GetTimestamp() : last.LoggedAt);
+        }
+
         if (isDue)
         {
             node.Logger.StorePartFull(part.Name, quota.AdviceFor(store.State));
