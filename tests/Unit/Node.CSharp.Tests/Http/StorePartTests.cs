@@ -78,10 +78,19 @@ public sealed class StorePartTests
         var store = (await cluster.LeaderAsync()).Store;
         var small = new V2Request(V2Operation.Set, "/b"u8.ToArray(), 1);
 
-        await Assert.ThrowsAsync<Protocol.EtcdException>(() => store.WriteV2Async(small, default));
-        Assert.Null((await store.WriteV2Async(large, default)).Error);
-        Assert.Null((await store.WriteV2Async(new(V2Operation.Delete, large.Path, 1), default)).Error);
-        Assert.Null((await store.WriteV2Async(small, default)).Error);
+        var refusal = await Assert.ThrowsAsync<Protocol.EtcdException>(() => WriteAsync(small));
+        Assert.Contains(Refusal, refusal.Message, StringComparison.Ordinal);
+        Assert.Null((await WriteAsync(large)).Error);
+        Assert.Null((await WriteAsync(new(V2Operation.Delete, large.Path, 1))).Error);
+        Assert.Null((await WriteAsync(small)).Error);
+
+        // After a long step of its clock, a member waits for one heartbeat interval before it writes.
+        async Task<V2Reply> WriteAsync(V2Request request)
+        {
+            var writing = store.WriteV2Async(request, default);
+            await cluster.PassUntilAsync(() => writing.IsCompleted);
+            return await writing;
+        }
     }
 
     [Fact]
@@ -117,18 +126,18 @@ public sealed class StorePartTests
         await AddTokensAsync(8_001, 1_999);
         Assert.Equal(503, (await node.GetAsync("new")).Status);
 
-        Task AddTokensAsync(int first, int count) => Task.WhenAll(Enumerable.Range(first, count).Select(i =>
+        Task AddTokensAsync(int first, int count) => WriteEachAsync(first, count, i =>
             node.Engine.Store.WriteV2Async(
-                new(V2Operation.Set, Encoding.ASCII.GetBytes($"/_etcd/registry/{i}"), 1), default)));
+                new(V2Operation.Set, Encoding.ASCII.GetBytes($"/_etcd/registry/{i}"), 1), default));
     }
 
     [Fact]
     public async Task Clients_cannot_raise_more_than_a_thousand_alarms()
     {
         await using var node = await RunningNode.StartAsync();
-        await Task.WhenAll(Enumerable.Range(1, 1_000).Select(async id =>
+        await WriteEachAsync(first: 1, count: 1_000, async id =>
             await node.Engine.Store.ProposeOwnAsync(
-                Command.NewAlarmRaise((ulong)id, AlarmKind.NoSpace), default)));
+                Command.NewAlarmRaise((ulong)id, AlarmKind.NoSpace), default));
 
         Assert.Equal(429, await ChangeAsync("ACTIVATE", 1_001));
         Assert.Equal(200, await ChangeAsync("DEACTIVATE", 1));
@@ -137,6 +146,15 @@ public sealed class StorePartTests
         {
             var body = $$"""{"action":"{{action}}","memberID":{{id}},"alarm":"NOSPACE"}""";
             return (await node.PostAsync("v3/maintenance/alarm", body)).Status;
+        }
+    }
+
+    /// <summary>Sends a few writes at a time. On a busy machine, the last of thousands times out.</summary>
+    private static async Task WriteEachAsync(int first, int count, Func<int, Task> write)
+    {
+        foreach (var numbers in Enumerable.Range(first, count).Chunk(25))
+        {
+            await Task.WhenAll(numbers.Select(write));
         }
     }
 
