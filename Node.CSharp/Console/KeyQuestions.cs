@@ -338,9 +338,10 @@ internal sealed class KeyQuestions(
                 return;
             }
 
-            gate.Check(servedByLearner: true, servedByFenced: false, requiresLeader: false);
+            var origin = CallOrigin.OfGateway(context);
+            gate.Check(origin, servedByLearner: true, servedByFenced: false, requiresLeader: false);
             var found = await gate.ServeAsync(
-                CallOrigin.OfGateway(context),
+                origin,
                 AccessRule.Content,
                 caller => answer(question, caller, new CallToken(context.RequestAborted) { Recipient = recipient }),
                 context.RequestAborted);

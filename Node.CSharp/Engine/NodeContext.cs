@@ -17,6 +17,11 @@ internal sealed record NodeContext(
 {
     public TimeProvider Clock => Host.Clock;
 
+    /// <summary>The clusters that this one replaces. After an interrupted repair, a member has the settings
+    /// of a successor but still the old data, so its own cluster and all later ones do not count.</summary>
+    public IReadOnlyList<ulong> ReplacedClusters =>
+        [.. Options.ReplacesClusters.TakeWhile(id => id != ClusterId)];
+
     public IClusterPolicy Policy { get; } = new ClusterPolicy();
 
     public DateTimeOffset StartedAt { get; } = Host.Clock.GetUtcNow();

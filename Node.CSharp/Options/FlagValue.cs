@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Kv.Node.Net;
 using System.Text.RegularExpressions;
 
 namespace Kv.Node.Options;
@@ -84,6 +85,14 @@ internal static partial class FlagValue
     /// <summary>Splits a comma-separated list, trims its items and removes empty ones.</summary>
     public static IReadOnlyList<string> List(string text) =>
         text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <exception cref="FormatException">An id is not hexadecimal.</exception>
+    public static IReadOnlyList<ulong> ClusterIds(string text) =>
+    [
+        .. List(text).Select(item => ExpectedCluster.TryParse(item, out var id)
+            ? id
+            : throw new FormatException("expected hexadecimal cluster ids, separated by commas")),
+    ];
 
     /// <summary>Parses the host names and addresses of a certificate. Names may start with <c>*.</c>.</summary>
     public static IReadOnlyList<string> Hosts(string text) =>

@@ -67,6 +67,9 @@ internal sealed record NodeOptions
 
     public string InitialClusterToken { get; init; } = "etcd-cluster";
 
+    /// <summary>The ids of the clusters that this one has replaced, oldest first.</summary>
+    public IReadOnlyList<ulong> ReplacesClusters { get; init; } = [];
+
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromMilliseconds(1000);

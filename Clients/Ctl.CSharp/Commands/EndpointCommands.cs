@@ -213,6 +213,7 @@ internal sealed class EndpointStatusCommand(Flag<bool> cluster)
             // Scripts parse this output, so it has only the fields of etcd.
             (status.EqualToEtcdAt, status.LeaderPriority, status.Verdict) = (0, 0, null);
             status.Warnings.Clear();
+            status.ReplacedClusters.Clear();
             if (!run.Output.Is36)
             {
                 (status.StorageVersion, status.DbSizeQuota, status.DowngradeInfo) = ("", 0, null);

@@ -46,6 +46,9 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
     public bool RequiresLeader =>
         Metadata.Find(RequireLeaderKey) == "true" || (IsGateway && Metadata.Find(GatewayPrefix + RequireLeaderKey) == "true");
 
+    /// <summary>The cluster that a client with a profile expects; null for other clients.</summary>
+    public string? ClusterId => Metadata.Find(ExpectedCluster.Header);
+
     /// <summary>True if watches get a progress notification every second. A client cannot request one over
     /// HTTP/1.1, because its request ends before it reads the response.</summary>
     public bool WantsFrequentProgress => IsGateway && Metadata.Find("Kv-Frequent-Progress") == "true";
@@ -100,6 +103,8 @@ internal sealed class RpcGate(
     /// <summary>Maximum attempts per call while users are changing.</summary>
     private const int AttemptsMax = 16;
 
+    private readonly ClusterGate _cluster = new(node.ClusterId, node.ReplacedClusters);
+
     public NodeMetrics Metrics => node.Metrics;
 
     public ClientVersions UnaryClients { get; } = new(node.Metrics, "unary");
@@ -120,10 +125,11 @@ internal sealed class RpcGate(
     public CallToken TokenOf(CallOrigin origin, CallToken caller) =>
         origin.Timeout is { } timeout ? store.TokenWithin(timeout, caller) : caller;
 
-    /// <exception cref="EtcdException">This is a learner or a member with damaged data that cannot serve the call, or there is no
-    /// leader.</exception>
-    public void Check(bool servedByLearner, bool servedByFenced, bool requiresLeader)
+    /// <exception cref="EtcdException">The call is for another cluster, this is a learner or a member with
+    /// damaged data that cannot serve the call, or there is no leader.</exception>
+    public void Check(CallOrigin origin, bool servedByLearner, bool servedByFenced, bool requiresLeader)
     {
+        _cluster.Check(origin.ClusterId);
         if (!servedByFenced && health.IsFenced)
         {
             throw EtcdErrors.Corrupt;

@@ -347,7 +347,7 @@ internal sealed class StreamScope(RpcGate gate, LeaderMonitor leader, string typ
         try
         {
             var requiresLeader = origin.RequiresLeader;
-            gate.Check(servedByLearner, info.IsServedByFenced, requiresLeader);
+            gate.Check(origin, servedByLearner, info.IsServedByFenced, requiresLeader);
             using var watching = requiresLeader ? leader.Watch(lost) : null;
             var identity = new CallIdentity(gate, log?.Origin ?? origin, log is null ? null : log.Write);
             if (gate.IsAuthEnabled && _rule is AccessRule.User or AccessRule.Root)

@@ -228,7 +228,7 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
 
         try
         {
-            _gate.Check(_servedByLearner(request), Info.IsServedByFenced, origin.RequiresLeader);
+            _gate.Check(origin, _servedByLearner(request), Info.IsServedByFenced, origin.RequiresLeader);
             var response = _gate.IsAuthEnabled
                 ? await ServeKnownAsync(request, origin, token)
                 : await _handler(request, origin, Caller.Nobody, token);

@@ -52,6 +52,7 @@ internal sealed class MaintenanceCalls(
             EqualToEtcdAt = state.Etcd is null ? 0 : comparison.EqualAt,
         };
         response.Warnings.Add(node.Warnings.Current);
+        response.ReplacedClusters.Add(node.ReplacedClusters);
         foreach (var (member, kind) in state.Alarms)
         {
             response.Errors.Add($"memberID:{member} alarm:{Alarms.NameOf(kind)} ");

@@ -1,0 +1,37 @@
+using Grpc.Core;
+using Kv.Node.Net;
+using Kv.Node.Protocol;
+
+namespace Kv.Node.Api.Auth;
+
+/// <summary>Refuses calls that name another cluster. A successor refuses them too, so that the client learns
+/// of the restore before any of its calls runs on the restored data.</summary>
+/// <param name="own">The id of this member's cluster.</param>
+/// <param name="replaced">The ids of the clusters that this member's cluster replaces.</param>
+internal sealed class ClusterGate(ulong own, IReadOnlyList<ulong> replaced)
+{
+    private readonly string _ownText = ExpectedCluster.Format(own);
+
+    /// <param name="header">The value of <see cref="ExpectedCluster.Header"/>; null without one.</param>
+    /// <exception cref="EtcdException">The header is invalid, or names another cluster.</exception>
+    public void Check(string? header)
+    {
+        if (header is null || header == _ownText)
+        {
+            return;
+        }
+
+        if (!ExpectedCluster.TryParse(header, out var named))
+        {
+            throw new EtcdException(
+                StatusCode.InvalidArgument,
+                $"etcdserver: the header {ExpectedCluster.Header} is not a hexadecimal cluster id");
+        }
+
+        if (named != own)
+        {
+            throw new EtcdException(
+                StatusCode.FailedPrecondition, ExpectedCluster.Refusal(own, named, replaced.Contains(named)));
+        }
+    }
+}

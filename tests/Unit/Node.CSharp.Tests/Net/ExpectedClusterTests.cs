@@ -1,0 +1,83 @@
+using Kv.Node.Api.Auth;
+using Kv.Node.Net;
+using Kv.Node.Protocol;
+using Xunit;
+
+namespace Kv.Node.Tests.Net;
+
+/// <summary>Runs the clients' rule against the members' rule. Cluster a was replaced by b, and b by c.
+/// Cluster f is unrelated, and x and y claim to replace each other.</summary>
+public sealed class ExpectedClusterTests
+{
+    private static readonly Dictionary<char, ClusterGate> Members = new()
+    {
+        ['a'] = new(0xa, []),
+        ['b'] = new(0xb, [0xa]),
+        ['c'] = new(0xc, [0xa, 0xb]),
+        ['f'] = new(0xf, []),
+        ['x'] = new(1, [0xa, 2]),
+        ['y'] = new(2, [0xa, 1]),
+    };
+
+    [Theory]
+    [InlineData("aa", "aa")]
+    [InlineData("fa", "-a")]
+    [InlineData("abab", "ab-b")]
+    [InlineData("cbac", "c--c")]
+    [InlineData("bcbf", "bc--")]
+    [InlineData("xyxy", "xy-y")]
+    public void A_client_follows_successors_and_never_returns(string visits, string expected)
+    {
+        var client = new ExpectedCluster(0xa);
+        var served = visits.Select(member => IsServed(client, member) ? member : '-');
+        Assert.Equal(expected, string.Concat(served));
+    }
+
+    [Fact]
+    public void A_call_is_repeated_if_another_call_has_already_moved_the_client()
+    {
+        var client = new ExpectedCluster(0xa);
+        var (fromB, fromC) = (RefusalOf('b', "a"), RefusalOf('c', "a"));
+        Assert.True(client.Follow(fromB!));
+        Assert.True(client.Follow(fromB!));
+        Assert.True(client.Follow(fromC!));
+        Assert.True(IsServed(client, 'c'));
+        Assert.False(client.Follow(fromB!));
+        Assert.Equal(0xcUL, client.Id);
+    }
+
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("000B", null)]
+    [InlineData("a", "etcdserver: this member belongs to cluster b, which replaces cluster a")]
+    [InlineData("c", "etcdserver: this member belongs to cluster b, not to cluster c")]
+    [InlineData("", "etcdserver: the header kv-cluster-id is not a hexadecimal cluster id")]
+    [InlineData("prod", "etcdserver: the header kv-cluster-id is not a hexadecimal cluster id")]
+    public void A_member_refuses_calls_that_name_another_cluster(string? header, string? error) =>
+        Assert.Equal(error, RefusalOf('b', header));
+
+    [Fact]
+    public void Other_errors_move_no_client()
+    {
+        var client = new ExpectedCluster(0xa);
+        Assert.False(client.Follow("etcdserver: no leader"));
+        Assert.Equal("a", client.HeaderValue);
+    }
+
+    private static bool IsServed(ExpectedCluster client, char member)
+    {
+        while (RefusalOf(member, client.HeaderValue) is { } refusal)
+        {
+            Assert.True(ExpectedCluster.IsRefusal(refusal));
+            if (!client.Follow(refusal))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static string? RefusalOf(char member, string? header) =>
+        (Record.Exception(() => Members[member].Check(header)) as EtcdException)?.Message;
+}
