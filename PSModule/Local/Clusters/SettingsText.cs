@@ -14,6 +14,7 @@ internal sealed class SettingsText(string text)
 {
     private const string ClusterComment = "# Cluster: ";
     private const string BackupComment = "# Backup before the last restore: ";
+    private const string ReplacesKey = "replaces-clusters";
     private const string ReplacedComment = "# Clusters that this one replaces: ";
     private const string RecoveryComment = "# A restore or repair is in progress.\n";
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
@@ -30,9 +31,16 @@ internal sealed class SettingsText(string text)
 
     public string? PreviousBackup => Regex.Match(text, $"^{BackupComment}(.+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
-    /// <summary>The ids of the clusters before each restore or repair.</summary>
-    public string[] ReplacedClusters => Regex.Match(text, $"^{ReplacedComment}(.+)", Options).Groups[1].Value
-        .Split([' '], StringSplitOptions.RemoveEmptyEntries);
+    /// <summary>The ids of the clusters whose clients continue with this one.</summary>
+    public string[] Predecessors => [.. ListOf(ReplacesKey).Select(static id => id.ToLowerInvariant())];
+
+    /// <summary>The ids of the clusters before each restore or repair. Kv 0.5.0 wrote them in a comment, and
+    /// also for a copy, so that comment never redirects clients.</summary>
+    public string[] ReplacedClusters =>
+    [
+        .. Regex.Match(text, $"^{ReplacedComment}(.+)", Options).Groups[1].Value
+            .Split([' '], StringSplitOptions.RemoveEmptyEntries).Union(Predecessors),
+    ];
 
     public bool IsRecovering => text.Contains(RecoveryComment);
 
@@ -40,12 +48,8 @@ internal sealed class SettingsText(string text)
 
     /// <summary>The files among the outputs of the log.</summary>
     public IEnumerable<string> LogFiles =>
-        from entry in Entry.Matches(text).Cast<Match>()
-        where Is(entry, "log-outputs")
-        from line in entry.Value.Substring(entry.Value.IndexOf(':') + 1).Split('\n')
-        from item in Unquote(line.TrimStart(' ', '-')).Trim('[', ']').Split(',')
-        let output = Unquote(item)
-        where output is not ("" or "default" or "stderr" or "stdout" or "systemd/journal") && !output.StartsWith("/dev/", StringComparison.Ordinal)
+        from output in ListOf("log-outputs")
+        where output is not ("default" or "stderr" or "stdout" or "systemd/journal") && !output.StartsWith("/dev/", StringComparison.Ordinal)
         select output;
 
     /// <summary>The value on the line of a key, or null.</summary>
@@ -69,7 +73,7 @@ internal sealed class SettingsText(string text)
     public SettingsText WithPreviousBackup(string? address) => WithComment(BackupComment, address);
 
     public SettingsText Replacing(IEnumerable<string> ids) =>
-        WithComment(ReplacedComment, string.Join(" ", ids));
+        With(ReplacesKey, string.Join(",", ids) is { Length: > 0 } list ? list : null);
 
     public SettingsText Recovering(bool isInProgress) =>
         new(text.Replace(RecoveryComment, null) + (isInProgress ? RecoveryComment : null));
@@ -89,6 +93,16 @@ internal sealed class SettingsText(string text)
     public byte[] ToBytes() => Encoding.UTF8.GetBytes(text);
 
     public override string ToString() => text;
+
+    /// <summary>Returns the items of a YAML list, or of a value with commas.</summary>
+    private IEnumerable<string> ListOf(string key) =>
+        from entry in Entry.Matches(text).Cast<Match>()
+        where Is(entry, key)
+        from line in entry.Value.Substring(entry.Value.IndexOf(':') + 1).Split('\n')
+        from item in Unquote(line.TrimStart(' ', '-')).Trim('[', ']').Split(',')
+        let value = Unquote(item)
+        where value.Length > 0
+        select value;
 
     private SettingsText WithComment(string start, string? value) => string.IsNullOrEmpty(value)
         ? this

@@ -255,7 +255,7 @@ internal static class RecoveryPlan
             settings = settings.WithPreviousBackup(wasRead || !facts.IsRecovering ? old.Destination : null);
 
             // Among several hosts, only the one with the first name could create the cluster.
-            return next.In(settings, machine).Replacing(ClusterIds(facts, source)).Recovering(true)
+            return next.In(settings, machine).Replacing(Predecessors.Of(facts)).Recovering(true)
                 .With("force-new-cluster", null)
                 .With("join", machine == founder ? founder.Address : JoinHost.List(facts.Hosts));
         }
@@ -278,14 +278,6 @@ internal static class RecoveryPlan
         return facts.Current.Where(m => isUntried || m.CanBackUp != Answer.No)
             .OrderBy(m => m.CanBackUp != Answer.Yes).FirstOrDefault(m => m.IsInstalled);
     }
-
-    /// <summary>A profile counts only if its members were found to be down.</summary>
-    private static IEnumerable<string> ClusterIds(ClusterFacts facts, Source source) => facts.Machines
-        .SelectMany(m => (string?[])[.. m.Settings?.ReplacedClusters ?? [], m.Data.ClusterId])
-        .Append(facts.Local.Members.Intersect(facts.Voters).Any() ? facts.Local.ClusterId : null)
-        .Append(source.Data.ClusterId)
-        .OfType<string>()
-        .Distinct();
 
     /// <summary>The old data stays on the disks. Older releases do not report the size of a backup, for which
     /// the current data then stands.</summary>

@@ -184,8 +184,7 @@ internal sealed class Rollout(Fleet fleet)
 
         if (id is not null && facts.Local.ClusterId is { } previous && previous != id)
         {
-            _console.Tell(
-                "The cluster has a new id. Give other computers a new profile from Export-KvProfile.");
+            _console.Tell(Predecessors.AdviceOnProfiles(ready, previous));
         }
 
         Cluster = new(fleet.Name, endpoints, fleet.Record.AuthorityFile)

@@ -1,0 +1,45 @@
+using System;
+using System.Linq;
+
+namespace Kv.PowerShell.Remote;
+
+/// <summary>Decides which clusters a restore or repair replaces. Clients with a profile of one of those
+/// clusters continue with the new cluster, so a copy on other machines must not claim its original.</summary>
+internal static class Predecessors
+{
+    /// <summary>Earlier releases of kvnode ignore the setting replaces-clusters.</summary>
+    private static readonly Version FirstRelease = new(0, 6, 0);
+
+    /// <summary>Returns the ids of the clusters that the machines have now, and of those that they have
+    /// replaced before, oldest first. The origin of a snapshot does not count.</summary>
+    public static string[] Of(ClusterFacts facts) =>
+    [
+        .. facts.Machines
+            .SelectMany(m => (string?[])[.. m.Settings?.Predecessors ?? [], m.Data.ClusterId])
+            .Append(IsProfileReplaced(facts) ? facts.Local.ClusterId : null)
+            .OfType<string>()
+            .Distinct(),
+    ];
+
+    /// <summary>Returns what the new id of a cluster means for the profiles with its previous id.</summary>
+    public static string AdviceOnProfiles(MachineFacts[] members, string previous)
+    {
+        if (!members.Any(m => m.Settings?.Predecessors.Contains(previous) == true))
+        {
+            return "The cluster has a new id. Give other computers a new profile from Export-KvProfile.";
+        }
+
+        return members.Any(m => m.Version < FirstRelease)
+            ? "The cluster has a new id, and its members are too old to accept existing profiles. Upgrade "
+                + "them with Update-KvCluster, or give other computers a new profile from Export-KvProfile."
+            : $"The cluster has a new id. Existing profiles keep working with clients of Kv {FirstRelease} "
+                + "or later, as long as the cluster key and at least one address are the same.";
+    }
+
+    /// <summary>The cluster in this computer's profile is replaced if its members were found to be down, or
+    /// if its machines have lost all data.</summary>
+    private static bool IsProfileReplaced(ClusterFacts facts) =>
+        facts.Local.Members.Intersect(facts.Voters).Any()
+        || (facts.Machines.All(m => m.Data.ClusterId is null)
+            && facts.Machines.Any(m => facts.Local.Endpoints.Contains(m.Endpoint)));
+}
