@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Kv.Node.Net;
 using System.Text.RegularExpressions;
 
 namespace Kv.Node.Options;
@@ -89,9 +88,10 @@ internal static partial class FlagValue
     /// <exception cref="FormatException">An id is not hexadecimal.</exception>
     public static IReadOnlyList<ulong> ClusterIds(string text) =>
     [
-        .. List(text).Select(item => ExpectedCluster.TryParse(item, out var id)
-            ? id
-            : throw new FormatException("expected hexadecimal cluster ids, separated by commas")),
+        .. List(text).Select(item =>
+            ulong.TryParse(item, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id)
+                ? id
+                : throw new FormatException("expected hexadecimal cluster ids, separated by commas")),
     ];
 
     /// <summary>Parses the host names and addresses of a certificate. Names may start with <c>*.</c>.</summary>
