@@ -105,7 +105,8 @@ Describe 'A cluster with a bucket' {
         Assert-Cluster a b c
         ssh c 'test -d /var/lib/kvnode/data/old-*/member'
         (Select-String ^backup-to "$env:MACHINES/[abc]/etc/kvnode/kvnode.yaml").Line | Select-Object -Unique | Should -HaveCount 1
-        { Connect-KvCluster "$TestDrive/old.kvprofile" -Credential $root } | Should -Throw '*Export-KvProfile*'
+        $followed = Connect-KvCluster "$TestDrive/old.kvprofile" -Credential $root -NoDefault
+        $followed.HexClusterId | Should -Be (Get-KvClusterStatus).HexClusterId
     }
 
     It 'is updated through one machine under NOSPACE' {
