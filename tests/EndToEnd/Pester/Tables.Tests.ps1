@@ -47,6 +47,29 @@ Describe 'A table of <Width> columns' -ForEach @{ Width = 80 }, @{ Width = 120 }
     }
 }
 
+Describe 'The table <Type>' -ForEach @(
+    $views = ([xml] (Get-Content "$((Get-Module Kv).ModuleBase)/Kv.Format.ps1xml")).SelectNodes('//View[TableControl]')
+    foreach ($view in $views) {
+        # A restore does not raise the revision of users and roles.
+        $names = @($view.SelectNodes('.//PropertyName') | ForEach-Object InnerText) -match '(?<!Auth)Revision$'
+        if ($names) { @{ Type = $view.ViewSelectedBy.TypeName; Names = $names } }
+    }
+) {
+    It 'shows the large revisions of a restored cluster in full, also after small ones' {
+        $revisions = 5, 31795200000000, [long]::MaxValue
+        $lines = Get-Table 80 {
+            foreach ($revision in $revisions) {
+                $row = @{ PSTypeName = $Type; Key = 'k'; KeyText = 'services/orders/replicas'; ValueText = 'v' * 90 }
+                $Names | ForEach-Object { $row[$_] = $revision }
+                [pscustomobject] $row
+                # PowerShell fixes the widths of the columns after 300 ms.
+                if ($revision -eq 5) { Start-Sleep -Milliseconds 350; [pscustomobject] $row }
+            }
+        }
+        foreach ($revision in $revisions[1, 2]) { -split $lines -eq "$revision" | Should -HaveCount $Names.Count }
+    }
+}
+
 Describe 'Control characters' {
     BeforeAll {
         $escape = [char] 0x1b
