@@ -87,19 +87,16 @@ internal sealed partial class Machine
     }
 
     /// <summary>Moves the data of the stopped member. Returns its folder; empty if there was none.</summary>
-    public Task<string> SetAsideAsync(string name) => GetAsync<string>("SetAside", "Folder", new
-    {
-        name,
-        Facts.DataDirectory,
-        LogDirectory = Facts.Settings?["wal-dir"] is null ? null : Facts.LogDirectory,
-    });
+    public Task<string> SetAsideAsync(string name) =>
+        GetAsync<string>("SetAside", "Folder", new { name, Facts.DataDirectory, Facts.LogDirectory });
 
     /// <summary>Turns the stopped member into a new cluster, and returns the folder of its old
     /// data.</summary>
     public Task<string> SalvageAsync(string name, long bump) =>
         GetAsync<string>("Salvage", "Folder", new { name, bump, Facts.DataDirectory, Facts.LogDirectory });
 
-    public Task RemoveDataAsync() => session.RunAsync("RemoveData", new { Facts.DataDirectory });
+    public Task RemoveDataAsync() =>
+        session.RunAsync("RemoveData", new { Facts.DataDirectory, Facts.LogDirectory });
 
     public Task RemoveSettingsAsync(bool withBackupKey) =>
         session.RunAsync("RemoveSettings", new { withBackupKey });

@@ -109,6 +109,18 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
 
     public Task<string> ReadLogTailAsync() => GetAsync<string>("LogTail", "Text");
 
+    /// <summary>Returns the folders with data that was set aside.</summary>
+    public Task<string[]> ListOldDataAsync() =>
+        GetAsync<string[]>("ListOldData", "Paths", new { Facts.DataDirectory, Facts.LogDirectory });
+
+    /// <summary>Returns all files and folders with data, settings or keys.</summary>
+    public async Task<(string[] Paths, string[] BackupKeys)> ListRemainsAsync()
+    {
+        var with = new { Facts.DataDirectory, Facts.LogDirectory, Facts.BackupKeyFile };
+        var found = await session.RunAsync("ListRemains", with).ConfigureAwait(false);
+        return (found.Get<string[]>("Paths"), found.Get<string[]>("BackupKeys"));
+    }
+
     /// <summary>Reads all data of the stopped member.</summary>
     public async Task<DataFacts> ReadDataAsync()
     {

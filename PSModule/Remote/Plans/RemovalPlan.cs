@@ -64,7 +64,8 @@ internal static class RemovalPlan
         if (leaving is null)
         {
             warnings.Add($"{name} still has the data and the keys. If you no longer control it, run "
-                + "Update-KvClusterKey.");
+                + "Update-KvClusterKey. If it returns, repeat this command with a session to it, which "
+                + "deletes the keys and shows how to delete the data.");
         }
         else
         {
@@ -78,6 +79,7 @@ internal static class RemovalPlan
             steps.Add(new Step.Uninstall([leaving]));
             steps.Add(new Step.SetAside([leaving], "old-" + facts.Stamp));
             steps.Add(new Step.DeleteSettings(leaving, isKeySafe));
+            steps.Add(new Step.ShowRemains([leaving], KeepsCluster: false));
             action += ", uninstall the service, and set its data aside";
         }
 
@@ -114,7 +116,8 @@ internal static class RemovalPlan
         Step[] deletion = removesData ? [new Step.DeleteData(facts.Machines)] : [];
         var warning = $"The cluster stays installed on {others.Names()}. Uninstalled members count "
             + "toward its quorum until Remove-KvMachine removes them.";
-        return new(facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion])
+        var remains = new Step.ShowRemains(facts.Machines, KeepsCluster: !removesData);
+        return new(facts.Machines.Names(), action, [new Step.Uninstall(facts.Machines), .. deletion, remains])
         {
             Warnings = others.Count > 0 ? [warning] : [],
         };

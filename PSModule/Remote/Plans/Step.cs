@@ -63,6 +63,10 @@ internal abstract record Step
 
     internal sealed record DeleteData(MachineFacts[] Machines) : Step;
 
+    /// <summary>Shows the data and secrets that stay on machines without a service. If they keep the cluster,
+    /// they can be installed again.</summary>
+    internal sealed record ShowRemains(MachineFacts[] Machines, bool KeepsCluster) : Step;
+
     /// <summary>Checks that these machines form one cluster, and records it there and here.</summary>
     internal sealed record Complete(MachineFacts[] Machines, string[] Changed) : Step;
 }

@@ -13,6 +13,7 @@ internal sealed class Rollout(Fleet fleet)
 {
     private readonly IConsole _console = fleet.Console;
     private readonly MemberChanges _members = new(fleet);
+    private readonly Remains _remains = new(fleet);
     private string? _snapshot;
 
     /// <summary>The cluster after the plan; null if the plan leaves none.</summary>
@@ -31,6 +32,10 @@ internal sealed class Rollout(Fleet fleet)
 
         if (Cluster is not null)
         {
+            // The old data is the way back until the cluster works.
+            var moved = plan.Steps.OfType<Step.SetAside>().SelectMany(step => step.Machines)
+                .Concat(plan.Steps.OfType<Step.Salvage>().Select(step => step.Survivor));
+            _remains.ShowOldData([.. All.Where(machine => moved.Any(m => m.Index == machine.Index))]);
             Backup.WarnOfProblems();
         }
     }
@@ -119,6 +124,9 @@ internal sealed class Rollout(Fleet fleet)
                 _console.Begin("Deleting the data");
                 fleet.On(machines, machine => machine.RemoveDataAsync());
                 fleet.Record.Remove(machines.Select(m => m.Address));
+                break;
+            case Step.ShowRemains(var machines, var keepsCluster):
+                _remains.ShowAll(machines, keepsCluster);
                 break;
             case Step.Complete(var machines, var changed):
                 fleet.Machines.RemoveAll(machine => !machines.Any(m => m.Index == machine.Facts.Index));

@@ -27,7 +27,6 @@ function Step-Inspect {
     $identityFiles = @{}
     foreach ($file in Get-ChildItem -LiteralPath "$settings/identity" -File -ErrorAction Ignore) { $identityFiles[$file.Name] = [Convert]::ToBase64String((Read-Bytes $file.FullName)) }
     $package, $settingsHash = Read-Lines "$settings/installed"
-    $stored = Get-ChildItem -LiteralPath "$data/member" -Recurse -File -ErrorAction Ignore | Where-Object Extension -NotIn .wal, .tmp
     @{
         Service = Get-ServiceState
         ClusterId = Read-ClusterId $log
@@ -47,8 +46,8 @@ function Step-Inspect {
         Files = $files
         DataDirectory = $data
         LogDirectory = $log
-        HasData = [IO.Directory]::Exists($log) -and [IO.Directory]::GetFiles($log, '*.wal').Count
-        DataBytes = [long] ($stored | Measure-Object Length -Sum).Sum
+        HasData = Test-Log $log
+        DataBytes = Measure-Data $data
         MountPoints = @(Read-Lines /proc/mounts | ForEach-Object { $_.Split(' ')[1].Replace('\040', ' ') })
         DataSpace = Get-FreeSpace $data
         ProgramSpace = Get-FreeSpace $programs

@@ -1,4 +1,4 @@
-# Creates, backs up, restores and removes the cluster's data.
+# Creates, backs up and restores the cluster's data, and removes its settings.
 
 # Returns at once, so that the cmdlet can watch the services. The step Status reports a failure.
 function Step-Init {
@@ -86,45 +86,6 @@ function Step-RunAsService {
         Invoke-AsService (@('env'; $variables.Keys | ForEach-Object { "$_=$($variables[$_])" }) + $words) $With.IsProbe
     }
     finally { Remove-LentFiles }
-}
-
-# Moves the member's files to a subfolder, because their folder may be a mount point.
-function Step-SetAside {
-    $files = @(
-        if ($With.LogDirectory) { Get-ChildItem -LiteralPath $With.LogDirectory -File -ErrorAction Ignore }
-        Get-ChildItem -LiteralPath $With.DataDirectory -Force -ErrorAction Ignore | Where-Object Name -Match '^member$|\.unfinished$')
-    $folder = ''
-    foreach ($file in $files) {
-        $parent = [IO.Path]::GetDirectoryName($file.FullName)
-        $folder = [IO.Directory]::CreateDirectory("$parent/$($With.Name)").FullName
-        Move-Item -LiteralPath $file.FullName -Destination $folder
-        Sync-Path $folder, $parent
-    }
-    @{ Folder = $folder }
-}
-
-# kvnode keeps the old files of each folder in a new subfolder. They are moved to where the step SetAside would put them.
-function Step-Salvage {
-    $member, $folder = [IO.Path]::GetFullPath("$($With.DataDirectory)/member"), "$($With.DataDirectory)/$($With.Name)"
-    $parents = @([IO.Directory]::GetDirectories($member)) + [IO.Path]::GetFullPath($With.LogDirectory) | Select-Object -Unique
-    $before = (Get-ChildItem -LiteralPath $parents -Directory).FullName
-    $null = Receive-Program (
-        Start-Tool salvage $With.DataDirectory "--wal-dir=$($With.LogDirectory)" --force-new-cluster "--bump-revision=$($With.Bump)")
-    $null = [IO.Directory]::CreateDirectory("$folder/member")
-    foreach ($kept in Get-ChildItem -LiteralPath $parents -Directory | Where-Object FullName -NotIn $before) {
-        $parent = $kept.Parent
-        $kept.MoveTo($(if ($parent.Parent.FullName -eq $member) { "$folder/member/$($parent.Name)" } else { "$($parent.FullName)/$($With.Name)" }))
-    }
-    # These describe the backup of the old cluster.
-    Get-ChildItem -LiteralPath $member -File -Filter backup* | Move-Item -Destination "$folder/member"
-    @{ Folder = $folder }
-}
-
-function Step-RemoveData {
-    # The folder may be a mount point, and only the default one belongs entirely to the node.
-    $pattern = if ([IO.Path]::GetFullPath($With.DataDirectory) -eq [IO.Path]::Combine($state, 'data')) { '.' } else { '^(member|old-\d{8}-\d{6})$' }
-    Get-ChildItem -LiteralPath $With.DataDirectory -Force -ErrorAction Ignore | Where-Object Name -Match $pattern | Remove-Item -Recurse -Force
-    Step-RemoveSettings
 }
 
 # The settings go last, because they name the cluster for a repeated run. The key of a backup may be its last copy.

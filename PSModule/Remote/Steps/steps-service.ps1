@@ -84,19 +84,6 @@ function Step-Stop {
     if ($onWindows) { Stop-Service kvnode -Force } else { Invoke-Program systemctl stop kvnode.service }
 }
 
-# A member that starts without a quorum does not tell its cluster, but each segment of its log has the id at byte 16.
-function Read-ClusterId([string] $Folder) {
-    if (-not [IO.Directory]::Exists($Folder)) { return }
-    foreach ($path in [IO.Directory]::GetFiles($Folder, '*.wal')) {
-        # The node may have just deleted the segment.
-        try { $reader = [IO.BinaryReader]::new([IO.File]::Open($path, 'Open', 'Read', 'ReadWrite, Delete')) } catch [IO.IOException] { continue }
-        try { $header = $reader.ReadBytes(24) } finally { $reader.Dispose() }
-        if ($header.Length -eq 24 -and [Text.Encoding]::ASCII.GetString($header, 0, 5) -ceq 'kvwal') {
-            return [BitConverter]::ToUInt64($header, 16).ToString('x')
-        }
-    }
-}
-
 function Step-Status {
     if ($KvSetup.Init.Process.HasExited) { $null = Receive-Program $KvSetup.Init }
     @{ Service = Get-ServiceState; ClusterId = Read-ClusterId $With.LogDirectory }

@@ -232,11 +232,13 @@ Describe 'A cluster that runs for years' {
 
     It 'removes running machines, also the leader' {
         Move-KvLeader a
-        $null = Remove-KvMachine years (Get-Machine a b d) a @sudo
+        $null = Remove-KvMachine years (Get-Machine a b d) a @sudo -InformationVariable told
         $null = Remove-KvMachine years (Get-Machine b d) b @sudo | Connect-KvCluster -Credential $root
         Assert-Cluster d
         "$env:MACHINES/[ab]/etc/kvnode/kv.key" | Should -Not -Exist
         Get-Item "$env:MACHINES/a/var/lib/kvnode/data/old-*/member" | Should -HaveCount 3
+        ssh a ("$($told -like '*data or secrets remain*')" -split "`n")[1]
+        "$env:MACHINES/a/var/lib/kvnode/data/old-*" | Should -Not -Exist
     }
 
     It 'is restored from a snapshot on this computer' {
