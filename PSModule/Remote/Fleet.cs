@@ -43,9 +43,6 @@ internal sealed class Fleet(string name, IConsole console, TimeSpan timeout) : I
     /// <summary>Well below the 10 MB that remoting endpoints accept by default.</summary>
     private const int PartBytes = 2 << 20;
 
-    /// <summary>How long a problem may last, as during an election, before it counts as a failure.</summary>
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(20);
-
     private readonly Dictionary<string, ClusterAccess> _accessByKey = [];
 
     public string Name => name;
@@ -54,6 +51,9 @@ internal sealed class Fleet(string name, IConsole console, TimeSpan timeout) : I
 
     /// <summary>The time limit for each step.</summary>
     public TimeSpan Timeout => timeout;
+
+    /// <summary>How long a problem may last, as during an election, before it counts as a failure.</summary>
+    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(20);
 
     public ClusterRecord Record { get; } = new(name);
 

@@ -10,7 +10,7 @@ namespace Kv.PowerShell.Remote;
 
 /// <summary>The steps that only read a machine, or change its temporary files. The scripts are in
 /// Steps.</summary>
-internal sealed partial class Machine(MachineSession session, MachineFacts facts)
+internal sealed partial class Machine(IMachineSession session, MachineFacts facts)
 {
     private static readonly int ConnectMilliseconds = (int)NetworkChecks.ConnectTimeout.TotalMilliseconds;
 
@@ -28,7 +28,7 @@ internal sealed partial class Machine(MachineSession session, MachineFacts facts
     /// <summary>Gets the rights of an administrator, and reads the settings, whose host takes precedence.
     /// Unless it is read-only, it also locks and inspects the machine.</summary>
     public static async Task<Machine> OpenAsync(
-        MachineSession session, int index, string host, byte[]? sudoLine, bool isReadOnly)
+        IMachineSession session, int index, string host, byte[]? sudoLine, bool isReadOnly)
     {
         var opened = await session.RunAsync("Open", new { sudoLine, isReadOnly }).ConfigureAwait(false);
         var settings = opened.FindSettings("Settings");

@@ -16,7 +16,16 @@ using Shell = System.Management.Automation.PowerShell;
 
 namespace Kv.PowerShell.Remote;
 
+/// <summary>Runs steps on one machine. Tests of rollouts replace it.</summary>
+internal interface IMachineSession
+{
+    string Name { get; }
+
+    Task<StepResult> RunAsync(string step, object? with = null);
+}
+
 internal sealed class MachineSession(PSSession session, TimeSpan timeout, CancellationToken stop)
+    : IMachineSession
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(20);
 
@@ -112,7 +121,8 @@ internal sealed class StepResult(Hashtable values)
     public T? Find<T>(string name)
         where T : class => KvValue.Plain(values[name]) as T;
 
-    public T Get<T>(string name) => LanguagePrimitives.ConvertTo<T>(KvValue.Plain(values[name]));
+    public T Get<T>(string name) =>
+        values[name] is T typed ? typed : LanguagePrimitives.ConvertTo<T>(KvValue.Plain(values[name]));
 
     public SettingsText? FindSettings(string name) =>
         Find<byte[]>(name) is { } bytes ? SettingsText.FromBytes(bytes) : null;
