@@ -8,6 +8,7 @@ using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
+using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Commands;
 
@@ -26,6 +27,9 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>The flags that identify a node and its cluster.</summary>
     private static readonly string[] Kept =
         ["--name", "--data-dir", "--initial-cluster-token", "--initial-advertise-peer-urls"];
+
+    /// <summary>Earlier releases of kvnode do not start with the flag --replaces-clusters.</summary>
+    private static readonly Version FirstWithSuccessors = new(0, 6, 0);
 
     private readonly List<KvNode> _nodes = [];
 
@@ -195,8 +199,16 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         if (ShouldProcess(node.Name, $"Restore {Source} into {node.DataDirectory}"))
         {
             var cluster = LocalCluster.Open(node.ClusterPath);
-            Restore(node.DataDirectory, [.. NodeArguments(node), "--initial-cluster", cluster.MembersAfterRestore(_nodes)]);
+            var previous = NodeLog.LastClusterId(node.LogPath);
+            var report = Restore(
+                node.DataDirectory,
+                [.. NodeArguments(node), "--initial-cluster", cluster.MembersAfterRestore(_nodes)]);
             LocalCluster.ClearState(node);
+            if (previous is not null && NodeLog.ClusterIdIn(report) is { } next && next != previous)
+            {
+                KeepProfiles(cluster, previous, next);
+            }
+
             if (BackupTo is not null)
             {
                 cluster.ChangeBackup(BackupAddress(BackupTo));
@@ -206,6 +218,22 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             {
                 WriteObject(ClusterStore.Refresh(node));
             }
+        }
+    }
+
+    /// <summary>Makes the restored cluster the successor of the one that ran on the same nodes.</summary>
+    private void KeepProfiles(LocalCluster cluster, string previous, string next)
+    {
+        var version = RunProgram("Checking the release of kvnode", KvErrorId.RestoreFailed, ["--version"]);
+        if (ProgramPackage.VersionIn(version) >= FirstWithSuccessors)
+        {
+            cluster.ChangeId(previous, next);
+        }
+        else
+        {
+            WriteWarning(
+                "The cluster has a new id, and this kvnode is too old to accept existing profiles. "
+                + "Run Export-KvProfile again.");
         }
     }
 
@@ -236,7 +264,8 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         return arguments;
     }
 
-    private void Restore(string directory, IEnumerable<string> identity)
+    /// <summary>Returns the report of kvnode.</summary>
+    private string Restore(string directory, IEnumerable<string> identity)
     {
         var source = From is null ? FullPath(Path) : BackupAddress(From);
         string[] selection = From is null
@@ -261,6 +290,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             var report = RunProgram($"Restoring {source} to {directory}", KvErrorId.RestoreFailed, arguments).Trim();
             aside = null;
             WriteInformation(new HostInformationMessage { Message = report }, ["PSHOST"]);
+            return report;
         }
         finally
         {

@@ -45,6 +45,10 @@ internal sealed class ClusterFile
     [JsonProperty("autoCompactionRetention", DefaultValueHandling = DefaultValueHandling.Ignore)]
     public string? Retention { get; set; }
 
+    /// <summary>The ids that the cluster had before restores, oldest first; null for none.</summary>
+    [JsonProperty("replacesClusters", DefaultValueHandling = DefaultValueHandling.Ignore)]
+    public string[]? ReplacesClusters { get; set; }
+
     [JsonProperty("nodes")]
     public List<ClusterFileNode> Nodes { get; set; } = [];
 

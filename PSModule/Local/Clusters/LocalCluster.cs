@@ -119,6 +119,14 @@ internal sealed class LocalCluster
         _file.Write(Folder);
     }
 
+    /// <summary>Records that a restore has changed the cluster's id, so that profiles keep working. An
+    /// earlier id can return, because the same settings give a snapshot the same id.</summary>
+    public void ChangeId(string previous, string next)
+    {
+        _file.ReplacesClusters = [.. (_file.ReplacesClusters ?? []).Union([previous]).Except([next])];
+        _file.Write(Folder);
+    }
+
     private static string RemovedPath(string folder, string node) => Path.Combine(folder, node + ".removed");
 
     private string Peers(Func<ClusterFileNode, bool> filter) =>
@@ -180,6 +188,7 @@ internal sealed class LocalCluster
         Certificates = Certificates,
         Discovery = _file.Discovery,
         BackupTo = _file.BackupTo,
+        ReplacesClusters = _file.ReplacesClusters ?? [],
         Retention = _file.Retention,
     };
 }

@@ -4,6 +4,7 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Kv.PowerShell.Local;
 
@@ -14,6 +15,9 @@ internal sealed class NodeLog
     private const string RemovalMark = "has been removed from the cluster, shutting down";
     private const int TailLines = 20;
     private const int TailBytes = 16 * 1024;
+
+    private static readonly Regex Identity =
+        new("member [0-9a-f]+ (?:of|of new|joins) cluster ([0-9a-f]+)", RegexOptions.CultureInvariant);
 
     private readonly string _path;
     private readonly Queue<string> _tail = new();
@@ -53,6 +57,30 @@ internal sealed class NodeLog
             // An unreadable log must not keep the node from being listed.
             return false;
         }
+    }
+
+    /// <summary>Returns the cluster's id in a log line or in the report of a restore, or null.</summary>
+    public static string? ClusterIdIn(string text) =>
+        Identity.Match(text) is { Success: true } match ? match.Groups[1].Value : null;
+
+    /// <summary>Returns the cluster's id at the node's last start, or null if it has never run. The log
+    /// still has the id if the data is damaged or lost.</summary>
+    public static string? LastClusterId(string path)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        using var lines = new StreamReader(
+            new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        string? id = null;
+        while (lines.ReadLine() is { } line)
+        {
+            id = ClusterIdIn(line) ?? id;
+        }
+
+        return id;
     }
 
     /// <summary>Reads the lines written since the last call.</summary>

@@ -39,6 +39,9 @@ internal sealed class NodeSettings
     /// <summary>The destination of the cluster's backups; empty for none.</summary>
     public string BackupTo { get; init; } = string.Empty;
 
+    /// <summary>The ids that the cluster had before restores, oldest first.</summary>
+    public string[] ReplacesClusters { get; init; } = [];
+
     /// <summary>The history to keep; null for all.</summary>
     public string? Retention { get; init; }
 
@@ -74,6 +77,7 @@ internal sealed class NodeSettings
         new("listen-peer-urls", ListenPeerUrl),
         new("initial-advertise-peer-urls", AdvertisePeerUrl),
         .. Cluster(),
+        .. Predecessors(),
         .. Backup(),
         .. Tls(),
         .. Compaction(),
@@ -87,6 +91,9 @@ internal sealed class NodeSettings
             new("initial-cluster-state", Joins ? "existing" : "new"),
             new("initial-cluster-token", Token),
         ];
+
+    private IEnumerable<KeyValuePair<string, string>> Predecessors() =>
+        ReplacesClusters.Length > 0 ? [new("replaces-clusters", string.Join(",", ReplacesClusters))] : [];
 
     private IEnumerable<KeyValuePair<string, string>> Backup() => BackupTo.Length > 0 ? [new("backup-to", BackupTo)] : [];
 
