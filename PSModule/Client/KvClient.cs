@@ -21,6 +21,7 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 {
     public const string StatusPath = "/v3/maintenance/status";
 
+    private const string MemberListPath = "/v3/cluster/member/list";
     private const string SecretPaths = "/v3/auth/";
 
     private static readonly Regex ShownValue = new("\"value\":\"[^\"]+\"", RegexOptions.CultureInvariant);
@@ -29,7 +30,9 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 
     public KvHttp Http { get; } = new(options);
 
-    public KvEndpoints Endpoints { get; } = new(options.Endpoints);
+    public KvEndpoints Endpoints => Http.Endpoints;
+
+    public ClusterTracker Cluster => Http.Cluster;
 
     public Failover Failover => field ??= new(Options, Http, Endpoints);
 
@@ -61,11 +64,45 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     public Task<TxnResponse> ReadTxnAsync(RequestOp[] reads, KvCall call) =>
         SendAsync<TxnResponse>("/v3/kv/txn", new TxnRequest { Success = reads }, true, call);
 
-    public Task<MemberListResponse> MemberListAsync(KvCall call) =>
-        SendAsync<MemberListResponse>("/v3/cluster/member/list", EmptyRequest.Instance, true, call);
+    /// <summary>Lists the members, and brings the endpoints up to date.</summary>
+    public async Task<MemberListResponse> MemberListAsync(KvCall call)
+    {
+        var list = await SendAsync<MemberListResponse>(MemberListPath, EmptyRequest.Instance, true, call)
+            .ConfigureAwait(false);
+        if (list.Header?.ClusterId == Cluster.Id)
+        {
+            NoteMembers(list.Members);
+        }
+
+        return list;
+    }
+
+    /// <summary>Lists the members at an endpoint that has just responded. Returns null if that fails, because
+    /// the connection also works with outdated endpoints.</summary>
+    public async Task<Member[]?> FindMembersAsync(KvEndpoint endpoint, KvCall call)
+    {
+        try
+        {
+            var brief = call.Timeout < Options.ConnectTimeout ? call : call.Within(Options.ConnectTimeout);
+            var list = await SendToAsync<MemberListResponse>(
+                endpoint, MemberListPath, EmptyRequest.Instance, brief).ConfigureAwait(false);
+            return list.Header?.ClusterId == Cluster.Id ? list.Members : null;
+        }
+        catch (KvException)
+        {
+            // The request has reported its failure on the verbose stream.
+            return null;
+        }
+    }
+
+    /// <summary>Brings the endpoints up to date. Those of a connection without a profile are the user's
+    /// choice, and change only after a restore.</summary>
+    public void NoteMembers(Member[] members) =>
+        Endpoints.Update(members, Cluster.HasProfile || Cluster.HasMoved);
 
     public Task<MemberListResponse> CurrentMembersAsync(KvCall call) =>
-        SendAsync<MemberListResponse>("/v3/cluster/member/list", new MemberListRequest { Linearizable = true }, true, call);
+        SendAsync<MemberListResponse>(
+            MemberListPath, new MemberListRequest { Linearizable = true }, true, call);
 
     public Task<MemberAddResponse> MemberAddAsync(MemberAddRequest request, KvCall call) =>
         SendAsync<MemberAddResponse>("/v3/cluster/member/add", request, false, call);
@@ -229,6 +266,14 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
                     Endpoints.Prefer(endpoint);
                 }
 
+                Cluster.Observe(response.Header);
+                if (Cluster.TakeChange()
+                    && await FindMembersAsync(endpoint, call.Within(deadline.Left)).ConfigureAwait(false)
+                        is { } members)
+                {
+                    NoteMembers(members);
+                }
+
                 return response;
             }
             catch (KvException failure) when (MayTryNext(failure, isRepeatable, untried.Count))
@@ -308,6 +353,11 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
             return KvLogin.WithoutToken(problem);
         }
 
+        if (failures.TrueForAll(ClusterMismatch.Is))
+        {
+            return ClusterMismatch.Everywhere(Cluster.Id, failures);
+        }
+
         var last = failures[failures.Count - 1];
         if (failures.Find(static f => f.IsSlow) is { } slow)
         {
@@ -336,49 +386,6 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
 
     private static string Join(List<KvException> failures) =>
         $"No endpoint could be used: {string.Join("; ", failures.Select(static f => f.Message))}.";
-}
-
-/// <summary>The endpoints of a connection in the order to try them: the last one that worked comes first.</summary>
-internal sealed class KvEndpoints(IReadOnlyList<KvEndpoint> all)
-{
-    private volatile int _preferred;
-
-    public int Count => all.Count;
-
-    public KvEndpoint Preferred => all[_preferred];
-
-    public KvEndpoint[] InOrder()
-    {
-        var first = _preferred;
-        var order = new KvEndpoint[all.Count];
-        for (var i = 0; i < order.Length; i++)
-        {
-            order[i] = all[(first + i) % order.Length];
-        }
-
-        return order;
-    }
-
-    public void Prefer(KvEndpoint endpoint)
-    {
-        for (var i = 0; i < all.Count; i++)
-        {
-            if (ReferenceEquals(all[i], endpoint))
-            {
-                _preferred = i;
-                return;
-            }
-        }
-    }
-
-    /// <summary>Moves on to the next endpoint if this one is first.</summary>
-    public void Avoid(KvEndpoint endpoint)
-    {
-        if (ReferenceEquals(Preferred, endpoint))
-        {
-            _preferred = (_preferred + 1) % all.Count;
-        }
-    }
 }
 
 /// <summary>A time limit shared by several attempts, so that one endpoint that does not respond leaves time for the

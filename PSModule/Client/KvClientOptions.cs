@@ -15,6 +15,9 @@ internal sealed class KvClientOptions
 {
     public IReadOnlyList<KvEndpoint> Endpoints { get; init; } = [];
 
+    /// <summary>The cluster's id in the connection's profile, or null.</summary>
+    public ulong? ClusterId { get; init; }
+
     /// <summary>The time limit for one connection attempt.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 

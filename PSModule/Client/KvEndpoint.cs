@@ -16,6 +16,7 @@ internal sealed class KvEndpoint(Uri uri)
     private static readonly Regex HasPort = new(@":\d+$", RegexOptions.CultureInvariant);
 
     private volatile bool _proven;
+    private volatile bool _needsCheck;
     private volatile Stopwatch? _sinceResponse;
 
     public Uri Uri { get; } = uri;
@@ -39,9 +40,13 @@ internal sealed class KvEndpoint(Uri uri)
     /// <summary>The time since the last response.</summary>
     public TimeSpan Silence => _sinceResponse?.Elapsed ?? TimeSpan.MaxValue;
 
-    /// <summary>The cluster id that the endpoint must report before its first use; null once it
-    /// has.</summary>
-    public ulong? ExpectedCluster { get; set; }
+    /// <summary>True if the endpoint must show that it belongs to the connection's cluster before its next
+    /// use.</summary>
+    public bool NeedsCheck
+    {
+        get => _needsCheck;
+        set => _needsCheck = value;
+    }
 
     /// <summary>Lets concurrent requests share one login.</summary>
     public SemaphoreSlim LoginGate { get; } = new(1, 1);

@@ -1,9 +1,10 @@
-// HTTP requests to one endpoint, without retries: checks the connection, logs in, sends a JSON body, and returns the parsed
-// response or throws the error.
+// HTTP requests to one endpoint: checks the connection, logs in, sends a JSON body, and returns the parsed
+// response or throws the error. A request is repeated only if a member has refused it before it ran.
 
 using System;
 using System.Diagnostics;
 using System.IO;
+using System.Linq;
 using System.Management.Automation;
 using System.Net;
 using System.Net.Http;
@@ -12,6 +13,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using Kv.Node.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
@@ -24,6 +26,10 @@ internal sealed class KvHttp : IDisposable
     private const int CopyBytes = 64 * 1024;
     private const int ShownBodyLength = 200;
 
+    /// <summary>The connections that one request may open to find its cluster behind load balancers. The
+    /// endpoints share this number.</summary>
+    private const int SearchConnectionsMax = 16;
+
     private readonly KvClientOptions _options;
 
     public KvHttp(KvClientOptions options)
@@ -31,7 +37,13 @@ internal sealed class KvHttp : IDisposable
         _options = options;
         Login = new KvLogin(options, this);
         Connections = new HttpConnections(options);
+        Endpoints = new KvEndpoints(options.Endpoints);
+        Cluster = new ClusterTracker(options.ClusterId);
     }
+
+    public KvEndpoints Endpoints { get; }
+
+    public ClusterTracker Cluster { get; }
 
     public HttpConnections Connections { get; }
 
@@ -57,7 +69,7 @@ internal sealed class KvHttp : IDisposable
         KvEndpoint endpoint, string path, byte[] body, Action<string> note, CancellationToken limit, CancellationToken stop) =>
         UseAsync(
             endpoint,
-            login => Connections.UseAsync(client => SendAsync(client, endpoint, path, body, login, limit)),
+            login => InClusterAsync(endpoint, pool => SendAsync(pool, endpoint, path, body, login, limit)),
             note,
             limit,
             stop);
@@ -68,7 +80,7 @@ internal sealed class KvHttp : IDisposable
     public Task<bool> PrepareWriteAsync(
         KvEndpoint endpoint, Action<string> note, CancellationToken limit, CancellationToken stop)
     {
-        var needsCheck = _options.Endpoints.Count > 1
+        var needsCheck = Endpoints.Count > 1
             && (!endpoint.Proven || endpoint.Silence > _options.FailoverTimeout);
         return UseAsync(endpoint, _ => CheckAsync(), note, limit, stop);
 
@@ -87,6 +99,27 @@ internal sealed class KvHttp : IDisposable
     public Task<T> GetWithLoginAsync<T>(KvEndpoint endpoint, string path, Action<string> note, CancellationToken limit, CancellationToken stop)
         where T : class =>
         UseAsync(endpoint, login => RequestAsync<T>(endpoint, path, null, login, null, limit), note, limit, stop);
+
+    /// <summary>Makes a call that needs no login, so that a successor can redirect the connection. Returns
+    /// the header of the response, or null if the call fails.</summary>
+    public async Task<ResponseHeader?> IdentifyAsync(
+        KvEndpoint endpoint, TimeSpan timeout, CancellationToken stop)
+    {
+        using var limit = new KvDeadline(timeout, stop).Slice(1);
+        var body = GatewayJson.Write(EmptyRequest.Instance);
+        try
+        {
+            var response = await GuardAsync(
+                endpoint,
+                () => RequestAsync<PlainResponse>(endpoint, "/v3/auth/status", body, null, null, limit.Token),
+                stop).ConfigureAwait(false);
+            return response.Header;
+        }
+        catch (KvException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Gets the response for a path, regardless of the HTTP status.</summary>
     public Task<(int Status, string Text)> GetAsync(
@@ -179,10 +212,39 @@ internal sealed class KvHttp : IDisposable
             },
             stop);
 
-    /// <summary>Checks an endpoint that did not respond when the connection was opened.</summary>
+    /// <summary>Follows a successor's redirect. After any other refusal of the cluster's id, tries new
+    /// connections, because a load balancer may also lead to the right cluster.</summary>
+    private async Task<T> InClusterAsync<T>(KvEndpoint endpoint, Func<HttpPool, Task<T>> send)
+    {
+        var refusals = 0;
+        while (true)
+        {
+            try
+            {
+                return await Connections.UseAsync(send).ConfigureAwait(false);
+            }
+            catch (KvException refusal) when (ExpectedCluster.IsRefusal(refusal.Message))
+            {
+                if (Cluster.Follow(refusal.Message, Endpoints.InOrder().Where(other => other != endpoint)))
+                {
+                    continue;
+                }
+
+                if (++refusals * Math.Max(1, Endpoints.Count) >= SearchConnectionsMax)
+                {
+                    throw ClusterMismatch.Refused(endpoint, refusal);
+                }
+
+                Connections.Replace();
+            }
+        }
+    }
+
+    /// <summary>Checks the cluster's id at an endpoint once, for connections without a profile and for
+    /// members that ignore the header.</summary>
     private async Task CheckClusterAsync(KvEndpoint endpoint, Action<string> note, CancellationToken limit)
     {
-        if (endpoint.ExpectedCluster is not { } expected)
+        if (!endpoint.NeedsCheck)
         {
             return;
         }
@@ -193,19 +255,10 @@ internal sealed class KvHttp : IDisposable
             login => RequestAsync<StatusResponse>(endpoint, KvClient.StatusPath, body, login, null, limit),
             note,
             limit).ConfigureAwait(false);
-        if (status.Header?.ClusterId != expected)
+        if (!Cluster.Admit(endpoint, status))
         {
-            throw new KvConnectionException(
-                KvErrorId.ClusterMismatch,
-                ErrorCategory.InvalidData,
-                $"{endpoint.Text} belongs to another cluster")
-            {
-                Endpoint = endpoint.Text,
-                NotSent = true,
-            };
+            throw ClusterMismatch.Found(endpoint, status.Header?.ClusterId, Cluster.Id);
         }
-
-        endpoint.ExpectedCluster = null;
     }
 
     /// <summary>Checks that the endpoint accepts connections, unless this is already known.</summary>
@@ -224,7 +277,7 @@ internal sealed class KvHttp : IDisposable
         KvEndpoint endpoint, string path, byte[]? body, string? login, TimeSpan? resendAfter, CancellationToken token)
         where T : class
     {
-        using var text = await Connections.UseAsync(async client =>
+        using var text = await InClusterAsync(endpoint, async client =>
         {
             using var response = await HttpConnections.RaceAsync(end => SendAsync(client, endpoint, path, body, login, end), resendAfter, token).ConfigureAwait(false);
             return await ReadAsync(response, token).ConfigureAwait(false);
@@ -266,7 +319,7 @@ internal sealed class KvHttp : IDisposable
     }
 
     /// <summary>Returns when the headers have arrived.</summary>
-    private static async Task<HttpResponseMessage> SendAsync(
+    private async Task<HttpResponseMessage> SendAsync(
         HttpPool client,
         KvEndpoint endpoint,
         string path,
@@ -284,6 +337,11 @@ internal sealed class KvHttp : IDisposable
         else if (client.Proof is not null && endpoint.Uri.Scheme == "https")
         {
             request.Headers.Add(CertificateProof.Header, client.Proof);
+        }
+
+        if (Cluster.HeaderValue is { } clusterId)
+        {
+            request.Headers.Add(ExpectedCluster.Header, clusterId);
         }
 
         if (path == WatchSource.Path)

@@ -13,7 +13,7 @@ public static class KvErrorId
     /// <summary>An endpoint is not a valid URL.</summary>
     public const string EndpointInvalid = "KvEndpointInvalid";
 
-    /// <summary>The endpoints belong to different clusters.</summary>
+    /// <summary>The endpoints belong to different clusters, or none leads to the profile's cluster.</summary>
     public const string ClusterMismatch = "KvClusterMismatch";
 
     /// <summary>The contacted member has no leader.</summary>

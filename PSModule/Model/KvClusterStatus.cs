@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Kv.Node.Net;
 
 namespace Kv.PowerShell.Model;
 
@@ -10,6 +11,8 @@ public sealed class KvClusterStatus : KvClusterItem
     internal KvClusterStatus(KvConnection connection, KvMember[] members, KvAlarm[] alarms)
     {
         HexClusterId = connection.HexClusterId;
+        ReplacedCluster =
+            [.. members.SelectMany(static m => m.ReplacedClusters).Distinct().Select(ExpectedCluster.Format)];
         (Endpoint, CACertificateFile) = (connection.Endpoint, connection.CACertificateFile);
         Source = connection;
         Member = members;
@@ -35,6 +38,10 @@ public sealed class KvClusterStatus : KvClusterItem
 
     /// <summary>The id of the cluster in hexadecimal.</summary>
     public string HexClusterId { get; }
+
+    /// <summary>The ids that the cluster had before restores and repairs, in hexadecimal and oldest first.
+    /// Profiles with these ids keep working.</summary>
+    public string[] ReplacedCluster { get; }
 
     /// <summary>The endpoints through which the status was read.</summary>
     public string[] Endpoint { get; }

@@ -14,23 +14,23 @@ public sealed class KvConnection : IDisposable
     private static int _lastId;
     private readonly KvClient _client;
     private volatile bool _isClosed;
-    private volatile string[]? _memberUrls;
+    private volatile MemberUrls? _members;
 
-    internal KvConnection(KvClient client, ulong clusterId, string? serverVersion)
+    internal KvConnection(KvClient client, string? serverVersion)
     {
         _client = client;
         Id = Interlocked.Increment(ref _lastId);
-        ClusterId = clusterId;
+        FirstHexClusterId = HexClusterId;
         ServerVersion = serverVersion;
-        Endpoint = Array.ConvertAll(client.Endpoints.InOrder(), static e => e.Text);
         ConnectedAt = DateTime.Now;
     }
 
     /// <summary>A number that is unique in this process.</summary>
     public int Id { get; }
 
-    /// <summary>The endpoints in their original order.</summary>
-    public string[] Endpoint { get; }
+    /// <summary>The endpoints in their original order. With a profile, or after a restore, they follow the
+    /// changes of the members.</summary>
+    public string[] Endpoint => _client.Endpoints.Listed;
 
     /// <summary>The file with the certificate authorities that the connection trusts, or null.</summary>
     public string? CACertificateFile => _client.Options.AuthorityFile;
@@ -41,8 +41,8 @@ public sealed class KvConnection : IDisposable
     /// <summary>The name of the local cluster or of the profile, or null. -Connection accepts it.</summary>
     public string? ClusterName { get; internal set; }
 
-    /// <summary>The id of the cluster.</summary>
-    public ulong ClusterId { get; internal set; }
+    /// <summary>The id of the cluster. After a restore, it changes with the next call.</summary>
+    public ulong ClusterId => _client.Cluster.Id;
 
     /// <summary>The id of the cluster in hexadecimal, as etcdctl shows it.</summary>
     public string HexClusterId => ClusterId.ToString("x", CultureInfo.InvariantCulture);
@@ -64,6 +64,12 @@ public sealed class KvConnection : IDisposable
 
     internal KvClient Client => _client;
 
+    /// <summary>The id at the time of connecting. Paths contain it, so it does not change with a
+    /// restore.</summary>
+    internal string FirstHexClusterId { get; }
+
+    private string[] Urls => _client.Endpoints.Urls;
+
     private string? Login => UserName ?? _client.Options.ClientIdentity?.Certificate.Subject;
 
     /// <summary>Closes the connection. Requests in progress fail.</summary>
@@ -83,11 +89,19 @@ public sealed class KvConnection : IDisposable
     /// <summary>The id alone proves nothing: all single nodes with default settings have the same.</summary>
     internal bool HasSameCluster(KvConnection other) =>
         other == this
-        || (other.ClusterId == ClusterId && (Overlap(Endpoint, other.Endpoint) || Lists(other) || other.Lists(this)));
+        || (HasSameId(other) && (Overlap(Urls, other.Urls) || Lists(other) || other.Lists(this)));
+
+    /// <summary>True if the ids are equal, or differ only because one connection has not noticed a
+    /// restore.</summary>
+    internal bool HasSameId(KvConnection other) =>
+        other.ClusterId == ClusterId
+        || (_client.Cluster.IsOrWas(other.ClusterId) && other.HasLeftItsCluster())
+        || (other._client.Cluster.IsOrWas(ClusterId) && HasLeftItsCluster());
 
     /// <summary>True if both connect the same user to the same endpoints.</summary>
     internal bool Repeats(KvConnection other) =>
-        (other.ClusterId, other.ClusterName, other.Login) == (ClusterId, ClusterName, Login)
+        (other.ClusterName, other.Login) == (ClusterName, Login)
+        && (_client.Cluster.IsOrWas(other.ClusterId) || other._client.Cluster.IsOrWas(ClusterId))
         && new HashSet<string>(Endpoint).SetEquals(other.Endpoint);
 
     private static bool Overlap(string[] urls, string[] others)
@@ -97,24 +111,34 @@ public sealed class KvConnection : IDisposable
         static string Address(string url) => url.Replace("//localhost:", "//127.0.0.1:");
     }
 
+    /// <summary>False if the connection may still lead to a revived old cluster, which must not be confused
+    /// with its successor.</summary>
+    private bool HasLeftItsCluster()
+    {
+        var before = ClusterId;
+        return !IsOpen || (ReadMembers() is not null && ClusterId != before);
+    }
+
     /// <summary>True if the cluster's members have endpoints of both connections. False if it cannot be
     /// determined.</summary>
-    private bool Lists(KvConnection other)
+    private bool Lists(KvConnection other) =>
+        (_members?.ClusterId != ClusterId && IsOpen ? ReadMembers() : _members) is { Urls: var urls }
+        && Overlap(urls, Urls)
+        && Overlap(urls, other.Urls);
+
+    private MemberUrls? ReadMembers()
     {
         try
         {
-            if (_memberUrls is null && IsOpen)
-            {
-                var call = new KvCall(OperationTimeout, CancellationToken.None);
-                var members = _client.MemberListAsync(call).GetAwaiter().GetResult().Members;
-                _memberUrls = [.. members.SelectMany(static member => member.ClientUrls ?? [])];
-            }
-
-            return _memberUrls is { } urls && Overlap(urls, Endpoint) && Overlap(urls, other.Endpoint);
+            var call = new KvCall(OperationTimeout, CancellationToken.None);
+            var members = _client.MemberListAsync(call).GetAwaiter().GetResult().Members;
+            return _members = new(ClusterId, [.. members.SelectMany(static m => m.ClientUrls ?? [])]);
         }
         catch (KvException)
         {
-            return false;
+            return null;
         }
     }
+
+    private sealed record MemberUrls(ulong ClusterId, string[] Urls);
 }

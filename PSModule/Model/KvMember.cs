@@ -95,6 +95,8 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
 
     internal string[] Warnings { get; set; } = [];
 
+    internal ulong[] ReplacedClusters { get; set; } = [];
+
     /// <inheritdoc/>
     public bool Equals(KvMember? other) => other is not null && Id == other.Id;
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Concurrent;
 using System.Linq;
 using System.Management.Automation;
+using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
@@ -18,7 +19,7 @@ internal static class ConnectionToken
 
     public static string Of(KvConnection connection)
     {
-        var token = FormattableString.Invariant($"{Start}{connection.Id}-{connection.HexClusterId}");
+        var token = FormattableString.Invariant($"{Start}{connection.Id}-{connection.FirstHexClusterId}");
         if (Known.TryAdd(token, new(connection)))
         {
             foreach (var unused in Known.Where(static entry => !entry.Value.IsAlive))
@@ -44,7 +45,7 @@ internal static class ConnectionToken
             { IsOpen: true } => origin,
             not null => KvSession.Current?.Connections().LastOrDefault(origin.HasSameCluster),
             _ when KvSession.Current?.Default is { } current
-                && (token.Length == 0 || token.Split('-').Last() == current.HexClusterId) => current,
+                && (token.Length == 0 || NamesClusterOf(token, current)) => current,
             _ => null,
         };
         return connection ?? throw new KvConnectionException(
@@ -56,4 +57,8 @@ internal static class ConnectionToken
             RecommendedAction = "Run Connect-KvCluster -Drive.",
         };
     }
+
+    private static bool NamesClusterOf(string token, KvConnection connection) =>
+        ExpectedCluster.TryParse(token.Split('-').Last(), out var id)
+        && connection.Client.Cluster.IsOrWas(id);
 }

@@ -105,6 +105,10 @@ internal sealed class StatusResponse : Response
     [JsonProperty("warnings")]
     public string[]? Warnings { get; set; }
 
+    /// <summary>The ids that the cluster had before restores and repairs, oldest first.</summary>
+    [JsonProperty("replacedClusters")]
+    public ulong[] ReplacedClusters { get; set; } = [];
+
     /// <summary>Null without errors, and from etcd and from Kv 0.5.0 and earlier.</summary>
     [JsonProperty("verdict")]
     public HealthVerdict? Verdict { get; set; }

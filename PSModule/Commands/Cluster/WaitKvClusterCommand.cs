@@ -78,7 +78,7 @@ public sealed class WaitKvClusterCommand : KvCommandBase
         }
 
         using var own = connection is null
-            ? new KvConnection(new KvClient(local!.ClientOptions()), 0, null)
+            ? new KvConnection(new KvClient(local!.ClientOptions()), null)
             : null;
         Await(connection ?? own!);
     }
@@ -93,11 +93,6 @@ public sealed class WaitKvClusterCommand : KvCommandBase
             try
             {
                 var call = new KvCall(AskLimit, Stop);
-                if (connection.ClusterId == 0)
-                {
-                    connection.ClusterId = Wait(connection.Client.MemberListAsync(call)).Header?.ClusterId ?? 0;
-                }
-
                 var status = Wait(GetKvClusterStatusCommand.ReadAsync(connection, connection.Client, call));
                 if (status.Health == KvHealth.Healthy)
                 {

@@ -5,7 +5,6 @@ using System.Linq;
 using System.Management.Automation;
 using System.Net;
 using System.Threading.Tasks;
-using Kv.Node.Options;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -13,18 +12,20 @@ using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>The first contact of Connect-KvCluster: waits until an endpoint responds, and checks that all
-/// responses come from the expected cluster.</summary>
+/// <summary>The first contact of Connect-KvCluster: waits until an endpoint responds, and finds the
+/// endpoints that lead to the expected cluster or to its successor.</summary>
 /// <param name="command">Supplies the time limits, and receives the messages.</param>
 internal sealed class ClusterProbe(ConnectKvClusterCommand command)
 {
+    /// <summary>The additional connections to a single endpoint, which may be a load balancer.</summary>
+    private const int BalancerProbes = 5;
+
     /// <summary>Gets the status of all endpoints in parallel, and makes the client prefer a healthy one.
     /// Returns the status of that endpoint, or null if the bare hosts serve plain HTTP instead of
     /// TLS.</summary>
     /// <param name="client">The new client.</param>
-    /// <param name="profile">The profile that names the cluster's id, or null.</param>
     /// <param name="bare">The hosts for which TLS is only a guess.</param>
-    public StatusResponse? Ask(KvClient client, ClusterProfile? profile, string[] bare)
+    public StatusResponse? Ask(KvClient client, string[] bare)
     {
         var order = client.Endpoints.InOrder();
         if (AskUntilOneResponds(client, order, bare) is not { } results)
@@ -39,23 +40,49 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         var failures = results.Select(static r => r.Failure).OfType<KvException>().ToList();
         if (responding.Count == 0)
         {
-            throw NoResponse(failures, client.Options.Identity?.Problem);
+            throw NoResponse(failures, client);
         }
 
-        var answers = responding.ConvertAll(static one => one.Answer!);
-        RequireOneCluster(answers, profile);
+        RequireOneCluster(responding.ConvertAll(static one => one.Answer!));
         foreach (var failure in failures)
         {
-            command.WriteWarning(Printable.Text($"{failure.Message}; it will be tried again when needed."));
+            var effect = ClusterMismatch.Is(failure)
+                ? "the connection does not use this member"
+                : "it will be tried again when needed";
+            command.WriteWarning(Printable.Text($"{failure.Message}; {effect}."));
         }
 
         client.Endpoints.Prefer(responding[0].Endpoint);
-        foreach (var silent in order.Except(responding.Select(static one => one.Endpoint)))
+        foreach (var endpoint in order)
         {
-            silent.ExpectedCluster = answers[0].Header?.ClusterId;
+            endpoint.NeedsCheck = !responding.Exists(one => one.Endpoint == endpoint);
         }
 
-        return answers[0];
+        return responding[0].Answer;
+    }
+
+    /// <summary>Finds out which endpoints are URLs of members, so that the connection can follow later
+    /// changes of the members.</summary>
+    /// <param name="client">The new client.</param>
+    /// <param name="isProfileOld">True if the cluster was restored after its profile was written.</param>
+    public void ReadMembers(KvClient client, bool isProfileOld)
+    {
+        var (endpoints, call) = (client.Endpoints, new KvCall(client.Options.OperationTimeout, command.Stop));
+        if ((endpoints.Count == 1 && !client.Cluster.HasProfile)
+            || command.Wait(client.FindMembersAsync(endpoints.Preferred, call)) is not { } members)
+        {
+            return;
+        }
+
+        if (isProfileOld && endpoints.IncludesAny(members))
+        {
+            // The members before the restore are unknown. A load balancer or a tunnel would have responded.
+            endpoints.RememberMembers(
+                endpoints.InOrder().Where(static e => e.NeedsCheck).Select(static e => e.Text));
+        }
+
+        client.Cluster.TakeChange();
+        client.NoteMembers(members);
     }
 
     /// <summary>True if the command waits, and the name is that of a host outside the known cluster. A host
@@ -94,16 +121,21 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
 
     private static bool HasResponded(KvException? failure) => failure is null or KvAuthorizationException;
 
-    private static KvException NoResponse(List<KvException> failures, string? identityProblem)
+    private static KvException NoResponse(List<KvException> failures, KvClient client)
     {
         if (failures.Find(static f => f is KvAuthorizationException) is { } refusal)
         {
             return refusal;
         }
 
-        if (identityProblem is not null)
+        if (client.Options.Identity?.Problem is { } identityProblem)
         {
             return KvLogin.WithoutToken(identityProblem);
+        }
+
+        if (failures.Exists(ClusterMismatch.Is))
+        {
+            return ClusterMismatch.Everywhere(client.Cluster.Id, failures);
         }
 
         return new KvConnectionException(
@@ -120,7 +152,7 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         };
     }
 
-    private static void RequireOneCluster(List<StatusResponse> answers, ClusterProfile? profile)
+    private static void RequireOneCluster(List<StatusResponse> answers)
     {
         if (answers.Select(static a => a.Header?.ClusterId).Distinct().Count() > 1)
         {
@@ -133,14 +165,38 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
                 RecommendedAction = "Connect to each cluster separately, with -NoDefault and -Connection.",
             };
         }
+    }
 
-        if (profile?.ClusterId is { } id && answers[0].Header?.ClusterId != id)
+    /// <summary>Gets the status of all endpoints, and again whenever a successor has redirected the client.
+    /// With a profile, a status from another cluster counts as a failure.</summary>
+    private static async Task<(StatusResponse? Answer, KvException? Failure)[]> SurveyAsync(
+        KvClient client, KvEndpoint[] order, KvCall call)
+    {
+        while (true)
         {
-            throw new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData,
-                $"The profile is for cluster {id:x}, but its endpoints belong to "
-                + $"{answers[0].Header?.ClusterId:x}."
-                + " If the cluster was restored or repaired, run Export-KvProfile on the computer that did "
-                + "that, and Import-KvProfile -Force here.");
+            var expected = client.Cluster.Id;
+            var results = await client.SurveyAsync(order, call).ConfigureAwait(false);
+            if (!client.Cluster.HasProfile)
+            {
+                return results;
+            }
+
+            if (order.Length == 1 && HasResponded(results[0].Failure) && client.Cluster.Id == expected)
+            {
+                await Task.WhenAll(Enumerable.Range(0, BalancerProbes).Select(_ =>
+                {
+                    client.Http.Connections.Replace();
+                    return client.Http.IdentifyAsync(order[0], client.Options.FailoverTimeout, call.Stop);
+                })).ConfigureAwait(false);
+            }
+
+            if (client.Cluster.Id == expected)
+            {
+                return [.. results.Select((result, i) =>
+                    result.Answer is { } status && status.Header?.ClusterId != expected
+                        ? (null, ClusterMismatch.Found(order[i], status.Header?.ClusterId, expected))
+                        : result)];
+            }
         }
     }
 
@@ -152,7 +208,7 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         for (var retry = 0; ; retry++)
         {
             var call = new KvCall(client.Options.OperationTimeout, command.Stop);
-            var results = command.Wait(client.SurveyAsync(order, call));
+            var results = command.Wait(SurveyAsync(client, order, call));
             while (call.TryTakeNote(out var note))
             {
                 command.WriteVerbose(note.Text);
@@ -165,11 +221,12 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
                 return null;
             }
 
-            // Waiting cannot fix a wrong password, scheme or certificate. Only those errors of an endpoint
-            // recommend an action.
+            // Waiting cannot fix a wrong cluster, password, scheme or certificate. Only the last two errors
+            // of an unavailable endpoint recommend an action.
             var isFinal = results.Any(static r => HasResponded(r.Failure))
                 || (client.Options.Identity?.Problem is null && results.All(static r =>
-                    r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
+                    ClusterMismatch.Is(r.Failure)
+                    || r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
             var retryTime = retry < command.MaximumRetryCount ? command.OperationTimeoutSeconds : 0;
             var left = Math.Max(command.WaitSec, retryTime) - elapsed.Elapsed.TotalSeconds;
             if (isFinal || left <= 0)

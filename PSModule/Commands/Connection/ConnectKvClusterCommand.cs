@@ -17,8 +17,8 @@ using Kv.PowerShell.Provider;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Connects to a cluster. Contacts every endpoint; at least one must respond, and all that respond must belong to the
-/// same cluster. The defaults are those of etcdctl.</summary>
+/// <summary>Connects to a cluster. Contacts every endpoint; at least one must respond. Without a profile,
+/// all that respond must belong to the same cluster. The defaults are those of etcdctl.</summary>
 [Cmdlet(VerbsCommunications.Connect, "KvCluster")]
 [OutputType(typeof(KvConnection))]
 public sealed class ConnectKvClusterCommand : KvCommandBase
@@ -33,6 +33,8 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private IdentitySource? _identity;
     private LoginChoice _login = new(Credential: null);
     private string? _pipedName;
+    private Func<ulong?>? _pipedId;
+    private ulong? _clusterId;
 
     /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
     /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local
@@ -211,6 +213,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             KvConnection other when other.Endpoint == Endpoint => other.ClusterName,
             _ => null,
         };
+        _pipedId = _given.Count == 0 ? FindPipedId() : null;
         _given.AddRange(Endpoint ?? []);
     }
 
@@ -225,28 +228,32 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             _login = SelectLogin();
             var probe = new ClusterProbe(this);
             _target = FindTarget(probe);
+            var profileId = _clusterId = _target.Profile?.ClusterId ?? _pipedId?.Invoke();
             var usesTls = _target.RequiresTls || CACertificate is not null || AuthorityFile() is not null;
             client = Open(usesTls ? "https" : "http");
             // Only a host that was given without a scheme and outside a profile may turn out to lack TLS.
             string[] bare = usesTls && _target.Profile is null
                 ? [.. Wanted().Where(static text => !text.Contains("://"))]
                 : [];
-            if (probe.Ask(client, _target.Profile, bare) is not { } status)
+            if (probe.Ask(client, bare) is not { } status)
             {
                 WriteWarning(
                     $"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority "
                     + "has no effect. Add https:// to require TLS, or http:// to accept this.");
                 client.Dispose();
                 client = Open("http");
-                status = probe.Ask(client, _target.Profile, [])!;
+                status = probe.Ask(client, [])!;
             }
 
             if (DiscoverMember)
             {
+                _clusterId = profileId is null ? null : client.Cluster.Id;
                 client = Discover(client);
             }
 
-            var connection = new KvConnection(client, status.Header?.ClusterId ?? 0, status.Version);
+            client.Cluster.Admit(client.Endpoints.Preferred, status);
+            probe.ReadMembers(client, profileId is not null && profileId != client.Cluster.Id);
+            var connection = new KvConnection(client, status.Version);
             client = null;
             connection.ClusterName = _target.Name ?? _pipedName ?? KnownClusters.NameOf(Session, connection);
             MakeDrive(connection);
@@ -264,6 +271,22 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         {
             client?.Dispose();
         }
+    }
+
+    /// <summary>An installed or imported cluster has a profile. A connection and its status pass on
+    /// theirs.</summary>
+    private Func<ulong?>? FindPipedId()
+    {
+        return PipedItem switch
+        {
+            KvCluster cluster when cluster.Endpoint == Endpoint =>
+                () => KnownClusters.IdOf(cluster.Name, cluster.Endpoint),
+            KvConnection other when other.Endpoint == Endpoint => () => IdOf(other),
+            KvClusterStatus status when status.Endpoint == Endpoint => () => IdOf(status.Source),
+            _ => null,
+        };
+
+        static ulong? IdOf(KvConnection source) => source.Client.Cluster.HasProfile ? source.ClusterId : null;
     }
 
     private void CheckParameters()
@@ -392,6 +415,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private KvClientOptions Options(IEnumerable<KvEndpoint> endpoints) => new()
     {
         Endpoints = [.. endpoints],
+        ClusterId = _clusterId,
         ConnectTimeout = TimeSpan.FromSeconds(ConnectionTimeoutSeconds),
         OperationTimeout = TimeSpan.FromSeconds(OperationTimeoutSeconds),
         RetryCount = MaximumRetryCount,

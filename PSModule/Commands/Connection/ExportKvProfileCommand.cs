@@ -31,9 +31,23 @@ public sealed class ExportKvProfileCommand : KvClusterCommandBase
 
         if (ShouldProcess(path, $"Export the profile of {Used}"))
         {
+            Refresh();
             var authorities = Used.Client.Options.CurrentAuthorities().Cast<X509Certificate2>().Select(static authority => authority.RawData);
             File.WriteAllText(path, new ClusterProfile(Used.Endpoint, Used.ClusterId, null).Format([.. authorities]));
             WriteObject(FileItem(path));
         }
     });
+
+    private void Refresh()
+    {
+        try
+        {
+            Send(static (client, call) => client.MemberListAsync(call));
+        }
+        catch (KvException failure)
+        {
+            WriteWarning(
+                $"The profile may be outdated, because the members could not be read: {failure.Message}");
+        }
+    }
 }

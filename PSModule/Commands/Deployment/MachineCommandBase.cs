@@ -10,6 +10,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Commands;
@@ -162,7 +163,14 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
         Stage(fleet, checksFirst ? [] : plan.Staged);
         _effect = null;
         var rollout = new Rollout(fleet);
+        var before = OpenConnections.ProfileOf(Name);
         rollout.Apply(plan);
+        if (rollout.Cluster is not null && OpenConnections.ProfileOf(Name) is { ClusterId: not null } after)
+        {
+            var (change, open) = (new OpenConnections(before, after), KvSession.Current?.Connections() ?? []);
+            Wait(Task.WhenAll(open.Select(connection => change.UpdateAsync(connection.Client, Stop))));
+        }
+
         if (plan.IsProvisional)
         {
             _effect = "The services are installed and stopped, and no data was deleted.";

@@ -112,6 +112,7 @@ internal static class MemberSurvey
         var problems = status.Verdict is { } verdict ? verdict.Problems : status.Errors;
         member.Problem = Array.ConvertAll(problems ?? [], static problem => problem.Trim());
         member.Warnings = status.Warnings ?? [];
+        member.ReplacedClusters = status.ReplacedClusters;
         member.ServerVersion = status.Version;
         member.LeaderPriority = status.LeaderPriority;
         member.DbSize = status.DbSize;

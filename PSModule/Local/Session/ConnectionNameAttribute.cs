@@ -39,7 +39,7 @@ public sealed class ConnectionNameAttribute : ArgumentTransformationAttribute
                 $"This runspace has no open connection to a cluster named '{name}'. Run Connect-KvCluster first.");
         }
 
-        if (!found.TrueForAll(open => open.ClusterId == found[0].ClusterId))
+        if (!found.TrueForAll(found[found.Count - 1].HasSameId))
         {
             throw Refusal(
                 $"Several connected clusters are named '{name}'. Pass a connection from Get-KvConnection.");

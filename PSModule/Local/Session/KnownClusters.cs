@@ -44,7 +44,7 @@ internal static class KnownClusters
     {
         return Attempt(() => Local(session).FirstOrDefault(cluster => cluster.IsReachedBy(connection))?.Name)
             ?? Attempt(Stored)?.FirstOrDefault(name => Attempt(() => ClusterProfile.Find(name)) is { } profile
-                && (profile.ClusterId ?? connection.ClusterId) == connection.ClusterId
+                && connection.Client.Cluster.IsOrWas(profile.ClusterId ?? connection.ClusterId)
                 && profile.Endpoints.Intersect(connection.Endpoint).Any());
 
         static T? Attempt<T>(Func<T?> read)
@@ -61,6 +61,14 @@ internal static class KnownClusters
             }
         }
     }
+
+    /// <summary>Returns the id in the stored profile of this name, if that profile has one of these
+    /// endpoints.</summary>
+    /// <exception cref="KvException">The profile is unreadable or invalid.</exception>
+    public static ulong? IdOf(string name, string[] endpoints) => Guard(() =>
+        ClusterProfile.Find(name) is { } profile && profile.Endpoints.Intersect(endpoints).Any()
+            ? profile.ClusterId
+            : null);
 
     /// <exception cref="KvException">The file is unreadable or invalid.</exception>
     public static ClusterProfile Read(string path) => Guard(() => ClusterProfile.Read(path));

@@ -97,10 +97,15 @@ internal sealed class FakeGateway : IAsyncDisposable
         }
 
         var lines = head.ToString().Split("\r\n");
-        var length = Array.Find(lines, static l => l.StartsWith("Content-Length:", StringComparison.OrdinalIgnoreCase))?.Split(':')[1];
+        var length = Value("Content-Length:");
         var body = new byte[int.Parse(length ?? "0", System.Globalization.CultureInfo.InvariantCulture)];
         await stream.ReadExactlyAsync(body, _stop.Token);
-        return new FakeRequest(lines[0].Split(' ')[1], Encoding.UTF8.GetString(body));
+        var path = lines[0].Split(' ')[1];
+        return new FakeRequest(path, Encoding.UTF8.GetString(body), Value("kv-cluster-id:"));
+
+        string? Value(string name) =>
+            Array.Find(lines, line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase))
+                ?[name.Length..].Trim();
     }
 
     /// <summary>Returns false if the connection must be closed.</summary>
@@ -126,4 +131,4 @@ internal sealed class FakeGateway : IAsyncDisposable
 }
 
 /// <summary>A request that the gateway received.</summary>
-internal sealed record FakeRequest(string Path, string Body);
+internal sealed record FakeRequest(string Path, string Body, string? ClusterId);

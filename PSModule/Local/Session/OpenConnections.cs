@@ -1,0 +1,74 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Kv.Node.Options;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
+
+namespace Kv.PowerShell.Local;
+
+/// <summary>Brings open connections up to date after a command has changed a cluster's id or
+/// machines.</summary>
+/// <param name="before">The cluster's profile on this computer before the change, or null.</param>
+/// <param name="after">The cluster's profile after the change.</param>
+internal sealed class OpenConnections(ClusterProfile? before, ClusterProfile after)
+{
+    /// <summary>Returns the stored profile of this name, or null.</summary>
+    public static ClusterProfile? ProfileOf(string name)
+    {
+        try
+        {
+            return ClusterProfile.Find(name);
+        }
+        catch (IOException)
+        {
+            // The command replaces a damaged profile, or reports it.
+            return null;
+        }
+    }
+
+    /// <summary>A connection that does not reach the changed cluster stays as it is, and its next call
+    /// reports the reason.</summary>
+    public async Task UpdateAsync(KvClient client, CancellationToken stop)
+    {
+        if (client.Cluster.Id != after.ClusterId && FindWitness(client) is { } witness)
+        {
+            var header = await client.Http.IdentifyAsync(witness, client.Options.OperationTimeout, stop)
+                .ConfigureAwait(false);
+            // A member that ignores the header proves nothing about a connection that does not use it.
+            if (client.Endpoints.InOrder().Contains(witness) && header?.ClusterId == after.ClusterId)
+            {
+                client.Cluster.Observe(header);
+                client.Endpoints.Prefer(witness);
+            }
+        }
+
+        if (client.Cluster.Id == after.ClusterId)
+        {
+            client.Endpoints.RememberMembers(before?.Endpoints ?? after.Endpoints);
+            client.NoteMembers([.. after.Endpoints.Select(static url => new Member { ClientUrls = [url] })]);
+        }
+    }
+
+    /// <summary>Returns an endpoint that can confirm the new id, or null if the connection has nothing to do
+    /// with the changed cluster.</summary>
+    private KvEndpoint? FindWitness(KvClient client)
+    {
+        if (Array.Find(client.Endpoints.InOrder(), e => after.Endpoints.Contains(e.Text)) is { } member)
+        {
+            return member;
+        }
+
+        if (before is null || before.ClusterId != client.Cluster.Id)
+        {
+            return null;
+        }
+
+        var usesOwnEndpoints = !before.Endpoints.Intersect(client.Endpoints.Urls).Any();
+        return usesOwnEndpoints ? client.Endpoints.Preferred
+            : client.Cluster.HasProfile ? KvEndpoint.Parse(after.Endpoints[0])
+            : null;
+    }
+}
