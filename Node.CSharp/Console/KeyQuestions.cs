@@ -10,6 +10,7 @@ using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
+using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Responses;
@@ -241,9 +242,7 @@ internal sealed class KeyQuestions(
             foreach (var key in state.LeaseKeys(lease.Id))
             {
                 var slash = key.Span.LastIndexOf((byte)'/');
-                var id = key.Span[(slash + 1)..].TrimStart((byte)'-');
-                if (slash < 0
-                    || !long.TryParse(id, NumberStyles.HexNumber, null, out _)
+                if (!LockClaims.MayBeClaim(key.Span)
                     || !IsWithin(key.Span, question.Key, question.RangeEnd)
                     || !MayRead(state, caller, key)
                     || state.Get(key, 0) is not { } row)

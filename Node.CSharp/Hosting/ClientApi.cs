@@ -6,6 +6,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Http2;
 using Kv.Node.Api.Identity;
+using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
@@ -95,6 +96,8 @@ internal static class ClientApi
             .AddSingleton<VersionEndpoint>()
             .AddSingleton<RevisionEndpoint>()
             .AddSingleton(services => new BackupEndpoint(engine.Store, services.GetRequiredService<RpcGate>(), engine.Backups))
+            .AddSingleton(services =>
+                new InventoryEndpoint(engine.Store, services.GetRequiredService<RpcGate>()))
             .AddSingleton(new JoinsEndpoint(engine.Joins))
             .AddSingleton<ClientHttp>();
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
+using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Console;
 using Kv.Node.Net;
@@ -21,6 +22,7 @@ internal sealed class ClientHttp(
     RevisionEndpoint revision,
     BackupEndpoint backup,
     JoinsEndpoint joins,
+    InventoryEndpoint inventory,
     DebugVarsEndpoint variables,
     CallLog calls,
     ConsoleHttp? console = null,
@@ -81,6 +83,7 @@ internal sealed class ClientHttp(
             RevisionEndpoint.Path => revision.ServeAsync(context),
             BackupEndpoint.Path => backup.ServeAsync(context),
             JoinsEndpoint.Path => joins.ServeAsync(context),
+            InventoryEndpoint.Path => inventory.ServeAsync(context),
             "/debug/vars" => variables.ServeAsync(context),
             _ => monitoring.TryServe(context, path) ?? TextResponses.NotFoundAsync(context.Response),
         };

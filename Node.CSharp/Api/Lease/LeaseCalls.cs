@@ -19,7 +19,7 @@ namespace Kv.Node.Api.Lease;
 internal sealed class LeaseCalls(ReplicatedStore store, LeaseKeeper leases, ResponseHeaders headers)
 {
     /// <summary>Maximum time to live in seconds, as in etcd.</summary>
-    private const long TtlMax = 9_000_000_000;
+    public const long TtlMax = 9_000_000_000;
 
     /// <summary>Time to live reported for an unknown lease.</summary>
     private const long NoSuchLease = -1;

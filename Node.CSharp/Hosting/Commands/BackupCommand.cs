@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Kv.Core.Mvcc;
+using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
 using Kv.Node.Options;
@@ -90,7 +91,10 @@ internal static class BackupCommand
         var state = restored.State;
         var report = new BackupReport(
             $"{state.ClusterId:x}", state.Revision, state.AppliedIndex, state.AppliedTerm,
-            BackupNames.Text(restored.Second), state.SizeBytes);
+            BackupNames.Text(restored.Second), state.SizeBytes)
+        {
+            Inventory = await Inventory.OfAsync(state, ValueReader.Local, CancellationToken.None),
+        };
         System.Console.Out.WriteLine(isJson
             ? JsonSerializer.Serialize(report, CheckJson.Default.BackupReport)
             : $"cluster {report.ClusterId}, {restored.Point}, {GoSize.Show(report.SizeBytes)}");

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Kv.Core.Apply;
+using Kv.Node.Api.Inventories;
 using Kv.Node.Peers;
 
 namespace Kv.Node.Hosting.Commands;
@@ -25,6 +26,8 @@ internal sealed class CheckReport
     public ulong? LastIndex { get; set; }
 
     public ulong? LastTerm { get; set; }
+
+    public Inventory? Inventory { get; set; }
 
     public long? FreeBytes { get; set; }
 
@@ -67,7 +70,10 @@ internal sealed record CheckResult(CheckGrade Grade, string What, string Text)
 
 /// <summary>The output of <c>kvnode backup status -w json</c>.</summary>
 internal sealed record BackupReport(
-    string ClusterId, long Revision, ulong LastIndex, ulong LastTerm, string Time, long SizeBytes);
+    string ClusterId, long Revision, ulong LastIndex, ulong LastTerm, string Time, long SizeBytes)
+{
+    public Inventory? Inventory { get; init; }
+}
 
 /// <summary>The output of <c>kvnode init -w json</c>.</summary>
 internal sealed record InitReport(string ClusterId, int Voters, string? Restored);

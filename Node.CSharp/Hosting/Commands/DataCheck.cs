@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Node.Api.Inventories;
 using Kv.Node.Engine.Startup;
 using Kv.Node.Net;
 using Kv.Node.Options;
@@ -68,6 +69,8 @@ internal sealed class DataCheck(NodeOptions options, CheckReport report)
         {
             plan = await inspection.DecideAsync(search, values, HostServices.OfProcess.Threads, token);
             state = plan is StartPlan.Recover stored ? Replay(stored) : null;
+            report.Inventory =
+                state is null ? null : await Inventory.OfAsync(state, ValueReader.Local, token);
         }
 
         if (plan is StartPlan.Recover member)

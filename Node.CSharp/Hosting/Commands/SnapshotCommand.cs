@@ -15,6 +15,7 @@ internal static class SnapshotCommand
         Commands:
           save      Download a snapshot from a running node.
           status    Show a summary of a snapshot.
+          inventory Print the users, roles, locks and members of a snapshot.
           restore   Create the data directory for a member of a new cluster, from a file or a backup.
 
         kvnode snapshot COMMAND --help shows the flags of a command.
@@ -33,13 +34,15 @@ internal static class SnapshotCommand
                 return SaveCommand.RunAsync(rest);
             case "status":
                 return Task.FromResult(StatusCommand.Run(rest));
+            case "inventory":
+                return Task.FromResult(InventoryCommand.Run(rest));
             case "restore":
                 return RestoreCommand.RunAsync(rest);
             case null or "help" or "--help" or "-help" or "-h":
                 System.Console.Out.Write(Help);
                 return Task.FromResult(0);
             case var other:
-                throw new OptionsException($"unknown command \"{other}\" for kvnode snapshot: expected save, status or restore");
+                throw new OptionsException($"unknown command \"{other}\" for kvnode snapshot: expected save, status, inventory or restore");
         }
     }
 }

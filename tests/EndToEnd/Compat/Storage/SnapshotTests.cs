@@ -234,7 +234,7 @@ public sealed class SnapshotTests : IDisposable
         Assert.Contains("snapshot", await Command.RunAsync(Tools.KvNode, "--help"), StringComparison.Ordinal);
         var unknown = await Command.TryAsync(Tools.KvNode, "snapshot", "restoer");
         Assert.Equal(1, unknown.ExitCode);
-        Assert.Contains("expected save, status or restore", unknown.Error, StringComparison.Ordinal);
+        Assert.Contains("expected save, status, inventory or restore", unknown.Error, StringComparison.Ordinal);
     }
 
     private static ByteString Text(string text) => ByteString.CopyFromUtf8(text);

@@ -1,0 +1,87 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Google.Protobuf;
+using Kv.Core.Apply;
+using Kv.Node.Platform;
+using Kv.Node.Storage.EtcdFile;
+
+namespace Kv.Node.Api.Inventories;
+
+/// <summary>Reads the <see cref="Inventory"/> of a file in etcd's format. Unlike an import, it keeps no other
+/// keys and no values, because it runs next to a member that needs the machine's memory.</summary>
+internal sealed class SnapshotInventory
+{
+    private readonly StateImport _state = new();
+    private readonly LockClaims _claims = new();
+    private readonly List<Member> _members = [];
+    private readonly List<ulong> _removed = [];
+    private ulong _index = 1;
+
+    /// <exception cref="StorageException">The file cannot be read or is damaged.</exception>
+    public static Inventory Read(IDisk disk, string path)
+    {
+        using var file = EtcdFileReader.Open(disk, path);
+        var found = new SnapshotInventory();
+        foreach (var bucket in file.Buckets)
+        {
+            file.Walk(bucket, (offset, key, value) =>
+            {
+                try
+                {
+                    found.Add(bucket.Name, key, value);
+                }
+                catch (Exception problem) when (problem is FormatException or InvalidProtocolBufferException
+                    or JsonException or InvalidOperationException or OverflowException)
+                {
+                    throw file.Damage(offset, problem.Message);
+                }
+            });
+        }
+
+        // Only rows can make an import inconsistent, and this import has none.
+        var state = found._state.Complete(0, [new Member(1, "", [], [], false)], [], 1, 1)!;
+        return Inventory.Of(state, found._members, found._removed) with
+        {
+            Index = found._index,
+            Locks = found._claims.List(state.FindLease),
+        };
+    }
+
+    private static ulong MemberId(ReadOnlySpan<byte> key) =>
+        ulong.Parse(key, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+
+    private void Add(string bucket, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        switch (bucket)
+        {
+            case EtcdBuckets.Auth when Ascii.Equals(key, EtcdBuckets.AuthEnabled) && value is [1]:
+                _state.EnableAuth();
+                break;
+            case EtcdBuckets.AuthRoles:
+                _state.AddRole(AuthCodec.DecodeRole(key, value));
+                break;
+            case EtcdBuckets.AuthUsers:
+                _state.AddUser(AuthCodec.DecodeUser(key, value));
+                break;
+            case EtcdBuckets.Key when LockClaims.MayBeClaim(RowReader.UserKey(value)):
+                // The row of a deletion has no lease, so it ends the claim.
+                var row = RowReader.Read(key, value);
+                _claims.Put(row, row.TryGetValue(out var bytes) ? bytes.Span : default);
+                break;
+            case EtcdBuckets.Lease:
+                _state.AddLease(LeasePairs.Read(value));
+                break;
+            case EtcdBuckets.Members:
+                _members.Add(MemberJson.Decode(MemberId(key), value));
+                break;
+            case EtcdBuckets.MembersRemoved:
+                _removed.Add(MemberId(key));
+                break;
+            case EtcdBuckets.Meta when Ascii.Equals(key, EtcdBuckets.ConsistentIndex):
+                _index = BinaryPrimitives.TryReadUInt64BigEndian(value, out var index) ? index : _index;
+                break;
+        }
+    }
+}
