@@ -124,6 +124,24 @@ internal sealed class ClusterAccess : IDisposable
         }
     }
 
+    /// <summary>Adds the inventory of a running member, or the reason why it cannot be read.</summary>
+    public async Task<MachineFacts> WithInventoryAsync(MachineFacts machine)
+    {
+        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
+        try
+        {
+            var endpoint = KvEndpoint.Parse(machine.Endpoint);
+            var inventory = await _client.Http
+                .GetWithLoginAsync<Inventory>(endpoint, "/kv/inventory", _ => { }, limit.Token, _stop)
+                .ConfigureAwait(false);
+            return machine with { Data = machine.Data with { Inventory = inventory } };
+        }
+        catch (KvException failure)
+        {
+            return machine with { Data = machine.Data with { InventoryProblem = failure.Message } };
+        }
+    }
+
     /// <exception cref="KvAuthorizationException">The password is wrong.</exception>
     public async Task CheckLoginAsync(MachineFacts machine, PSCredential credential)
     {

@@ -134,7 +134,16 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     public async Task<DataFacts> ReadSnapshotAsync()
     {
         var run = await RunProgramAsync("CheckSnapshot").ConfigureAwait(false);
-        return run.Problem is null ? NodeOutput.Snapshot(run.Lines) : new() { Problem = run.Problem };
+        var data = run.Problem is null ? NodeOutput.Snapshot(run.Lines) : new() { Problem = run.Problem };
+        if (data.Revision is null || Facts.Version < Inventory.FirstRelease)
+        {
+            return data;
+        }
+
+        run = await RunProgramAsync("SnapshotInventory").ConfigureAwait(false);
+        return run.Problem is null
+            ? data with { Inventory = NodeOutput.SnapshotInventory(run.Lines) }
+            : data with { InventoryProblem = run.Problem };
     }
 
     public async Task<DataFacts> ReadBackupAsync(BackupTarget backup, string[] point)

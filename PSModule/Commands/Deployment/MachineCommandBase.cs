@@ -19,6 +19,9 @@ namespace Kv.PowerShell.Commands;
 /// the machines. A cmdlet inspects them, computes a plan, and executes it.</summary>
 public abstract class MachineCommandBase : KvCommandBase, IConsole
 {
+    private protected const string ProvisionalEffect =
+        "The services are installed and stopped, and no data was deleted.";
+
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(30);
 
@@ -149,13 +152,13 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
     /// declines.</summary>
     private protected Rollout? Execute(Fleet fleet, Plan plan, bool isConfirmed = false)
     {
-        Array.ForEach(plan.Warnings, fleet.Console.Warn);
+        Array.ForEach([.. plan.Warnings, .. plan.Findings], fleet.Console.Warn);
 
         // Only the programs can check settings and tell their release, also for -WhatIf.
         var checksFirst = plan.Staged.Any(next => next.IsUpdate || next.Changes.Length > 0);
         Stage(fleet, checksFirst ? plan.Staged : []);
         Array.ForEach(plan.Notes, fleet.Console.Tell);
-        if (!isConfirmed && !(ShouldProcess(plan.Target, plan.Action) && Confirms(plan)))
+        if (!((isConfirmed || ShouldProcess(plan.Target, plan.Action)) && Confirms(plan)))
         {
             return null;
         }
@@ -173,7 +176,7 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
         if (plan.IsProvisional)
         {
-            _effect = "The services are installed and stopped, and no data was deleted.";
+            _effect = ProvisionalEffect;
         }
 
         return rollout;
@@ -184,8 +187,9 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
 
     /// <summary>Asks a plan's own question when a cmdlet with high impact would ask.</summary>
     private bool Confirms(Plan plan) => plan.Question is null
-        || MyInvocation.BoundParameters.ContainsKey("Confirm")
-        || LanguagePrimitives.Equals(ConfirmImpact.None, GetVariableValue("ConfirmPreference"))
+        || (MyInvocation.BoundParameters.TryGetValue("Confirm", out var confirm)
+            ? !LanguagePrimitives.IsTrue(confirm)
+            : LanguagePrimitives.Equals(ConfirmImpact.None, GetVariableValue("ConfirmPreference")))
         || ShouldContinue(plan.Question, "Confirm");
 
     private object? RunOnMachines()

@@ -39,7 +39,7 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
         Plan PlanNow()
         {
             var now = inspection.OfMembers() with { Obstacles = facts.Obstacles, Time = facts.Time };
-            return RecoveryPlan.Repair(inspection.ForRecovery(now, request), request);
+            return RecoveryPlan.Repair(inspection.ForRecovery(now, request).WithInventories(fleet), request);
         }
     }
 }

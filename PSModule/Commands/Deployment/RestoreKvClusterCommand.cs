@@ -84,7 +84,7 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
         return Recover(fleet, first, () => PlanFor(inspection.OfMembers()));
 
         Plan PlanFor(ClusterFacts facts) =>
-            RecoveryPlan.Restore(inspection.ForRecovery(facts, request), request);
+            RecoveryPlan.Restore(inspection.ForRecovery(facts, request).WithInventories(fleet), request);
     }
 
     private byte[]? FindKey(Fleet fleet)

@@ -46,9 +46,16 @@ public abstract class SetupCommandBase : RolloutCommandBase
         var rollout = Execute(fleet, plan);
         if (rollout is not null && plan.IsProvisional)
         {
-            plan = planAgain();
-            Require.That(!plan.IsProvisional, $"{plan.Target}: something else has started a member.");
-            rollout = Execute(fleet, plan, isConfirmed: true);
+            var final = planAgain();
+            Require.That(!final.IsProvisional, $"{final.Target}: something else has started a member.");
+            rollout = Execute(
+                fleet,
+                final with { Question = final.Question == plan.Question ? null : final.Question },
+                isConfirmed: !final.Findings.Except(plan.Findings).Any());
+            if (rollout is null)
+            {
+                fleet.Console.Warn(ProvisionalEffect);
+            }
         }
 
         return rollout?.Cluster;

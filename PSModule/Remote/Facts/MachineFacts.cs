@@ -131,6 +131,15 @@ internal sealed record DataFacts
 
     public string[] Warnings { get; init; } = [];
 
+    public Inventory? Inventory { get; init; }
+
+    /// <summary>Why a request for the inventory has failed, or null.</summary>
+    public string? InventoryProblem { get; init; }
+
+    /// <summary>The hosts of the members in this state, spelled like <see cref="MachineFacts.Address"/>;
+    /// empty if they are unknown.</summary>
+    public string[] MemberHosts { get => field ?? Inventory?.Hosts() ?? []; init; }
+
     /// <summary>Why the data cannot be read; null if it can, or nobody has tried.</summary>
     public string? Problem { get; init; }
 }

@@ -24,8 +24,11 @@ internal sealed record CheckReport
 
     public ulong? LastIndex { get; init; }
 
+    public Inventory? Inventory { get; init; }
+
     public DataFacts ToData() => new()
     {
+        Inventory = Inventory,
         Revision = Revision,
         LastTerm = LastTerm,
         LastIndex = LastIndex,
@@ -55,6 +58,9 @@ internal sealed class NodeOutput(Version? release)
 
     public static DataFacts Snapshot(string[] lines) =>
         new() { Revision = (long?)Json(lines)["revision"], SizeBytes = (long?)Json(lines)["totalSize"] };
+
+    public static Inventory? SnapshotInventory(string[] lines) =>
+        Json(lines) is { HasValues: true } json ? json.ToObject<Inventory>() : null;
 
     public CheckReport Check(string[] lines)
     {

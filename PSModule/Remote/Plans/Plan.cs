@@ -17,14 +17,17 @@ internal sealed record Plan(string Target, string Action, Step[] Steps)
     /// <summary>Lines to show before the confirmation.</summary>
     public string[] Notes { get; init; } = [];
 
-    /// <summary>A confirmation for a command that usually needs none; or null.</summary>
+    /// <summary>Warnings about what a recovery changes besides keys. If a second plan has new ones, it needs
+    /// its own confirmation.</summary>
+    public string[] Findings { get; init; } = [];
+
+    /// <summary>A confirmation in addition to the usual one, if the command has any; or null.</summary>
     public string? Question { get; init; }
 
     /// <summary>What the steps need in the machines' temporary folders.</summary>
     public Installation[] Staged { get; init; } = [];
 
-    /// <summary>True if the steps only reveal the facts for a second plan, which needs no
-    /// confirmation.</summary>
+    /// <summary>True if the steps only reveal the facts for a second plan.</summary>
     public bool IsProvisional { get; init; }
 }
 

@@ -39,7 +39,7 @@ internal static class RecoveryPlan
         if (SavedSource(facts, request) is not { } source)
         {
             // Only an installed service can read the source.
-            return plan with { IsProvisional = true };
+            return RecoveryReview.Postpone(plan) with { IsProvisional = true };
         }
 
         if (source.Data.Revision is null)
@@ -112,7 +112,9 @@ internal static class RecoveryPlan
 
         plan = plan with { Warnings = [.. plan.Warnings, .. damaged] };
         var newest = Newest([.. sources.Where(s => s.Data.Revision is not null)]);
-        var final = newest is null ? plan : Replace(plan, facts, request, newest, sources);
+        var final = newest is null
+            ? RecoveryReview.Postpone(plan)
+            : Replace(plan, facts, request, newest, sources);
 
         // Only a stopped member shows the end of its log, and only an installed service reads the backup.
         if (survivors.Any(m => m.IsRunning) || !facts.Current.Any(m => m.IsInstalled))
@@ -246,7 +248,8 @@ internal static class RecoveryPlan
             steps.Add(new Step.AwaitRestorePoint(IsRequired: false));
         }
 
-        return plan with { Steps = [.. steps], Warnings = [.. warnings], Notes = [.. notes] };
+        return new RecoveryReview(facts, source.Name, founder, source.Data, source.IsSurvivor)
+            .AddTo(plan with { Steps = [.. steps], Warnings = [.. warnings], Notes = [.. notes] });
 
         SettingsText NewSettings(MachineFacts machine, SettingsText settings)
         {

@@ -21,6 +21,8 @@ function Step-EndInit { @{ Lines = @(Receive-Program $KvSetup.Init) + ($KvSetup.
 
 function Step-CheckSnapshot { Receive-Outcome (Start-Node snapshot status -w json "$stage/snapshot.db") }
 
+function Step-SnapshotInventory { Receive-Outcome (Start-Node snapshot inventory "$stage/snapshot.db") }
+
 # With the member's settings, the check would also wait for its peers and its backup.
 function Step-CheckData {
     Receive-Outcome (Start-Tool check -w json "--data-dir=$($With.DataDirectory)" "--wal-dir=$($With.LogDirectory)")

@@ -141,7 +141,9 @@ Describe 'A cluster with a bucket' {
 
     It 'restores a snapshot although the bucket is gone, and reports that' {
         $store.Kill()
+        $null = New-KvUser later -Password $root.Password
         $null = Restore-KvCluster ops (Get-Machine a) -SnapshotPath "$TestDrive/ops.db" -WarningVariable warned | Connect-KvCluster -Credential $root
+        "$warned" | Should -BeLike "*Users that disappear: 'later'.*"
         "$warned" | Should -BeLike '*cannot use the backup*'
         Test-KvKey recent | Should -BeTrue
         (Get-KvClusterStatus -WarningVariable warned).Backup.Problem | Should -Not -BeNullOrEmpty
