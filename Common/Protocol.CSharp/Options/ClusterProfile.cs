@@ -43,6 +43,13 @@ internal sealed class ClusterProfile(string[] endpoints, ulong? clusterId, strin
 
     public static bool IsName(string text) => text.Length > 0 && char.IsLetterOrDigit(text[0]) && text.All(static c => char.IsLetterOrDigit(c) || c is '.' or '_' or '-');
 
+    /// <summary>Reads a stored profile or a file.</summary>
+    /// <exception cref="IOException">The profile is missing, unreadable or invalid.</exception>
+    public static ClusterProfile Open(string nameOrPath) => IsPath(nameOrPath)
+        ? Read(nameOrPath)
+        : Find(nameOrPath) ?? throw new IOException(
+            $"there is no profile \"{nameOrPath}\": add it with Import-KvProfile, or specify a {Extension} file");
+
     /// <summary>Returns the stored profile with this name, or null.</summary>
     /// <exception cref="IOException">It is unreadable or invalid.</exception>
     public static ClusterProfile? Find(string name)
