@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Globalization;
 using Kv.Client.Transport;
 using Kv.Node.Net;
+using Kv.Node.Options;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client;
@@ -11,6 +12,12 @@ public sealed class KvClientOptions
 {
     /// <summary>The members, as URLs or host:port pairs, in the order in which they are tried.</summary>
     public IList<string> Endpoints { get; } = [];
+
+    /// <summary>The name of a stored profile, or the path of a .kvprofile file from Export-KvProfile. The
+    /// client takes its endpoints and authorities, and uses only its cluster or a successor from a restore or
+    /// repair. <see cref="CaFile"/> overrides the authorities. <see cref="Endpoints"/> overrides the
+    /// endpoints, and turns off the check of the cluster.</summary>
+    public string? Profile { get; set; }
 
     /// <summary>A PEM file with the authorities that verify the servers. By default, those of the system.</summary>
     public string? CaFile { get; set; }
@@ -66,6 +73,7 @@ public sealed class KvClientOptions
             options.Endpoints.Add(endpoint);
         }
 
+        options.Profile = Take(nameof(Profile));
         (options.CaFile, options.CertFile, options.KeyFile) = (Take(nameof(CaFile)), Take(nameof(CertFile)), Take(nameof(KeyFile)));
         (options.User, options.Password, options.PasswordFile) = (Take(nameof(User)), Take(nameof(Password)), Take(nameof(PasswordFile)));
         (options.Identity, options.Audience) = (Take(nameof(Identity)), Take(nameof(Audience)));
@@ -88,7 +96,8 @@ public sealed class KvClientOptions
 
     internal ClientSettings ToSettings()
     {
-        Require(Endpoints.Count > 0, "Endpoints is missing");
+        var profile = string.IsNullOrEmpty(Profile) ? null : ReadProfile(Profile);
+        Require(Endpoints.Count > 0 || profile is not null, "Endpoints is missing; specify Endpoints or Profile");
         Require(Password is null || PasswordFile is null, "Password and PasswordFile cannot be used together");
         Require(Identity is null || (Password ?? PasswordFile) is null, "Identity and a password cannot be used together");
         Require(string.IsNullOrEmpty(User) == ((Password ?? PasswordFile ?? Identity) is null), "a login needs User, and Password, PasswordFile or Identity");
@@ -98,8 +107,10 @@ public sealed class KvClientOptions
         RequireTime(LockTimeToLive, nameof(LockTimeToLive));
         return new ClientSettings
         {
-            Endpoints = [.. Endpoints],
-            AuthorityFile = CaFile ?? "",
+            Endpoints = Endpoints.Count > 0 ? [.. Endpoints] : profile!.Endpoints,
+            Cluster = Endpoints.Count == 0 && profile?.ClusterId is { } id ? new(id) : null,
+            AuthorityFile = string.IsNullOrEmpty(CaFile) ? profile?.AuthorityFile ?? "" : CaFile,
+            Names = profile is null ? SettingNames.Options : SettingNames.Options with { Authority = "Profile or CaFile" },
             CertificateFile = CertFile ?? "",
             KeyFile = KeyFile ?? "",
             User = User ?? "",
@@ -113,6 +124,18 @@ public sealed class KvClientOptions
             Time = TimeProvider,
             Logger = LoggerFactory?.CreateLogger(KvClient.ActivitySourceName),
         };
+    }
+
+    private static ClusterProfile ReadProfile(string nameOrPath)
+    {
+        try
+        {
+            return ClusterProfile.Open(nameOrPath);
+        }
+        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
+        {
+            throw new ArgumentException($"invalid Profile: {problem.Message}", problem);
+        }
     }
 
     private static void RequireTime(TimeSpan time, string name) =>

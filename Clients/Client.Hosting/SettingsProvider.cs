@@ -77,7 +77,7 @@ internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout l
     private bool HasWaitedInVain(KvClientOptions cluster, TimeSpan time) =>
         _following is not null && !_settled.Task.IsCompleted && !_isDisposed
         && time != Timeout.InfiniteTimeSpan && time <= StartupTimeout
-        && cluster.Endpoints.SequenceEqual(options.Endpoints);
+        && cluster.Endpoints.SequenceEqual(options.Endpoints) && cluster.Profile == options.Profile;
 
     private async Task FollowAsync()
     {

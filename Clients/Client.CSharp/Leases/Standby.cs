@@ -107,6 +107,17 @@ internal sealed class Standby(Connection connection) : IDisposable
 
     private void NoteProgress() => Volatile.Write(ref _progress, Environment.TickCount64);
 
+    private Headers HeadersOf(string token) => Headers.Of(token, connection.Settings.Cluster?.Id);
+
+    /// <summary>etcd and Kv 0.5.0 also respond to calls for another cluster.</summary>
+    private void RequireCluster(ResponseHeader header)
+    {
+        if (connection.Settings.Cluster is { } cluster && header.ClusterId != cluster.Id)
+        {
+            throw new IOException("the member belongs to another cluster");
+        }
+    }
+
     private void Run(Endpoint endpoint, int round, CancellationToken stop)
     {
         var settings = connection.Settings;
@@ -116,7 +127,8 @@ internal sealed class Standby(Connection connection) : IDisposable
         NoteProgress();
         var channel = new BlockingChannel(tls ?? (Stream)plain, endpoint.Url);
         // A login also fails while authentication is disabled.
-        var token = settings is { User.Length: > 0, Token.Length: 0 } && channel.Call(Rpc.Authenticate, "", Login.Request(settings)) is [var login]
+        var token = settings is { User.Length: > 0, Token.Length: 0 }
+            && channel.Call(Rpc.Authenticate, HeadersOf(""), Login.Request(settings)) is [var login]
             ? login.Token
             : settings.Token;
         do
@@ -140,7 +152,9 @@ internal sealed class Standby(Connection connection) : IDisposable
         }
 
         var reads = leases.Select(lease => new RequestOp { RequestRange = new() { Key = lease.Held!.Key, KeysOnly = true } });
-        var response = channel.Call(Rpc.Txn, token, new TxnRequest { Success = { reads } }).SingleOrDefault() ?? throw new IOException("read refused");
+        var response = channel.Call(Rpc.Txn, HeadersOf(token), new TxnRequest { Success = { reads } }).SingleOrDefault()
+            ?? throw new IOException("read refused");
+        RequireCluster(response.Header);
         foreach (var (lease, read) in leases.Zip(response.Responses))
         {
             if (!lease.Held!.IsIn(read.ResponseRange))
@@ -160,7 +174,9 @@ internal sealed class Standby(Connection connection) : IDisposable
         }
 
         var sent = connection.Time.GetTimestamp();
-        var responses = channel.Call(Rpc.LeaseKeepAlive, token, [.. leases.Select(lease => new LeaseKeepAliveRequest { ID = lease.Id })]);
+        var responses = channel.Call(
+            Rpc.LeaseKeepAlive, HeadersOf(token), [.. leases.Select(lease => new LeaseKeepAliveRequest { ID = lease.Id })]);
+        responses.ForEach(response => RequireCluster(response.Header));
         responses.ForEach(response => leases.Single(lease => lease.Id == response.ID).Apply(response, sent));
         if (responses.Count < leases.Length)
         {

@@ -46,7 +46,7 @@ internal sealed class BlockingChannel
 
     /// <summary>Returns one response for each request; fewer if the server refuses.</summary>
     /// <exception cref="IOException">The connection failed.</exception>
-    public List<TResponse> Call<TRequest, TResponse>(Method<TRequest, TResponse> method, string token, params TRequest[] requests)
+    public List<TResponse> Call<TRequest, TResponse>(Method<TRequest, TResponse> method, Headers headers, params TRequest[] requests)
         where TRequest : IMessage
         where TResponse : IMessage, new()
     {
@@ -54,7 +54,7 @@ internal sealed class BlockingChannel
         Write(Frame.Headers, EndOfHeaders, _call, [
             .. Field(":method", "POST"), .. Field(":scheme", _url.Scheme), .. Field(":authority", _url.Authority), .. Field(":path", method.FullName),
             .. Field("content-type", "application/grpc"), .. Field("te", "trailers"),
-            .. Headers.Of(token).WithLeader.SelectMany(header => Field(header.Key, header.Value))]);
+            .. headers.WithLeader.SelectMany(header => Field(header.Key, header.Value))]);
         foreach (var part in requests.SelectMany(request => (byte[])[0, .. Number(request.CalculateSize()), .. request.ToByteArray()]).Chunk(FrameBytesMax))
         {
             Write(Frame.Data, 0, _call, part);

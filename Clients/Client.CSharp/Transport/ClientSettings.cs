@@ -17,8 +17,8 @@ internal sealed record ClientSettings
 {
     public required IReadOnlyList<string> Endpoints { get; init; }
 
-    /// <summary>The cluster that a member must belong to before it gets a call; null for any.</summary>
-    public ulong? ClusterId { get; init; }
+    /// <summary>The cluster that a member must belong to in order to serve a call; null for any.</summary>
+    public ProfileCluster? Cluster { get; init; }
 
     public string AuthorityFile { get; init; } = "";
 

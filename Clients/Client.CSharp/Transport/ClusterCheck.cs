@@ -1,46 +1,72 @@
 using Grpc.Core;
+using Kv.Node.Net;
+using Kv.Node.Protos;
 
 namespace Kv.Client.Transport;
 
-/// <summary>Checks that a member belongs to the cluster of a profile.</summary>
-internal static class ClusterCheck
+/// <summary>Checks at each login that a member belongs to the expected cluster, because etcd and Kv 0.5.0
+/// ignore the header with the cluster's id. A mismatch fails like the refusal of a newer member.</summary>
+internal sealed class ClusterCheck(ClientSettings settings, MemberChannel member, ulong expected)
 {
-    /// <summary>Marks calls that may use only a checked connection. Servers ignore it.</summary>
-    public const string Header = "kv-cluster-checked";
+    private bool _hasPassed;
 
-    /// <returns>The headers for calls to the member.</returns>
-    /// <exception cref="KvException">The member belongs to another cluster.</exception>
-    public static async Task<Headers> RunAsync(ClientSettings settings, MemberChannel member, Headers login)
+    /// <summary>Keeps the password from another cluster, where it may also be wrong. A member without a
+    /// leader, and some releases of etcd, leave the question to <see cref="AfterLoginAsync"/>.</summary>
+    /// <exception cref="RpcException">The member belongs to another cluster, or has failed.</exception>
+    public async Task BeforeLoginAsync(Headers headers)
     {
-        var options = new CallOptions(login.Plain, DateTime.UtcNow + settings.SetupTimeout, member.Left);
-        // A learner serves only the first call, which some releases of etcd reserve for root. Only the
-        // last one needs no login.
-        var found = (await TryAsync(Rpc.Status).ConfigureAwait(false))?.Header
-            ?? (await TryAsync(Rpc.MemberList).ConfigureAwait(false))?.Header
-            ?? (await member.CallAsync(Rpc.AuthStatus, new(), options).ConfigureAwait(false)).Header;
-        if (found.ClusterId != settings.ClusterId)
+        if (await TryAsync(Rpc.AuthStatus, headers.WithLeader).ConfigureAwait(false) is { } status)
         {
-            throw new KvException(
-                $"the profile is for cluster {settings.ClusterId:x}, but {member.Endpoint.Text} belongs to "
-                + $"{found.ClusterId:x}: if the cluster was restored or repaired, import a new profile, "
-                + "which Export-KvProfile writes on the computer that did that",
-                StatusCode.FailedPrecondition);
+            await CompareAsync(status.Header).ConfigureAwait(false);
+        }
+    }
+
+    /// <exception cref="RpcException">The member belongs to another cluster, or has failed.</exception>
+    public async Task AfterLoginAsync(Headers headers)
+    {
+        if (_hasPassed)
+        {
+            return;
         }
 
-        return new([.. login.Plain, new(Header, "true")], [.. login.WithLeader, new(Header, "true")]);
+        // A learner serves only the first call, which some releases of etcd reserve for root. Only the
+        // last one needs no login.
+        var found = (await TryAsync(Rpc.Status, headers.Plain).ConfigureAwait(false))?.Header
+            ?? (await TryAsync(Rpc.MemberList, headers.Plain).ConfigureAwait(false))?.Header
+            ?? (await CallAsync(Rpc.AuthStatus, headers.Plain).ConfigureAwait(false)).Header;
+        await CompareAsync(found).ConfigureAwait(false);
+    }
 
-        async Task<TResponse?> TryAsync<TRequest, TResponse>(Method<TRequest, TResponse> method)
-            where TRequest : class, new()
-            where TResponse : class
+    private async Task CompareAsync(ResponseHeader found)
+    {
+        _hasPassed = found.ClusterId == expected;
+        if (!_hasPassed)
         {
-            try
-            {
-                return await member.CallAsync(method, new(), options).ConfigureAwait(false);
-            }
-            catch (RpcException problem) when (!problem.Status.IsTemporary())
-            {
-                return null;
-            }
+            await member.DisconnectAsync().ConfigureAwait(false);
+            var refusal = ExpectedCluster.Refusal(found.ClusterId, expected, isSuccessor: false);
+            throw new RpcException(new(StatusCode.FailedPrecondition, refusal));
+        }
+    }
+
+    private Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, Metadata headers)
+        where TRequest : class, new()
+        where TResponse : class =>
+        member.CallAsync(method, new(), new(headers, DateTime.UtcNow + settings.SetupTimeout, member.Left));
+
+    /// <summary>Returns null if the member does not serve this call.</summary>
+    private async Task<TResponse?> TryAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, Metadata headers)
+        where TRequest : class, new()
+        where TResponse : class
+    {
+        try
+        {
+            return await CallAsync(method, headers).ConfigureAwait(false);
+        }
+        catch (RpcException problem) when (
+            problem.Status.IsLeaderless() || !(problem.Status.IsTemporary() || problem.Status.IsWrongCluster()))
+        {
+            return null;
         }
     }
 }

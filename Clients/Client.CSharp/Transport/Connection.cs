@@ -64,6 +64,10 @@ internal sealed class Connection : IDisposable
     public Task<Endpoint> ConnectAsync() => RunAsync(
         0, static (_, member, _) => Task.FromResult(member.Endpoint), new(IsRepeatable: true, Settings.SetupTimeout), CancellationToken.None);
 
+    /// <summary>Chooses a member without logging in, which reveals a successor of the profile's cluster.</summary>
+    /// <exception cref="KvException">No member of that cluster responds.</exception>
+    public Task FindClusterAsync() => _members.GetAsync();
+
     /// <summary>Calls a method that is safe to repeat.</summary>
     public Task<TResponse> ReadAsync<TRequest, TResponse>(
         Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
@@ -112,7 +116,7 @@ internal sealed class Connection : IDisposable
     {
         var (begun, limit) = (Time.GetTimestamp(), policy.Limit ?? Settings.CommandTimeout);
         var needsLeader = policy.NeedsLeader || !Settings.IsCommand;
-        var (logins, moves, refusals) = (0, 0, 0);
+        var (logins, moves, refusals, mismatches) = (0, 0, 0, 0);
         KvUnavailableException? latest = null;
         for (var failures = 0; ; failures++)
         {
@@ -154,6 +158,13 @@ internal sealed class Connection : IDisposable
             {
                 DateTime? deadline = limit == Timeout.InfiniteTimeSpan ? null : DateTime.UtcNow + time;
                 headers = await member.Login.GetAsync().WaitAsync(time, Time, token).ConfigureAwait(false);
+                if (headers.ClusterId != Settings.Cluster?.Id)
+                {
+                    // The client has learned of a successor since this login.
+                    member.Login.Forget(headers);
+                    continue;
+                }
+
                 var result = await attempt(state, member, new(needsLeader ? headers.WithLeader : headers.Plain, deadline, token)).ConfigureAwait(false);
                 member.NoteResponse();
                 _members.NoteSuccess();
@@ -165,6 +176,29 @@ internal sealed class Connection : IDisposable
                 // The platform has failed, and not the member.
                 latest = new KvUnavailableException(missing, problem);
             }
+            catch (RpcException problem) when (problem.Status.IsWrongCluster() && Settings.Cluster is { } cluster)
+            {
+                // The call had no effect.
+                member.Login.Forget(headers);
+                if (!cluster.Follow(problem.Status, Settings.Logger))
+                {
+                    var reason = member.Explain(problem.Status);
+                    _members.Avoid(member, reason);
+                    latest = new KvUnavailableException(reason, problem);
+                    // Members that ignore the header pass the probes, so the search cannot rule them out.
+                    if (++mismatches >= _members.Count * ProfileCluster.RefusalsPerChannel)
+                    {
+                        throw cluster.IsFromReplaced(problem.Status) ? latest : cluster.Mismatch(reason);
+                    }
+                }
+            }
+            catch (KvException problem) when (headers is null && problem is not KvUnavailableException)
+            {
+                if (!await HasSuccessorAsync(stop).ConfigureAwait(false))
+                {
+                    throw;
+                }
+            }
             catch (Exception problem) when (problem is RpcException or TimeoutException or OperationCanceledException)
             {
                 ThrowIfStopped(stop);
@@ -172,7 +206,7 @@ internal sealed class Connection : IDisposable
                     ?? new Status(problem is TimeoutException ? StatusCode.DeadlineExceeded : StatusCode.Cancelled, "", problem);
                 var reason = member.Explain(status);
                 var needsLogin = member.Login.CanRenew && ClientRules.NeedsLogin(status.Detail);
-                if ((needsLogin || reason == Login.Outdated) && logins++ < ClientRules.LoginsMax)
+                if (needsLogin && logins++ < ClientRules.LoginsMax)
                 {
                     member.Login.Forget(headers);
                     continue;
@@ -185,6 +219,11 @@ internal sealed class Connection : IDisposable
                     status.IsWrongMember() && (Settings.IsCommand || !ClientRules.IsDiskFull(status.Detail));
                 if (isFinal ? ++refusals >= _members.Count : !status.IsTemporary())
                 {
+                    if (headers is null && await HasSuccessorAsync(stop).ConfigureAwait(false))
+                    {
+                        continue;
+                    }
+
                     throw Refusal(status, isHarmless, problem);
                 }
 
@@ -225,6 +264,9 @@ internal sealed class Connection : IDisposable
         _closed.Cancel();
         _members.Dispose();
     }
+
+    /// <summary>Called after a refused login, because a replaced cluster may have outdated users.</summary>
+    private Task<bool> HasSuccessorAsync(CancellationToken stop) => _members.SurveyAsync().WaitAsync(stop);
 
     private KvException Refusal(Status status, bool isHarmless, Exception cause) =>
         !isHarmless && (Failures.IsResponseTooLarge(status.Detail) || status.StatusCode is StatusCode.Unknown or StatusCode.DataLoss)

@@ -9,6 +9,9 @@ internal static class Failures
     /// <inheritdoc cref="ClientRules.IsWrongMember"/>
     public static bool IsWrongMember(this Status status) => ClientRules.IsWrongMember(status.Detail);
 
+    /// <inheritdoc cref="ExpectedCluster.IsRefusal"/>
+    public static bool IsWrongCluster(this Status status) => ExpectedCluster.IsRefusal(status.Detail);
+
     public static bool IsLeaderless(this Status status) => status.Detail == "etcdserver: no leader";
 
     /// <summary>The member or the cluster is unavailable. A write may have been applied.</summary>

@@ -7,22 +7,28 @@ namespace Kv.Client.Transport;
 
 /// <summary>The headers of calls to a member. With the second set, a member without a leader rejects the call, or ends the
 /// stream.</summary>
-internal sealed record Headers(Metadata Plain, Metadata WithLeader)
+/// <param name="ClusterId">The only cluster that serves these calls; null for any.</param>
+internal sealed record Headers(Metadata Plain, Metadata WithLeader, ulong? ClusterId)
 {
-    public static readonly Headers Anonymous = new([], [new("hasleader", "true")]);
+    public static Headers Of(string token, ulong? clusterId)
+    {
+        Metadata plain = token.Length == 0 ? [] : [new("token", token)];
+        if (clusterId is { } id)
+        {
+            plain.Add(ExpectedCluster.Header, ExpectedCluster.Format(id));
+        }
 
-    public static Headers Of(string token) => token.Length == 0 ? Anonymous : new([new("token", token)], [new("token", token), .. Anonymous.WithLeader]);
+        return new(plain, [.. plain, new("hasleader", "true")], clusterId);
+    }
 }
 
 /// <summary>The login at one member. Tokens expire separately on each member, so members do not share them.</summary>
+/// <remarks>A login does not outlive its connection. The next connection may lead to another cluster, or to a
+/// restored etcd, which does not reject the token but waits for the log to reach that login.</remarks>
 internal sealed class Login(ClientSettings settings, MemberChannel member)
 {
-    public const string Outdated = "the connection of the login was closed";
-
     private readonly Lock _gate = new();
     private volatile Task<Headers>? _headers;
-    private volatile string? _token;
-    private volatile bool _isClusterChecked;
 
     public bool CanRenew => settings is { User.Length: > 0, Token.Length: 0 };
 
@@ -86,51 +92,37 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
         }
     }
 
-    /// <summary>A login does not outlive its connection. The next one may lead to another cluster, or to a
-    /// restored etcd, which does not reject the token but waits for the log to reach that login.</summary>
-    public void NoteNewConnection()
-    {
-        _token = null;
-        _isClusterChecked = false;
-        Forget();
-    }
-
-    /// <summary>Returns whether a header of the request comes from an earlier login.</summary>
-    public bool IsOutdated(string header, HttpRequestMessage request) => header switch
-    {
-        "token" => CanRenew && request.Headers.NonValidated[header].ToString() != _token,
-        ClusterCheck.Header => !_isClusterChecked,
-        _ => false,
-    };
-
     private async Task<Headers> OpenAsync()
     {
-        var headers = CanRenew ? await AuthenticateAsync().ConfigureAwait(false) : Headers.Of(settings.Token);
-        _token = headers.Plain.GetValue("token");
-        if (settings.ClusterId is not null)
+        var headers = Headers.Of(settings.Token, settings.Cluster?.Id);
+        var check = headers.ClusterId is { } id ? new ClusterCheck(settings, member, id) : null;
+        if (CanRenew)
         {
-            headers = await ClusterCheck.RunAsync(settings, member, headers).ConfigureAwait(false);
-            _isClusterChecked = true;
+            await (check?.BeforeLoginAsync(headers) ?? Task.CompletedTask).ConfigureAwait(false);
+            headers = await AuthenticateAsync(headers).ConfigureAwait(false);
         }
 
+        await (check?.AfterLoginAsync(headers) ?? Task.CompletedTask).ConfigureAwait(false);
         return headers;
     }
 
-    private async Task<Headers> AuthenticateAsync()
+    private async Task<Headers> AuthenticateAsync(Headers anonymous)
     {
         var token = settings.Identity is { } identity
             ? await GetTokenAsync(identity, settings.SetupTimeout).ConfigureAwait(false)
             : null;
         var request = token is null ? Request(settings) : new() { Name = settings.User, Password = token };
-        var options = new CallOptions(settings.IsCommand ? null : Headers.Anonymous.WithLeader, DateTime.UtcNow + settings.SetupTimeout, member.Left);
+        var headers = settings.IsCommand ? anonymous.Plain : anonymous.WithLeader;
+        var options = new CallOptions(headers, DateTime.UtcNow + settings.SetupTimeout, member.Left);
         try
         {
-            return Headers.Of((await member.CallAsync(Rpc.Authenticate, request, options).ConfigureAwait(false)).Token);
+            var response = await member.CallAsync(Rpc.Authenticate, request, options).ConfigureAwait(false);
+            return Headers.Of(response.Token, anonymous.ClusterId);
         }
         catch (RpcException problem) when (problem.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal))
         {
             // Clients get their users before authentication is enabled.
-            return Headers.Anonymous;
+            return anonymous;
         }
         catch (RpcException problem) when (settings.Identity is not null && problem.Status.Detail.Contains("authentication failed", StringComparison.Ordinal))
         {

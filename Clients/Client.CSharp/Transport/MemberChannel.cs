@@ -7,7 +7,8 @@ namespace Kv.Client.Transport;
 /// <summary>The result of checking a member.</summary>
 /// <param name="Responds">Whether the member responds, although it may have no leader.</param>
 /// <param name="Problem">Null if the member is ready.</param>
-internal sealed record Probe(MemberChannel Member, bool Responds, string? Problem);
+/// <param name="Refusal">The member's response if it belongs to another cluster.</param>
+internal sealed record Probe(MemberChannel Member, bool Responds, string? Problem, Status? Refusal = null);
 
 /// <summary>The gRPC channel to one member. It connects at its first use, and again after a connection breaks.</summary>
 internal sealed class MemberChannel : IDisposable
@@ -32,15 +33,13 @@ internal sealed class MemberChannel : IDisposable
     public MemberChannel(ClientSettings settings, Endpoint endpoint)
     {
         (_settings, Endpoint, Login) = (settings, endpoint, new Login(settings, this));
+        Sockets = new(onClosed: () => Login.Forget());
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
             AllowAutoRedirect = false,
             UseCookies = false,
             ConnectCallback = DialAsync,
-            // The only callback after a request has its connection, and before any of it is sent.
-            RequestHeaderEncodingSelector = (header, request) =>
-                Login.IsOutdated(header, request) ? throw new DialException(Login.Outdated) : null,
             KeepAlivePingDelay = settings.KeepAliveTime > KeepAliveMin ? settings.KeepAliveTime : KeepAliveMin,
             KeepAlivePingTimeout = settings.KeepAliveTimeout > PingTimeoutMin ? settings.KeepAliveTimeout : PingTimeoutMin,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
@@ -62,7 +61,7 @@ internal sealed class MemberChannel : IDisposable
 
     public CallInvoker Invoker { get; }
 
-    public MemberSockets Sockets { get; } = new();
+    public MemberSockets Sockets { get; }
 
     public bool IsDialing => _isDialing;
 
@@ -94,6 +93,10 @@ internal sealed class MemberChannel : IDisposable
     public Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallOptions options)
         where TRequest : class
         where TResponse : class => Invoker.AsyncUnaryCall(method, null, options, request).ResponseAsync;
+
+    /// <summary>Gives a load balancer the chance to lead the next call to another member.</summary>
+    public async Task DisconnectAsync() => await Sockets.CloseAllAsync().WaitAsync(_settings.DialTimeout)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public void Leave() => _ = Interlocked.Exchange(ref _left, new()).CancelAsync();
 
@@ -132,6 +135,7 @@ internal sealed class MemberChannel : IDisposable
         { StatusCode: StatusCode.DeadlineExceeded } => MemberPool.NoResponse(_settings, Endpoint.Text),
         { DebugException: OperationCanceledException } => $"{Endpoint.Text} stopped responding",
         { DebugException: { } lost } => $"{Endpoint.Text} closed the connection: {lost.GetBaseException().Message}",
+        _ when status.IsWrongCluster() && _settings.Cluster is { } cluster => cluster.Explain(Endpoint, status),
         _ => status.Describe(),
     };
 
@@ -142,9 +146,9 @@ internal sealed class MemberChannel : IDisposable
         _isDialing = true;
         try
         {
-            var stream = await new Dialer(_settings, Endpoint).DialAsync(Sockets, stop).ConfigureAwait(false);
-            Login.NoteNewConnection();
-            return stream;
+            // The previous connection may still be open, if the server is shutting it down.
+            Login.Forget();
+            return await new Dialer(_settings, Endpoint).DialAsync(Sockets, stop).ConfigureAwait(false);
         }
         finally
         {
@@ -156,9 +160,20 @@ internal sealed class MemberChannel : IDisposable
     {
         try
         {
-            var options = new CallOptions(Headers.Anonymous.WithLeader, DateTime.UtcNow + _settings.SetupTimeout);
+            var headers = Headers.Of("", _settings.Cluster?.Id).WithLeader;
+            var options = new CallOptions(headers, DateTime.UtcNow + _settings.SetupTimeout);
             var health = await CallAsync(Rpc.Check, new HealthCheckRequest(), options).ConfigureAwait(false);
             return new(this, true, health.Status == HealthCheckResponse.Types.ServingStatus.Serving ? null : "not serving");
+        }
+        catch (RpcException problem) when (problem.Status.IsWrongCluster() && _settings.Cluster is { } cluster)
+        {
+            if (cluster.Follow(problem.Status, _settings.Logger))
+            {
+                return await SendProbeAsync().ConfigureAwait(false);
+            }
+
+            await DisconnectAsync().ConfigureAwait(false);
+            return new(this, true, Explain(problem.Status), problem.Status);
         }
         catch (RpcException problem) when (problem.Status is { DebugException: null, StatusCode: not StatusCode.DeadlineExceeded } status)
         {

@@ -45,6 +45,7 @@ internal sealed class MemberPool : IDisposable
 
     /// <summary>Returns the current member. Concurrent callers share the search for a new one.</summary>
     /// <exception cref="KvUnavailableException">No member responds.</exception>
+    /// <exception cref="KvException">All members belong to unrelated clusters.</exception>
     public Task<MemberChannel> GetAsync()
     {
         if (_choice is { IsCompletedSuccessfully: true } known)
@@ -74,6 +75,31 @@ internal sealed class MemberPool : IDisposable
         _settings.Logger?.MemberFailed(member.Endpoint.Text, reason);
     }
 
+    /// <summary>Probes all members, and returns whether that has revealed a successor of the profile's
+    /// cluster. Call this once a member has responded, because the others get only a short time.</summary>
+    public async Task<bool> SurveyAsync()
+    {
+        if (_settings.Cluster is not { } cluster)
+        {
+            return false;
+        }
+
+        var first = cluster.Id;
+        ulong asked;
+        do
+        {
+            // A member may know only the cluster that its own has replaced last.
+            asked = cluster.Id;
+            Task probes = Task.WhenAll(_members.Select(member => member.ProbeAsync()));
+            await probes.WaitAsync(_settings.FailoverTimeout, _settings.Time)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        while (asked != cluster.Id);
+
+        cluster.IsSurveyed = true;
+        return asked != first;
+    }
+
     public void NoteSuccess() => Volatile.Write(ref _succeeded, Environment.TickCount64);
 
     public void Dispose() => Array.ForEach(_members, member => member.Dispose());
@@ -82,7 +108,16 @@ internal sealed class MemberPool : IDisposable
     {
         var previous = _latest;
         var first = Array.IndexOf(_members, previous) + 1;
-        var member = _latest = await SearchAsync(new([.. _members.Skip(first), .. _members.Take(first)])).ConfigureAwait(false);
+        MemberChannel[] order = [.. _members.Skip(first), .. _members.Take(first)];
+        var member = await SearchAsync(new(order)).ConfigureAwait(false);
+        // At the start and after an outage, the first member to respond may belong to a replaced cluster.
+        var mayBeReplaced = _settings.Cluster is { IsSurveyed: false } || Problem is not null;
+        if (mayBeReplaced && await SurveyAsync().ConfigureAwait(false))
+        {
+            member = await SearchAsync(new(order)).ConfigureAwait(false);
+        }
+
+        _latest = member;
         Problem = null;
         if (member != previous)
         {
@@ -106,10 +141,11 @@ internal sealed class MemberPool : IDisposable
         var patience = Task.Delay(Patience, _settings.Time);
         trying.Add(patience);
         var headStart = _isSingle ? _settings.FailoverTimeout / 2 : Sockets.HeadStart;
+        var refusals = 0;
         using var end = new CancellationTokenSource();
         try
         {
-            while (failed.Count < _members.Length && !(patience.IsCompleted && waiting.Count == 0 && failed.Values.Any(probe => probe.Responds || _isSingle)))
+            while (!IsOver())
             {
                 if (waiting.TryDequeue(out var next))
                 {
@@ -129,6 +165,7 @@ internal sealed class MemberPool : IDisposable
                     // It may recover while the search waits for a frozen member.
                     failed[probe.Member] = probe;
                     trying.Add(ProbeLaterAsync(probe.Member, end.Token));
+                    refusals += probe.Refusal is null ? 0 : 1;
                 }
                 else if (ended == patience)
                 {
@@ -144,9 +181,24 @@ internal sealed class MemberPool : IDisposable
             end.Cancel();
         }
 
-        return failed.Values.FirstOrDefault(probe => probe.Responds)?.Member
-            ?? throw new KvUnavailableException(
-                Problem = string.Join("; ", failed.Values.DistinctBy(probe => probe.Member.Endpoint).Select(probe => probe.Problem)));
+        return Candidates().FirstOrDefault(probe => probe.Responds)?.Member ?? throw Failure(failed.Values);
+
+        IEnumerable<Probe> Candidates() => failed.Values.Where(probe => probe.Refusal is null);
+
+        bool IsOver() => failed.Count == _members.Length
+            ? Candidates().Any() || refusals >= _members.Length * ProfileCluster.RefusalsPerChannel
+            : patience.IsCompleted && waiting.Count == 0 && Candidates().Any(probe => probe.Responds || _isSingle);
+    }
+
+    /// <summary>Returns the error for a search that found no member. The profile is wrong only if every
+    /// member says so: one that does not respond may belong to the right cluster.</summary>
+    private KvException Failure(IReadOnlyCollection<Probe> probes)
+    {
+        Problem = string.Join("; ", probes.DistinctBy(probe => probe.Member.Endpoint).Select(probe => probe.Problem));
+        return _settings.Cluster is { } cluster
+            && probes.All(probe => probe.Refusal is { } refusal && !cluster.IsFromReplaced(refusal))
+            ? cluster.Mismatch(Problem)
+            : new KvUnavailableException(Problem);
     }
 
     private async Task<Probe> ProbeLaterAsync(MemberChannel member, CancellationToken stop)

@@ -4,7 +4,8 @@ using System.Net.Sockets;
 namespace Kv.Client.Transport;
 
 /// <summary>The open sockets of a channel. Their traffic distinguishes a slow link from a silent member.</summary>
-internal sealed class MemberSockets
+/// <param name="onClosed">Called when a connection has ended.</param>
+internal sealed class MemberSockets(Action onClosed)
 {
     private readonly ConcurrentDictionary<CountingStream, long> _opened = new();
     private long _received;
@@ -31,18 +32,47 @@ internal sealed class MemberSockets
         }
     }
 
+    /// <summary>Ends all connections. The task completes once the channel has noticed that, so that its next
+    /// call opens a new connection.</summary>
+    public Task CloseAllAsync() => Task.WhenAll(_opened.Keys.Select(stream => stream.ShutDownAsync()));
+
+    private void Remove(CountingStream stream)
+    {
+        if (_opened.TryRemove(stream, out _))
+        {
+            onClosed();
+        }
+    }
+
     private static TimeSpan Since(long ticks) => TimeSpan.FromMilliseconds(Environment.TickCount64 - ticks);
 
     private sealed class CountingStream(MemberSockets owner, Socket socket) : NetworkStream(socket, ownsSocket: true)
     {
+        private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task ShutDownAsync()
+        {
+            try
+            {
+                Socket.Shutdown(SocketShutdown.Both);
+            }
+            catch (Exception problem) when (problem is SocketException or ObjectDisposedException)
+            {
+                // The connection has already ended.
+            }
+
+            return _disposed.Task;
+        }
+
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             // HttpClient waits with an empty buffer, so the other reads complete without an allocation.
             buffer.IsEmpty ? base.ReadAsync(buffer, cancellationToken) : CountAsync(buffer, cancellationToken);
 
         protected override void Dispose(bool disposing)
         {
-            owner._opened.TryRemove(this, out _);
+            owner.Remove(this);
             base.Dispose(disposing);
+            _disposed.TrySetResult();
         }
 
         private async ValueTask<int> CountAsync(Memory<byte> buffer, CancellationToken stop)

@@ -104,7 +104,7 @@ internal sealed class GlobalFlags
         return new ClientSettings
         {
             Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],
-            ClusterId = found.Count > 0 || _endpoints.IsGiven(parsed) ? null : profile?.ClusterId,
+            Cluster = found.Count == 0 && !_endpoints.IsGiven(parsed) && profile?.ClusterId is { } id ? new(id) : null,
             AuthorityFile = profile is null || _cacert.IsGiven(parsed) ? Value(parsed, _cacert) : profile.AuthorityFile ?? "",
             CertificateFile = Value(parsed, _cert),
             KeyFile = Value(parsed, _key),
@@ -157,8 +157,7 @@ internal sealed class GlobalFlags
     {
         try
         {
-            return ClusterProfile.IsPath(name) ? ClusterProfile.Read(name) : ClusterProfile.Find(name) ?? throw new CtlException(
-                ExitCode.BadArguments, $"there is no profile \"{name}\": add it with Import-KvProfile, or specify a {ClusterProfile.Extension} file");
+            return ClusterProfile.Open(name);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {

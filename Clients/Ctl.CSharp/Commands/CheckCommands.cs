@@ -142,6 +142,7 @@ internal sealed class CheckDatascaleCommand() : LoadCheckCommand("datascale", "M
     {
         var (pairs, count) = Loads[Load(run)];
         var settings = await run.SettingsAsync();
+        await Connector.FindClusterAsync(settings);
         var clients = await LoadRun.ConnectAsync(settings with { Endpoints = [settings.Endpoints[0]] }, count);
         await RequireEmptyAsync(run, clients[0]);
         var http = new HttpApi(settings);

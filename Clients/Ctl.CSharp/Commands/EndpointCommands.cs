@@ -51,6 +51,7 @@ internal abstract class EndpointCommand(string name, string help, Flag<bool> clu
             }
         }
 
+        await Connector.FindClusterAsync(settings);
         return [.. endpoints.Select(endpoint => settings with { Endpoints = [endpoint] })];
     }
 

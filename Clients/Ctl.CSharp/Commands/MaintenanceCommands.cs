@@ -75,6 +75,7 @@ internal sealed class DefragCommand : CtlCommand
             endpoints = [.. members.Members.SelectMany(member => member.ClientURLs)];
         }
 
+        await Connector.FindClusterAsync(settings);
         var failures = 0;
         foreach (var endpoint in endpoints)
         {

@@ -141,6 +141,7 @@ internal sealed class MoveLeaderCommand() : CtlCommand("move-leader", "Transfers
         Invocation.Require(run.Words.Length == 1, "move-leader command needs 1 argument");
         var target = LeaseId.Number(() => GoText.ParseMember(run.Words[0]), "{0}");
         using var connection = await run.ConnectAsync();
+        await Connector.FindClusterAsync(connection.Settings);
         foreach (var endpoint in connection.Endpoints)
         {
             using var member = await Connector.OpenAsync(connection.Settings with { Endpoints = [endpoint.Text] });

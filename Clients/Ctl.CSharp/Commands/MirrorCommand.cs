@@ -45,7 +45,7 @@ internal sealed class MirrorCommand : CtlCommand
         using var destination = await Connector.OpenAsync(source.Settings with
         {
             Endpoints = run.Words[0].Split(','),
-            ClusterId = null,
+            Cluster = null,
             AuthorityFile = run.Get(_authority),
             CertificateFile = run.Get(_certificate),
             KeyFile = run.Get(_key),

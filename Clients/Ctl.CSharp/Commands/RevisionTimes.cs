@@ -18,6 +18,11 @@ internal static class RevisionTimes
         var current = await connection.ConnectAsync();
         foreach (var endpoint in connection.Endpoints.OrderBy(endpoint => endpoint != current))
         {
+            if (endpoint != current && !await IsInClusterAsync(connection.Settings, endpoint))
+            {
+                continue;
+            }
+
             var (status, body) = await http.GetAsync(endpoint, $"/kv/revision?at={time.ToUnixTimeMilliseconds()}");
             if (status == HttpStatusCode.OK)
             {
@@ -30,6 +35,26 @@ internal static class RevisionTimes
         }
 
         throw new CtlException(ExitCode.Error, $"{failure}; only kvnode keeps these times, and only while the history exists");
+    }
+
+    /// <summary>A member of a replaced cluster would report a revision of its own history.</summary>
+    private static async Task<bool> IsInClusterAsync(ClientSettings settings, Endpoint endpoint)
+    {
+        if (settings.Cluster is null)
+        {
+            return true;
+        }
+
+        using var member = new Connection(settings with { Endpoints = [endpoint.Text] });
+        try
+        {
+            await member.ConnectAsync();
+            return true;
+        }
+        catch (KvException)
+        {
+            return false;
+        }
     }
 
     private static DateTimeOffset Parse(string text)

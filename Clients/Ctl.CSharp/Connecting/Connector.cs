@@ -32,6 +32,19 @@ internal static class Connector
         }
     }
 
+    /// <summary>Asks all endpoints of a profile for a successor of its cluster. A command that connects to
+    /// each endpoint separately calls this first, or it would also act on a replaced cluster.</summary>
+    /// <exception cref="CtlException">A setting is invalid.</exception>
+    public static async Task FindClusterAsync(ClientSettings settings)
+    {
+        if (settings is { Cluster.IsSurveyed: false, Endpoints.Count: > 1 })
+        {
+            using var connection = Checked(() => new Connection(settings));
+            // The command reports the failure of each endpoint.
+            await connection.FindClusterAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
     /// <summary>Creates a client for the HTTP APIs. Its requests have no time limit.</summary>
     /// <exception cref="CtlException">A certificate file is invalid.</exception>
     public static HttpClient CreateHttpClient(ClientSettings settings, Endpoint endpoint) => Checked(() =>

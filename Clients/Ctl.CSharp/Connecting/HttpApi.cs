@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
+using Kv.Node.Net;
 
 namespace Kv.Ctl.Connecting;
 
@@ -11,6 +12,11 @@ internal sealed class HttpApi(ClientSettings settings)
     public async Task<(HttpStatusCode Status, string Body)> GetAsync(Endpoint endpoint, string path)
     {
         using var http = Connector.CreateHttpClient(settings, endpoint);
+        if (settings.Cluster is { } cluster)
+        {
+            http.DefaultRequestHeaders.Add(ExpectedCluster.Header, ExpectedCluster.Format(cluster.Id));
+        }
+
         using var limit = new CancellationTokenSource(settings.CommandTimeout);
         try
         {

@@ -9,6 +9,8 @@ public sealed class ConnectionTests
 {
     [Theory]
     [InlineData("Timeout=1", "Endpoints is missing")]
+    [InlineData("Profile=no-such-profile", "invalid Profile: there is no profile \"no-such-profile\"")]
+    [InlineData("Profile=missing.kvprofile", "missing.kvprofile")]
     [InlineData("Endpoint=127.0.0.1:1", "unknown key in the connection string: endpoint")]
     [InlineData("Endpoints=127.0.0.1:1;User=a;Password=top;secret=1", "put quotes around a password")]
     [InlineData("Endpoints=127.0.0.1:1;Password=secret", "a login needs User")]

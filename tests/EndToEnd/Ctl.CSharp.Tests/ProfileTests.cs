@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Harness;
 using Kv.Ctl.Tests.Comparison;
@@ -53,6 +54,49 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
             "the key is mirrored");
     }
 
+    [Fact]
+    [Trait("Tier", "extended")]
+    public async Task Commands_follow_a_successor()
+    {
+        var id = await SaveAsync(servers.KvUrl, servers.KvUrl);
+        using var successor = await TestCluster.StartAsync(1, $"--replaces-clusters={id:x}");
+        await SaveAsync(servers.KvUrl, successor.Endpoints);
+        var lease = (await new Cli(successor.Endpoints).RunAsync("lease", "grant", "600")).Split(' ')[1];
+        string[] commands =
+        [
+            "put profile/a 1", "get profile/a --as-of=0s", $"lease keep-alive --once {lease}", "endpoint health",
+            "endpoint status --cluster", "defrag", "snapshot save FILE",
+        ];
+        foreach (var command in commands)
+        {
+            var (exitCode, _, error) = await TryAsync(command);
+            Assert.True(exitCode == 0, $"{command}: {error}");
+        }
+
+        using var watch = Open("watch", "profile/a", "--rev=1", "--one-line");
+        using var holder = Open("lock", "profile/lock");
+        using var leader = Open("elect", "profile/election", "me");
+        Assert.Equal("PUT\tprofile/a\t1", await watch.LineAsync());
+        Assert.StartsWith("profile/lock/", await holder.LineAsync(), StringComparison.Ordinal);
+        Assert.StartsWith("profile/election/", await leader.LineAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    public async Task A_command_for_each_endpoint_leaves_out_the_replaced_cluster()
+    {
+        var id = await SaveAsync(servers.KvUrl, servers.KvUrl);
+        using var successor = await TestCluster.StartAsync(1, $"--replaces-clusters={id:x}");
+        await SaveAsync(servers.KvUrl, $"{servers.KvUrl}, {successor.Endpoints}");
+
+        // kvctl waits only a second for the successor, which a busy machine may exceed.
+        await Eventually.Holds(
+            async () => await TryAsync("defrag") is (not 0, var output, var error)
+                && error.Contains($"{servers.KvUrl} belongs to cluster {id:x}, which cluster", StringComparison.Ordinal)
+                && Encoding.UTF8.GetString(output) == $"Finished defragmenting etcd member[{successor.Endpoints}]\n",
+            "only the successor is defragmented");
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -63,7 +107,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         await cluster.StartAllAsync();
         var id = await SaveAsync(cluster.Endpoints, cluster.Endpoints);
         using var connection = new Kv.Client.Transport.Connection(
-            new() { Endpoints = [cluster.Endpoints], ClusterId = id, CommandTimeout = Eventually.Patience });
+            new() { Endpoints = [cluster.Endpoints], Cluster = new(id), CommandTimeout = Eventually.Patience });
         await connection.ConnectAsync();
         string[] commands =
         [

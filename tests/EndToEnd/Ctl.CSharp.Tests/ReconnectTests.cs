@@ -24,22 +24,22 @@ public sealed class ReconnectTests
         });
         List<string?> tokens = [];
 
-        await connection.RunAsync(
+        var member = await CallAsync();
+        await member.Sockets.CloseAllAsync();
+        Assert.True((await member.ProbeAsync()).Responds);
+        await CallAsync();
+
+        Assert.NotEqual(tokens[0], tokens[^1]);
+
+        Task<MemberChannel> CallAsync() => connection.RunAsync(
             0,
-            async (_, member, options) =>
+            async (_, chosen, options) =>
             {
                 tokens.Add(options.Headers!.GetValue("token"));
-                if (tokens.Count == 1)
-                {
-                    member.Sockets.CloseOlderThan(TimeSpan.MinValue);
-                    await Eventually.Holds(async () => (await member.ProbeAsync()).Responds, "it reconnects");
-                }
-
-                return await member.CallAsync(Rpc.MemberList, new(), options);
+                await chosen.CallAsync(Rpc.MemberList, new(), options);
+                return chosen;
             },
             new(IsRepeatable: false),
             CancellationToken.None);
-
-        Assert.NotEqual(tokens[0], tokens[^1]);
     }
 }

@@ -8,17 +8,20 @@ namespace Kv.Client.Tests.Faults;
 internal sealed class Relay : IDisposable
 {
     private readonly TcpListener _listener;
-    private readonly int _target;
     private readonly ConcurrentDictionary<Socket, bool> _open = new();
+    private volatile ConcurrentQueue<int> _targets;
 
     public Relay(int port, int target, string scheme = "http")
     {
-        (_listener, _target, Url) = (new(IPAddress.Loopback, port), target, $"{scheme}://127.0.0.1:{port}");
+        (_listener, _targets, Url) = (new(IPAddress.Loopback, port), new([target]), $"{scheme}://127.0.0.1:{port}");
         _listener.Start();
         _ = Task.Run(AcceptAsync);
     }
 
     public string Url { get; }
+
+    /// <summary>The number of connections that it has accepted.</summary>
+    public int Connections { get; private set; }
 
     /// <summary>Whether all data is held back.</summary>
     public bool IsCut { get; set; }
@@ -28,6 +31,10 @@ internal sealed class Relay : IDisposable
 
     /// <summary>Whether a connection gets no more responses after a request of several kilobytes.</summary>
     public bool MutesLargeRequests { get; set; }
+
+    /// <summary>Whether the header with the cluster's id gets another name, so that the server ignores it as
+    /// etcd and Kv 0.5.0 do. This needs a connection without TLS.</summary>
+    public bool HidesClusterId { get; set; }
 
     /// <summary>The delay of all data, in milliseconds.</summary>
     public int Latency { get; set; }
@@ -39,6 +46,14 @@ internal sealed class Relay : IDisposable
 
     /// <summary>Holds back the data of the open connections, but not of new ones.</summary>
     public void FreezeOpen() => _open.Keys.ToList().ForEach(socket => _open.TryUpdate(socket, false, true));
+
+    /// <summary>Closes all connections, and forwards new ones to these ports in turn, like a load
+    /// balancer.</summary>
+    public void Redirect(params int[] ports)
+    {
+        _targets = new(ports);
+        Reset();
+    }
 
     /// <summary>Closes all connections. Data that was held back is lost.</summary>
     public void Reset()
@@ -73,19 +88,26 @@ internal sealed class Relay : IDisposable
     {
         while (true)
         {
-            _ = ServeAsync(await _listener.AcceptSocketAsync());
+            var accepted = await _listener.AcceptSocketAsync();
+            // A later redirect must close the connection, so it is listed before its target is chosen.
+            _open[accepted] = true;
+            Connections++;
+            var targets = _targets;
+            targets.TryDequeue(out var target);
+            targets.Enqueue(target);
+            _ = ServeAsync(accepted, target);
         }
     }
 
-    private async Task ServeAsync(Socket accepted)
+    private async Task ServeAsync(Socket accepted, int target)
     {
         using var client = accepted;
         using var server = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        (client.NoDelay, _open[client]) = (true, true);
+        client.NoDelay = true;
         var source = ((IPEndPoint)client.RemoteEndPoint!).Port;
         var isMuted = false;
         var owners = new ConcurrentDictionary<int, bool?>();
-        await server.ConnectAsync(IPAddress.Loopback, _target);
+        await server.ConnectAsync(IPAddress.Loopback, target);
         await Task.WhenAny(CopyAsync(client, server), CopyAsync(server, client));
         _open.TryRemove(client, out _);
 
@@ -100,6 +122,11 @@ internal sealed class Relay : IDisposable
                 if (from == client && MutesLargeRequests && count > 4000)
                 {
                     isMuted = true;
+                }
+
+                while (HidesClusterId && buffer.AsSpan(0, count).IndexOf("kv-cluster-id"u8) is >= 0 and var start)
+                {
+                    buffer[start] = (byte)'x';
                 }
 
                 while (IsHeldBack() || (isMuted && to == client))
