@@ -33,7 +33,8 @@ internal sealed class OpenConnections(ClusterProfile? before, ClusterProfile aft
     /// reports the reason.</summary>
     public async Task UpdateAsync(KvClient client, CancellationToken stop)
     {
-        if (client.Cluster.Id != after.ClusterId && FindWitness(client) is { } witness)
+        var hasNewId = before?.ClusterId != after.ClusterId;
+        if (hasNewId && client.Cluster.Id != after.ClusterId && FindWitness(client) is { } witness)
         {
             var header = await client.Http.IdentifyAsync(witness, client.Options.OperationTimeout, stop)
                 .ConfigureAwait(false);
