@@ -97,7 +97,8 @@ public sealed class KvClientOptions
     internal ClientSettings ToSettings()
     {
         var profile = string.IsNullOrEmpty(Profile) ? null : ReadProfile(Profile);
-        Require(Endpoints.Count > 0 || profile is not null, "Endpoints is missing; specify Endpoints or Profile");
+        Require(
+            Endpoints.Count > 0 || profile is not null, "Endpoints is missing; specify Endpoints or Profile");
         Require(Password is null || PasswordFile is null, "Password and PasswordFile cannot be used together");
         Require(Identity is null || (Password ?? PasswordFile) is null, "Identity and a password cannot be used together");
         Require(string.IsNullOrEmpty(User) == ((Password ?? PasswordFile ?? Identity) is null), "a login needs User, and Password, PasswordFile or Identity");
@@ -110,7 +111,8 @@ public sealed class KvClientOptions
             Endpoints = Endpoints.Count > 0 ? [.. Endpoints] : profile!.Endpoints,
             Cluster = Endpoints.Count == 0 && profile?.ClusterId is { } id ? new(id) : null,
             AuthorityFile = string.IsNullOrEmpty(CaFile) ? profile?.AuthorityFile ?? "" : CaFile,
-            Names = profile is null ? SettingNames.Options : SettingNames.Options with { Authority = "Profile or CaFile" },
+            Names = profile is null
+                ? SettingNames.Options : SettingNames.Options with { Authority = "Profile or CaFile" },
             CertificateFile = CertFile ?? "",
             KeyFile = KeyFile ?? "",
             User = User ?? "",

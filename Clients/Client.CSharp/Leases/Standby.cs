@@ -152,7 +152,8 @@ internal sealed class Standby(Connection connection) : IDisposable
         }
 
         var reads = leases.Select(lease => new RequestOp { RequestRange = new() { Key = lease.Held!.Key, KeysOnly = true } });
-        var response = channel.Call(Rpc.Txn, HeadersOf(token), new TxnRequest { Success = { reads } }).SingleOrDefault()
+        var response = channel.Call(Rpc.Txn, HeadersOf(token), new TxnRequest { Success = { reads } })
+            .SingleOrDefault()
             ?? throw new IOException("read refused");
         RequireCluster(response.Header);
         foreach (var (lease, read) in leases.Zip(response.Responses))
@@ -175,7 +176,8 @@ internal sealed class Standby(Connection connection) : IDisposable
 
         var sent = connection.Time.GetTimestamp();
         var responses = channel.Call(
-            Rpc.LeaseKeepAlive, HeadersOf(token), [.. leases.Select(lease => new LeaseKeepAliveRequest { ID = lease.Id })]);
+            Rpc.LeaseKeepAlive, HeadersOf(token),
+            [.. leases.Select(lease => new LeaseKeepAliveRequest { ID = lease.Id })]);
         responses.ForEach(response => RequireCluster(response.Header));
         responses.ForEach(response => leases.Single(lease => lease.Id == response.ID).Apply(response, sent));
         if (responses.Count < leases.Length)

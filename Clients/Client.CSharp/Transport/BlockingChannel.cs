@@ -46,7 +46,8 @@ internal sealed class BlockingChannel
 
     /// <summary>Returns one response for each request; fewer if the server refuses.</summary>
     /// <exception cref="IOException">The connection failed.</exception>
-    public List<TResponse> Call<TRequest, TResponse>(Method<TRequest, TResponse> method, Headers headers, params TRequest[] requests)
+    public List<TResponse> Call<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, Headers headers, params TRequest[] requests)
         where TRequest : IMessage
         where TResponse : IMessage, new()
     {

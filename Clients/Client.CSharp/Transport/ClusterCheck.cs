@@ -48,7 +48,8 @@ internal sealed class ClusterCheck(ClientSettings settings, MemberChannel member
         }
     }
 
-    private Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, Metadata headers)
+    private Task<TResponse> CallAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, Metadata headers)
         where TRequest : class, new()
         where TResponse : class =>
         member.CallAsync(method, new(), new(headers, DateTime.UtcNow + settings.SetupTimeout, member.Left));
@@ -64,7 +65,8 @@ internal sealed class ClusterCheck(ClientSettings settings, MemberChannel member
             return await CallAsync(method, headers).ConfigureAwait(false);
         }
         catch (RpcException problem) when (
-            problem.Status.IsLeaderless() || !(problem.Status.IsTemporary() || problem.Status.IsWrongCluster()))
+            problem.Status.IsLeaderless()
+            || !(problem.Status.IsTemporary() || problem.Status.IsWrongCluster()))
         {
             return null;
         }

@@ -176,7 +176,8 @@ internal sealed class Connection : IDisposable
                 // The platform has failed, and not the member.
                 latest = new KvUnavailableException(missing, problem);
             }
-            catch (RpcException problem) when (problem.Status.IsWrongCluster() && Settings.Cluster is { } cluster)
+            catch (RpcException problem)
+                when (problem.Status.IsWrongCluster() && Settings.Cluster is { } cluster)
             {
                 // The call had no effect.
                 member.Login.Forget(headers);

@@ -135,7 +135,8 @@ internal sealed class MemberChannel : IDisposable
         { StatusCode: StatusCode.DeadlineExceeded } => MemberPool.NoResponse(_settings, Endpoint.Text),
         { DebugException: OperationCanceledException } => $"{Endpoint.Text} stopped responding",
         { DebugException: { } lost } => $"{Endpoint.Text} closed the connection: {lost.GetBaseException().Message}",
-        _ when status.IsWrongCluster() && _settings.Cluster is { } cluster => cluster.Explain(Endpoint, status),
+        _ when status.IsWrongCluster() && _settings.Cluster is { } cluster =>
+            cluster.Explain(Endpoint, status),
         _ => status.Describe(),
     };
 
@@ -165,7 +166,8 @@ internal sealed class MemberChannel : IDisposable
             var health = await CallAsync(Rpc.Check, new HealthCheckRequest(), options).ConfigureAwait(false);
             return new(this, true, health.Status == HealthCheckResponse.Types.ServingStatus.Serving ? null : "not serving");
         }
-        catch (RpcException problem) when (problem.Status.IsWrongCluster() && _settings.Cluster is { } cluster)
+        catch (RpcException problem)
+            when (problem.Status.IsWrongCluster() && _settings.Cluster is { } cluster)
         {
             if (cluster.Follow(problem.Status, _settings.Logger))
             {

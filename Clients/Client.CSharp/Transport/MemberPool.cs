@@ -187,14 +187,16 @@ internal sealed class MemberPool : IDisposable
 
         bool IsOver() => failed.Count == _members.Length
             ? Candidates().Any() || refusals >= _members.Length * ProfileCluster.RefusalsPerChannel
-            : patience.IsCompleted && waiting.Count == 0 && Candidates().Any(probe => probe.Responds || _isSingle);
+            : patience.IsCompleted && waiting.Count == 0
+                && Candidates().Any(probe => probe.Responds || _isSingle);
     }
 
     /// <summary>Returns the error for a search that found no member. The profile is wrong only if every
     /// member says so: one that does not respond may belong to the right cluster.</summary>
     private KvException Failure(IReadOnlyCollection<Probe> probes)
     {
-        Problem = string.Join("; ", probes.DistinctBy(probe => probe.Member.Endpoint).Select(probe => probe.Problem));
+        Problem = string.Join(
+            "; ", probes.DistinctBy(probe => probe.Member.Endpoint).Select(probe => probe.Problem));
         return _settings.Cluster is { } cluster
             && probes.All(probe => probe.Refusal is { } refusal && !cluster.IsFromReplaced(refusal))
             ? cluster.Mismatch(Problem)

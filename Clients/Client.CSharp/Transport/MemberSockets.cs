@@ -48,7 +48,8 @@ internal sealed class MemberSockets(Action onClosed)
 
     private sealed class CountingStream(MemberSockets owner, Socket socket) : NetworkStream(socket, ownsSocket: true)
     {
-        private readonly TaskCompletionSource _disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _disposed =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public Task ShutDownAsync()
         {

@@ -104,7 +104,8 @@ internal sealed class GlobalFlags
         return new ClientSettings
         {
             Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],
-            Cluster = found.Count == 0 && !_endpoints.IsGiven(parsed) && profile?.ClusterId is { } id ? new(id) : null,
+            Cluster = found.Count == 0 && !_endpoints.IsGiven(parsed) && profile?.ClusterId is { } id
+                ? new(id) : null,
             AuthorityFile = profile is null || _cacert.IsGiven(parsed) ? Value(parsed, _cacert) : profile.AuthorityFile ?? "",
             CertificateFile = Value(parsed, _cert),
             KeyFile = Value(parsed, _key),

@@ -48,7 +48,8 @@ internal sealed class ClusterProfile(string[] endpoints, ulong? clusterId, strin
     public static ClusterProfile Open(string nameOrPath) => IsPath(nameOrPath)
         ? Read(nameOrPath)
         : Find(nameOrPath) ?? throw new IOException(
-            $"there is no profile \"{nameOrPath}\": add it with Import-KvProfile, or specify a {Extension} file");
+            $"there is no profile \"{nameOrPath}\": add it with Import-KvProfile, "
+            + $"or specify a {Extension} file");
 
     /// <summary>Returns the stored profile with this name, or null.</summary>
     /// <exception cref="IOException">It is unreadable or invalid.</exception>

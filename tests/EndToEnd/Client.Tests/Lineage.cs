@@ -36,7 +36,8 @@ public sealed class Lineage : IAsyncLifetime
     {
         var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
         _clusters.Add(cluster);
-        await cluster.Nodes[0].Start(replaced is null ? [] : [$"--replaces-clusters={replaced.Id:x}"]).WhenReadyAsync();
+        await cluster.Nodes[0].Start(replaced is null ? [] : [$"--replaces-clusters={replaced.Id:x}"])
+            .WhenReadyAsync();
         using var client = new JsonClient(cluster.Endpoints);
         var header = (await client.PostAsync("/v3/cluster/member/list", "{}")).Body["header"]!;
         var id = ulong.Parse((string)header["cluster_id"]!, CultureInfo.InvariantCulture);

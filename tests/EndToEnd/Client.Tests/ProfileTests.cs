@@ -72,7 +72,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
     {
         using var address = new Relay(Ports.FreeOne(), Ports.FreeOne());
         using var connection = new Transport.Connection(
-            KvClientOptions.Parse(Patient.Settings(Original.Profile(clusters.Copy.Url, address.Url))).ToSettings());
+            KvClientOptions.Parse(Patient.Settings(Original.Profile(clusters.Copy.Url, address.Url)))
+                .ToSettings());
         await Assert.ThrowsAsync<KvUnavailableException>(connection.FindClusterAsync);
         address.Redirect(Original.Port);
         Assert.Equal(address.Url, (await connection.ConnectAsync()).Text);
@@ -91,7 +92,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         await log.WhenLoggedAsync($"The member at {address.Url} failed");
         var writing = kv.PutAsync(_key, "");
         await Eventually.Holds(
-            () => writing.IsCompleted || address.Connections > 25, "the client has tried more often than for a copy");
+            () => writing.IsCompleted || address.Connections > 25,
+            "the client has tried more often than for a copy");
 
         address.Redirect(Successor.Port);
         await Task.WhenAll(reading, writing);
@@ -109,7 +111,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
             await kv.PingAsync();
             await kv.PutAsync($"{_key}/{wrong}", "");
             Assert.True(await Successor.HasAsync($"{_key}/{wrong}"));
-            balancer.Redirect([clusters.Copy.Port, .. Enumerable.Repeat(Original.Port, wrong), Successor.Port]);
+            balancer.Redirect(
+                [clusters.Copy.Port, .. Enumerable.Repeat(Original.Port, wrong), Successor.Port]);
         }
     }
 
@@ -126,7 +129,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         // The successor is down, so the client settles on the replaced cluster.
         address.Redirect(Ports.FreeOne());
         using var kv = Patient.Client($"{original.Profile(original.Url, address.Url)};{Login}");
-        Assert.Contains("authentication failed", (await Assert.ThrowsAsync<KvException>(() => kv.PingAsync())).Message);
+        Assert.Contains(
+            "authentication failed", (await Assert.ThrowsAsync<KvException>(() => kv.PingAsync())).Message);
         address.Redirect(successor.Port);
         await kv.PutAsync(_key, "");
         Assert.True(await successor.HasAsync(_key, Login));
@@ -158,7 +162,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
 
         address.Redirect(clusters.Copy.Port);
         await Eventually.Holds(
-            async () => await Record.ExceptionAsync(() => kv.PingAsync()) is not null, "the client notices the change");
+            async () => await Record.ExceptionAsync(() => kv.PingAsync()) is not null,
+            "the client notices the change");
         var refusal = await Assert.ThrowsAsync<KvException>(() => kv.PutAsync(_key, ""));
         Assert.StartsWith("the profile is for cluster", refusal.Message);
         Assert.False(await clusters.Copy.HasAsync(_key));
@@ -193,7 +198,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         using var cluster = TestCluster.PlanSecure(1);
         using var authority = new TestCertificates(cluster.Directory);
         var (certificate, key, _) = authority.IssueNode("node");
-        await cluster.Nodes[0].Start(TestCertificates.Flags(certificate, key, authority.AuthorityFile)).WhenReadyAsync();
+        await cluster.Nodes[0].Start(TestCertificates.Flags(certificate, key, authority.AuthorityFile))
+            .WhenReadyAsync();
         var path = Path.Combine(cluster.Directory, "prod.kvprofile");
         await File.WriteAllTextAsync(
             path, $"endpoints: {cluster.Endpoints}\n{await File.ReadAllTextAsync(authority.AuthorityFile)}");

@@ -1,6 +1,8 @@
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json.Nodes;
 using Harness;
+using Kv.Client.Transport;
 using Kv.Ctl.Tests.Comparison;
 using Xunit;
 
@@ -64,7 +66,8 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         var lease = (await new Cli(successor.Endpoints).RunAsync("lease", "grant", "600")).Split(' ')[1];
         string[] commands =
         [
-            "put profile/a 1", "get profile/a --as-of=0s", $"lease keep-alive --once {lease}", "endpoint health",
+            "put profile/a 1", "get profile/a --as-of=0s", $"lease keep-alive --once {lease}",
+            "endpoint health",
             "endpoint status --cluster", "defrag", "snapshot save FILE",
         ];
         foreach (var command in commands)
@@ -92,9 +95,22 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         // kvctl waits only a second for the successor, which a busy machine may exceed.
         await Eventually.Holds(
             async () => await TryAsync("defrag") is (not 0, var output, var error)
-                && error.Contains($"{servers.KvUrl} belongs to cluster {id:x}, which cluster", StringComparison.Ordinal)
-                && Encoding.UTF8.GetString(output) == $"Finished defragmenting etcd member[{successor.Endpoints}]\n",
+                && error.Contains(
+                    $"{servers.KvUrl} belongs to cluster {id:x}, which cluster", StringComparison.Ordinal)
+                && Encoding.UTF8.GetString(output)
+                    == $"Finished defragmenting etcd member[{successor.Endpoints}]\n",
             "only the successor is defragmented");
+    }
+
+    [Fact]
+    public async Task The_channel_for_a_blocked_thread_pool_names_the_cluster()
+    {
+        var id = await SaveAsync(servers.KvUrl, servers.KvUrl);
+        var url = new Uri(servers.KvUrl);
+        using var socket = new TcpClient(url.Host, url.Port);
+        var channel = new BlockingChannel(socket.GetStream(), url);
+        Assert.Single(channel.Call(Rpc.MemberList, Headers.Of("", id), [new()]));
+        Assert.Empty(channel.Call(Rpc.MemberList, Headers.Of("", id + 1), [new()]));
     }
 
     [Theory]
@@ -106,7 +122,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
         await cluster.StartAllAsync();
         var id = await SaveAsync(cluster.Endpoints, cluster.Endpoints);
-        using var connection = new Kv.Client.Transport.Connection(
+        using var connection = new Connection(
             new() { Endpoints = [cluster.Endpoints], Cluster = new(id), CommandTimeout = Eventually.Patience });
         await connection.ConnectAsync();
         string[] commands =
@@ -133,7 +149,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
                         await member.ProbeAsync();
                     }
 
-                    return await member.CallAsync(Kv.Client.Transport.Rpc.MemberList, new(), options);
+                    return await member.CallAsync(Rpc.MemberList, new(), options);
                 },
                 new(IsRepeatable: true),
                 CancellationToken.None));

@@ -13,7 +13,8 @@ internal sealed class Relay : IDisposable
 
     public Relay(int port, int target, string scheme = "http")
     {
-        (_listener, _targets, Url) = (new(IPAddress.Loopback, port), new([target]), $"{scheme}://127.0.0.1:{port}");
+        (_listener, _targets, Url) =
+            (new(IPAddress.Loopback, port), new([target]), $"{scheme}://127.0.0.1:{port}");
         _listener.Start();
         _ = Task.Run(AcceptAsync);
     }
@@ -124,7 +125,8 @@ internal sealed class Relay : IDisposable
                     isMuted = true;
                 }
 
-                while (HidesClusterId && buffer.AsSpan(0, count).IndexOf("kv-cluster-id"u8) is >= 0 and var start)
+                while (HidesClusterId
+                    && buffer.AsSpan(0, count).IndexOf("kv-cluster-id"u8) is >= 0 and var start)
                 {
                     buffer[start] = (byte)'x';
                 }
