@@ -22,6 +22,7 @@ using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
+using Kv.Node.Storage.Backups;
 using Kv.Node.V2;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -95,9 +96,15 @@ internal static class ClientApi
             .AddSingleton<DebugVarsEndpoint>()
             .AddSingleton<VersionEndpoint>()
             .AddSingleton<RevisionEndpoint>()
-            .AddSingleton(services => new BackupEndpoint(engine.Store, services.GetRequiredService<RpcGate>(), engine.Backups))
             .AddSingleton(services =>
                 new InventoryEndpoint(engine.Store, services.GetRequiredService<RpcGate>()))
+            .AddSingleton(_ => new BackupInventory(
+                options.Backup, destination => BackupStores.Open(destination, options.Backup.KeyFile)))
+            .AddSingleton(services => new BackupEndpoint(
+                engine.Store,
+                services.GetRequiredService<RpcGate>(),
+                engine.Backups,
+                services.GetRequiredService<BackupInventory>()))
             .AddSingleton(new JoinsEndpoint(engine.Joins))
             .AddSingleton<ClientHttp>();
     }

@@ -82,6 +82,7 @@ internal sealed class ClientHttp(
             "/version" => version.ServeAsync(context),
             RevisionEndpoint.Path => revision.ServeAsync(context),
             BackupEndpoint.Path => backup.ServeAsync(context),
+            BackupEndpoint.PeriodsPath => backup.ServePeriodsAsync(context),
             JoinsEndpoint.Path => joins.ServeAsync(context),
             InventoryEndpoint.Path => inventory.ServeAsync(context),
             "/debug/vars" => variables.ServeAsync(context),

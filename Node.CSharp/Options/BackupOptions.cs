@@ -12,6 +12,10 @@ internal sealed record BackupOptions
     /// <summary>The destination for logs. Credentials are not allowed in it, but someone may try.</summary>
     public string ShownTo => UrlCredentials.Hide(To);
 
+    /// <summary>The destinations before restores, repairs and moves, oldest first. They are only
+    /// read.</summary>
+    public IReadOnlyList<string> Earlier { get; init; } = [];
+
     /// <summary>The file with the encryption keys; empty for no encryption.</summary>
     public string KeyFile { get; init; } = "";
 

@@ -6,6 +6,10 @@ internal static partial class FlagTable
     [
         Text("backup-to", Storage, "DIR|s3://BUCKET/PREFIX", "Back up the cluster continuously to this directory or object store.",
             (o, v) => o with { Backup = o.Backup with { To = v } }, o => o.Backup.ShownTo),
+        Text(BackupList.Setting, Storage, "LIST",
+            "Earlier destinations of the cluster's backup, oldest first. Double a comma within a path.",
+            (o, v) => o with { Backup = o.Backup with { Earlier = BackupList.Parse(v) } },
+            o => BackupList.Format(o.Backup.Earlier.Select(UrlCredentials.Hide))),
         Text("backup-key-file", Storage, "PATH", "Encrypt the backup with the first key in this file.",
             (o, v) => o with { Backup = o.Backup with { KeyFile = v } }, o => o.Backup.KeyFile),
         Period("backup-snapshot-interval", "Minimum time between two snapshots in the backup.",

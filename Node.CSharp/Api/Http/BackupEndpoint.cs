@@ -7,14 +7,19 @@ using Kv.Node.Api.Json;
 using Kv.Node.Engine.Backups;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Protocol;
+using Kv.Node.Storage.Backups;
 
 namespace Kv.Node.Api.Http;
 
-/// <summary>Serves <c>GET /kv/backup</c>: the progress of the backup. etcd has no such endpoint.</summary>
+/// <summary>Serves <c>GET /kv/backup</c>: the progress of the backup, and the periods of all backups
+/// below it. etcd has no such endpoints.</summary>
 /// <param name="backups">Null if this member makes no backups.</param>
-internal sealed class BackupEndpoint(ReplicatedStore store, RpcGate gate, BackupKeeper? backups)
+internal sealed class BackupEndpoint(
+    ReplicatedStore store, RpcGate gate, BackupKeeper? backups, BackupInventory inventory)
 {
     public const string Path = "/kv/backup";
+
+    public const string PeriodsPath = Path + "/periods";
 
     public async Task ServeAsync(HttpContext context)
     {
@@ -34,6 +39,58 @@ internal sealed class BackupEndpoint(ReplicatedStore store, RpcGate gate, Backup
         await (refusal is not null && context.Request.Query.ContainsKey("details")
             ? JsonErrors.WriteAsync(context.Response, refusal.Code, refusal.Message)
             : TextResponses.JsonAsync(context.Response, Describe(backups, isOpen: refusal is null)));
+    }
+
+    public async Task ServePeriodsAsync(HttpContext context)
+    {
+        if (await TextResponses.RefuseUnlessGetAsync(context))
+        {
+            return;
+        }
+
+        if (store.State.Auth.IsEnabled && await CheckRootAsync(context) is { } refusal)
+        {
+            await JsonErrors.WriteAsync(context.Response, refusal.Code, refusal.Message);
+            return;
+        }
+
+        await TextResponses.JsonAsync(context.Response, Describe(await inventory.ListAsync()));
+    }
+
+    private static string Describe(BackupContents[] all)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer))
+        {
+            json.WriteStartObject();
+            json.WriteStartArray("backups");
+            foreach (var backup in all)
+            {
+                json.WriteStartObject();
+                json.WriteString("destination", backup.Destination);
+                json.WriteBoolean("isCurrent", backup.IsCurrent);
+                json.WriteBoolean("isEncrypted", backup.IsEncrypted);
+                json.WriteString(
+                    "firstRevision", backup.FirstRevision?.ToString(CultureInfo.InvariantCulture));
+                json.WriteString("problem", backup.Problem);
+                json.WriteStartArray("periods");
+                foreach (var period in backup.Periods)
+                {
+                    json.WriteStartObject();
+                    json.WriteString("from", BackupNames.Text(period.From));
+                    json.WriteString("to", BackupNames.Text(period.To));
+                    json.WriteEndObject();
+                }
+
+                json.WriteEndArray();
+                json.WriteEndObject();
+            }
+
+            json.WriteEndArray();
+            json.WriteEndObject();
+        }
+
+        return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
     private async Task<EtcdException?> CheckRootAsync(HttpContext context)

@@ -24,6 +24,7 @@ internal static class BackupCommand
 
         Commands:
           list      Show which points in time can be restored, and which keys they need.
+          find      Show the backups that restores and repairs have begun next to this one.
           status    Read a point in time, and show its revision and size.
           verify    Restore everything temporarily and compare it with the hashes of the cluster.
           keys      Print keys at a point in time as JSON.
@@ -45,6 +46,8 @@ internal static class BackupCommand
         {
             case "list":
                 return ListAsync(rest);
+            case "find":
+                return FindAsync(rest);
             case "status":
                 return PrintStatusAsync(rest);
             case "verify":
@@ -58,7 +61,7 @@ internal static class BackupCommand
                 return Task.FromResult(0);
             case var other:
                 throw new OptionsException($"unknown command \"{other}\" for kvnode backup: "
-                    + "expected list, status, verify, keys or init");
+                    + "expected list, find, status, verify, keys or init");
         }
     }
 
@@ -73,6 +76,33 @@ internal static class BackupCommand
         }
 
         await source.ListAsync(isJson);
+        return 0;
+    }
+
+    private static async Task<int> FindAsync(string[] arguments)
+    {
+        var source = new BackupSource();
+        const string summary = """
+            Shows the other backups with the same name apart from a time at its end, as Restore-KvCluster
+            and Repair-KvCluster begin them. They may belong to this cluster or to a copy of it.
+            """;
+        var isJson = false;
+        if (!TryParse(source, "find", summary, [CommandFlag.WriteOut(value => isJson = value)], arguments))
+        {
+            return 0;
+        }
+
+        using var store = source.OpenStore();
+        var found = await BackupNeighbors.FindAsync(
+            source.From.Contains("://", StringComparison.Ordinal) ? source.From : store.Address,
+            address => BackupStores.Open(address, ""),
+            CancellationToken.None);
+        foreach (var address in found.Select(UrlCredentials.Hide))
+        {
+            System.Console.Out.WriteLine(
+                isJson ? $"{{\"destination\":\"{JsonEncodedText.Encode(address)}\"}}" : address);
+        }
+
         return 0;
     }
 
