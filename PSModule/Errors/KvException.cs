@@ -14,7 +14,14 @@ public abstract class KvException : Exception
     }
 
     /// <inheritdoc/>
-    public override string Message => Subject is null ? base.Message : $"{base.Message} ({Printable.Text(Subject)})";
+    public override string Message
+    {
+        get
+        {
+            var text = Subject is null ? base.Message : $"{base.Message} ({Printable.Text(Subject)})";
+            return Advice is null ? text : $"{text.TrimEnd('.')}. {Printable.Text(Advice)}";
+        }
+    }
 
     /// <summary>The stable id, one of <see cref="KvErrorId"/>.</summary>
     public string ErrorId { get; }
@@ -33,6 +40,9 @@ public abstract class KvException : Exception
 
     /// <summary>The subject of the request, if the server's message does not name it.</summary>
     internal string? Subject { get; set; }
+
+    /// <summary>A way out that a command has found after the failure. It ends the message.</summary>
+    internal string? Advice { get; set; }
 
     /// <summary>True if all later items of the same command would also fail.</summary>
     internal bool EndsCommand { get; init; }

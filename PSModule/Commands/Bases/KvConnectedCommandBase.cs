@@ -18,6 +18,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private KvConnection? _used;
     private KvConnection? _default;
     private object? _usedFor;
+    private ClusterBackups? _backups;
     private HashSet<string> _typed = [];
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
@@ -52,6 +53,11 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected virtual bool FollowsInput => false;
 
     private protected TimeSpan? GivenTimeout => TimeoutSec > 0 ? TimeSpan.FromSeconds(TimeoutSec) : null;
+
+    /// <summary>The backups of the current connection, which a command lists at most once.</summary>
+    private protected ClusterBackups Backups => _backups?.Connection == Used
+        ? _backups
+        : _backups = new(Used, Used == Session.Default, ListBackups);
 
     /// <summary>True if a connection may still arrive from the pipeline.</summary>
     private protected virtual bool AwaitsConnection => false;
@@ -208,6 +214,9 @@ public abstract class KvConnectedCommandBase : KvCommandBase
             WriteNotes(call);
         }
     }
+
+    private protected BackupListing[]? ListBackups() =>
+        Send((client, call) => client.ListBackupsAsync(call), GivenTimeout ?? BackupListingCalls.Timeout);
 
     /// <summary>Reads the keys of a range page by page, all at the same revision.</summary>
     /// <param name="request">The range.</param>

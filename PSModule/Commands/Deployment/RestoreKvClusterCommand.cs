@@ -20,7 +20,8 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
     [ValidateNotNullOrEmpty]
     public string? SnapshotPath { get; set; }
 
-    /// <summary>The folder on the machines, or the URL, of a continuous backup. By default, the cluster's current one.</summary>
+    /// <summary>The folder on the machines, or the URL, of a continuous backup. By default, the cluster's
+    /// backup that has the time or revision.</summary>
     [Parameter(ParameterSetName = ByTime)]
     [Parameter(ParameterSetName = nameof(Revision))]
     [ValidateNotNullOrEmpty]
@@ -74,7 +75,9 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
             Snapshot = snapshot?.Name,
             From = From,
             Point = [.. new BackupPoint(At, Revision, null, AllowPartial).Flags()],
-            IsExactPoint = (At is not null || Revision > 0) && !AllowPartial,
+            At = At,
+            Revision = Revision,
+            NeedsSource = true,
             BackupTo = BackupTo,
             Key = FindKey(fleet),
             Credentials = BackupTarget.CredentialsOf(BackupCredential),

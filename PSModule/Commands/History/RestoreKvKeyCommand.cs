@@ -47,12 +47,13 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     public long Revision { get; set; }
 
     /// <summary>The directory or URL of the backup to read. By default, the state comes from the cluster's history or, if that no
-    /// longer has it, from the cluster's backup.</summary>
+    /// longer has it, from the cluster's current or earlier backup that has it.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string? From { get; set; }
 
-    /// <summary>The file with the keys of an encrypted backup.</summary>
+    /// <summary>The file with the keys of an encrypted backup. By default, the one that Enable-KvBackup has
+    /// saved on this computer.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string? BackupKeyFile { get; set; }
@@ -70,6 +71,8 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>
     [Parameter]
     public SwitchParameter PassThru { get; set; }
+
+    private DateTime? Time => ParameterSetName == ByTime ? AsOf : null;
 
     private string Target => ParameterSetName == ByTime
         ? $"{Key} as of {AsOf.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)}"
@@ -134,7 +137,10 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
         catch (KvException gone) when (gone.ErrorId is KvErrorId.TimeUnknown or KvErrorId.RevisionCompacted)
         {
             WriteVerbose(gone.Message);
-            return ReadBackup(range, FindBackup(gone.Message.TrimEnd('.')));
+            var backup = BackupListing.ToRead(Backups.Timeline, Time, Revision);
+            var rows = ReadBackup(range, backup?.Destination ?? FindBackup(gone.Message.TrimEnd('.')));
+            _point = backup is { IsCurrent: false } ? $"{backup.Destination}, {_point}" : _point;
+            return rows;
         }
     }
 
@@ -158,8 +164,28 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
     private KeyValue[] ReadBackup(KeyRange range, string address)
     {
-        var point = new BackupPoint(
-            ParameterSetName == ByTime ? AsOf : null, Revision, BackupKeyFile is null ? null : FullPath(BackupKeyFile), AllowPartial);
+        try
+        {
+            return RunReader(range, address);
+        }
+        catch (KvException failure) when (From is null && Backups.Timeline.Length == 0)
+        {
+            failure.Advice = "The members did not list the earlier backups, which needs Kv 0.6.0 or later. "
+                + "For a state before a restore or repair, specify its backup with -From.";
+            throw;
+        }
+        catch (KvException failure) when (Time is not null)
+        {
+            var advice = Backups.AdviceFor(AsOf, range) with { KeyFile = BackupKeyFile };
+            failure.Advice = advice.ForRestore(address);
+            throw;
+        }
+    }
+
+    private KeyValue[] RunReader(KeyRange range, string address)
+    {
+        var keyFile = BackupKeyFile is null ? Backups.SavedKeyFile : FullPath(BackupKeyFile);
+        var point = new BackupPoint(Time, Revision, keyFile, AllowPartial);
         var output = RunProgram(
             NodeProgram.Find(this, NodePath),
             $"Reading {address}",

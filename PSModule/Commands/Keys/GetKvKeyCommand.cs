@@ -111,6 +111,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
             }
             catch (KvException failure)
             {
+                PointToBackup(failure, range);
                 Report(failure, range.IsSingle ? KvText.Decode(range.Start) : range.Description);
             }
         }
@@ -126,8 +127,18 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         }
         catch (KvException failure)
         {
+            PointToBackup(failure, null);
             End(failure, AsOf);
             throw;
+        }
+    }
+
+    private void PointToBackup(KvException failure, KeyRange? range)
+    {
+        if (MyInvocation.BoundParameters.ContainsKey(nameof(AsOf))
+            && failure.ErrorId is KvErrorId.TimeUnknown or KvErrorId.RevisionCompacted)
+        {
+            failure.Advice = Backups.AdviceFor(AsOf, range ?? Ranges().FirstOrDefault()).ForRead();
         }
     }
 

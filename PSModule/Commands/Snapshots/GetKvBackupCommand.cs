@@ -8,17 +8,67 @@ using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Shows the progress of the cluster's continuous backup.</summary>
+/// <summary>Shows the progress of the cluster's continuous backup, or the periods that can be
+/// restored.</summary>
 [Cmdlet(VerbsCommon.Get, "KvBackup")]
-[OutputType(typeof(KvBackup))]
+[OutputType(typeof(KvBackup), typeof(KvBackupPeriod))]
 public sealed class GetKvBackupCommand : KvClusterCommandBase
 {
-    private protected override void Act() => WriteObject(Send(ReadAsync));
+    /// <summary>Returns every period that can be restored instead of the progress, also those before earlier
+    /// restores and repairs.</summary>
+    [Parameter]
+    public SwitchParameter List { get; set; }
+
+    private protected override void Act()
+    {
+        if (List)
+        {
+            WritePeriods();
+        }
+        else
+        {
+            WriteObject(Send(ReadAsync));
+        }
+    }
 
     internal static async Task<KvBackup> ReadAsync(KvClient client, KvCall call)
     {
         var status = await client.BackupStatusAsync(call).ConfigureAwait(false);
         return new KvBackup(status, status.Uploader.Length == 0 ? string.Empty : await NameOfAsync(status.Uploader, client, call).ConfigureAwait(false));
+    }
+
+    private void WritePeriods()
+    {
+        if (ListBackups() is not { Length: > 0 } timeline)
+        {
+            // The status fails with its own reason if the cluster makes no backups.
+            var destination = Send((client, call) => client.BackupStatusAsync(call)).Destination;
+            throw new KvNotFoundException(
+                KvErrorId.BackupNotFound,
+                "The members cannot list their backups, which needs Kv 0.6.0 or later. On a member's "
+                + $"machine, run: kvnode backup list {(destination.Length > 0 ? destination : "DESTINATION")}");
+        }
+
+        foreach (var backup in timeline)
+        {
+            if (backup.Problem.Length > 0)
+            {
+                WriteWarning($"The backup {backup.Destination} cannot be read: {backup.Problem}");
+            }
+            else if (backup is { IsCurrent: true, Periods.Length: 0 })
+            {
+                WriteWarning($"The current backup {backup.Destination} has no restore point.");
+            }
+            else if (backup.Periods.Length == 0)
+            {
+                WriteVerbose($"{backup.Destination} contains no backup. It was deleted, or is not mounted.");
+            }
+
+            foreach (var period in backup.Periods)
+            {
+                WriteObject(new KvBackupPeriod(backup, period));
+            }
+        }
     }
 
     /// <summary>Returns the name of a member, or its id if it has no name or the user may not list members: unlike the list, the

@@ -29,6 +29,7 @@ internal sealed class SettingsText(string text)
     /// <summary>The name in the comment that marks the machine as a part of a cluster, or null.</summary>
     public string? Cluster => Regex.Match(text, $@"^{ClusterComment}(\S+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
+    /// <summary>The earlier backup in a comment of Kv 0.5.0, or null.</summary>
     public string? PreviousBackup => Regex.Match(text, $"^{BackupComment}(.+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
     /// <summary>The ids of the clusters whose clients continue with this one.</summary>
@@ -70,7 +71,8 @@ internal sealed class SettingsText(string text)
     /// <summary>Adds the comment with the cluster's name if it was deleted.</summary>
     public SettingsText Named(string cluster) => Cluster is null ? new(ClusterComment + cluster + "\n" + text) : this;
 
-    public SettingsText WithPreviousBackup(string? address) => WithComment(BackupComment, address);
+    public SettingsText WithoutPreviousBackup() =>
+        new(Regex.Replace(text, $"^{BackupComment}.*\n", string.Empty, Options));
 
     public SettingsText Replacing(IEnumerable<string> ids) =>
         With(ReplacesKey, string.Join(",", ids) is { Length: > 0 } list ? list : null);
@@ -103,10 +105,6 @@ internal sealed class SettingsText(string text)
         let value = Unquote(item)
         where value.Length > 0
         select value;
-
-    private SettingsText WithComment(string start, string? value) => string.IsNullOrEmpty(value)
-        ? this
-        : new(Regex.Replace(text, $"^{start}.*\n", string.Empty, Options) + start + value + "\n");
 
     private static bool Is(Match entry, string key) => entry.Groups["key"].Value.Equals(key, StringComparison.OrdinalIgnoreCase);
 

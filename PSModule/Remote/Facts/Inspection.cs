@@ -93,31 +93,17 @@ internal sealed class Inspection(Fleet fleet)
 
         var source = request.Snapshot is { } path
             ? new(reader.Index, ReadSnapshot(reader, path))
-            : ReadBackup(reader, backup, request, facts.IsRecovering);
+            : ReadBackup(reader, backup, request, facts);
         return facts with { Source = source };
     }
 
-    /// <summary>A point before the last restore or repair is in the backup of that time. So is the
-    /// latest state if that command was interrupted.</summary>
     private SourceFacts ReadBackup(
-        MachineFacts reader, BackupTarget backup, RecoveryRequest request, bool isRepeated)
+        MachineFacts reader, BackupTarget backup, RecoveryRequest request, ClusterFacts facts)
     {
         fleet.Console.Begin("Reading the backup");
-        var data = Read(backup);
-        if (data.Revision is null
-            && request.From is null
-            && (request.IsExactPoint || isRepeated)
-            && reader.Settings?.PreviousBackup is { } previous
-            && Read(backup with { Destination = previous }) is { Revision: not null } earlier)
-        {
-            var warning = $"{backup} lacks this point ({data.Problem}), so it comes from the backup before.";
-            return new(reader.Index, earlier with { Warnings = [warning, .. earlier.Warnings] }, previous);
-        }
-
-        return new(reader.Index, data);
-
-        DataFacts Read(BackupTarget from) =>
-            fleet.Console.Await(fleet[reader].ReadBackupAsync(from, request.Point));
+        var backups = new BackupReader(fleet.Console, fleet[reader], backup, request.Point);
+        var (data, address) = new BackupSearch(facts, request, backups).Run();
+        return new(reader.Index, data, address);
     }
 
     private DataFacts ReadSnapshot(MachineFacts reader, string path)

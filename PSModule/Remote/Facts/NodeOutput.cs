@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Local;
 using Newtonsoft.Json;
@@ -61,6 +63,25 @@ internal sealed class NodeOutput(Version? release)
 
     public static Inventory? SnapshotInventory(string[] lines) =>
         Json(lines) is { HasValues: true } json ? json.ToObject<Inventory>() : null;
+
+    /// <summary>Reads the text of kvnode backup list, which is the same in all releases.</summary>
+    public static BackupListing Listing(string destination, string[] lines, string? problem)
+    {
+        var periods =
+            from line in lines
+            let times = Regex.Match(line, @"^(\d\S+Z)(?: to (\S+Z), every second)?$").Groups
+            where times[0].Success
+            select new BackupPeriod(Time(times[1].Value), Time(times[times[2].Success ? 2 : 1].Value));
+        var isEmpty = problem is null || Regex.IsMatch(problem, " contains no (backup|complete snapshot)");
+        return new(destination) { Periods = [.. periods], Problem = isEmpty ? string.Empty : problem! };
+
+        static DateTime Time(string text) =>
+            DateTime.Parse(text, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal);
+    }
+
+    /// <summary>Reads the output of kvnode backup find.</summary>
+    public static string[] Neighbors(string[] lines) =>
+        [.. lines.Select(line => (string?)Json([line])["destination"]).OfType<string>()];
 
     public CheckReport Check(string[] lines)
     {

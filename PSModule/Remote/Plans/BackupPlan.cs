@@ -43,7 +43,8 @@ internal static class BackupPlan
         [
             .. from machine in facts.Machines
                let next = UpdatePlan.InstallationOf(machine, request, keepsPrograms: !request.HasNodePath)
-               select next with { Settings = backup.In(next.Settings, machine) },
+               let moved = backup.In(next.Settings, machine)
+               select next with { Settings = EarlierBackups.AfterChange(next.Settings, moved) },
         ];
         var restarts = UpdatePlan.Restarts(facts, all, restartsAll);
         List<Step> steps = [];

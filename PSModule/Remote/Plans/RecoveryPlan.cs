@@ -44,15 +44,8 @@ internal static class RecoveryPlan
 
         if (source.Data.Revision is null)
         {
-            var previous = request is { Snapshot: null, From: null }
-                ? source.Machine.Settings?.PreviousBackup
-                : null;
-            var advice = previous is null
-                ? null
-                : " This backup began with the last restore or repair. To repeat that, "
-                    + $"or to go back further, add -From '{BackupTarget.Shown(previous)}'.";
             throw new RefusalException(
-                $"{source.Machine}: {source.Data.Problem?.TrimEnd('.')}.{advice}", KvErrorId.RestoreFailed);
+                $"{source.Machine}: {source.Data.Problem?.TrimEnd('.')}.", KvErrorId.RestoreFailed);
         }
 
         return Replace(plan, facts, request, source, [source]);
@@ -253,12 +246,11 @@ internal static class RecoveryPlan
 
         SettingsText NewSettings(MachineFacts machine, SettingsText settings)
         {
-            // The destination of an interrupted attempt may be empty.
-            var wasRead = request.Snapshot is null && facts.Source?.Data.Revision is not null;
-            settings = settings.WithPreviousBackup(wasRead || !facts.IsRecovering ? old.Destination : null);
+            var earlier = EarlierBackups.AfterRecovery(facts, request);
+            settings = EarlierBackups.In(next.In(settings, machine), earlier);
 
             // Among several hosts, only the one with the first name could create the cluster.
-            return next.In(settings, machine).Replacing(Predecessors.Of(facts)).Recovering(true)
+            return settings.Replacing(Predecessors.Of(facts)).Recovering(true)
                 .With("force-new-cluster", null)
                 .With("join", machine == founder ? founder.Address : JoinHost.List(facts.Hosts));
         }

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -15,8 +16,17 @@ internal sealed record RecoveryRequest(SetupRequest Setup)
     /// <summary>The flags of kvnode that select a point of the backup.</summary>
     public string[] Point { get; init; } = [];
 
-    /// <summary>Whether these name a time or a revision, and allow no losses.</summary>
-    public bool IsExactPoint { get; init; }
+    /// <summary>The time in these flags, or null.</summary>
+    public DateTime? At { get; init; }
+
+    /// <summary>The revision in these flags, or 0.</summary>
+    public long Revision { get; init; }
+
+    public bool HasPoint => At is not null || Revision > 0;
+
+    /// <summary>True for a restore, whose refusal lists the alternatives. A repair continues without its
+    /// backup.</summary>
+    public bool NeedsSource { get; init; }
 
     public string? BackupTo { get; init; }
 

@@ -84,16 +84,18 @@ internal static class UpdatePlan
     }
 
     public static Installation InstallationOf(
-        MachineFacts machine, UpdateRequest request, bool keepsPrograms) =>
-        new(
-            machine,
-            keepsPrograms ? null : request.Programs(machine),
-            machine.Settings!.With(request.ChangesFor(machine)))
+        MachineFacts machine, UpdateRequest request, bool keepsPrograms)
+    {
+        var programs = keepsPrograms ? null : request.Programs(machine);
+        var changed = machine.Settings!.With(request.ChangesFor(machine));
+        var isUpgrade = programs is { IsInstalled: false };
+        return new(machine, programs, EarlierBackups.AfterChange(machine.Settings, changed, isUpgrade))
         {
             IsUpdate = true,
             Changes = [.. request.ChangesFor(machine).Keys],
             IdentityFiles = request.Identity?.For(machine) ?? machine.IdentityFiles,
         };
+    }
 
     /// <summary>Selects the members that need a restart, in the expected order.</summary>
     public static Installation[] Restarts(ClusterFacts facts, Installation[] all, bool restartsAll)

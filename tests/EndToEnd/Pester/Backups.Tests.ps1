@@ -5,7 +5,7 @@ BeforeAll { . "$PSScriptRoot/common.ps1" }
 Describe 'A continuous backup' -Tag Extended {
     BeforeAll {
         $page = Get-Content "$PSScriptRoot/../../../docs/backups.md" -Raw
-        $create, $restore, $undo = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
+        $create, $restore, $undo, $list = [regex]::Matches($page, '(?s)```powershell\r?\n(.*?)```') | ForEach-Object {
             $_.Groups[1].Value.Replace('/mnt/backup/kv', "$TestDrive/backup") -replace "'[-0-9 ]*13:05'", '$time'
         }
         $ConfirmPreference = 'None'
@@ -19,7 +19,7 @@ Describe 'A continuous backup' -Tag Extended {
         Set-KvKey app/other x
     }
 
-    AfterAll { 'prod', 'again' | ForEach-Object { Save-NodeLog $_; Remove-KvCluster $_ -Force -ErrorAction Ignore } }
+    AfterAll { 'prod', 'again', 'third' | ForEach-Object { Save-NodeLog $_; Remove-KvCluster $_ -Force -ErrorAction Ignore } }
 
     It 'reports the age of its latest restore point' {
         Wait-Spec { (Get-KvBackup).Age -lt [timespan]'00:01:00' }
@@ -42,6 +42,20 @@ Describe 'A continuous backup' -Tag Extended {
         Invoke-Expression $undo 6>&1 | Should -BeLike '*(revision 2 of *Z): 0 added, 1 changed, 1 removed.'
         Get-KvKey | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'app/color=blue'
     }
+
+    It 'forms one timeline with the backup of a later cluster' {
+        Get-KvNode prod* | Stop-KvNode
+        New-KvCluster third -Count 1 -BackupTo "$TestDrive/next" | Start-KvNode -ArgumentList "--earlier-backups=$TestDrive/deleted,$TestDrive/backup"
+        $null = Get-KvNode third* | Connect-KvCluster
+        Set-KvKey app/color green
+        Wait-Spec { (Invoke-Expression $list 3>$null).IsCurrent -contains $true }
+        (Invoke-Expression $list).Destination | Select-Object -Unique | Split-Path -Leaf | Should -Be backup, next
+        { Restore-KvKey app/ -AsOf $time.AddDays(-1) -ErrorAction Stop } | Should -Throw '*backup has *next has *'
+
+        $failure = { Get-KvKey app/color -AsOf $time } | Should -Throw -ErrorId 'KvTimeUnknown*' -PassThru
+        (Invoke-Expression ("$failure" -split 'run: ')[1]).After.Value | Should -Be blue
+        Invoke-Expression $undo 6>&1 | Should -BeLike '*backup, revision 2 of *Z): 0 added, 1 changed, 0 removed.'
+    }
 }
 
 Describe 'A backup that has never worked' -Tag Extended {
@@ -63,6 +77,9 @@ Describe 'A backup that has never worked' -Tag Extended {
         $backup.Problem | Should -BeLike 'cannot *backup*'
         $backup | Out-String -Width 200 | Should -Match 'no restore point'
         (Get-KvBackup -Connection $anonymous).Problem | Should -BeLike '*log in as root*'
+        { Get-KvBackup -List -Connection $anonymous } | Should-FailOnce KvAuthFailed
+        Get-KvBackup -List -Connection $admin -WarningVariable warned 3>$null | Should -BeNullOrEmpty
+        "$warned" | Should -BeLike '*backup*'
         $anonymous, $admin | Disconnect-KvCluster
     }
 }

@@ -244,6 +244,9 @@ Describe 'A cluster that runs for years' {
     It 'is restored from a snapshot on this computer' {
         $null = Restore-KvCluster years (Get-Machine d) -SnapshotPath "$TestDrive/later.db" @sudo | Connect-KvCluster -Credential $root
         (Get-KvKey greeting).Value, (Get-KvKey large).Value.Length | Should -Be later, 5000
+        (Get-KvBackup -List).Destination | Should -Contain '/mnt/share/my kv'
+        $null = Restore-KvCluster years (Get-Machine d) -At $load.Time @sudo -InformationVariable told | Connect-KvCluster -Credential $root
+        "$told" | Should -BeLike '*restored /mnt/share/my kv as of *'
     }
 
     It 'is restored to a new machine after the loss of all' {
@@ -252,7 +255,7 @@ Describe 'A cluster that runs for years' {
         $machine = New-PSSession -HostName c
         $null = Restore-KvCluster years $machine -From '/mnt/share/my kv' -At $load.Time | Connect-KvCluster -Credential $root
         Assert-Cluster c
-        Get-Failure KvRestoreFailed { Restore-KvCluster years $machine -At 2001-01-01 } | Should -BeLike "*add -From '/mnt/share/my kv'*"
+        Get-Failure KvRestoreFailed { Restore-KvCluster years $machine -At 2001-01-01 } | Should -BeLike '*periods can be restored: /mnt/share/my kv has *With -From*my kv-* has *'
     }
 
     It 'continues a backup that was turned off' {
