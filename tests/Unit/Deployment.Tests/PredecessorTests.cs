@@ -37,6 +37,17 @@ public sealed class PredecessorTests
         Assert.Equal(counts, Predecessors.Of(Cluster(machines) with { Local = local }).Contains("ab"));
     }
 
+    [Theory]
+    [InlineData("emptied", "a", true)]
+    [InlineData("emptied", "elsewhere", false)]
+    [InlineData("ready", "a", false)]
+    public void The_cluster_of_a_backup_counts_if_its_machines_have_lost_all_data(
+        string machines, string host, bool counts)
+    {
+        var source = new SourceFacts(0, new() { ClusterId = "ab", MemberHosts = [host] });
+        Assert.Equal(counts, Predecessors.Of(Cluster(machines) with { Source = source }).Contains("ab"));
+    }
+
     [Fact]
     public void The_comment_of_an_earlier_release_identifies_returning_machines_but_redirects_no_client()
     {
