@@ -30,4 +30,7 @@ public sealed class KvHistoryLostException(string message, Exception? innerExcep
     : KvException(message, StatusCode.OutOfRange, innerException)
 {
     internal const string Compacted = "etcdserver: mvcc: required revision has been compacted";
+
+    internal const string Restored = "the cluster was restored or replaced, so the watch cannot continue: "
+        + "read the keys again, and start a new watch";
 }

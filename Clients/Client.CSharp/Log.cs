@@ -40,4 +40,8 @@ internal static partial class Log
 
     [LoggerMessage(12, LogLevel.Warning, "Cluster {Replaced:x} was restored or repaired; continuing with its successor {Successor:x}")]
     public static partial void ClusterReplaced(this ILogger logger, ulong replaced, ulong successor);
+
+    [LoggerMessage(13, LogLevel.Warning,
+        "A watch found that cluster {Before:x} was restored or replaced; the cluster's id is now {After:x}")]
+    public static partial void WatchedClusterRestored(this ILogger logger, ulong before, ulong after);
 }

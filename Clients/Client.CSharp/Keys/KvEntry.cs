@@ -27,5 +27,7 @@ public sealed class KvEntry
     /// <summary>The lease with which the key ends; 0 for none.</summary>
     public long LeaseId => _row.Lease;
 
+    internal KeyValue Row => _row;
+
     internal static KvEntry? First(RangeResponse response) => response.Kvs is [var row, ..] ? new(row) : null;
 }

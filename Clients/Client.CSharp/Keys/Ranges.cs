@@ -58,6 +58,7 @@ internal static class Ranges
     {
         var request = new RangeRequest { Key = range.Key, RangeEnd = range.End, Revision = revision, Limit = FirstPageKeys };
         var bytes = PageBytes;
+        ulong? clusterId = null;
         while (true)
         {
             RangeResponse page;
@@ -69,6 +70,12 @@ internal static class Ranges
             {
                 (request.Limit, bytes) = (Math.Max(request.Limit / 16, 1), Math.Max(bytes / 4, PageBytes / 64));
                 continue;
+            }
+
+            if (page.Header.ClusterId != (clusterId ??= page.Header.ClusterId))
+            {
+                throw new KvHistoryLostException(
+                    "the cluster was restored or replaced during the read: read the keys again");
             }
 
             yield return page;

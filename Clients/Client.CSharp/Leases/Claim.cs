@@ -40,6 +40,12 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
             {
                 var before = await ReadAsync(previous, end.Token).ConfigureAwait(false);
                 var own = await ReadOwnAsync(end.Token).ConfigureAwait(false);
+                if (own is not null && own.Header.ClusterId != before.Header.ClusterId)
+                {
+                    // An empty queue in one cluster says nothing about the key's place in another.
+                    continue;
+                }
+
                 if (own is null || before.Kvs.Count == 0)
                 {
                     return lease.Lost.IsCancellationRequested ? null : own;
@@ -118,7 +124,8 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var first = await Task.WhenAny(keys.Select(key =>
-            Leaders.ChangesAsync(connection, new WatchCreateRequest { Key = key }, read, done.Token).AnyAsync(done.Token).AsTask().Observed())).ConfigureAwait(false);
+            Leaders.ChangesAsync(connection, new WatchCreateRequest { Key = key }, read, new(), done.Token)
+                .AnyAsync(done.Token).AsTask().Observed())).ConfigureAwait(false);
         await done.CancelAsync().ConfigureAwait(false);
         await first.ConfigureAwait(false);
     }

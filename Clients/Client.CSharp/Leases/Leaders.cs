@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client;
@@ -24,11 +25,15 @@ internal static class Leaders
         var oldest = Oldest(name);
         var read = await connection.ReadAsync(Rpc.Range, oldest, stop: stop).ConfigureAwait(false);
         yield return read;
+        var history = new WatchHistory();
         while (true)
         {
-            var leader = read.Kvs.FirstOrDefault();
+            var (leader, revision) = (read.Kvs.FirstOrDefault(), read.Header.Revision);
+            WatchedKey? sample = leader is null ? null : HistoryCheck.KeyOf(leader);
+            history.Begin(read.Header.ClusterId, revision, read.Count, sample, unchangedAfter: revision);
             var queue = new WatchCreateRequest { Key = oldest.Key, RangeEnd = oldest.RangeEnd };
-            await foreach (var (header, change) in ChangesAsync(connection, queue, read.Header, stop).ConfigureAwait(false))
+            var changes = ChangesAsync(connection, queue, read.Header, history, stop);
+            await foreach (var (header, change) in changes.ConfigureAwait(false))
             {
                 if (leader is null || change.Kv.Key == leader.Key)
                 {
@@ -42,7 +47,8 @@ internal static class Leaders
                 }
             }
 
-            read = await connection.PersistAsync(() => connection.ReadAsync(Rpc.Range, oldest, stop: stop), stop).ConfigureAwait(false);
+            read = await connection.PersistAsync(
+                () => HistoryCheck.ReadAsync(connection, oldest, history, stop), stop).ConfigureAwait(false);
             if (!Equals(read.Kvs.FirstOrDefault(), leader))
             {
                 yield return read;
@@ -52,10 +58,12 @@ internal static class Leaders
 
     /// <summary>Returns the changes after a read. Ends if the watch cannot continue, and the caller then reads again.</summary>
     public static async IAsyncEnumerable<(ResponseHeader Header, Event Change)> ChangesAsync(
-        Connection connection, WatchCreateRequest request, ResponseHeader read, [EnumeratorCancellation] CancellationToken stop)
+        Connection connection, WatchCreateRequest request, ResponseHeader read, WatchHistory history,
+        [EnumeratorCancellation] CancellationToken stop)
     {
         request.StartRevision = read.Revision + 1;
-        var responses = new WatchStream(connection, request, read).ReadAsync(stop).GetAsyncEnumerator(stop);
+        history.NoteHeader(read.ClusterId, read.Revision);
+        var responses = new WatchStream(connection, request, history).ReadAsync(stop).GetAsyncEnumerator(stop);
         await using var closing = responses.ConfigureAwait(false);
         while (await MoveNextAsync().ConfigureAwait(false))
         {

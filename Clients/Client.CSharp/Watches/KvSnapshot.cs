@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client;
@@ -34,6 +35,14 @@ public sealed class KvSnapshot
         }
 
         return new(header!, entries.ToImmutable());
+    }
+
+    /// <summary>Makes a watch's history start with these keys.</summary>
+    internal void Begin(WatchHistory history)
+    {
+        var newest = _entries.Values.MaxBy(entry => entry.ModRevision);
+        WatchedKey? sample = newest is null ? null : HistoryCheck.KeyOf(newest.Row);
+        history.Begin(Header.ClusterId, Revision, _entries.Count, sample, newest?.ModRevision ?? 0);
     }
 
     internal KvSnapshot After(KvChangeBatch batch) => new(

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Client.Transport;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Client;
@@ -79,6 +80,8 @@ public sealed class KvView : IAsyncDisposable
 
     private async Task FollowAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
     {
+        var history = new WatchHistory();
+        _current.Begin(history);
         for (var needsLoad = false; ; needsLoad = true)
         {
             try
@@ -86,12 +89,18 @@ public sealed class KvView : IAsyncDisposable
                 if (needsLoad)
                 {
                     var sent = _time.GetTimestamp();
-                    Publish(await KvSnapshot.LoadAsync(connection, range, stop).ConfigureAwait(false));
-                    Confirm(sent);
+                    var loaded = await KvSnapshot.LoadAsync(connection, range, stop).ConfigureAwait(false);
+                    // If an old cluster has responded, the watch moves the client to another member.
+                    if (!history.IsReplaced(loaded.Header.ClusterId))
+                    {
+                        loaded.Begin(history);
+                        Publish(loaded);
+                        Confirm(sent);
+                    }
                 }
 
                 var request = new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = _current.Revision + 1 };
-                var watch = new WatchStream(connection, request, _current.Header) { OnCurrent = Confirm };
+                var watch = new WatchStream(connection, request, history) { OnCurrent = Confirm };
                 await foreach (var response in watch.ReadAsync(stop).ConfigureAwait(false))
                 {
                     Publish(KvChangeBatch.Of(response).Aggregate(_current, (snapshot, batch) => snapshot.After(batch)));

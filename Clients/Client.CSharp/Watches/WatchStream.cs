@@ -8,8 +8,9 @@ namespace Kv.Client;
 
 /// <summary>A watch that outlives its connection: it resumes after the last event, on another member if necessary.</summary>
 /// <param name="request">The watch. Its start revision advances with the responses.</param>
-/// <param name="origin">The header of the read that the watch continues, if any.</param>
-internal sealed class WatchStream(Connection connection, WatchCreateRequest request, ResponseHeader? origin = null)
+/// <param name="origin">The history of the read that the watch continues, if any.</param>
+internal sealed class WatchStream(
+    Connection connection, WatchCreateRequest request, WatchHistory? origin = null)
 {
     /// <summary>The watch id in the response to a progress request.</summary>
     private const long WholeStream = -1;
@@ -17,8 +18,8 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly WatchHistory _history = origin ?? new();
     private volatile WatchCall? _call;
-    private ResponseHeader? _newest = origin;
     private (long Revision, long Time)? _target;
     private long _checked;
     private int _silentChecks;
@@ -84,7 +85,9 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
     private bool TakeProgressRequest() => Volatile.Read(ref _progressWanted) > 0 && Interlocked.Decrement(ref _progressWanted) >= 0;
 
     private Task<WatchCall> OpenAsync(CancellationToken stop) =>
-        _newest is null || !OutlastsOutages ? OpenOnceAsync(stop) : connection.PersistAsync(() => OpenOnceAsync(stop), stop);
+        _history.ClusterId is null || !OutlastsOutages
+            ? OpenOnceAsync(stop)
+            : connection.PersistAsync(() => OpenOnceAsync(stop), stop);
 
     private async Task<WatchCall> OpenOnceAsync(CancellationToken stop)
     {
@@ -92,17 +95,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
         _checked = connection.Time.GetTimestamp();
         try
         {
-            if (call.Current is { Canceled: false, Header.ClusterId: 0 })
-            {
-                // etcd's grpc-proxy makes up the first response of a watch that it shares between clients.
-                call.Current.Header = await ReadHeaderAsync(stop).ConfigureAwait(false);
-            }
-            else if (!call.Current.Canceled && !Continues(call.Current.Header))
-            {
-                // The member may only be behind, which a linearizable read shows.
-                await ReadHeaderAsync(stop).ConfigureAwait(false);
-            }
-
+            await Check(stop).VerifyAsync(call, isResumed: _opened.Task.IsCompleted).ConfigureAwait(false);
             return call;
         }
         catch
@@ -112,23 +105,21 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
         }
     }
 
-    private bool Continues(ResponseHeader header) => _newest is null || (header.ClusterId == _newest.ClusterId && header.Revision >= _newest.Revision);
-
-    private async Task<ResponseHeader> ReadHeaderAsync(CancellationToken stop)
-    {
-        // Whoever may watch a range may read its first key.
-        var read = new RangeRequest { Key = Ranges.PrefixStart(request.Key), CountOnly = true };
-        var header = (await connection.ReadAsync(Rpc.Range, read, stop: stop).ConfigureAwait(false)).Header;
-        return Continues(header) ? header : throw new KvHistoryLostException("the cluster was restored or replaced, so the watch cannot continue");
-    }
+    private HistoryCheck Check(CancellationToken stop) => new(connection, request, _history, stop);
 
     private void Advance(WatchResponse response)
     {
         (_silentChecks, _lateChecks) = (0, 0);
-        _newest = Continues(response.Header) ? response.Header : _newest;
+        _history.NoteHeader(response.Header.ClusterId, response.Header.Revision);
+        foreach (var change in response.Events)
+        {
+            _history.NoteChange(HistoryCheck.KeyOf(change.Kv));
+        }
+
         long? lastEvent = response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : null;
         request.StartRevision = ClientRules.ResumeRevision(
             request.StartRevision, lastEvent, response.Created, response.Header.Revision);
+        _history.NoteStart(request.StartRevision);
     }
 
     private void ReportIfCurrent()
@@ -180,7 +171,7 @@ internal sealed class WatchStream(Connection connection, WatchCreateRequest requ
         try
         {
             var sent = connection.Time.GetTimestamp();
-            var revision = (await ReadHeaderAsync(stop).ConfigureAwait(false)).Revision;
+            var revision = (await Check(stop).ReadHeaderAsync().ConfigureAwait(false)).Revision;
             _target ??= (revision, sent);
             ReportIfCurrent();
             if (request.StartRevision <= revision)

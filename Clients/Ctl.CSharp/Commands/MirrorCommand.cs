@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
+using Kv.Node.Net;
 using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
@@ -22,6 +23,7 @@ internal sealed class MirrorCommand : CtlCommand
     private readonly Flag<string> _user = Flag.Text("dest-user", "User at the destination, as name or name:password.");
     private readonly Flag<string> _password = Flag.Text("dest-password", "Password at the destination, if --dest-user has only the name.");
 
+    private readonly WatchHistory _history = new();
     private long _copied;
 
     public MirrorCommand()
@@ -88,6 +90,7 @@ internal sealed class MirrorCommand : CtlCommand
         await foreach (var page in Ranges.ReadPagesAsync(source, Ranges.OfPrefix(RawText.Encode(run.Get(_prefix))), revision: 0))
         {
             revision = revision == 0 ? page.Header.Revision : revision;
+            _history.NoteHeader(page.Header.ClusterId, page.Header.Revision);
             await WriteAsync(run, destination, page.Kvs.Select(pair => Put(run, pair)));
         }
 
@@ -98,7 +101,8 @@ internal sealed class MirrorCommand : CtlCommand
     private async Task FollowAsync(Invocation run, Connection source, Connection destination, long revision)
     {
         var (key, end) = KeyRange.Of(run.Get(_prefix), null, isPrefix: true, isFromKey: false);
-        var watch = new WatchStream(source, new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = revision });
+        var request = new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = revision };
+        var watch = new WatchStream(source, request, _history);
         await foreach (var response in watch.ReadAsync())
         {
             if (response.CompactRevision != 0)
