@@ -45,7 +45,7 @@ export async function showKey(element, key, title, { revision, oldest, mayChange
   await follow([{ key: btoa(key) }], async () => {
     const answer = await call('/v3/kv/range', { key: btoa(key), serializable: true }, signal);
     const now = answer.kvs ? rowOf(answer.kvs[0]) : null;
-    if (now?.modRevision !== row?.modRevision || now === null) {
+    if (now?.modRevision !== row?.modRevision || now?.value !== row?.value || now === null) {
       show(now);
     }
 

@@ -18,6 +18,7 @@ export async function follow(intervals, read, signal) {
   let revision = await read();
   while (!signal.aborted) {
     try {
+      revision ??= await read();
       const started = performance.now();
       if (!await changed(intervals, revision + 1, signal)) {
         return;
@@ -35,6 +36,8 @@ export async function follow(intervals, read, signal) {
         throw error;
       }
 
+      // The cluster may be restored during the outage, and then has other keys at the same revision.
+      revision = null;
       await rest(longPauseMs, signal);
     }
   }
