@@ -38,6 +38,9 @@ internal sealed class RangePager
     /// <summary>The store's revision when the first page was read.</summary>
     public long Revision { get; private set; }
 
+    /// <summary>The header of the latest page.</summary>
+    public ResponseHeader? Header { get; private set; }
+
     /// <summary>Reads the next page; null after the last.</summary>
     public async Task<KeyValue[]?> NextAsync(KvCall call)
     {
@@ -59,6 +62,7 @@ internal sealed class RangePager
         }
 
         Revision = Revision == 0 ? page.Header?.Revision ?? 0 : Revision;
+        Header = page.Header;
         Advance(page);
         return page.Kvs;
     }

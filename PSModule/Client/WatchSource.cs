@@ -19,14 +19,17 @@ using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Client;
 
-internal sealed class WatchSource(KvClient client, WatchCreateRequest request, TimeSpan? reconnectLimit)
+internal sealed class WatchSource(
+    KvClient client, WatchCreateRequest request, TimeSpan? reconnectLimit, WatchHistory? origin = null)
 {
     public const string Path = "/v3/watch";
 
+    private const string LoginExpired = "the login has expired";
     private const string ReadAgain = "Read the keys again and watch from the revision of that read (-IncludeSnapshot does both).";
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan OtherClusterPause = TimeSpan.FromSeconds(1);
 
     /// <summary>kvnode omits the progress notification that follows an event, so two can be this far
     /// apart.</summary>
@@ -36,17 +39,22 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
     /// progress.</summary>
     private readonly Stopwatch _idle = new();
     private readonly Stopwatch _sinceMessage = new();
+    private readonly Stopwatch _inOtherCluster = new();
+    private readonly WatchHistory _history = origin ?? new();
     private bool _reportsProgress;
     private bool _wasOpen;
-    private ResponseHeader? _newest;
+    private bool _isResumed;
     private ulong? _member;
     private (long Revision, long? Keys) _counted;
     private int _refusals;
     private long _next = request.StartRevision;
 
+    /// <summary>Makes the next run start after a new read.</summary>
+    public void MoveTo(long revision) => (_next, _counted, _isResumed) = (revision, default, false);
+
     /// <summary>Delivers events to the sink until stopped. Ends only with an exception.</summary>
-    /// <exception cref="KvException">The watch cannot continue: the history is compacted, access is denied, or no endpoint is
-    /// reachable.</exception>
+    /// <exception cref="KvException">The watch cannot continue: the history is compacted, the cluster was
+    /// restored, access is denied, or no endpoint is reachable.</exception>
     public async Task RunAsync(IWatchSink sink, CancellationToken stop)
     {
         var lostUnopened = 0;
@@ -62,7 +70,12 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
 
             stop.ThrowIfCancellationRequested();
             endpoint.Proven = false;
-            client.Endpoints.Avoid(endpoint);
+            // Log in at the same member, because the next one may belong to an old cluster with other tokens.
+            if (reason != LoginExpired)
+            {
+                client.Endpoints.Avoid(endpoint);
+            }
+
             client.Http.Connections.Replace();
             if (!_wasOpen && ++lostUnopened >= client.Endpoints.Count)
             {
@@ -259,7 +272,7 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                 && _refusals++ < ClientRules.LoginsMax)
             {
                 client.Http.Login.Forget();
-                return "the login has expired";
+                return LoginExpired;
             }
 
             return Canceled(response, endpoint) is { } failure
@@ -267,16 +280,31 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
                 : "the server cancelled the watch";
         }
 
-        if (Continues(response.Header))
+        _refusals = response.Created ? 0 : _refusals;
+        if (response.Header is { } header)
         {
-            _newest = response.Header ?? _newest;
-        }
-        else if (response.Created && await CheckHistoryAsync(endpoint, stop).ConfigureAwait(false) is { } unverified)
-        {
-            return unverified;
+            if (response.Created
+                && await CheckHistoryAsync(header, endpoint, sink, stop).ConfigureAwait(false) is { } loss)
+            {
+                return loss;
+            }
+
+            // The old cluster may still be running, but the connection's other requests no longer reach it.
+            if (client.Cluster.HasProfile && header.ClusterId != client.Cluster.Id
+                && client.Cluster.IsOrWas(header.ClusterId))
+            {
+                return "the connection has moved to the cluster's successor";
+            }
+
+            _history.NoteHeader(header.ClusterId, revision);
         }
 
-        Array.ForEach(response.Events, sink.Change);
+        foreach (var change in response.Events)
+        {
+            _history.NoteChange(HistoryCheck.KeyOf(change.Kv));
+            sink.Change(change);
+        }
+
         var next = ClientRules.ResumeRevision(
             _next, response.Events.LastOrDefault()?.Kv.ModRevision, response.Created, revision);
         if (next != _next)
@@ -287,9 +315,9 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
 
         if (response.Created)
         {
-            _wasOpen = true;
+            (_wasOpen, _isResumed) = (true, true);
+            _history.NoteStart(_next);
             _member = response.Header?.MemberId;
-            _refusals = 0;
             sink.Verbose(FormattableString.Invariant($"POST {endpoint.Text}{Path}: watching from revision {_next}"));
         }
         else if (response.Events.Length == 0)
@@ -301,29 +329,41 @@ internal sealed class WatchSource(KvClient client, WatchCreateRequest request, T
         return null;
     }
 
-    private bool Continues(ResponseHeader? header) =>
-        _newest is null || header is null || (header.ClusterId == _newest.ClusterId && header.Revision >= _newest.Revision);
-
-    /// <summary>Distinguishes a member that is behind from a restored cluster, where the watch would skip changes. Returns the
-    /// reason if the member cannot be checked.</summary>
-    private async Task<string?> CheckHistoryAsync(KvEndpoint endpoint, CancellationToken stop)
+    /// <summary>Returns null if a new stream continues the watch's history, or the reason why the watch
+    /// needs another stream.</summary>
+    /// <exception cref="KvRevisionException">The cluster was restored or replaced.</exception>
+    private async Task<string?> CheckHistoryAsync(
+        ResponseHeader first, KvEndpoint endpoint, IWatchSink sink, CancellationToken stop)
     {
         try
         {
-            var read = new RangeRequest { Key = request.Key, CountOnly = true };
-            var current = await client.RangeAsync(read, new KvCall(client.Options.OperationTimeout, stop)).ConfigureAwait(false);
-            return Continues(current.Header)
-                ? null
-                : throw new KvRevisionException(KvErrorId.RevisionFuture, "The cluster was restored or replaced, so the watch cannot continue.")
-                {
-                    Endpoint = endpoint.Text,
-                    RecommendedAction = ReadAgain,
-                };
+            var call = new KvCall(client.Options.OperationTimeout, stop);
+            var check = new HistoryCheck(client, request, _history, endpoint, call);
+            if (await check.VerifyAsync(first, _isResumed ? _next : null).ConfigureAwait(false))
+            {
+                _inOtherCluster.Reset();
+                return null;
+            }
         }
         catch (KvException failure) when (failure is KvConnectionException or KvTimeoutException)
         {
             return failure.Message;
         }
+
+        var reason = $"the member belongs to the old or foreign cluster {first.ClusterId:x}";
+        if (_inOtherCluster.Elapsed > reconnectLimit)
+        {
+            throw Unreachable([$"{endpoint.Text}: {reason}"]);
+        }
+
+        if (!_inOtherCluster.IsRunning)
+        {
+            _inOtherCluster.Start();
+            sink.Warn($"The watch does not use {endpoint.Text}, because {reason}.");
+        }
+
+        await Task.Delay(OtherClusterPause, stop).ConfigureAwait(false);
+        return reason;
     }
 
     private static StreamMessage<WatchResponse> Parse(string line, KvEndpoint endpoint)

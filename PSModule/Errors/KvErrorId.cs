@@ -49,7 +49,7 @@ public static class KvErrorId
     /// <summary>The revision has been compacted.</summary>
     public const string RevisionCompacted = "KvRevisionCompacted";
 
-    /// <summary>The revision does not exist yet.</summary>
+    /// <summary>The revision does not exist yet, or the cluster of a running watch was restored.</summary>
     public const string RevisionFuture = "KvRevisionFuture";
 
     /// <summary>No member knows the newest revision at that time.</summary>

@@ -54,6 +54,6 @@ public enum KvChangeType
     /// <summary>The key was deleted by a request, or because its lease ended.</summary>
     Delete,
 
-    /// <summary>The key already existed when the watch began.</summary>
+    /// <summary>The key existed when the watch began, or when it found the cluster restored.</summary>
     Snapshot,
 }

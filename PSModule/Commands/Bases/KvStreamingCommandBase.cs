@@ -15,7 +15,6 @@ namespace Kv.PowerShell.Commands;
 public abstract class KvStreamingCommandBase : KvConnectedCommandBase
 {
     private static readonly TimeSpan ProducerEnd = TimeSpan.FromMilliseconds(300);
-    private static readonly object Compacted = new();
 
     private readonly List<object> _input = [];
     private Dictionary<string, object> _given = [];
@@ -102,7 +101,7 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     }
 
     /// <summary>Reads keys and then watches their changes, for callers that need the current state and not every change: if the
-    /// changes were compacted in the meantime, the keys are read again.</summary>
+    /// changes were compacted, or the cluster was restored, the keys are read again.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="read">Handles the current keys; returns false to end.</param>
     /// <param name="take">Handles a change, or an item of another producer; returns false to end.</param>
@@ -110,43 +109,20 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     private protected void Follow(
         KeyRange range, Func<KeyValue[], bool> read, Func<object, bool> take, params Func<OutputQueue, CancellationToken, Task>[] others)
     {
-        bool isCompacted;
-        do
+        WatchCreateRequest request = new() { Key = range.Start, RangeEnd = range.End, ProgressNotify = true };
+        var watch = new StateWatch(Used.Client, request, 0, GivenTimeout) { ReloadsAfterCompaction = true };
+        List<KeyValue> first = [];
+        while (Send((_, call) => watch.NextPageAsync(call)) is { } page)
         {
-            isCompacted = false;
-            var now = Send((client, call) => client.RangeAsync(new RangeRequest { Key = range.Start, RangeEnd = range.End }, call));
-            if (!read(now.Kvs))
-            {
-                return;
-            }
-
-            var request = new WatchCreateRequest
-            {
-                Key = range.Start,
-                RangeEnd = range.End,
-                StartRevision = (now.Header?.Revision ?? 0) + 1,
-                ProgressNotify = true,
-            };
-            var source = new WatchSource(Used.Client, request, GivenTimeout);
-            Pump([WatchAsync, .. others], item =>
-            {
-                isCompacted = ReferenceEquals(item, Compacted);
-                return !isCompacted && take(item);
-            });
-
-            async Task WatchAsync(OutputQueue queue, CancellationToken stop)
-            {
-                try
-                {
-                    await source.RunAsync(new OutputSink(queue, range), stop).ConfigureAwait(false);
-                }
-                catch (KvRevisionException failure) when (failure.ErrorId == KvErrorId.RevisionCompacted)
-                {
-                    queue.Add(Compacted);
-                }
-            }
+            first.AddRange(page);
         }
-        while (isCompacted);
+
+        if (read([.. first]))
+        {
+            Pump(
+                [(queue, stop) => watch.RunAsync(new WholeStateSink(queue, range), stop), .. others],
+                item => item is KeyValue[] rows ? read(rows) : take(item));
+        }
     }
 
     /// <summary>Runs the producers and handles their items, until all producers have ended, the handler returns false, or the

@@ -60,11 +60,16 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
         return Show();
     }
 
+    /// <summary>After a restore, another write may have the same revision.</summary>
+    private bool IsShown(KeyValue leader) => leader.ModRevision == _shown?.ModRevision
+        && leader.Key.SequenceEqual(_shown.Key)
+        && leader.Value.SequenceEqual(_shown.Value);
+
     /// <summary>Emits the leader if it or its value has changed. Returns false when -First is reached.</summary>
     private bool Show()
     {
         var leader = _candidates.Values.OrderBy(static row => row.CreateRevision).FirstOrDefault();
-        if (leader is null || leader.ModRevision == _shown?.ModRevision)
+        if (leader is null || IsShown(leader))
         {
             return true;
         }

@@ -65,7 +65,8 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     [ValidateRange(1, long.MaxValue)]
     public long FromRevision { get; set; }
 
-    /// <summary>Emits the current keys first, with the type Snapshot.</summary>
+    /// <summary>Emits the current keys first, with the type Snapshot. After a restore of the cluster,
+    /// emits the restored keys and continues.</summary>
     [Parameter]
     public SwitchParameter IncludeSnapshot { get; set; }
 
@@ -145,14 +146,11 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         {
             try
             {
-                var from = IncludeSnapshot ? WriteSnapshot(range) + 1 : FromRevision;
+                producers.Add(IncludeSnapshot ? WriteSnapshot(range) : WatchChanges(range));
                 if (First > 0 && _emitted == First)
                 {
                     return;
                 }
-
-                var source = new WatchSource(Used.Client, Request(range, from), GivenTimeout);
-                producers.Add((queue, stop) => source.RunAsync(new OutputSink(queue, range), stop));
             }
             catch (KvException failure)
             {
@@ -160,29 +158,42 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
             }
         }
 
-        Pump(producers, item => item is WatchEvent change
-            ? Emit(() => new KvChange(change, Form))
-            : !_burst!.IsOver || Write(_burst.Take()));
+        Pump(producers, item => item switch
+        {
+            WatchEvent change => Emit(() => new KvChange(change, Form)),
+            KeyValue row => EmitSnapshot(row),
+            _ => !_burst!.IsOver || Write(_burst.Take()),
+        });
     }
 
-    /// <summary>Emits the current keys, and returns their revision.</summary>
-    private long WriteSnapshot(KeyRange range)
+    private Func<OutputQueue, CancellationToken, Task> WatchChanges(KeyRange range)
     {
-        var request = new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = FromRevision };
-        var pager = new RangePager(Used.Client, request, 0);
-        while (Send((_, call) => pager.NextAsync(call)) is { } page)
+        var request = Request(range);
+        (request.StartRevision, request.Filters) = (FromRevision, Filters());
+        var source = new WatchSource(Used.Client, request, GivenTimeout);
+        return (queue, stop) => source.RunAsync(new OutputSink(queue, range), stop);
+    }
+
+    /// <summary>Emits the current keys, and returns the producer of their changes. The server sends all
+    /// types of changes, because the command must know which keys a restore removes.</summary>
+    private Func<OutputQueue, CancellationToken, Task> WriteSnapshot(KeyRange range)
+    {
+        var watch = new StateWatch(Used.Client, Request(range), FromRevision, GivenTimeout);
+        HashSet<string> known = [];
+        var needsMore = true;
+        while (needsMore && Send((_, call) => watch.NextPageAsync(call)) is { } page)
         {
-            foreach (var row in page)
-            {
-                if (range.Matches(row.Key) && !Emit(() => new KvChange(KvChangeType.Snapshot, row, null, Form)))
-                {
-                    return pager.Revision;
-                }
-            }
+            var rows = Array.FindAll(page, row => range.Matches(row.Key));
+            known.UnionWith(rows.Select(static row => SnapshotSink.NameOf(row.Key)));
+            needsMore = rows.All(EmitSnapshot);
         }
 
-        return FromRevision > 0 ? FromRevision : pager.Revision;
+        var types = Event;
+        return (queue, stop) => watch.RunAsync(new SnapshotSink(queue, range, known, types), stop);
     }
+
+    private bool EmitSnapshot(KeyValue row) =>
+        Emit(() => new KvChange(KvChangeType.Snapshot, row, null, Form));
 
     /// <summary>Emits one object. Returns false when -First is reached.</summary>
     private bool Emit(Func<KvChange> make)
@@ -209,14 +220,12 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         return First == 0 || _emitted < First;
     }
 
-    private WatchCreateRequest Request(KeyRange range, long from) => new()
+    private WatchCreateRequest Request(KeyRange range) => new()
     {
         Key = range.Start,
         RangeEnd = range.End,
-        StartRevision = from,
         PrevKv = IncludePrevious,
         ProgressNotify = true,
-        Filters = Filters(),
     };
 
     private string[]? Filters()

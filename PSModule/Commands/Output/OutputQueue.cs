@@ -32,9 +32,13 @@ internal sealed class OutputQueue(CancellationToken stop) : IDisposable
 }
 
 /// <summary>Receives the events of a watch and passes those that match to the pipeline thread, in order.</summary>
-internal sealed class OutputSink(OutputQueue queue, KeyRange range) : IWatchSink
+internal class OutputSink(OutputQueue queue, KeyRange range) : IWatchSink
 {
-    public void Change(WatchEvent change)
+    protected OutputQueue Queue => queue;
+
+    protected KeyRange Range => range;
+
+    public virtual void Change(WatchEvent change)
     {
         if (range.Matches(change.Kv.Key))
         {

@@ -14,13 +14,17 @@ internal enum Outcome
 /// <param name="Source">The source of an identity token for the user deploy; null for root's password.</param>
 internal sealed record Access(string[] Urls, string? Authority = null, Issued? Identity = null, string? Source = null)
 {
-    public string ConnectionString => $"Endpoints={string.Join(',', Urls)};"
+    /// <summary>The file of a profile, which replaces the URLs.</summary>
+    public string? Profile { get; init; }
+
+    public string ConnectionString =>
+        (Profile is null ? $"Endpoints={string.Join(',', Urls)};" : $"Profile={Profile};")
         + (Source is null ? "User=root;Password=pw" : $"User=deploy;Identity={Source};Audience={TestIssuer.Audience};CaFile={Authority}")
         + (Identity is null ? "" : $";CaFile={Authority};CertFile={Identity.Certificate};KeyFile={Identity.Key}");
 
     public string[] Flags =>
     [
-        $"--endpoints={string.Join(',', Urls)}",
+        Profile is null ? $"--endpoints={string.Join(',', Urls)}" : $"--profile={Profile}",
         .. Source is null ? (string[])["--user=root:pw"] : ["--user=deploy", $"--identity={Source}", $"--audience={TestIssuer.Audience}", $"--cacert={Authority}"],
         .. Identity is null ? (string[])[] : [$"--cacert={Authority}", $"--cert={Identity.Certificate}", $"--key={Identity.Key}"],
     ];

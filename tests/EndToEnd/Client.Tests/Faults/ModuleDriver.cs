@@ -55,7 +55,8 @@ internal sealed class ModuleDriver(Access access) : Driver("module")
             var tls = access.Identity is var (certificate, key, _) ? $" -CACertificateFile '{access.Authority}' -CertificateFile '{certificate}' -KeyFile '{key}'" : "";
             var login = access.Source is null ? "-Credential $args[1]" : $"-User deploy -Identity {access.Source} -Audience {TestIssuer.Audience} -CACertificateFile '{access.Authority}'";
             shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] {login} {(waits ? "-WaitSec" : "-OperationTimeoutSeconds")} 120{tls}")
-                .AddArgument(access.Urls).AddArgument(new PSCredential("root", new NetworkCredential("", "pw").SecurePassword)).Invoke();
+                .AddArgument(access.Profile ?? (object)access.Urls)
+                .AddArgument(new PSCredential("root", new NetworkCredential("", "pw").SecurePassword)).Invoke();
             return shell;
         }
     }

@@ -15,6 +15,7 @@ namespace PSModule.Tests.Keys;
 public sealed class WatchResumeTests
 {
     private const string Created = $"{{\"result\":{{{FakeGateway.Header},\"created\":true}}}}";
+    private const string Compacted = """{"result":{"header":{},"canceled":true,"compact_revision":"90"}}""";
 
     [Fact]
     public async Task It_goes_on_elsewhere_from_the_revision_after_the_last()
@@ -122,7 +123,7 @@ public sealed class WatchResumeTests
     {
         var reads = 0;
         await using var gateway = new FakeGateway(request => request.Path != "/v3/kv/range"
-            ? Lasting(new ConcurrentQueue<long>(), "{\"result\":{\"header\":{},\"canceled\":true,\"compact_revision\":\"90\"}}")(request)
+            ? Lasting(new ConcurrentQueue<long>(), reads == 1 ? [Compacted] : [])(request)
             : FakeReply.Json(++reads == 1
                 ? $"{{{FakeGateway.Header}}}"
                 : $"{{{FakeGateway.Header},\"kvs\":[{{\"key\":\"YQ==\",\"mod_revision\":\"95\",\"version\":\"1\"}}]}}"));
