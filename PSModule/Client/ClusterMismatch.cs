@@ -10,8 +10,9 @@ internal static class ClusterMismatch
 {
     private const string Advice = "A profile stays valid after a restore or repair in place with Kv 0.6.0 or "
         + "later. For a copy, a new installation or an older release, get a new profile from "
-        + "Export-KvProfile, and store it with Import-KvProfile -Force. If the endpoints lead to a cluster "
-        + "that was replaced, start its successor or add the successor's endpoints.";
+        + "Export-KvProfile, and store it with Import-KvProfile -Force. A cluster that was restored by hand "
+        + "needs the old id in its setting replaces-clusters. If the endpoints lead to a cluster that was "
+        + "replaced, start its successor or add the successor's endpoints.";
 
     public static bool Is(KvException? failure) => failure?.ErrorId == KvErrorId.ClusterMismatch;
 

@@ -55,13 +55,14 @@ internal sealed class ProfileCluster(ulong profileId)
     /// <summary>Returns why a member has refused a call.</summary>
     public string Explain(Endpoint endpoint, Status refusal) =>
         $"{endpoint.Text} belongs to cluster {OwnerOf(refusal)}"
-        + (IsFromReplaced(refusal) ? $", which cluster {Id:x} has replaced" : $", not to cluster {Id:x}");
+        + (IsFromReplaced(refusal) ? $", which cluster {Id:x} has replaced" : null);
 
     /// <summary>Returns the error for a client that finds only members of other clusters.</summary>
     public KvException Mismatch(string reasons) => new(
         $"the profile is for cluster {profileId:x}, but {reasons}. A profile follows a cluster that was "
         + "restored or repaired in place, but not a copy, a new installation or a restore by Kv 0.5.0. "
-        + "If this is the right cluster, import a new profile from Export-KvProfile",
+        + $"If this is the right cluster, add {Id:x} to its setting replaces-clusters, or import a new "
+        + "profile from Export-KvProfile",
         StatusCode.FailedPrecondition);
 
     /// <summary>Returns the id in "this member belongs to cluster ID, ...".</summary>

@@ -71,8 +71,8 @@ BeforeAll {
     function Assert-Recovery([string] $Values) {
         Wait-Setting $Values
         Wait-Spec { $clients.kvctl.HasExited }
-        $clients.kvctl.ExitCode | Should -Not -Be 0
-        (Read-Client kvctl)[-1] | Should -BeLike '*restored*'
+        $clients.kvctl.ExitCode | Should -Be 1
+        (Read-Client kvctl)[-1] | Should -BeLike '*the cluster was restored or replaced*'
         Start-Client kvctl
         Wait-Kvctl
         Wait-Holder
