@@ -109,8 +109,13 @@ internal sealed class RestoreCommand
     private static string NameOf(string backup, RestoredState restored) =>
         $"{(restored.Losses.Count > 0 ? "what is left of " : "")}{backup} as of {BackupNames.Text(restored.Second)}";
 
-    private string Describe(StoreState state) =>
-        $"revision {state.Revision}, {state.KeyCount} keys, {state.LeaseCount} leases{(_bump > 0 ? $"; the saved revision was {state.Revision - _bump}" : "")}";
+    private string Describe(StoreState state)
+    {
+        // As in etcd, a raised revision leaves a row with an empty key, which no client can read.
+        var keys = state.KeyCount - (state.Get(ReadOnlyMemory<byte>.Empty, state.Revision) is null ? 0 : 1);
+        var saved = _bump > 0 ? $"; the saved revision was {state.Revision - _bump}" : "";
+        return $"revision {state.Revision}, {keys} keys, {state.LeaseCount} leases{saved}";
+    }
 
     private void Warn(string text)
     {

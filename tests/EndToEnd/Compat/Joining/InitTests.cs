@@ -110,7 +110,7 @@ public sealed class InitTests
         Assert.All(reports, report => Assert.True(report.ExitCode == 0, report.Error));
         Assert.Matches("restored .*backup as of [0-9TZ:-]+: revision 2, 1 keys", reports[0].Output);
         Assert.Contains("kvnode: warning: restored from other objects", reports[0].Error, StringComparison.Ordinal);
-        Assert.Matches("kv.db: revision 1002, .*; the saved revision was 2\n", reports[1].Output);
+        Assert.Matches("kv.db: revision 1002, 1 keys, .*; the saved revision was 2\n", reports[1].Output);
         Assert.Equal($"k\n{value}\n", await hosts.AsRootAsync(1, "get", "k"));
         var restored = await hosts.AsRootAsync(2, "get", "k", "-w", "json");
         Assert.Contains("\"revision\":1002", restored, StringComparison.Ordinal);
