@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Inventories;
@@ -16,6 +17,7 @@ namespace Kv.Node.Hosting;
 internal sealed class ClientHttp(
     NodeOptions options,
     AccessControl access,
+    RpcGate gate,
     JsonGateway gateway,
     MonitoringHttp monitoring,
     VersionEndpoint version,
@@ -31,6 +33,7 @@ internal sealed class ClientHttp(
     DiscoveryService? discovery = null)
 {
     private const string GatewayPrefix = "/v3/";
+    private const string OwnPrefix = "/kv/";
     private const string V2Prefix = "/v2/";
     private const string OldGatewayPrefix = "/v3beta/";
 
@@ -80,6 +83,9 @@ internal sealed class ClientHttp(
             _ when discovery is not null && keys is not null && DiscoveryService.IsRegistry(path) => ServeV2Async(context, keys.ServeAsync),
             DiscoveryService.CreateTokenPath when discovery is not null => ServeV2Async(context, discovery.ServeCreateTokenAsync),
             "/version" => version.ServeAsync(context),
+            _ when path.StartsWith(OwnPrefix, StringComparison.Ordinal)
+                && gate.Cluster.RefusalOf(CallOrigin.OfGateway(context).ClusterId) is { } refusal =>
+                JsonErrors.WriteAsync(context.Response, refusal.Code, refusal.Message),
             RevisionEndpoint.Path => revision.ServeAsync(context),
             BackupEndpoint.Path => backup.ServeAsync(context),
             BackupEndpoint.PeriodsPath => backup.ServePeriodsAsync(context),

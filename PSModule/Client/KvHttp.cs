@@ -129,7 +129,8 @@ internal sealed class KvHttp : IDisposable
             async () =>
             {
                 await ReachAsync(endpoint, limit).ConfigureAwait(false);
-                return await GetAsync(new Uri(endpoint.Uri, path), limit).ConfigureAwait(false);
+                return await InClusterAsync(endpoint, pool => GetTextAsync(pool, endpoint, path, limit))
+                    .ConfigureAwait(false);
             },
             stop);
 
@@ -318,6 +319,29 @@ internal sealed class KvHttp : IDisposable
         return new StreamReader(whole, Encoding.UTF8);
     }
 
+    /// <summary>Returns the response with any status, unless the member belongs to another cluster.</summary>
+    private async Task<(int Status, string Text)> GetTextAsync(
+        HttpPool client, KvEndpoint endpoint, string path, CancellationToken token)
+    {
+        using var request = NewRequest(HttpMethod.Get, endpoint, path);
+        using var response = await client.SendAsync(request, token).ConfigureAwait(false);
+        var text = await response.Content.ReadAsStringAsync().ConfigureAwait(false);
+        return response.StatusCode == HttpStatusCode.BadRequest && ExpectedCluster.IsRefusal(text)
+            ? throw Refusal(endpoint, path, response, text)
+            : ((int)response.StatusCode, text);
+    }
+
+    private HttpRequestMessage NewRequest(HttpMethod method, KvEndpoint endpoint, string path)
+    {
+        var request = new HttpRequestMessage(method, new Uri(endpoint.Uri, path));
+        if (Cluster.HeaderValue is { } clusterId)
+        {
+            request.Headers.Add(ExpectedCluster.Header, clusterId);
+        }
+
+        return request;
+    }
+
     /// <summary>Returns when the headers have arrived.</summary>
     private async Task<HttpResponseMessage> SendAsync(
         HttpPool client,
@@ -327,7 +351,7 @@ internal sealed class KvHttp : IDisposable
         string? login,
         CancellationToken token)
     {
-        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(endpoint.Uri, path));
+        using var request = NewRequest(body is null ? HttpMethod.Get : HttpMethod.Post, endpoint, path);
         request.Content = body is null ? null : new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
         if (login is not null)
         {
@@ -337,11 +361,6 @@ internal sealed class KvHttp : IDisposable
         else if (client.Proof is not null && endpoint.Uri.Scheme == "https")
         {
             request.Headers.Add(CertificateProof.Header, client.Proof);
-        }
-
-        if (Cluster.HeaderValue is { } clusterId)
-        {
-            request.Headers.Add(ExpectedCluster.Header, clusterId);
         }
 
         if (path == WatchSource.Path)

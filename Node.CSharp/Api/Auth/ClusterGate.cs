@@ -12,26 +12,23 @@ internal sealed class ClusterGate(ulong own, IReadOnlyList<ulong> replaced)
 {
     private readonly string _ownText = ExpectedCluster.Format(own);
 
+    /// <summary>Returns the error for a call that is not for this cluster, or null.</summary>
     /// <param name="header">The value of <see cref="ExpectedCluster.Header"/>; null without one.</param>
-    /// <exception cref="EtcdException">The header is invalid, or names another cluster.</exception>
-    public void Check(string? header)
+    public EtcdException? RefusalOf(string? header)
     {
         if (header is null || header == _ownText)
         {
-            return;
+            return null;
         }
 
         if (!ExpectedCluster.TryParse(header, out var named))
         {
-            throw new EtcdException(
+            return new(
                 StatusCode.InvalidArgument,
                 $"etcdserver: the header {ExpectedCluster.Header} is not a hexadecimal cluster id");
         }
 
-        if (named != own)
-        {
-            throw new EtcdException(
-                StatusCode.FailedPrecondition, ExpectedCluster.Refusal(own, named, replaced.Contains(named)));
-        }
+        var error = ExpectedCluster.Refusal(own, named, isSuccessor: replaced.Contains(named));
+        return named == own ? null : new(StatusCode.FailedPrecondition, error);
     }
 }

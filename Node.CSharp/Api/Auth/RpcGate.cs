@@ -103,7 +103,7 @@ internal sealed class RpcGate(
     /// <summary>Maximum attempts per call while users are changing.</summary>
     private const int AttemptsMax = 16;
 
-    private readonly ClusterGate _cluster = new(node.ClusterId, node.ReplacedClusters);
+    public ClusterGate Cluster { get; } = new(node.ClusterId, node.ReplacedClusters);
 
     public NodeMetrics Metrics => node.Metrics;
 
@@ -129,7 +129,11 @@ internal sealed class RpcGate(
     /// damaged data that cannot serve the call, or there is no leader.</exception>
     public void Check(CallOrigin origin, bool servedByLearner, bool servedByFenced, bool requiresLeader)
     {
-        _cluster.Check(origin.ClusterId);
+        if (Cluster.RefusalOf(origin.ClusterId) is { } refusal)
+        {
+            throw refusal;
+        }
+
         if (!servedByFenced && health.IsFenced)
         {
             throw EtcdErrors.Corrupt;

@@ -89,6 +89,13 @@ Describe 'A profile' -Tag Extended {
         $connection.ClusterId | Should -Be $second.ClusterId
     }
 
+    It 'takes no revision for -AsOf from another cluster' {
+        $null = Connect-KvCluster (New-Profile $first $balancer.Url)
+        $balancer.LeadTo($urls.copy)
+        Wait-Spec { -not (Test-KvConnection) }
+        { Get-KvKey where -AsOf (Get-Date).AddDays(-1) } | Should -Throw '*belongs to cluster*'
+    }
+
     It 'is passed on by a piped cluster, connection or status' {
         $imported = Import-KvProfile (New-Profile $first $balancer.Url) piped
         $connection = $imported | Connect-KvCluster

@@ -36,6 +36,8 @@ public sealed class ClusterHeaderTests
         Assert.Equal(HttpStatusCode.BadRequest, json.StatusCode);
         var text = await json.Content.ReadAsStringAsync();
         Assert.Contains($"{start}, which replaces cluster a1", text, StringComparison.Ordinal);
+        using var route = await PostAsync($"{node.ClientUrl}/kv/revision?at=0", "", "a1");
+        Assert.Equal(text, await route.Content.ReadAsStringAsync());
         Assert.Empty(await client.ReadAllAsync("key", serializable: false));
 
         using var served = await PostAsync($"{node.ClientUrl}/v3/maintenance/status", "{}", own);

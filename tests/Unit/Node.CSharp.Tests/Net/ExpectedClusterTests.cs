@@ -1,6 +1,5 @@
 using Kv.Node.Api.Auth;
 using Kv.Node.Net;
-using Kv.Node.Protocol;
 using Xunit;
 
 namespace Kv.Node.Tests.Net;
@@ -79,5 +78,5 @@ public sealed class ExpectedClusterTests
     }
 
     private static string? RefusalOf(char member, string? header) =>
-        (Record.Exception(() => Members[member].Check(header)) as EtcdException)?.Message;
+        Members[member].RefusalOf(header)?.Message;
 }
