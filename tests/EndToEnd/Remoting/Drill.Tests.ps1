@@ -11,7 +11,8 @@ BeforeAll {
     function Get-ShellCommand([string] $Script) {
         'dotnet', "$PSHOME/pwsh.dll", '-NoProfile', '-Command'
         "$(Get-TimeLimitScript)`$ErrorActionPreference = 'Stop'; Import-Module '$repository/artifacts/Kv'
-        `$null = Connect-KvCluster '$profileFile' -Credential (Import-Clixml '$TestDrive/app.xml') -WaitSec 120
+        `$app = Import-Clixml '$TestDrive/app.xml'
+        `$null = Connect-KvCluster '$profileFile' -Credential `$app -WaitSec 120
         $Script"
     }
 
@@ -33,17 +34,19 @@ BeforeAll {
 
     function Read-Client([string] $Name) { @(Get-Content "$TestDrive/$Name.log") }
 
-    # Waits until a client that is still running prints a line like this.
-    function Wait-Line([string] $Name, [string] $Pattern, [int] $After = 0) {
+    # Waits until the latest report of a running client matches. Its other lines are warnings.
+    function Wait-Report([string] $Name, [string] $Pattern, [int] $After = 0) {
         Wait-Spec {
-            if ($clients[$Name].HasExited) { throw "The $Name has ended: $(Read-Client $Name | Select-Object -Last 9)" }
-            Read-Client $Name | Select-Object -Skip $After | Select-Object -Last 1 | Where-Object { $_ -like $Pattern }
+            $lines = Read-Client $Name
+            if ($clients[$Name].HasExited) { throw "The $Name has ended: $($lines[-9..-1])" }
+            $reports = @($lines | Select-Object -Skip $After) -like '*settings: *'
+            $reports -and $reports[-1] -like $Pattern
         }
     }
 
     function Wait-Setting([string] $Values) {
-        Wait-Line watcher "settings: $Values"
-        Wait-Line service "wrote *; settings: $Values; view: $Values" -After (Read-Client service).Count
+        Wait-Report watcher "settings: $Values"
+        Wait-Report service "wrote *; settings: $Values; view: $Values" -After (Read-Client service).Count
     }
 
     # kvctl prints nothing until a key changes. The key is removed again, so that the settings stay the same.
@@ -85,13 +88,16 @@ BeforeAll {
 }
 
 AfterAll {
-    $clients.Values | ForEach-Object { $_.Kill() }
-    if ($env:TEST_NODE_LOGS) { Copy-Item "$TestDrive/*.log" $env:TEST_NODE_LOGS }
     Get-PSSession | Remove-PSSession
     Save-Journal a b c
 }
 
 Describe 'Applications with a profile' {
+    AfterAll {
+        $clients.Values | ForEach-Object { $_.Kill() }
+        if ($env:TEST_NODE_LOGS) { Copy-Item "$TestDrive/*.log" $env:TEST_NODE_LOGS }
+    }
+
     It 'run on the original cluster' {
         $settings = @{ 'join-settle-time' = '1s'; 'election-timeout' = 3000 }
         $null = Install-KvCluster shop (Get-Machine a b c) -Credential $root -Setting $settings
@@ -115,7 +121,8 @@ Describe 'Applications with a profile' {
 
     It 'continue after the restore of <_>.db' -ForEach 'green', 'blue' {
         $holder = $clients.holder
-        $null = Restore-KvCluster shop (Get-Machine a b c) -SnapshotPath "$TestDrive/$_.db" -InformationVariable told
+        $snapshot = "$TestDrive/$_.db"
+        $null = Restore-KvCluster shop (Get-Machine a b c) -SnapshotPath $snapshot -InformationVariable told
         "$told" | Should -BeLike '*Existing profiles keep working*'
         Assert-Recovery $_
         $holder.HasExited | Should -BeTrue
@@ -132,7 +139,8 @@ Describe 'Applications with a profile' {
     It 'write nothing to the old cluster when its machines return' {
         'b', 'c' | ForEach-Object { ssh $_ systemctl start --no-block kvnode }
         $authority = "$env:KV_CLUSTER_HOME/_installed/shop/ca.crt"
-        $old = Connect-KvCluster https://b:2379 -CACertificateFile $authority -Credential $root -WaitSec 120 -NoDefault
+        $login = @{ Credential = $root; CACertificateFile = $authority }
+        $old = Connect-KvCluster https://b:2379 @login -WaitSec 120 -NoDefault
         Wait-SpecSuccess { Set-KvKey web/color stale -Connection $old -ErrorAction Stop }
         $before = (Get-KvKey writes/ -Prefix -Connection $old).Key
 
@@ -152,7 +160,8 @@ Describe 'Applications with a profile' {
         Wait-Kvctl
         Wait-Holder
         (Get-KvKey writes/ -Prefix -Connection $old).Key | Should -Be $before
-        (Read-Client watcher) + (Read-Client kvctl) + (Read-Client service) -like '*stale*' | Should -BeNullOrEmpty
+        $printed = 'watcher', 'kvctl', 'service' | ForEach-Object { Read-Client $_ }
+        $printed -like '*stale*' | Should -BeNullOrEmpty
     }
 
     It 'continue when the old machines are taken back' {
