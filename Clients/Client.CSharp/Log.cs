@@ -38,7 +38,8 @@ internal static partial class Log
     [LoggerMessage(11, LogLevel.Warning, "Lease {Lease:x} has not been revoked yet, because the cluster is unavailable; its keys remain until it is revoked or expires")]
     public static partial void RevokeDelayed(this ILogger logger, long lease);
 
-    [LoggerMessage(12, LogLevel.Warning, "Cluster {Replaced:x} was restored or repaired; continuing with its successor {Successor:x}")]
+    [LoggerMessage(12, LogLevel.Warning,
+        "Cluster {Replaced:x} was restored or repaired; continuing with its successor {Successor:x}")]
     public static partial void ClusterReplaced(this ILogger logger, ulong replaced, ulong successor);
 
     [LoggerMessage(13, LogLevel.Warning,

@@ -63,7 +63,8 @@ internal static class Leaders
     {
         request.StartRevision = read.Revision + 1;
         history.NoteHeader(read.ClusterId, read.Revision);
-        var responses = new WatchStream(connection, request, history).ReadAsync(stop).GetAsyncEnumerator(stop);
+        var watch = new WatchStream(connection, request, history);
+        var responses = watch.ReadAsync(stop).GetAsyncEnumerator(stop);
         await using var closing = responses.ConfigureAwait(false);
         while (await MoveNextAsync().ConfigureAwait(false))
         {

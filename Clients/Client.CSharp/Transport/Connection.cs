@@ -64,7 +64,8 @@ internal sealed class Connection : IDisposable
     public Task<Endpoint> ConnectAsync() => RunAsync(
         0, static (_, member, _) => Task.FromResult(member.Endpoint), new(IsRepeatable: true, Settings.SetupTimeout), CancellationToken.None);
 
-    /// <summary>Chooses a member without logging in, which reveals a successor of the profile's cluster.</summary>
+    /// <summary>Chooses a member without logging in, which reveals a successor of the profile's
+    /// cluster.</summary>
     /// <exception cref="KvException">No member of that cluster responds.</exception>
     public Task FindClusterAsync() => _members.GetAsync();
 

@@ -42,7 +42,9 @@ internal static class SnapshotCommand
                 System.Console.Out.Write(Help);
                 return Task.FromResult(0);
             case var other:
-                throw new OptionsException($"unknown command \"{other}\" for kvnode snapshot: expected save, status, inventory or restore");
+                throw new OptionsException(
+                    $"unknown command \"{other}\" for kvnode snapshot: "
+                    + "expected save, status, inventory or restore");
         }
     }
 }

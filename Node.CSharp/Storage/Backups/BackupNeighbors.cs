@@ -4,7 +4,7 @@ namespace Kv.Node.Storage.Backups;
 
 /// <summary>Finds the backups that restores and repairs have begun next to each other. Restore-KvCluster
 /// names them NAME-TIME, or kv-TIME within the root of a disk or bucket. The name does not prove that they
-/// belong to one cluster: a copy for a test gets such a name, too.</summary>
+/// belong to one cluster: a copy for a test also gets such a name.</summary>
 internal static partial class BackupNeighbors
 {
     private const string NameInRoot = "kv";

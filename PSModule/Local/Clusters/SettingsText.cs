@@ -50,7 +50,8 @@ internal sealed class SettingsText(string text)
     /// <summary>The files among the outputs of the log.</summary>
     public IEnumerable<string> LogFiles =>
         from output in ListOf("log-outputs")
-        where output is not ("default" or "stderr" or "stdout" or "systemd/journal") && !output.StartsWith("/dev/", StringComparison.Ordinal)
+        where output is not ("default" or "stderr" or "stdout" or "systemd/journal")
+            && !output.StartsWith("/dev/", StringComparison.Ordinal)
         select output;
 
     /// <summary>The value on the line of a key, or null.</summary>

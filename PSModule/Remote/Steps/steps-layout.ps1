@@ -56,7 +56,7 @@ function Get-OldPaths {
 # Only the default data directory belongs entirely to the node.
 function Get-DefaultPaths { Get-Entries "$state/data" '^(?!lost\+found$)' }
 
-# The service is stopped by now, but somebody may have started a node by hand.
+# The service is stopped by now, but a node that was started by hand may still be running.
 function Assert-Unused {
     $lock = "$($With.LogDirectory)/.lock"
     if (-not [IO.File]::Exists($lock)) { return }

@@ -48,7 +48,8 @@ public sealed class Lineage : IAsyncLifetime
     {
         public int Port => new Uri(Url).Port;
 
-        /// <summary>Writes a profile for this cluster, and returns its setting for a connection string.</summary>
+        /// <summary>Writes a profile for this cluster, and returns its setting for a connection
+        /// string.</summary>
         public string Profile(params string[] endpoints)
         {
             var path = Path.Combine(Folder, $"{Guid.NewGuid()}.kvprofile");

@@ -62,7 +62,8 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         var refusal = await Assert.ThrowsAsync<KvException>(() => kv.PutAsync(_key, ""));
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
         Assert.StartsWith(
-            $"the profile is for cluster {Original.Id:x}, but {clusters.Copy.Url} belongs to cluster {clusters.Copy.Id:x}",
+            $"the profile is for cluster {Original.Id:x}, "
+                + $"but {clusters.Copy.Url} belongs to cluster {clusters.Copy.Id:x}",
             refusal.Message);
         Assert.False(await clusters.Copy.HasAsync(_key));
     }
