@@ -11,12 +11,12 @@ internal static class Predecessors
     private static readonly Version FirstRelease = new(0, 6, 0);
 
     /// <summary>Returns the ids of the clusters that the machines have now, and of those that they have
-    /// replaced before, oldest first.</summary>
+    /// replaced before, oldest first. The origin of a snapshot or backup never counts, because it may
+    /// still be running elsewhere.</summary>
     public static string[] Of(ClusterFacts facts) =>
     [
         .. facts.Machines
             .SelectMany(m => (string?[])[.. m.Settings?.Predecessors ?? [], m.Data.ClusterId])
-            .Append(IsSourceReplaced(facts) ? facts.Source?.Data.ClusterId : null)
             .Append(IsProfileReplaced(facts) ? facts.Local.ClusterId : null)
             .OfType<string>()
             .Distinct(),
@@ -37,16 +37,10 @@ internal static class Predecessors
                 + "or later, as long as the cluster key and at least one address are the same.";
     }
 
-    /// <summary>The cluster of a backup is replaced only if it ran on these machines, and they have lost all
-    /// data.</summary>
-    private static bool IsSourceReplaced(ClusterFacts facts) =>
-        HasNoData(facts) && facts.Source?.Data.MemberHosts.Intersect(facts.Hosts).Any() == true;
-
     /// <summary>The cluster in this computer's profile is replaced if its members were found to be down, or
-    /// if its machines have lost all data.</summary>
+    /// if the restore includes all of its machines, and they have lost their data.</summary>
     private static bool IsProfileReplaced(ClusterFacts facts) =>
         facts.Local.Members.Intersect(facts.Voters).Any()
-        || (HasNoData(facts) && facts.Machines.Any(m => facts.Local.Endpoints.Contains(m.Endpoint)));
-
-    private static bool HasNoData(ClusterFacts facts) => facts.Machines.All(m => m.Data.ClusterId is null);
+        || (facts.Machines.All(m => m.Data.ClusterId is null)
+            && !facts.Local.Endpoints.Except(facts.Machines.Select(m => m.Endpoint)).Any());
 }

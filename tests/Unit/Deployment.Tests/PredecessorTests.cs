@@ -19,9 +19,10 @@ public sealed class PredecessorTests
     }
 
     [Fact]
-    public void A_copy_on_new_machines_replaces_no_cluster()
+    public void A_copy_replaces_no_cluster_even_on_a_former_machine_of_the_original()
     {
         var facts = Cluster("emptied").WithSource(90);
+        facts = facts with { Source = new(0, facts.Source!.Data with { MemberHosts = ["a"] }) };
         var machine = facts.Machines[0] with { Settings = SettingsText.OfCluster("prod") };
         Assert.Null(SettingsAfterRestore(facts with { Machines = [machine] })["replaces-clusters"]);
     }
@@ -29,23 +30,14 @@ public sealed class PredecessorTests
     [Theory]
     [InlineData("wiped", "a", true)]
     [InlineData("wiped", "elsewhere", false)]
+    [InlineData("wiped", "a elsewhere", false)]
     [InlineData("ready", "a", false)]
     public void An_imported_profile_counts_if_its_machines_have_lost_all_data(
-        string machines, string host, bool counts)
+        string machines, string hosts, bool counts)
     {
-        var local = new LocalFacts { ClusterId = "ab", Endpoints = [$"https://{host}:2379"] };
+        var endpoints = Array.ConvertAll(hosts.Split(' '), host => $"https://{host}:2379");
+        var local = new LocalFacts { ClusterId = "ab", Endpoints = endpoints };
         Assert.Equal(counts, Predecessors.Of(Cluster(machines) with { Local = local }).Contains("ab"));
-    }
-
-    [Theory]
-    [InlineData("emptied", "a", true)]
-    [InlineData("emptied", "elsewhere", false)]
-    [InlineData("ready", "a", false)]
-    public void The_cluster_of_a_backup_counts_if_its_machines_have_lost_all_data(
-        string machines, string host, bool counts)
-    {
-        var source = new SourceFacts(0, new() { ClusterId = "ab", MemberHosts = [host] });
-        Assert.Equal(counts, Predecessors.Of(Cluster(machines) with { Source = source }).Contains("ab"));
     }
 
     [Fact]
