@@ -120,6 +120,8 @@ internal sealed class ClusterTracker(ulong? profileId)
             HasMoved = _hasUnreadChange = true;
         }
 
+        // Members that ignore the header now will check it after their upgrade.
+        _expected?.MoveTo(id);
         _id = id;
     }
 }

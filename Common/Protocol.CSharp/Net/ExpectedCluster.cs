@@ -22,8 +22,6 @@ internal sealed class ExpectedCluster(ulong profileId)
     private readonly HashSet<ulong> _replaced = [];
     private volatile Identity _current = new(profileId);
 
-    public ulong ProfileId => profileId;
-
     /// <summary>The newest cluster that this client has learned of.</summary>
     public ulong Id => _current.Id;
 
@@ -62,12 +60,24 @@ internal sealed class ExpectedCluster(ulong profileId)
 
             if (named == Id && match.Groups[2].Value == Replaces)
             {
-                _replaced.Add(named);
-                _current = new(own);
+                MoveTo(own);
             }
 
             // Another call may have moved the client since this call was sent.
             return named != Id;
+        }
+    }
+
+    /// <summary>Expects another cluster from now on.</summary>
+    public void MoveTo(ulong id)
+    {
+        lock (_replaced)
+        {
+            if (id != Id)
+            {
+                _replaced.Add(Id);
+                _current = new(id);
+            }
         }
     }
 

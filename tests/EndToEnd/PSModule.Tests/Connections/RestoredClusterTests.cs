@@ -71,6 +71,10 @@ public sealed class RestoredClusterTests
         using var client = Open(OldId, restored.Url);
         await client.PutAsync(new PutRequest { Key = [1] }, Call);
         Assert.Equal(NewId, client.Cluster.Id);
+
+        // The members check the header once they are upgraded.
+        await client.RevisionAsync(Call);
+        Assert.Equal(ExpectedCluster.Format(NewId), restored.Requests.Last().ClusterId);
     }
 
     [Theory]
