@@ -40,6 +40,12 @@ internal sealed class ClusterRecord(string name)
         };
     }
 
+    /// <summary>True if the stored profile has one of these authorities, which are in PEM.</summary>
+    public bool Trusts(byte[] authorities) => ClusterProfile.Find(name)?.AuthorityFile is { } file
+        && CertificateFiles.Authorities(file).Select(static known => known.Thumbprint)
+            .Intersect(CertificateFiles.Authorities(authorities).Select(static given => given.Thumbprint))
+            .Any();
+
     public void Save(ClusterProfile profile, X509Certificate2[] authorities)
     {
         Directory.CreateDirectory(Folder);

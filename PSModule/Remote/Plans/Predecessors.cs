@@ -23,18 +23,22 @@ internal static class Predecessors
     ];
 
     /// <summary>Returns what the new id of a cluster means for the profiles with its previous id.</summary>
-    public static string AdviceOnProfiles(MachineFacts[] members, string previous)
+    /// <param name="members">The members of the new cluster.</param>
+    /// <param name="profile">This computer's profile before the change.</param>
+    /// <param name="isTrusted">Whether that profile has an authority of the new cluster.</param>
+    public static string AdviceOnProfiles(MachineFacts[] members, LocalFacts profile, bool isTrusted)
     {
-        if (!members.Any(m => m.Settings?.Predecessors.Contains(previous) == true))
-        {
-            return "The cluster has a new id. Give other computers a new profile from Export-KvProfile.";
-        }
-
-        return members.Any(m => m.Version < FirstRelease)
-            ? "The cluster has a new id, and its members are too old to accept existing profiles. Upgrade "
-                + "them with Update-KvCluster, or give other computers a new profile from Export-KvProfile."
-            : $"The cluster has a new id. Existing profiles keep working with clients of Kv {FirstRelease} "
-                + "or later, as long as the cluster key and at least one address are the same.";
+        var obstacle = !isTrusted ? "has a new key"
+            : !members.Any(m => profile.Endpoints.Contains(m.Endpoint)) ? "has new addresses"
+            : !members.Any(m => m.Settings?.Predecessors.Contains(profile.ClusterId) == true)
+                ? "is not known to replace theirs"
+            : members.Any(m => m.Version < FirstRelease) ? $"runs a release before {FirstRelease}"
+            : null;
+        return obstacle is null
+            ? $"The cluster has a new id. Existing profiles keep working with clients of Kv {FirstRelease} "
+                + "or later."
+            : $"The cluster has a new id. Existing profiles do not work, because the cluster {obstacle}. "
+                + "Give other computers a new profile from Export-KvProfile.";
     }
 
     /// <summary>The cluster in this computer's profile is replaced if its members were found to be down, or

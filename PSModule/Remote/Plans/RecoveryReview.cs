@@ -137,11 +137,13 @@ internal sealed class RecoveryReview(
 
         if (source.ClusterId is { } id)
         {
-            var own = facts.Current.Select(m => m.Data.ClusterId).Append(facts.Local.ClusterId)
-                .FirstOrDefault(known => known is not null);
+            // Machines that have lost their data may also have lost the ids from before earlier restores.
+            var current = facts.Current.Select(m => m.Data.ClusterId).OfType<string>().FirstOrDefault();
+            var origin = current is null ? "another cluster, or from before a restore" : "another cluster";
+            var own = current ?? facts.Local.ClusterId;
             return own is null || own == id
                 ? plan
-                : Find(plan, $"{_name} is from another cluster: its id is {id}, and '{facts.Name}' has "
+                : Find(plan, $"{_name} is from {origin}: its id is {id}, and '{facts.Name}' has "
                     + $"the id {own}.{members}");
         }
 

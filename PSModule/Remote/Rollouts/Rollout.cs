@@ -177,6 +177,7 @@ internal sealed class Rollout(Fleet fleet)
             ?? facts.Members.First(member => member.Address == host).ClientUrl).OfType<string>().ToArray();
         var id = ready.Select(m => m.Data.ClusterId).FirstOrDefault(known => known is not null);
         var authorities = fleet.AccessTo(ready[0]).Authorities;
+        var wasTrusted = fleet.Record.Trusts(authorities);
         fleet.Record.Save(
             new(endpoints, id is null ? null : Convert.ToUInt64(id, 16), null), voters, authorities);
         fleet.On(ready, machine => machine.RecordAsync(voters, authorities));
@@ -192,7 +193,7 @@ internal sealed class Rollout(Fleet fleet)
 
         if (id is not null && facts.Local.ClusterId is { } previous && previous != id)
         {
-            _console.Tell(Predecessors.AdviceOnProfiles(ready, previous));
+            _console.Tell(Predecessors.AdviceOnProfiles(ready, facts.Local, wasTrusted));
         }
 
         Cluster = new(fleet.Name, endpoints, fleet.Record.AuthorityFile)

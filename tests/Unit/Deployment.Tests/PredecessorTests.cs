@@ -57,11 +57,18 @@ public sealed class PredecessorTests
         Assert.Equal(["a1", "b2"], new SettingsText(text).Predecessors);
 
     [Theory]
-    [InlineData("ready+newer", "0", "Existing profiles keep working")]
-    [InlineData("ready+newer ready", "0", "too old to accept existing profiles")]
-    [InlineData("ready+newer", "f00", "Give other computers a new profile")]
-    public void The_advice_says_whether_existing_profiles_work(string machines, string id, string expected) =>
-        Assert.Contains(expected, Predecessors.AdviceOnProfiles(Cluster(machines).Machines, id));
+    [InlineData("ready+newer", "0", "a", true, "Existing profiles keep working")]
+    [InlineData("ready+newer", "0", "a", false, "has a new key. Give other computers a new profile")]
+    [InlineData("ready+newer", "0", "x", true, "has new addresses")]
+    [InlineData("ready+newer", "f00", "a", true, "is not known to replace theirs")]
+    [InlineData("ready+newer ready", "0", "a", true, "runs a release before 0.6.0")]
+    public void The_advice_says_whether_existing_profiles_work(
+        string machines, string id, string host, bool isTrusted, string expected)
+    {
+        var profile = new LocalFacts { ClusterId = id, Endpoints = [$"https://{host}:2379"] };
+        var advice = Predecessors.AdviceOnProfiles(Cluster(machines).Machines, profile, isTrusted);
+        Assert.Contains(expected, advice);
+    }
 
     private static SettingsText SettingsAfterRestore(ClusterFacts facts)
     {

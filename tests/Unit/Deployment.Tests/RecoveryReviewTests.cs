@@ -71,16 +71,16 @@ public sealed class RecoveryReviewTests
     [Theory]
     [InlineData("ready", Id, null, "")]
     [InlineData("ready", "0", null, "")]
-    [InlineData("ready", "7", Id, "its id is 7, and 'prod' has the id 1")]
+    [InlineData("ready", "7", Id, ": its id is 7, and 'prod' has the id 1")]
     [InlineData("emptied", "7", null, "")]
     [InlineData("emptied", "7", "7", "")]
-    [InlineData("emptied", "7", "8", "its id is 7, and 'prod' has the id 8")]
+    [InlineData("emptied", "7", "8", ", or from before a restore: its id is 7, and 'prod' has the id 8")]
     public void A_backup_of_another_cluster_is_recognized_by_its_id(
         string machines, string id, string? profile, string expected)
     {
         var facts = WithSource(Facts(machines, "", "", 90), data => data with { ClusterId = id });
         Assert.Equal(
-            expected is "" ? [] : [$"/mnt/kv is from another cluster: {expected}."],
+            expected is "" ? [] : [$"/mnt/kv is from another cluster{expected}."],
             Restore(facts with { Local = new() { ClusterId = profile } }).Findings);
     }
 

@@ -31,6 +31,7 @@ public sealed class CompletionTests : RolloutTestBase
         Cluster.Members.ForEach(machine => machine.ClusterId = 2);
         Complete("abc");
         Assert.Equal("2", Cluster.Record.Read().ClusterId);
+        Assert.True(Cluster.Record.Trusts(File.ReadAllBytes(Cluster.Record.AuthorityFile)));
     }
 
     [Theory]
