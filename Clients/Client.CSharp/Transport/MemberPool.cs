@@ -84,6 +84,9 @@ internal sealed class MemberPool : IDisposable
             return false;
         }
 
+        // A frozen member must leave most of a short time limit for the call itself.
+        var share = Background.Clamp(_settings.CommandTimeout / 4);
+        var patience = Background.Shorter(_settings.FailoverTimeout, share);
         var first = cluster.Id;
         ulong asked;
         do
@@ -91,7 +94,7 @@ internal sealed class MemberPool : IDisposable
             // A member may know only the cluster that its own has replaced last.
             asked = cluster.Id;
             Task probes = Task.WhenAll(_members.Select(member => member.ProbeAsync()));
-            await probes.WaitAsync(_settings.FailoverTimeout, _settings.Time)
+            await probes.WaitAsync(patience, _settings.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (asked != cluster.Id);
