@@ -50,7 +50,7 @@ internal static class NodeHost
     {
         // This changes the environment, which is safe only before other threads read it.
         var hasData = File.Exists(DataDirectory.Roster(loaded.Options));
-        if (OperatingSystem.IsLinux() && NodeTls.TrustsOnlyClusterKey(loaded.Options, hasData))
+        if (OperatingSystem.IsLinux() && NodeTls.CanHideSystemAuthorities(loaded.Options, hasData))
         {
             SystemAuthorities.Hide();
         }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 
 namespace Kv.Node.Net;
 
@@ -33,7 +34,9 @@ internal static class CertificateValidator
         chain.ChainPolicy.DisableCertificateDownloads = true;
         chain.ChainPolicy.ExtraStore.AddRange(shown);
         chain.ChainPolicy.ApplicationPolicy.Add(usage);
-        if (material.Authorities is { } authorities)
+        var ofSystem = HiddenAuthorities.FindIssuers([certificate, .. shown], material.Authorities);
+        chain.ChainPolicy.ExtraStore.AddRange(ofSystem);
+        if ((material.Authorities ?? (SystemAuthorities.AreHidden ? ofSystem : null)) is { } authorities)
         {
             chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             chain.ChainPolicy.CustomTrustStore.AddRange(authorities);

@@ -36,6 +36,7 @@ internal static class SharedAuthority
 
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(trusted);
+        chain.ChainPolicy.ExtraStore.AddRange(HiddenAuthorities.FindIssuers([authority], trusted));
         return chain.Build(authority)
             || chain.ChainElements.Any(element => trusted.Any(other => other.GetPublicKeyString() == element.Certificate.GetPublicKeyString()));
     }

@@ -53,13 +53,16 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
 
         public TlsMaterial Parse()
         {
+            var authorities = ReadAuthorities();
             var server = options.CertFile.Length > 0
-                ? ReadPair("cert-file", options.CertFile, "key-file", options.KeyFile)
+                ? ReadPair("cert-file", options.CertFile, "key-file", options.KeyFile, authorities)
                 : null;
             var client = options.ClientCertFile.Length > 0
-                ? ReadPair("client-cert-file", options.ClientCertFile, "client-key-file", options.ClientKeyFile)
+                ? ReadPair(
+                    "client-cert-file", options.ClientCertFile, "client-key-file", options.ClientKeyFile,
+                    authorities)
                 : server;
-            return new TlsMaterial(server, client, ReadAuthorities(), ReadRevocations()) { Issuers = _issuers, Key = ReadClusterKey() };
+            return new TlsMaterial(server, client, authorities, ReadRevocations()) { Issuers = _issuers, Key = ReadClusterKey() };
         }
 
         private ClusterKey? ReadClusterKey()
@@ -75,7 +78,9 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
                 : throw new OptionsException($"{source}: {content.Problem.Message}");
         }
 
-        private SslStreamCertificateContext ReadPair(string certificateFlag, string certificatePath, string keyFlag, string keyPath)
+        private SslStreamCertificateContext ReadPair(
+            string certificateFlag, string certificatePath, string keyFlag, string keyPath,
+            X509Certificate2Collection? authorities)
         {
             var chain = ReadCertificates(certificateFlag, certificatePath);
             var key = ReadText(keyFlag, keyPath);
@@ -84,6 +89,7 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
                 using var own = FindOwn(chain, key);
                 X509Certificate2Collection issuers = [.. chain.Where(other => !other.Equals(own))];
                 _issuers.AddRange(issuers);
+                issuers.AddRange(HiddenAuthorities.FindIssuers(chain, authorities));
                 return SslStreamCertificateContext.Create(TlsIdentity.Of(own), issuers, offline: true);
             }
             catch (Exception problem) when (problem.IsKeyError())

@@ -231,12 +231,14 @@ internal sealed record NodeTls(TlsSource? Clients, TlsSource? Peers)
     public static NodeTls Open(NodeOptions options, ILogger logger) =>
         new(TlsSource.OfClients(options, logger), TlsSource.OfPeers(options, logger));
 
-    /// <summary>True if the node never needs the system's authorities, because it only connects to holders of
-    /// its cluster key.</summary>
+    /// <summary>True if the node does not need .NET to load the system's authorities, because it has its own
+    /// authorities for members and clients, and connects to no other service. Rare cases, such as an etcd
+    /// member's client port, use <see cref="HiddenAuthorities"/>.</summary>
     /// <param name="hasData">A node that waits to join may be told to restore from a bucket.</param>
-    public static bool TrustsOnlyClusterKey(NodeOptions options, bool hasData) =>
-        options.ClientTls.UsesClusterKey
-        && options.PeerTls.UsesClusterKey
+    public static bool CanHideSystemAuthorities(NodeOptions options, bool hasData) =>
+        (options.ClientTls.HasAuthorities
+            || options.ClientTls is { IsAvailable: true, ClientCertAuth: false })
+        && options.PeerTls.HasAuthorities
         && options is { IdentityFile: "", EnableDistributedTracing: false, Discovery.IsConfigured: false }
         && !options.Backup.To.Contains("://", StringComparison.Ordinal)
         && (hasData || !options.Joins);

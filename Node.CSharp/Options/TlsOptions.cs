@@ -45,6 +45,9 @@ internal sealed record TlsOptions
 
     public bool HasCertificate => CertFile.Length > 0 || KeyFile.Length > 0;
 
+    /// <summary>Whether the port trusts its own authorities instead of those of the system.</summary>
+    public bool HasAuthorities => UsesClusterKey || TrustedCaFile.Length > 0;
+
     /// <summary>Whether the port can use TLS.</summary>
     public bool IsAvailable => HasCertificate || AutoTls || UsesClusterKey;
 

@@ -8,9 +8,6 @@ namespace Kv.Ctl.Connecting;
 /// <summary>On Linux, loading the system's authorities would take most of a command's time.</summary>
 internal static class SystemRoots
 {
-    /// <summary>Where distributions keep them.</summary>
-    private static readonly string[] Bundles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"];
-
     /// <summary>Hides them from this process unless the cluster or GitHub needs them. Call this before the first connection.</summary>
     public static ClientSettings HideFor(ClientSettings settings)
     {
@@ -28,10 +25,8 @@ internal static class SystemRoots
 
     private static X509Certificate2Collection Read()
     {
-        var folders = (Environment.GetEnvironmentVariable("SSL_CERT_DIR") ?? "/etc/ssl/certs").Split(':').Where(Directory.Exists);
         var found = new X509Certificate2Collection();
-        foreach (var path in (Environment.GetEnvironmentVariable("SSL_CERT_FILE") is { } file ? [file] : Bundles)
-            .Concat(folders.SelectMany(folder => Directory.GetFiles(folder, "*", new EnumerationOptions()))))
+        foreach (var path in SystemAuthorities.ListFiles())
         {
             try
             {
