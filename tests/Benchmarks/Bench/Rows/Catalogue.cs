@@ -58,7 +58,11 @@ internal static class Catalogue
         new("CPU ms, Set-KvKey", "F2"),
     ];
 
-    private static Measure[] OfStart => [new("CPU ms of a member", "N0", Target.RatioAtMost(2))];
+    private static Measure[] OfStart =>
+    [
+        new("CPU ms of a member", "N0", Target.RatioAtMost(2)),
+        new("CPU ms, certificate files", "N0", Target.RatioAtMost(2)),
+    ];
 
     private static Measure[] OfBurst =>
     [

@@ -30,11 +30,17 @@ internal static class LightLoads
         return [first.CpuMicroseconds, later.CpuMicroseconds, later.P50, written / 1e3 / later.Latencies.Length, idle.CpuTime.TotalMicroseconds / idle.Seconds, memory];
     }
 
-    /// <summary>Returns the CPU milliseconds of a member until the cluster is ready.</summary>
+    /// <summary>Returns the CPU milliseconds of a member until the cluster is ready, with a cluster key and
+    /// with certificate files.</summary>
     public static double[] Start(Contender contender)
     {
-        using var cluster = contender.Fresh(3, Login.Certificate);
-        return [cluster.CpuTimeOfStart.TotalMilliseconds / cluster.Members.Count];
+        return [Measure(Login.Certificate), Measure(Login.CertificateFiles)];
+
+        double Measure(Login login)
+        {
+            using var cluster = contender.Fresh(3, login);
+            return cluster.CpuTimeOfStart.TotalMilliseconds / cluster.Members.Count;
+        }
     }
 
     /// <summary>Returns a member's memory at the end of a burst, and a while after its compaction.</summary>

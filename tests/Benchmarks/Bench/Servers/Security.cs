@@ -12,6 +12,9 @@ internal enum Login
     None,
     Password,
     Certificate,
+
+    /// <summary>As <see cref="Certificate"/>, but Kv also gets certificate files instead of a key.</summary>
+    CertificateFiles,
 }
 
 /// <summary>TLS on both ports, and a user other than root. Kv gets a cluster key, and etcd certificates with the same kind of key.</summary>
@@ -26,7 +29,7 @@ internal sealed class Security
     {
         var isKv = Path.GetFileName(program) == "kvnode";
         Ctl = Path.Combine(Path.GetDirectoryName(program)!, isKv ? "kvctl" : "etcdctl");
-        if (isKv)
+        if (isKv && login != Login.CertificateFiles)
         {
             Run(program, "cluster-key", $"{folder}/kv.key");
             Run("env", "-C", folder, program, "cluster-key", "client", "kv.key", "--user", User);
@@ -40,10 +43,10 @@ internal sealed class Security
             (AuthorityFile, _user) = (authority.AuthorityFile, authority.Issue(User, User, []));
             ServerFlags = TestCertificates.Flags(node.Certificate, node.Key, AuthorityFile);
             // With the flags for clients' certificates, etcd refuses clients that have none.
-            ServerFlags = login == Login.Certificate ? ServerFlags : [.. ServerFlags[..4], .. ServerFlags[7..]];
+            ServerFlags = login != Login.Password ? ServerFlags : [.. ServerFlags[..4], .. ServerFlags[7..]];
         }
 
-        _user = login == Login.Certificate ? _user : null;
+        _user = login != Login.Password ? _user : null;
     }
 
     /// <summary>The system's own command-line client.</summary>
