@@ -149,6 +149,7 @@ internal sealed class FlagValueTarget() : OptionsTarget("flag-value")
         "cipher-suites" => "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
         "accept-etcd-release" => "3.8",
         "console-color" => "red",
+        "replaces-clusters" => "cdf818194e3a8c32,1f",
         "discovery" or "discovery-proxy" => "http://127.0.0.1:1/v2/keys/_etcd/registry/t",
         "listen-client-http-urls" or "listen-metrics-urls" => "http://127.0.0.1:1,https://[::1]:2",
         "tls-max-version" => "TLS1.3",
