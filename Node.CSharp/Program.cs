@@ -6,13 +6,7 @@ using Kv.Node.Hosting.Commands;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
-using Kv.Node.Platform.CrashDumps;
 using Kv.Node.Protocol;
-
-if (WarmUp.IsNative && args is [CrashReporter.Argument, var output, var processId, var baseAddress])
-{
-    return new CrashReporter(processId, baseAddress).Run(output);
-}
 
 // .NET cannot verify certificates without a home directory, which a dynamic user of systemd may lack.
 if (!OperatingSystem.IsWindows() && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")))
@@ -30,8 +24,8 @@ try
 {
     if (WarmUp.IsNative && OperatingSystem.IsLinux())
     {
-        CrashReporter.RecordUnhandledExceptions();
         RuntimeVariables.Apply();
+        CrashTimer.Install();
     }
 
     args = args switch
@@ -86,8 +80,15 @@ try
             return await NodeHost.RunAsync(loaded);
     }
 }
-catch (Exception error) when (StartFailure.Explain(error) is { } reason)
+catch (Exception error)
 {
+    // Explaining the error needs memory, which may be exhausted.
+    CrashTimer.Start();
+    if (StartFailure.Explain(error) is not { } reason)
+    {
+        throw;
+    }
+
     Console.Error.WriteLine(UrlText.WithoutCredentials($"kvnode: {reason}"));
     return 1;
 }

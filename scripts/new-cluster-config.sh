@@ -40,7 +40,7 @@ unit() {
   awk '/^ExecStart=/ {
     print "DynamicUser=yes"
     print "EnvironmentFile=-/etc/environment"
-    $0 = $1 " --cloud-config /var/lib/kvnode/user-data"
+    $0 = "ExecStart=/usr/local/bin/kvnode --cloud-config /var/lib/kvnode/user-data"
   } 1' "$(dirname "$0")/../deploy/kvnode.service"
 }
 

@@ -11,6 +11,12 @@ internal static partial class RuntimeVariables
     /// <summary>AT_EXECFN: the path as it was started, so that the process keeps a link's name.</summary>
     private const nuint StartedPath = 31;
 
+    private const string DumpType = "DOTNET_DbgMiniDumpType";
+    private const string FullDump = "4";
+
+    private static readonly string[] ReportVariables =
+        ["DOTNET_EnableCrashReport", "DOTNET_EnableCrashReportOnly"];
+
     [GeneratedRegex("^(DOTNET|COMPlus)_")]
     private static partial Regex Prefix { get; }
 
@@ -36,6 +42,7 @@ internal static partial class RuntimeVariables
             }
         }
 
+        RequireFullDump(corrections, read, warn);
         return corrections;
     }
 
@@ -62,6 +69,35 @@ internal static partial class RuntimeVariables
         var reason = Marshal.GetLastPInvokeErrorMessage();
         var spelling = string.Join(' ', corrections.Select(variable => $"{variable.Key}={variable.Value}"));
         throw new IOException($"cannot apply .NET's environment variables: {reason}; set {spelling}");
+    }
+
+    /// <summary>For a native program, createdump writes nothing unless it is asked for a full dump without a
+    /// report. That is not the default.</summary>
+    private static void RequireFullDump(
+        Dictionary<string, string> corrections, Func<string, string?> read, Action<string> warn)
+    {
+        string Current(string name) => corrections.GetValueOrDefault(name) ?? read(name) ?? "";
+
+        if (Current("DOTNET_DbgEnableMiniDump") is "" or "0")
+        {
+            return;
+        }
+
+        if (Current(DumpType) != FullDump)
+        {
+            if (Current(DumpType) != "")
+            {
+                warn($"{DumpType}={Current(DumpType)} needs the portable build; dumps will be full dumps");
+            }
+
+            corrections[DumpType] = FullDump;
+        }
+
+        foreach (var name in ReportVariables.Where(name => Current(name) is not ("" or "0")))
+        {
+            warn($"{name} needs the portable build; a crash will write only a full dump");
+            corrections[name] = "0";
+        }
     }
 
     private static string Correct(string setting, string value, Action<string> warn)

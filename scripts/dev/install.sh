@@ -160,7 +160,7 @@ install_clients() {
 }
 
 install_system() {
-  packages btrfs-progs curl e2fsprogs iproute2 mount nftables openssl procps python3 util-linux vde-switch vde-wirefilter xfsprogs
+  packages btrfs-progs curl e2fsprogs gdb iproute2 mount nftables openssl procps python3 util-linux vde-switch vde-wirefilter xfsprogs
 }
 
 # Installing the server's package would start it on this machine.

@@ -162,10 +162,11 @@ public sealed class EnvironmentTests
     }
 
     [Fact]
-    public async Task A_variable_enables_crash_dumps()
+    public async Task The_portable_build_writes_a_small_dump_and_a_report_for_the_watchdog()
     {
         using var cluster = TestCluster.Plan(1);
         var node = cluster.Nodes[0];
+        node.Program = Path.Combine(Tools.Portable, "kvnode");
         var dump = Path.Combine(node.DataDirectory, "dump");
         node.Environment["DOTNET_DbgEnableMiniDump"] = "1";
         node.Environment["DOTNET_DbgMiniDumpType"] = "1";

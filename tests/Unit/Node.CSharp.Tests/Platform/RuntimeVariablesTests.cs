@@ -13,6 +13,15 @@ public sealed class RuntimeVariablesTests
     [InlineData("COMPlus_gcServer=1;DOTNET_gcServer=", "DOTNET_gcServer=1")]
     [InlineData("COMPlus_PROCESSOR_COUNT=12", "DOTNET_PROCESSOR_COUNT=12")]
     [InlineData("COMPlus_DbgMiniDumpType=1", "DOTNET_DbgMiniDumpType=1")]
+    [InlineData("DOTNET_DbgEnableMiniDump=0", "")]
+    [InlineData("DOTNET_DbgEnableMiniDump=1", "DOTNET_DbgMiniDumpType=4")]
+    [InlineData("DOTNET_DbgEnableMiniDump=1;DOTNET_DbgMiniDumpType=4", "")]
+    [InlineData("DOTNET_DbgEnableMiniDump=1;COMPlus_DbgMiniDumpType=1", "DOTNET_DbgMiniDumpType=4", 1)]
+    [InlineData("COMPlus_DbgEnableMiniDump=1", "DOTNET_DbgEnableMiniDump=1;DOTNET_DbgMiniDumpType=4")]
+    [InlineData(
+        "DOTNET_DbgEnableMiniDump=1;DOTNET_EnableCrashReport=1",
+        "DOTNET_DbgMiniDumpType=4;DOTNET_EnableCrashReport=0",
+        1)]
     [InlineData("DOTNET_GCName=clrgc.so", "")]
     [InlineData("COMPlus_GCHeapAffinitizeRanges=1-3", "DOTNET_GCHeapAffinitizeRanges=1-3")]
     [InlineData("COMPlus_gcServer=1;DOTNET_gcServer=0", "")]
