@@ -3,7 +3,6 @@ using System.Security.Cryptography.X509Certificates;
 using Kv.Node.Protocol;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Crypto.Signers;
-using Org.BouncyCastle.OpenSsl;
 
 namespace Kv.Node.Options;
 
@@ -35,8 +34,7 @@ internal abstract class JwtKey
                 _ => new Ed25519(options),
             };
         }
-        catch (Exception e) when (e.IsKeyError()
-            || e is IOException or UnauthorizedAccessException or InvalidCastException or PemException)
+        catch (Exception e) when (e.IsKeyError() || e is IOException or UnauthorizedAccessException)
         {
             throw new OptionsException($"--auth-token: {file} is not a valid key for {options.Method}: {e.Message}");
         }
@@ -128,13 +126,9 @@ internal abstract class JwtKey
 
         public Ed25519(JwtOptions options)
         {
-            using var text = new StringReader(ReadPem(options));
-            (_private, _public) = new PemReader(text).ReadObject() switch
-            {
-                Ed25519PrivateKeyParameters own => (own, own.GeneratePublicKey()),
-                Ed25519PublicKeyParameters known => ((Ed25519PrivateKeyParameters?)null, known),
-                _ => throw new ArgumentException("not an Ed25519 key in PEM format"),
-            };
+            var (key, isPrivate) = Ed25519Pem.Read(ReadPem(options));
+            _private = isPrivate ? new Ed25519PrivateKeyParameters(key) : null;
+            _public = _private?.GeneratePublicKey() ?? new Ed25519PublicKeyParameters(key);
         }
 
         public override bool CanSign => _private is not null;

@@ -15,6 +15,13 @@ namespace Kv.Node.Tests.Auth;
 /// <summary>Tests that every signature method of JSON Web Tokens accepts only its own tokens.</summary>
 public sealed class JwtTests : IDisposable
 {
+    // Sample keys from "openssl genpkey", which protect nothing.
+    private const string OpenSslPrivateKey =
+        "MC4CAQAwBQYDK2VwBCIEIN9rp0YlTWk21FnBKDQpaUIdTcCaUtv90KENRkNh7vcV";
+    private const string OpenSslPublicKey = "MCowBQYDK2VwAyEAFuAlagIJijcJ92xa1YHDV/tTUI9AlVQIcdh+2Rde8mQ=";
+    private const string OpenSslX25519Key =
+        "MC4CAQAwBQYDK2VuBCIEIEhkDwALC5o37t7JOTrtT0Q5NkS59A1IwjBgVx7/ZhZQ";
+
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-jwt-").FullName;
 
     public static TheoryData<string> Methods => [.. JwtKey.Methods];
@@ -138,6 +145,39 @@ public sealed class JwtTests : IDisposable
         Assert.Throws<OptionsException>(() => JwtKey.Load(options));
     }
 
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\r\n")]
+    public void An_Ed25519_key_pair_from_OpenSSL_signs_and_verifies(string lineEnd)
+    {
+        var own = Path.Combine(_directory, "own.pem");
+        var known = Path.Combine(_directory, "known.pem");
+        File.WriteAllText(own, PemOf("PRIVATE KEY", OpenSslPrivateKey).ReplaceLineEndings(lineEnd));
+        File.WriteAllText(known, PemOf("PUBLIC KEY", OpenSslPublicKey).ReplaceLineEndings(lineEnd));
+        var signer = JwtKey.Load(JwtOptions.Parse($"jwt,sign-method=EdDSA,priv-key={own}")!);
+        var verifier = JwtKey.Load(JwtOptions.Parse($"jwt,sign-method=EdDSA,pub-key={known}")!);
+
+        Assert.True(verifier.IsSignature([1], signer.Sign([1])));
+        Assert.False(verifier.CanSign);
+    }
+
+    [Theory]
+    [InlineData("PRIVATE KEY", OpenSslX25519Key)]
+    [InlineData("PRIVATE KEY", OpenSslPublicKey)]
+    [InlineData("PUBLIC KEY", OpenSslPrivateKey)]
+    [InlineData("ENCRYPTED PRIVATE KEY", OpenSslPrivateKey)]
+    [InlineData("PRIVATE KEY", "MC4CAQAwBQYDK2Vw")]
+    public void Only_an_Ed25519_key_is_accepted_for_EdDSA(string label, string key)
+    {
+        var file = Path.Combine(_directory, "key.pem");
+        File.WriteAllText(file, PemOf(label, key));
+        var options = JwtOptions.Parse($"jwt,sign-method=EdDSA,priv-key={file}")!;
+
+        var refusal = Assert.Throws<OptionsException>(() => JwtKey.Load(options));
+
+        Assert.EndsWith("not an Ed25519 key in PEM format", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     [Trait("Wine", "unsupported")]
     public void A_curve_must_be_that_of_the_method()
@@ -189,6 +229,9 @@ public sealed class JwtTests : IDisposable
                 return (Pem(new Pkcs8Generator(pair.Private)), Pem(pair.Public));
         }
     }
+
+    private static string PemOf(string label, string base64) =>
+        PemEncoding.WriteString(label, Convert.FromBase64String(base64));
 
     private static string Pem(object key)
     {
