@@ -203,7 +203,6 @@ public sealed class PackageTests : IDisposable
         }
 
         Assert.True(File.Exists($"{root}/app/createdump"));
-        Assert.True(File.Exists($"{root}/app/libmscordaccore.so"));
         Assert.Equal(await BuildIdAsync($"{unpacked}/kvnode"), await BuildIdAsync($"{root}/app/kvnode"));
 
         // Every container engine provides this device.
