@@ -63,6 +63,10 @@ groups:
         expr: kv_certificate_expiry_timestamp_seconds{kind=~"server|outgoing"} < time()
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }}: the {{ $labels.kind }} certificate of the {{ $labels.port }} port has expired"}
+      - alert: KvLoginFailures
+        expr: sum by (job) (increase(kv_login_failures_total[10m])) > 20
+        labels: {severity: warning}
+        annotations: {summary: "The members of {{ $labels.job }} have refused many passwords"}
       - alert: KvIdentityRulesDiffer
         expr: max by (job) (kv_identity_file_hash) != min by (job) (kv_identity_file_hash)
         for: 15m

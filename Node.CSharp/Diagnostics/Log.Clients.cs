@@ -43,4 +43,8 @@ internal static partial class Log
 
     [LoggerMessage(509, LogLevel.Warning, "refused an identity token for user {User} from {Client}: {Reason}; {Suppressed} similar warnings suppressed")]
     public static partial void IdentityRefused(this ILogger logger, string user, string client, string reason, int suppressed);
+
+    [LoggerMessage(510, LogLevel.Warning,
+        "login from {Client} failed: {Reason}; {Suppressed} similar warnings suppressed")]
+    public static partial void LoginFailed(this ILogger logger, string client, string reason, int suppressed);
 }

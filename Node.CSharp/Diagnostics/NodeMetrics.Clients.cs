@@ -71,6 +71,9 @@ internal sealed partial class NodeMetrics
         "Histogram of response latency (seconds) of gRPC that had been application-level handled by the server.",
         new HistogramConfiguration { Buckets = CallBuckets, LabelNames = MethodLabels });
 
+    public ICounter LoginFailures { get; } = factory.CreateCounter(
+        "kv_login_failures_total", "Logins with a wrong password or an unknown user.");
+
     public Gauge IdentityFileHash { get; } = factory.CreateGauge(
         "kv_identity_file_hash", "First four bytes of the SHA-256 of the identity file in use; 0 without one.");
 

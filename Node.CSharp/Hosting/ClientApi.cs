@@ -69,6 +69,9 @@ internal static class ClientApi
             .AddSingleton<WatchHub>(NewHub)
             .AddSingleton<ResponseHeaders>()
             .AddSingleton(_ => new Passwords(options.BcryptCost))
+            .AddSingleton(services => new PasswordLogins(
+                services.GetRequiredService<Passwords>(), engine.Context.Metrics,
+                services.GetRequiredService<ILogger<PasswordLogins>>(), TimeProvider.System))
             .AddSingleton(_ => NewTokens(engine.Store, engine.Applier, engine.Context))
             .AddSingleton<AuthCalls>()
             .AddSingleton(services => new CallLog(options, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))

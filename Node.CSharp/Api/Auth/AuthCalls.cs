@@ -13,7 +13,9 @@ using Permission = Kv.Core.Auth.Permission;
 namespace Kv.Node.Api.Auth;
 
 /// <summary>Handles the Auth service for gRPC and JSON. Methods throw <see cref="EtcdException"/>.</summary>
-internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, Passwords passwords, ITokens tokens, IdentityLogins? identities = null)
+internal sealed class AuthCalls(
+    ReplicatedStore store, ResponseHeaders headers, Passwords passwords, PasswordLogins logins,
+    ITokens tokens, IdentityLogins? identities = null)
 {
     public async ValueTask<AuthEnableResponse> EnableAsync(AuthEnableRequest request, Caller caller, CallToken token) =>
         new() { Header = await ChangeAsync(AuthChange.Enable, caller, token) };
@@ -58,7 +60,9 @@ internal sealed class AuthCalls(ReplicatedStore store, ResponseHeaders headers, 
                 throw EtcdErrors.NoPasswordUser;
             }
 
-            if (!await passwords.VerifyAsync(request.Password, user?.PasswordHash, token) || user is null)
+            var isCorrect = await logins.VerifyAsync(
+                request.Name, request.Password, user?.PasswordHash, origin.Metadata.Client, token);
+            if (!isCorrect || user is null)
             {
                 throw EtcdErrors.AuthFailed;
             }

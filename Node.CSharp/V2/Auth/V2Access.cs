@@ -8,7 +8,7 @@ namespace Kv.Node.V2.Auth;
 
 /// <summary>Enforces permissions for the v2 API while its authentication is enabled. Everything that is not granted is
 /// refused.</summary>
-internal sealed class V2Access(V2AuthStore users, Passwords passwords, ReplicatedStore store)
+internal sealed class V2Access(V2AuthStore users, PasswordLogins logins, ReplicatedStore store)
 {
     /// <summary>The message for refused requests.</summary>
     public const string Refusal = "Insufficient credentials";
@@ -46,23 +46,30 @@ internal sealed class V2Access(V2AuthStore users, Passwords passwords, Replicate
     private async Task<bool> IsRootOfV3Async(HttpContext context)
     {
         var auth = store.State.Auth;
-        return Credentials(context) is var (name, password)
-            && auth.FindUser(name) is { HasPassword: true } user
-            && await passwords.VerifyAsync(password, user.PasswordHash, context.RequestAborted)
+        if (Credentials(context) is not var (name, password))
+        {
+            return false;
+        }
+
+        var hash = auth.FindUser(name) is { HasPassword: true } user ? user.PasswordHash : null;
+        return await VerifyAsync(context, name, password, hash)
             && auth.CheckRoot(Caller.User(name, auth.Revision)) == StoreError.None;
     }
 
     /// <summary>Returns the user who sent a request; null if the credentials are missing or wrong.</summary>
     private async Task<V2User?> AuthenticateAsync(HttpContext context)
     {
-        if (Credentials(context) is not var (name, password)
-            || users.FindUser(name) is not { } user)
+        if (Credentials(context) is not var (name, password))
         {
             return null;
         }
 
-        return await passwords.VerifyAsync(password, user.PasswordHash, context.RequestAborted) ? user : null;
+        var user = users.FindUser(name);
+        return await VerifyAsync(context, name, password, user?.PasswordHash) ? user : null;
     }
+
+    private Task<bool> VerifyAsync(HttpContext context, string name, string password, string? hash) =>
+        logins.VerifyAsync(name, password, hash, new HttpMetadata(context).Client, context.RequestAborted);
 
     /// <summary>Returns the user name in a request's credentials, even if they are wrong; null if they were not read.</summary>
     public static string? ClaimedName(HttpContext context) => context.Items[typeof(V2Access)] as string;
