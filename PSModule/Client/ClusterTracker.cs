@@ -61,7 +61,7 @@ internal sealed class ClusterTracker(ulong? profileId)
             if (_expected.Id != before)
             {
                 others.ToList().ForEach(static endpoint => endpoint.NeedsCheck = true);
-                MoveTo(_expected.Id);
+                SwitchTo(_expected.Id);
             }
 
             return true;
@@ -77,7 +77,7 @@ internal sealed class ClusterTracker(ulong? profileId)
             // A response of the old cluster may arrive after the move to its successor.
             if (header is { ClusterId: not 0 and var id } && !(HasProfile && _earlier.Contains(id)))
             {
-                MoveTo(id);
+                SwitchTo(id);
             }
         }
     }
@@ -95,7 +95,7 @@ internal sealed class ClusterTracker(ulong? profileId)
                 return false;
             }
 
-            MoveTo(id);
+            SwitchTo(id);
             _earlier.UnionWith(status.ReplacedClusters);
             return true;
         }
@@ -112,7 +112,7 @@ internal sealed class ClusterTracker(ulong? profileId)
         }
     }
 
-    private void MoveTo(ulong id)
+    private void SwitchTo(ulong id)
     {
         if (_id != 0 && _id != id)
         {
@@ -121,7 +121,7 @@ internal sealed class ClusterTracker(ulong? profileId)
         }
 
         // Members that ignore the header now will check it after their upgrade.
-        _expected?.MoveTo(id);
+        _expected?.SwitchTo(id);
         _id = id;
     }
 }

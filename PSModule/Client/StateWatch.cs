@@ -45,7 +45,7 @@ internal sealed class StateWatch
         while (true)
         {
             _reading.Begin(_history);
-            _source.MoveTo(_reading.Revision + 1);
+            _source.ContinueAt(_reading.Revision + 1);
             try
             {
                 await _source.RunAsync(sink, stop).ConfigureAwait(false);

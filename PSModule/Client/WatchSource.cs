@@ -50,7 +50,8 @@ internal sealed class WatchSource(
     private long _next = request.StartRevision;
 
     /// <summary>Makes the next run start after a new read.</summary>
-    public void MoveTo(long revision) => (_next, _counted, _isResumed) = (revision, default, false);
+    public void ContinueAt(long revision) =>
+        (_next, _counted, _isResumed) = (revision, default, false);
 
     /// <summary>Delivers events to the sink until stopped. Ends only with an exception.</summary>
     /// <exception cref="KvException">The watch cannot continue: the history is compacted, the cluster was

@@ -60,7 +60,7 @@ internal sealed class ExpectedCluster(ulong profileId)
 
             if (named == Id && match.Groups[2].Value == Replaces)
             {
-                MoveTo(own);
+                SwitchTo(own);
             }
 
             // Another call may have moved the client since this call was sent.
@@ -69,7 +69,7 @@ internal sealed class ExpectedCluster(ulong profileId)
     }
 
     /// <summary>Expects another cluster from now on.</summary>
-    public void MoveTo(ulong id)
+    public void SwitchTo(ulong id)
     {
         lock (_replaced)
         {
