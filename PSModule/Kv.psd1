@@ -146,9 +146,7 @@
     )
     PrivateData            = @{
         PSData = @{
-            Tags    = @('etcd', 'KeyValue', 'KeyValueStore', 'Database', 'Raft', 'Cluster', 'Lock', 'Configuration', 'SecretManagement', 'PSEdition_Desktop', 'PSEdition_Core', 'Windows', 'Linux', 'MacOS')
-            # docs/icon.png
-            IconUri = 'data:image/png;base64,iVBORw0KGgoAAAANSUhEUgAAAIAAAACAAgMAAAC+UIlYAAAADFBMVEUbXnpnlKazydP///94d/YxAAABaklEQVR42u2WsVHEMBBFLcOgwMFlhKgEl3A0QUITlGCVQEAJRNeEKYES3AEEBL4b22It6WCY8f8bwjDa4BL90779Wq1VVSVKlCBxf3im600IYSDrphfBomxAt+ii4IgzhBS3SGCz4BUJXBZ8cIQQJiTI67DQ+ixAlDaW+CC/L9gmH/cBVu2SR4L6vi1o018drHOfLBKUEdrgUzETFGQ75m1Bnx3qsWD+IdwQTDnVbwpUyIX7kI0yULDXrFYPq03njI97l5Ljhkktd4VvzoUsne563LTfbe8r5FSOQbl6qMyvywvvntUgTNAgWg0i5Xgjk24tdG6IE6vPjzUbhdeHp7jPSAdyy8ft+VhJ1MpILxD/DqJTIIzyjU4XgEG4oLwDOjonIsKJQgjCQJ0QBE+dcLLWMIGV3WuWwgif5a8ZHzmw4IZ8eGJcrlbw87Zaxzil5xSESkcwGoKk4AiVW5S3qR0VgRnKA77E341PhxTB/glmA3IAAAAASUVORK5CYII='
+            Tags = @('etcd', 'KeyValue', 'KeyValueStore', 'Database', 'Raft', 'Cluster', 'Lock', 'Configuration', 'SecretManagement', 'PSEdition_Desktop', 'PSEdition_Core', 'Windows', 'Linux', 'MacOS')
         }
     }
 }

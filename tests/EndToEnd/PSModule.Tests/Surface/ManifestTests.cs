@@ -48,12 +48,16 @@ public sealed class ManifestTests
         Assert.All(List("FormatsToProcess").Concat(List("TypesToProcess")), file => Assert.Contains(file, files));
     }
 
-    /// <summary>The package of a module can only contain the URL of an icon, so the manifest embeds the icon as a data
-    /// URL.</summary>
+    /// <summary>Galleries reject a tag with a space, and any URL that is not HTTP or HTTPS, such as an icon
+    /// in a data URL.</summary>
     [Fact]
-    public void The_icon_is_the_one_of_the_docs() => Assert.Equal(
-        "data:image/png;base64," + Convert.ToBase64String(File.ReadAllBytes(Commands.Source("docs", "icon.png"))),
-        ((Hashtable)((Hashtable)Manifest["PrivateData"]!)["PSData"]!)["IconUri"]);
+    public void The_tags_and_urls_are_valid_in_a_gallery()
+    {
+        var data = (Hashtable)((Hashtable)Manifest["PrivateData"]!)["PSData"]!;
+        Assert.All(((Array)data["Tags"]!).Cast<string>(), static tag => Assert.Matches(@"^\S+$", tag));
+        string[] urls = ["IconUri", "ProjectUri", "LicenseUri"];
+        Assert.All(urls.Where(data.ContainsKey), key => Assert.Matches("^https?://", (string)data[key]!));
+    }
 
     [Fact]
     public void The_engine_accepts_it()
