@@ -2,14 +2,14 @@
 # Builds all files of a release in artifacts/release, and publishes nothing. Needs Debian or Ubuntu on x64, Microsoft's build of
 # the SDK, and micromamba or conda. KV_BASE_IMAGE replaces Microsoft's .NET image.
 # usage: release.sh [--tag TAG] [RID...]     (default: all systems)
-#   --tag  fail unless TAG is this version, with a leading v
+#   --tag  fail unless TAG is this version, with a leading v, and CHANGELOG.md has its notes
 set -euo pipefail
 usage=$(sed -n '4,5s/^# //p' "$0")
 cd "$(dirname "$0")/.."
 fail() { echo "release.sh: $1" >&2; exit 1; }
 version=$(sed -n 's|.*<Version>\(.*\)</Version>|\1|p' Directory.Build.props)
 if [ "${1:-}" = --tag ]; then
-  [ "${2:-}" = "v$version" ] || fail "the tag must be v$version, the version in Directory.Build.props"
+  scripts/dev/check-tag.sh "${2:-}"
   shift 2
 fi
 [[ " $*" != *' -'* ]] || { echo "$usage" >&2; exit 2; }

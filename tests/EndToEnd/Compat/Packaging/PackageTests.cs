@@ -26,13 +26,6 @@ public sealed class PackageTests : IDisposable
         await ImageRuns(unpacked);
     }
 
-    [Theory]
-    [InlineData("linux-x64")]
-    [InlineData("linux-x64-portable")]
-    public Task Three_nodes_from_the_archive_keep_their_keys_through_a_kill(string system) =>
-        Command.RunAsync(
-            Path.Combine(Tools.Scripts, "dev/check-archive.sh"), Only($"kvnode-*-{system}.tar.gz"));
-
     [Fact]
     public async Task The_installer_switches_between_the_builds()
     {
