@@ -5,12 +5,13 @@ internal sealed class Options
 {
     public const string Usage =
         """
-        usage: bench.sh [--quick] [--all] [--only NAME]... [--runs N] [--etcd PATH] [--consoles N] [--backup] [--list] [--help]
+        usage: bench.sh [--quick] [--all] [--summary] [--only NAME]... [--runs N] [--etcd PATH] [--consoles N] [--backup] [--list] [--help]
           Compares kvnode and etcd in a table with ratios and targets.
           --only NAME   run only this row; can be repeated
           --quick       run only the main rows with short runs, in a few minutes
           --all         also run the rows that take many minutes or need root
-          --runs N      runs on each system, of which the median is shown (default: 5; with --quick 3)
+          --summary     run the rows of the manual, and print only their main figures
+          --runs N      runs on each system, of which the median is shown (default: 5; with --quick or --summary 3)
           --etcd PATH   use this etcd, or another kvnode, instead of Debian 13's etcd
           --consoles N  measure kvnode with N open web consoles
           --backup      compare kvnode with and without --backup-to instead of with etcd
@@ -24,6 +25,8 @@ internal sealed class Options
     public bool IsQuick { get; private set; }
 
     public bool IsAll { get; private set; }
+
+    public bool IsSummary { get; private set; }
 
     public bool IsList { get; private set; }
 
@@ -52,6 +55,9 @@ internal sealed class Options
                 case "--all":
                     options.IsAll = true;
                     break;
+                case "--summary":
+                    options.IsSummary = true;
+                    break;
                 case "--backup":
                     options.IsBackup = true;
                     break;
@@ -78,7 +84,7 @@ internal sealed class Options
             }
         }
 
-        options.Runs = options.Runs > 0 ? options.Runs : options.IsQuick ? 3 : 5;
+        options.Runs = options.Runs > 0 ? options.Runs : options.IsQuick || options.IsSummary ? 3 : 5;
         return options;
     }
 

@@ -22,7 +22,13 @@ try
 
     var rows = Catalogue.Rows.Where(row => options.Only.Count > 0
         ? options.Only.Contains(row.Name)
+        : options.IsSummary ? Summary.Has(row)
         : row.Pace <= (options.IsAll ? Pace.Endless : options.IsQuick ? Pace.Quick : Pace.Slow)).ToList();
+    if (options.IsSummary && rows.Find(row => !Summary.Has(row)) is { } other)
+    {
+        throw new ArgumentException($"the row {other.Name} is not part of --summary; see --summary --list");
+    }
+
     if (options.IsList)
     {
         rows.ForEach(row => Console.WriteLine($"{row.Name,-16} {row.Work}"));
@@ -55,8 +61,10 @@ try
     };
     // There is an upload every 5 seconds. Runs include some, and the last one must not slow down the next run.
     var (time, pause) = options.IsBackup ? (10, 6) : options.IsQuick ? (1, 0) : (3, 0);
-    var comparison = new Comparison(kvnode, etcd, options.Runs, TimeSpan.FromSeconds(time), TimeSpan.FromSeconds(pause), folder.FullName);
-    Table.PrintHead(kvnode.Name, etcd.Name);
+    ITable table = options.IsSummary ? new Summary() : new Table();
+    var comparison = new Comparison(
+        kvnode, etcd, table, options.Runs, TimeSpan.FromSeconds(time), TimeSpan.FromSeconds(pause), folder.FullName);
+    table.PrintHead(kvnode.Name, etcd.Name);
 
     try
     {

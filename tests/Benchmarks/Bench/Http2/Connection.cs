@@ -112,6 +112,14 @@ internal sealed class Connection : IDisposable
         }
     }
 
+    /// <summary>Resets a call's stream. The call receives nothing more.</summary>
+    public void Cancel(Call call)
+    {
+        const int Cancelled = 8;
+        _calls[(call.StreamId >> 1) & 1023] = null;
+        BinaryPrimitives.WriteInt32BigEndian(Frame(Reset, 0, call.StreamId, 4), Cancelled);
+    }
+
     /// <summary>Sends the buffered data.</summary>
     /// <returns>False if the socket did not accept all of it.</returns>
     public bool Flush()
@@ -198,9 +206,10 @@ internal sealed class Connection : IDisposable
                 Return(call, payload.Length);
                 call.Receive(payload);
                 break;
-            case Headers when call is not null:
+            case Headers:
+                // The headers of a cancelled call also change the dynamic table.
                 var status = _answers.Read(payload);
-                if ((flags & EndStream) != 0)
+                if (call is not null && (flags & EndStream) != 0)
                 {
                     _calls[place] = null;
                     call.OnEnd(status);

@@ -4,16 +4,24 @@ using Bench.Rows;
 namespace Bench.Report;
 
 /// <summary>Prints the results of both systems side by side, each line as soon as it is complete.</summary>
-internal static class Table
+internal interface ITable
 {
-    public static void PrintHead(string kvnode, string etcd)
+    void PrintHead(string kvnode, string etcd);
+
+    /// <summary>Prints the results of a row, which are in the order of its measures.</summary>
+    void Print(Row row, double[] kvnode, double[] etcd, string cpu, string loadShares);
+}
+
+/// <summary>The table with all measures and their targets.</summary>
+internal sealed class Table : ITable
+{
+    public void PrintHead(string kvnode, string etcd)
     {
         Console.WriteLine($"| {"name",-16} | {"work",-46} | {"figure",-28} | {kvnode,10} | {etcd,10} | {"ratio",6} | {"target",8} | {"met",3} | {"CPU µs each",11} | {"load's CPU",11} |");
         Console.WriteLine($"| {Line(16)} | {Line(46)} | {Line(28)} | {Line(10)} | {Line(10)} | {Line(6)} | {Line(8)} | {Line(3)} | {Line(11)} | {Line(11)} |");
     }
 
-    /// <summary>Prints one line for each measure of a row.</summary>
-    public static void Print(Row row, double[] kvnode, double[] etcd, string cpu, string loadShares)
+    public void Print(Row row, double[] kvnode, double[] etcd, string cpu, string loadShares)
     {
         for (var i = 0; i < row.Measures.Length; i++)
         {

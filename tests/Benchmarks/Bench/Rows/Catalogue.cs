@@ -1,5 +1,6 @@
 using Bench.Http2;
 using Bench.Loads;
+using Bench.Locks;
 using Bench.Servers;
 
 namespace Bench.Rows;
@@ -16,6 +17,9 @@ internal static class Catalogue
     [
         Secure("tls-put", "put, 300 clients", [.. Calls("puts/s", null), Cpu("each", 0.33)], cluster => PutBy(cluster, 30, ClientsEach)) with { Pace = Pace.Quick },
         Secure("tls-get", "get, 300 clients", [.. Calls("gets/s", null), Cpu("each", 0.25)], cluster => Get(cluster, isSerializable: false, 30)) with { Pace = Pace.Quick },
+        Secure("tls-watch", "1,000 watchers on one key, under puts", [.. Events, Cpu("each", format: "F2")], cluster => new Watching(cluster, 1_000, 1, 10)),
+        Secure("tls-lock", "one lock, 20 clients like etcd's in Go", Handovers, cluster => new Locking(cluster, (connection, lease) => new QueueingClient(connection, lease))),
+        Secure("tls-lock-call", "one lock, 20 clients that call Lock", Handovers, cluster => new Locking(cluster, (connection, lease) => new CallingClient(connection, lease))),
         Secure("tls-h2load", "one key by h2load, 300 clients", [new("puts/s", "N0"), Cpu("put"), new("gets/s", "N0"), Cpu("get")], cluster => new Repeated(_ => OtherClients.Grpc(cluster))),
         Secure("tls-json", "put as JSON by h2load, 60 clients", [new("puts/s", "N0"), Cpu("each", 0.4)], cluster => new Repeated(_ => OtherClients.Json(cluster))),
         Secure("tls-powershell", "a step in a new PowerShell", OfShell, cluster => new Repeated(_ => OtherClients.PowerShell(cluster))),
@@ -50,6 +54,12 @@ internal static class Catalogue
         new("idle", "a new node without clients", 0, IdleServer, contender => new Idle(contender)) { Pace = Pace.Slow, RunsMax = 2 },
     ];
 
+    private static Measure[] Handovers =>
+    [
+        new("handovers/s", "N0", Target.RatioAtLeast(2)),
+        Cpu("each", 0.5),
+    ];
+
     private static Measure[] OfShell =>
     [
         new("CPU ms, shell's start", "N0"),
@@ -78,6 +88,7 @@ internal static class Catalogue
         new("KB written each", "F1"),
         Cpu("idle second", 0.33),
         new("MB memory of a member", "N0", Target.RatioAtMost(1.2)),
+        new("MB of that which is private", "N0", Target.RatioAtMost(1.3)),
     ];
 
     private static Measure[] OfSecureMix =>
@@ -172,7 +183,8 @@ internal static class Catalogue
         new("p99.9, ms", "F2", p999),
     ];
 
-    private static Measure Cpu(string of, double? share = null) => new($"CPU µs, {of}", "N0", share is { } bound ? Target.RatioAtMost(bound) : null);
+    private static Measure Cpu(string of, double? share = null, string format = "N0") =>
+        new($"CPU µs, {of}", format, share is { } bound ? Target.RatioAtMost(bound) : null);
 
     /// <summary>A row for the recommended setup: three members with TLS and a login.</summary>
     private static Row Secure(string name, string work, Measure[] measures, Func<Cluster, Experiment> begin, Login login = Login.Password) =>

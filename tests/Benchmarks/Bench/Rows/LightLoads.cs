@@ -12,7 +12,7 @@ internal static class LightLoads
     private const int Calls = 300;
 
     /// <summary>Returns the cost of a put just after the start and later, its p50 and kilobytes written, the cost of an idle
-    /// second, and the memory of a member.</summary>
+    /// second, and the resident and private memory of a member.</summary>
     public static double[] Steady(Contender contender)
     {
         using var cluster = contender.Fresh(3, Login.Password);
@@ -25,9 +25,9 @@ internal static class LightLoads
         var (first, _, written, later) = (PutFor(10), PutFor(20), cluster.WrittenBytes, PutFor(10));
         written = cluster.WrittenBytes - written;
         var idle = Run.Of(cluster, _ => Thread.Sleep(TimeSpan.FromSeconds(10)));
-        var memory = cluster.MegabytesEach;
+        var (memory, own) = (cluster.MegabytesEach, cluster.PrivateMegabytesEach);
         puts.Verify(poller, connections[0]);
-        return [first.CpuMicroseconds, later.CpuMicroseconds, later.P50, written / 1e3 / later.Latencies.Length, idle.CpuTime.TotalMicroseconds / idle.Seconds, memory];
+        return [first.CpuMicroseconds, later.CpuMicroseconds, later.P50, written / 1e3 / later.Latencies.Length, idle.CpuTime.TotalMicroseconds / idle.Seconds, memory, own];
     }
 
     /// <summary>Returns the CPU milliseconds of a member until the cluster is ready, with a cluster key and

@@ -8,7 +8,7 @@ using Kv.Node.Protos;
 namespace Bench.Rows;
 
 /// <summary>Watchers on many streams during puts. Each put waits for the events of earlier ones. The results are the events per
-/// second, and the p50 and p99 of their delay from the start of the put.</summary>
+/// second, the p50 and p99 of their delay from the start of the put, and the CPU time of each.</summary>
 internal sealed class Watching : Experiment
 {
     private const int Streams = 100;
@@ -35,10 +35,10 @@ internal sealed class Watching : Experiment
     public Watching(Cluster cluster, int watchers, int keys, int putsAtOnce)
     {
         (_cluster, _keys, _watchersOfKey) = (cluster, keys, watchers / keys);
-        var server = cluster.Members[0].Client;
+        Connection Connect(int number) => _poller.Connect(cluster.Members[number % cluster.Members.Count].Client);
         for (var i = 0; i < Streams; i++)
         {
-            var connection = _poller.Connect(server);
+            var connection = Connect(i);
             var stream = new Stream(this, watchers / Streams);
             connection.Open(stream, Paths.Watch);
             for (var watcher = 0; watcher < watchers / Streams; watcher++)
@@ -50,7 +50,7 @@ internal sealed class Watching : Experiment
         }
 
         _poller.RunUntil(() => _created == watchers, Patience);
-        var connections = Enumerable.Range(0, PutConnections).Select(_ => _poller.Connect(server)).ToArray();
+        var connections = Enumerable.Range(0, PutConnections).Select(Connect).ToArray();
         _puts = [.. Enumerable.Range(0, putsAtOnce).Select(i => new Put(this, connections[i % PutConnections], i))];
     }
 
@@ -68,7 +68,7 @@ internal sealed class Watching : Experiment
 
             _poller.RunUntil(() => _active == 0, time + Patience);
         });
-        return new Outcome([run.PerSecond, run.P50, run.P99], run);
+        return new Outcome([run.PerSecond, run.P50, run.P99, run.CpuMicroseconds], run);
     }
 
     public override void Dispose() => _poller.Dispose();

@@ -58,6 +58,9 @@ internal sealed class Cluster : IDisposable
     /// <summary>The mean resident memory of the members.</summary>
     public double MegabytesEach => Members.Average(member => member.ResidentBytes) / 1e6;
 
+    /// <summary>The mean private memory of the members.</summary>
+    public double PrivateMegabytesEach => Members.Average(member => member.PrivateBytes) / 1e6;
+
     /// <summary>Starts all members and waits until they are ready.</summary>
     public void Start()
     {
