@@ -56,7 +56,7 @@ internal sealed record PeerServerContext
             Server = EtcdCompatibility.ReportedRelease(engine.Store.State, EtcdVersion.Reported),
         },
         Handle = (request, query, token) => request.HandleAsync(engine, query, token),
-        ReadState = engine.Store.ReadAsync,
+        ReadState = token => engine.Store.ReadAsync(token),
         PeerSeen = network.PeerSeen,
         ToEtcd = network.ToEtcd,
         Metrics = metrics,

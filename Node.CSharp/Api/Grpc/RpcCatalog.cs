@@ -59,13 +59,15 @@ internal sealed class RpcCatalog(
     public IEnumerable<UnaryRpc> All => typeof(RpcCatalog).GetProperties().Select(rpc => rpc.GetValue(this)).OfType<UnaryRpc>();
 
     public UnaryRpc<RangeRequest, RangeResponse> Range { get; } = new(
-        gate, new(KvName, "Range", AccessRule.Content, "/v3/kv/range") { IsRead = true }, kv.RangeAsync, static request => request.Serializable, static request => request.RangeEnd.IsEmpty);
+        gate, new(KvName, "Range", AccessRule.Content, "/v3/kv/range") { IsRead = true }, kv.RangeAsync,
+        static request => request.Serializable, KvMessages.MayBeBrief);
 
     public UnaryRpc<PutRequest, PutResponse> Put { get; } = new(
         gate, new(KvName, "Put", AccessRule.Content, "/v3/kv/put"), kv.PutAsync, isBrief: static _ => true);
 
     public UnaryRpc<DeleteRangeRequest, DeleteRangeResponse> DeleteRange { get; } = new(
-        gate, new(KvName, "DeleteRange", AccessRule.Content, "/v3/kv/deleterange"), kv.DeleteRangeAsync);
+        gate, new(KvName, "DeleteRange", AccessRule.Content, "/v3/kv/deleterange"), kv.DeleteRangeAsync,
+        isBrief: static request => request.RangeEnd.IsEmpty);
 
     public UnaryRpc<TxnRequest, TxnResponse> Txn { get; } = new(
         gate, new(KvName, "Txn", AccessRule.Content, "/v3/kv/txn"), kv.TxnAsync, isBrief: TxnMessages.IsBrief);
@@ -173,10 +175,12 @@ internal sealed class RpcCatalog(
         gate, new(AuthName, "RoleRevokePermission", AccessRule.Root, "/v3/auth/role/revoke"), auth.RoleRevokePermissionAsync);
 
     public UnaryRpc<LockRequest, LockResponse> Lock { get; } = new(
-        gate, new(LockName, "Lock", AccessRule.Content, "/v3/lock/lock"), OwnClientErrors.Of<LockRequest, LockResponse>(locks.LockAsync));
+        gate, new(LockName, "Lock", AccessRule.Content, "/v3/lock/lock"), OwnClientErrors.Of<LockRequest, LockResponse>(locks.LockAsync),
+        isBrief: static _ => true);
 
     public UnaryRpc<UnlockRequest, UnlockResponse> Unlock { get; } = new(
-        gate, new(LockName, "Unlock", AccessRule.Content, "/v3/lock/unlock"), OwnClientErrors.Of<UnlockRequest, UnlockResponse>(locks.UnlockAsync));
+        gate, new(LockName, "Unlock", AccessRule.Content, "/v3/lock/unlock"), OwnClientErrors.Of<UnlockRequest, UnlockResponse>(locks.UnlockAsync),
+        isBrief: static _ => true);
 
     public UnaryRpc<CampaignRequest, CampaignResponse> Campaign { get; } = new(
         gate, new(ElectionName, "Campaign", AccessRule.Content, "/v3/election/campaign"), OwnClientErrors.Of<CampaignRequest, CampaignResponse>(elections.CampaignAsync));

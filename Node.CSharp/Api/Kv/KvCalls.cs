@@ -11,6 +11,7 @@ using Kv.Node.Engine;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
 using Mvcc = Kv.Core.Mvcc;
@@ -36,7 +37,7 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
             return RangeAsync(store.State, range, caller, started, token);
         }
 
-        var read = store.ReadAsync(token);
+        var read = store.ReadAsync(token, resumesInline: KvMessages.MayBeBrief(request));
         return read.IsCompletedSuccessfully
             ? RangeAsync(read.Result, range, caller, started, token)
             : RangeAsync(read, range, caller, started, token);
@@ -151,7 +152,23 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
         return await RangeAsync(state, range, caller, started, token);
     }
 
-    private ValueTask<RangeResponse> RangeAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
+    private ValueTask<RangeResponse> RangeAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token) =>
+        DeferredWork.IsOpen && !Effort.IsBrief(state, range)
+            ? RangeOnPoolAsync(state, range, caller, started, token)
+            : RangeNowAsync(state, range, caller, started, token);
+
+    /// <summary>Leaves the thread that reads the sockets, because the interval has many keys.</summary>
+    private async ValueTask<RangeResponse> RangeOnPoolAsync(
+        StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
+    {
+        await Task.Yield();
+        var response = RangeNowAsync(state, range, caller, started, token);
+        // This method would keep the state alive while the response waits for memory.
+        state = null!;
+        return await response;
+    }
+
+    private ValueTask<RangeResponse> RangeNowAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
     {
         RangeReply? reply = null;
         try

@@ -53,7 +53,8 @@ internal static class TxnMessages
     /// <summary>True if all ranges of a read-only transaction accept local data.</summary>
     public static bool IsSerializable(Protos.TxnRequest request) => AllSerializable(request.Success) && AllSerializable(request.Failure);
 
-    /// <summary>True if the transaction has only a few operations on single keys.</summary>
+    /// <summary>True if the transaction has only a few operations on single keys. One that writes may also read the first key of
+    /// an interval, as a lock does, because the applier chooses the thread for that.</summary>
     public static bool IsBrief(Protos.TxnRequest request)
     {
         const int operationsMax = 16;
@@ -70,7 +71,8 @@ internal static class TxnMessages
             }
         }
 
-        return AreBrief(request.Success) && AreBrief(request.Failure);
+        var isProposed = !IsReadOnly(request);
+        return AreBrief(request.Success, isProposed) && AreBrief(request.Failure, isProposed);
     }
 
     private static Mvcc.TxnRequest ToCoreLevel(Protos.TxnRequest request, int operationsMax)
@@ -229,13 +231,14 @@ internal static class TxnMessages
         return sum;
     }
 
-    private static bool AreBrief(RepeatedField<RequestOp> operations)
+    private static bool AreBrief(RepeatedField<RequestOp> operations, bool isProposed)
     {
         foreach (var operation in operations)
         {
             var isBrief = operation.RequestCase switch
             {
                 RequestOp.RequestOneofCase.RequestPut => true,
+                RequestOp.RequestOneofCase.RequestRange when isProposed => KvMessages.MayBeBrief(operation.RequestRange),
                 RequestOp.RequestOneofCase.RequestRange => operation.RequestRange.RangeEnd.IsEmpty,
                 RequestOp.RequestOneofCase.RequestDeleteRange => operation.RequestDeleteRange.RangeEnd.IsEmpty,
                 _ => false,

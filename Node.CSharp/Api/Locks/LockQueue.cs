@@ -4,6 +4,7 @@ using Kv.Core.Mvcc;
 using Kv.Node.Api.Watch;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Locks;
@@ -139,6 +140,12 @@ internal sealed class LockQueue(ReplicatedStore store, WatchHub hub, IHostApplic
 
     private async Task<long?> WaitAsync(QueueEntry entry, CancellationToken token)
     {
+        if (DeferredWork.IsOpen)
+        {
+            // Leave the thread that reads the sockets: the hub holds its lock for long while it routes a large revision.
+            await Task.Yield();
+        }
+
         while (true)
         {
             // This member has applied the transaction that created the entry, and no entry can join the queue before it. So an
@@ -153,8 +160,8 @@ internal sealed class LockQueue(ReplicatedStore store, WatchHub hub, IHostApplic
             {
                 // The entry is first, but it may have been deleted in the meantime. Only a linearizable read can confirm that it
                 // still exists.
-                var newest = await store.ReadAsync(token).AsTask().WaitAsync(token);
-                return Find(newest, entry).Own is null ? null : newest.Revision;
+                var newest = await store.ReadAsync(token, resumesInline: true).AsTask().WaitAsync(token);
+                return IsThere(newest, own) ? newest.Revision : null;
             }
 
             // The entry's own key is deleted when its lease ends. Watching only the previous key means that a deletion wakes a

@@ -14,10 +14,14 @@ namespace Kv.Node.Api.Watch;
 /// before a stream's.</summary>
 internal sealed class WatchHub : IAsyncDisposable
 {
+    /// <summary>Maximum number of changes that the publishing thread routes itself.</summary>
+    private const int DirectChangesMax = 16;
+
     private readonly Func<StoreState> _newest;
     private readonly Action<Exception> _onFault;
     private readonly HostServices _host;
     private readonly int _sliceRows;
+    private readonly int _directWatchersMax;
     private readonly AsyncSignal _work = new();
     private readonly Lock _inbox = new();
     private readonly Lock _gate = new();
@@ -42,7 +46,7 @@ internal sealed class WatchHub : IAsyncDisposable
         _newest = newest;
         Events = new SharedEvents(loader, newest);
         Memory = new WatcherMemory(settings.WatcherBytesMax);
-        _sliceRows = settings.SliceRows;
+        (_sliceRows, _directWatchersMax) = (settings.SliceRows, settings.DirectWatchersMax);
         _routed = newest().Revision;
     }
 
@@ -79,7 +83,7 @@ internal sealed class WatchHub : IAsyncDisposable
     /// <summary>Starts the loop that routes published states. Disposal ends it.</summary>
     public void Start() => _running = _host.Threads.Run(RunAsync);
 
-    /// <summary>Queues a new state and returns immediately. States must be published in the order in which they were
+    /// <summary>Queues a new state, and routes it only if that is quick. States must be published in the order in which they were
     /// applied.</summary>
     public void Publish(StoreState state)
     {
@@ -102,7 +106,7 @@ internal sealed class WatchHub : IAsyncDisposable
             }
         }
 
-        if (!TryAdvanceAlone())
+        if (!TryAdvanceDirectly(state))
         {
             _work.Set();
         }
@@ -219,8 +223,8 @@ internal sealed class WatchHub : IAsyncDisposable
         await _running;
     }
 
-    /// <summary>Routes directly if there are no watchers, to avoid waking a thread.</summary>
-    private bool TryAdvanceAlone()
+    /// <summary>Routes directly if there are no watchers, or few watchers and few changes, to avoid waking a thread.</summary>
+    private bool TryAdvanceDirectly(StoreState state)
     {
         if (!_gate.TryEnter())
         {
@@ -229,7 +233,7 @@ internal sealed class WatchHub : IAsyncDisposable
 
         try
         {
-            if (_synced.Count > 0)
+            if (_synced.Count > 0 && (_synced.Count > _directWatchersMax || Effort.ChangesAfter(state, _routed) > DirectChangesMax))
             {
                 return false;
             }

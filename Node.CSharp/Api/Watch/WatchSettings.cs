@@ -46,6 +46,9 @@ internal sealed record WatchSettings
     /// <summary>Number of changes read from the history at once, which takes less than a millisecond.</summary>
     public int SliceRows { get; init; } = 1024;
 
+    /// <summary>With up to this many watchers, the applier's thread routes a few changes itself.</summary>
+    public int DirectWatchersMax { get; init; } = 128;
+
     /// <summary>Approximate maximum size of a response that combines several revisions.</summary>
     public int ResponseBytes { get; init; } = 1 << 20;
 

@@ -163,8 +163,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         return bytes;
     }
 
-    // Only puts run on the Raft loop's thread. Commands whose cost grows with the state would block the loop.
-    private static bool AreSoonApplied(Entry[] entries)
+    // Only brief commands run on the Raft loop's thread. Those whose cost grows with the state would block the loop.
+    private bool AreSoonApplied(Entry[] entries)
     {
         if (entries.Length > WorkSignal.FewEntries)
         {
@@ -173,7 +173,7 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
 
         foreach (var entry in entries)
         {
-            if (entry.Kind != EntryKind.Normal || !CommandCodec.IsPut(entry.Data))
+            if (!Effort.IsBrief(State, entry))
             {
                 return false;
             }

@@ -30,13 +30,20 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     public long Slow => Volatile.Read(ref _slow);
 
     /// <summary>Joins the next round.</summary>
-    public Task<StoreState> JoinAsync() => Join().Task;
+    /// <param name="resumesInline">True if the reader has little to do. The first reader of a round then continues as
+    /// <see cref="DeferredWork"/> of the thread that ends the round. The others share the thread pool.</param>
+    public Task<StoreState> JoinAsync(bool resumesInline = false)
+    {
+        var round = _collecting;
+        return Want(round, resumesInline) && resumesInline ? round.InlineTask : round.Task;
+    }
 
     /// <summary>Joins the next round for a reader that needs only a part of the state.</summary>
     /// <param name="isCurrent">Called once the quorum has responded. Returns true if no unapplied entry affects that part.</param>
     public async Task ConfirmAsync(Func<bool> isCurrent)
     {
-        var round = Join();
+        var round = _collecting;
+        Want(round, resumesInline: false);
         if (!await round.Confirmed.Task || !isCurrent())
         {
             await round.Task;
@@ -146,15 +153,16 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         }
     }
 
-    private Round Join()
+    /// <summary>Asks the Raft loop to start a round. Returns true for the first reader of the round.</summary>
+    private bool Want(Round round, bool resumesInline)
     {
-        var round = _collecting;
-        if (round.MarkWanted(_clock.GetTimestamp()))
+        var isFirst = round.MarkWanted(_clock.GetTimestamp(), resumesInline);
+        if (isFirst)
         {
             mailbox.WakeForReads();
         }
 
-        return round;
+        return isFirst;
     }
 
     private void FailOverdueWaiters()
@@ -181,10 +189,17 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     /// <summary>A quorum check shared by several readers.</summary>
     private sealed class Round
     {
+        private const int Wanted = 1;
+        private const int WantedInline = 2;
+
         private readonly TaskCompletionSource<StoreState> _done = Promise.New<StoreState>();
+        private readonly TaskCompletionSource<StoreState> _inline = new();
         private int _wanted;
 
         public Task<StoreState> Task => _done.Task;
+
+        /// <summary>Ends like <see cref="Task"/>, but as deferred work, which also runs its continuation.</summary>
+        public Task<StoreState> InlineTask => _inline.Task;
 
         /// <summary>Completes with true when the quorum has responded, or with false if the round has failed.</summary>
         public TaskCompletionSource<bool> Confirmed { get; } = Promise.New<bool>();
@@ -196,7 +211,7 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         public bool IsSlow { get; set; }
 
         /// <summary>Returns true for the first reader of the round.</summary>
-        public bool MarkWanted(long now)
+        public bool MarkWanted(long now, bool resumesInline)
         {
             if (IsWanted)
             {
@@ -204,15 +219,26 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
             }
 
             WantedAt = now;
-            return Interlocked.Exchange(ref _wanted, 1) == 0;
+            return Interlocked.CompareExchange(ref _wanted, resumesInline ? WantedInline : Wanted, 0) == 0;
         }
 
-        public void Complete(StoreState state) => _done.TrySetResult(state);
+        public void Complete(StoreState state)
+        {
+            _done.TrySetResult(state);
+            if (Volatile.Read(ref _wanted) == WantedInline)
+            {
+                EndInlineTask();
+            }
+        }
 
         public void Fail(EtcdException error)
         {
             _done.TrySetException(error);
             Confirmed.TrySetResult(false);
+            // A stopping node also fails a round whose first reader has not arrived yet.
+            EndInlineTask();
         }
+
+        private void EndInlineTask() => DeferredWork.Run(static round => ((Round)round!)._inline.TrySetFromTask(((Round)round).Task), this);
     }
 }

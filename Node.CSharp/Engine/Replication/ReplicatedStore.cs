@@ -183,9 +183,10 @@ internal sealed class ReplicatedStore(
     }
 
     /// <summary>Returns a state that includes every write acknowledged before this call (ReadIndex).</summary>
+    /// <param name="resumesInline">See <see cref="ReadGate.JoinAsync"/>.</param>
     /// <exception cref="EtcdException">There is no leader, the read timed out, this member takes no entries,
     /// or the node is stopping.</exception>
-    public ValueTask<StoreState> ReadAsync(CancellationToken token)
+    public ValueTask<StoreState> ReadAsync(CancellationToken token, bool resumesInline = false)
     {
         token.ThrowIfCancellationRequested();
         if (_isStopped)
@@ -204,7 +205,7 @@ internal sealed class ReplicatedStore(
         }
 
         var part = Tracing.StartPart("read index");
-        var state = new ValueTask<StoreState>(reads.JoinAsync());
+        var state = new ValueTask<StoreState>(reads.JoinAsync(resumesInline));
         return part is null ? state : TracedAsync(part, state);
     }
 

@@ -19,7 +19,13 @@ internal sealed class NodeServices
         var loader = Loader = ResponseLoader.Of(engine.Context, engine.Store, host.Clock);
         Kv = new KvCalls(engine.Store, engine.Context, Headers, loader, options);
         Leases = new LeaseCalls(engine.Store, engine.Leases, Headers);
-        WatchSettings = WatchSettings.Of(options) with { PendingRowsMax = swarm.WatchRowsPending, SliceRows = swarm.WatchRowsRead };
+        WatchSettings = WatchSettings.Of(options) with
+        {
+            PendingRowsMax = swarm.WatchRowsPending,
+            SliceRows = swarm.WatchRowsRead,
+            // In runs with small slices, the hub's own loop does most of the routing, and can fall behind.
+            DirectWatchersMax = swarm.WatchRowsRead - 1,
+        };
         Hub = new WatchHub(() => engine.Store.State, WatchSettings, loader, host, engine.Context.Metrics, engine.Context.OnFault);
         engine.Applier.Published += batch => Hub.Publish(batch.After);
         Hub.Start();

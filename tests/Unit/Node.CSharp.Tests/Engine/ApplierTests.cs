@@ -63,6 +63,18 @@ public sealed class ApplierTests
         Assert.Equal(isFound ? (5, null) : (3, typeof(DamagedValueException)), (applier.State.Revision, error?.GetType()));
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("b", false)]
+    public void The_deletion_of_one_key_is_applied_by_the_thread_that_brings_it(string rangeEnd, bool isInline)
+    {
+        _applier.Signal.Open(_applier.RunOnce, fault => throw fault);
+
+        _applier.Enqueue([Entry(Command.NewDeleteRange(new("a"u8.ToArray(), System.Text.Encoding.UTF8.GetBytes(rangeEnd))))]);
+
+        Assert.Equal((isInline ? 1UL : 0UL, !isInline), (_applier.State.AppliedIndex, _applier.Signal.IsPending));
+    }
+
     [Fact]
     public void Entries_of_several_effects_are_one_batch()
     {

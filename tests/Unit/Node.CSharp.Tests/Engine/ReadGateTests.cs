@@ -5,6 +5,8 @@ using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Options;
 using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
 using Kv.Node.Tests.Leases;
 using Xunit;
 
@@ -47,6 +49,44 @@ public sealed class ReadGateTests
         Assert.Equal((true, false), (earlier.IsCompletedSuccessfully, later.IsCompleted));
         reads.Release(next, 0, applier);
         Assert.True(later.IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task The_first_reader_continues_on_the_confirming_thread_after_its_current_work()
+    {
+        var (reads, applier) = Start(new ManualClock());
+        var (first, second) = (reads.JoinAsync(resumesInline: true), reads.JoinAsync(resumesInline: true));
+        var thread = first.ContinueWith(
+            _ => Environment.CurrentManagedThreadId,
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default);
+        var context = reads.TryStartRound();
+
+        DeferredWork.Within(
+            _ =>
+            {
+                reads.Release(context, 0, applier);
+                Assert.Equal((false, true), (first.IsCompleted, second.IsCompletedSuccessfully));
+            },
+            null);
+
+        Assert.True(first.IsCompletedSuccessfully && thread.IsCompleted);
+        Assert.Equal(Environment.CurrentManagedThreadId, await thread);
+    }
+
+    [Fact]
+    public async Task An_inline_reader_fails_if_the_node_stops_before_or_after_it_arrives()
+    {
+        var (reads, _) = Start(new ManualClock());
+        var earlier = reads.JoinAsync(resumesInline: true);
+        reads.TryStartRound();
+
+        reads.FailAll(EtcdErrors.Stopped);
+        var later = reads.JoinAsync(resumesInline: true);
+
+        await Assert.ThrowsAsync<EtcdException>(() => earlier.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<EtcdException>(() => later.WaitAsync(Eventually.Patience));
     }
 
     [Fact]

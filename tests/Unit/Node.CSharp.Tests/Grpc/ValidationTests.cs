@@ -147,6 +147,14 @@ public sealed class ValidationTests
         Assert.False(TxnMessages.IsBrief(Then(new RequestOp { RequestRange = new RangeRequest { Key = Text("a"), RangeEnd = Text("b") } })));
     }
 
+    [Fact]
+    public void Only_a_transaction_that_writes_is_brief_with_the_first_key_of_an_interval()
+    {
+        var first = new RequestOp { RequestRange = new RangeRequest { Key = Text("a"), RangeEnd = Text("b"), Limit = 1 } };
+        Assert.True(TxnMessages.IsBrief(Then(Put("a"), first)));
+        Assert.False(TxnMessages.IsBrief(Then(first)));
+    }
+
     private static Compare NewCompare() => new() { Key = Text("k"), Version = 1 };
 
     private static void Refused(string message, TxnRequest request, int operationsMax = 128) =>

@@ -14,7 +14,9 @@ internal sealed class WatchFixture : IAsyncDisposable
 
     public WatchFixture(WatchSettings? settings = null, bool isRunning = true)
     {
-        Settings = settings ?? new WatchSettings();
+        settings ??= new WatchSettings();
+        // A hub that is not running routes changes to watchers only when the test advances it.
+        Settings = isRunning ? settings : settings with { DirectWatchersMax = 0 };
         var metrics = new NodeMetrics();
         var loader = new ResponseLoader(Values.Reader, new ResponseBudget(() => 1 << 30, TimeProvider.System, metrics), new Deliveries(TimeProvider.System, metrics));
         Hub = new WatchHub(() => Store.State, Settings, loader, HostServices.OfProcess, metrics, fault => Fault = fault);
