@@ -66,8 +66,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         var lease = (await new Cli(successor.Endpoints).RunAsync("lease", "grant", "600")).Split(' ')[1];
         string[] commands =
         [
-            "put profile/a 1", "get profile/a --as-of=0s", $"lease keep-alive --once {lease}",
-            "endpoint health",
+            "put profile/a 1", $"lease keep-alive --once {lease}", "endpoint health",
             "endpoint status --cluster", "defrag", "snapshot save FILE",
         ];
         foreach (var command in commands)
@@ -76,6 +75,9 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
             Assert.True(exitCode == 0, $"{command}: {error}");
         }
 
+        await Eventually.Holds(
+            async () => (await TryAsync("get profile/a --as-of=0s")).ExitCode == 0,
+            "the successor has recorded the time of a revision");
         using var watch = Open("watch", "profile/a", "--rev=1", "--one-line");
         using var holder = Open("lock", "profile/lock");
         using var leader = Open("elect", "profile/election", "me");
