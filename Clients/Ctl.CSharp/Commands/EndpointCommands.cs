@@ -172,6 +172,11 @@ internal sealed class EndpointHealthCommand(Flag<bool> cluster)
                 : string.Join("; ", status.Verdict?.Problems ?? status.Errors);
         }
         catch (KvException problem)
+            when (problem.Message.EndsWith("user name is empty", StringComparison.Ordinal))
+        {
+            error = await OpenHealthCheck.FindProblemAsync(member);
+        }
+        catch (KvException problem)
         {
             error = Reason(problem, member);
         }

@@ -9,6 +9,10 @@ internal static class Differences
         new("a setting has both a flag and a variable", "fails", "the flag takes precedence"),
         new("`HTTPS_PROXY` is set, and `NO_PROXY` does not apply", "uses only the proxy", "uses the proxy if a direct connection fails or takes over half a second"),
         new("the server cannot be reached", "waits, then prints `context deadline exceeded`", "names the cause immediately: no server, an unknown host, a port with or without TLS, or the certificate"),
+        new(
+            "`endpoint health` without a login, while authentication is on",
+            "reports every member as unhealthy",
+            "reports the result of each member's `/health`"),
         new("`put k v -w table`, and other formats that a command does not have", "makes the change or prints a part, then fails", "fails immediately"),
         new("`-w fields` with membership changes, `user get`, `user list`, `auth status`, `move-leader`", "not supported", "prints the fields"),
         new("`-w protobuf` with `lease`", "prints only the header of the response, or fails", "prints the response"),
