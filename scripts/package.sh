@@ -2,7 +2,7 @@
 # Creates packages in artifacts/packages: self-contained archives, .NET tools, the .NET client, the PowerShell
 # module and, optionally, container images. release.sh turns them into a release.
 # usage: package.sh [--image] [RID...]      RIDs as linux-x64 (default), linux-arm64, linux-musl-x64, win-x64, osx-arm64, osx-x64
-#   --image  create an x64 image for docker load, and with linux-arm64 a second one, based on Microsoft's .NET image (or KV_BASE_IMAGE)
+#   --image  create an x64 image for docker load, and with linux-arm64 a second one; see package-image.sh
 #   On Linux with gcc, this machine's RID gets the native kvnode, and so does linux-arm64 with KV_SYSROOT_ARM64. For the portable
 #   build, append -portable to the RID.
 set -euo pipefail
@@ -37,22 +37,50 @@ is_native() { # RID
   esac
 }
 
-build_native() ( # directory, RID, dotnet publish options...
+build_native() ( # directory, RID
   [ "$2" != linux-arm64 ] || export KV_SYSROOT=${KV_SYSROOT_ARM64:-${KV_SYSROOT:-}}
   scripts/build-native.sh "$@"
 )
 
+build_programs() { # directory, RID
+  rm -rf "$1"
+  if is_native "$2"; then
+    build_native "$1" "$2"
+  else
+    echo "building the portable kvnode for ${2%-portable}"
+    dotnet publish $project "${quiet[@]}" -r "${2%-portable}" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "$1"
+    scripts/dev/publish-kvctl.sh "$1" "${2%-portable}" --self-contained
+  fi
+}
+
+pack_image() { # directory with the programs, RID
+  local suffix=-arm64
+  [ "$2" != linux-x64 ] || suffix=
+  scripts/package-image.sh "$1" "$packages/kvnode-$version-image$suffix.tar" "$2"
+}
+
+image_rids=
+if [ $image = yes ]; then
+  # Get the tools before the long build.
+  { command -v skopeo && command -v umoci; } >/dev/null || scripts/dev/install.sh image
+  image_rids=linux-x64
+  if [[ ${rids[*]} == *linux-arm64* ]]; then image_rids+=' linux-arm64'; fi
+fi
+
+# An image whose RID also gets an archive is created below, from the same programs.
+for rid in $image_rids; do
+  [[ " ${rids[*]} " != *" $rid "* ]] || continue
+  build_programs artifacts/image "$rid"
+  pack_image artifacts/image "$rid"
+  rm -r artifacts/image
+done
+
 for rid in "${rids[@]}"; do
   name=kvnode-$version-$rid
-  rm -rf "artifacts/$name" "$packages/$name.dbg.gz"
-  if is_native "$rid"; then
-    build_native "artifacts/$name" "$rid"
-    gzip -nc Node.CSharp/bin/native/Release/*/"$rid"/native/kvnode.dbg >"$packages/$name.dbg.gz"
-  else
-    echo "building the portable kvnode for ${rid%-portable}"
-    dotnet publish $project "${quiet[@]}" -r "${rid%-portable}" --self-contained -p:UseCurrentRuntimeIdentifier=false -o "artifacts/$name"
-    scripts/dev/publish-kvctl.sh "artifacts/$name" "${rid%-portable}" --self-contained
-  fi
+  rm -f "$packages/$name.dbg.gz"
+  build_programs "artifacts/$name" "$rid"
+  if is_native "$rid"; then gzip -nc Node.CSharp/bin/native/Release/*/"$rid"/native/kvnode.dbg >"$packages/$name.dbg.gz"; fi
+  if [[ " $image_rids " == *" $rid "* ]]; then pack_image "artifacts/$name" "$rid"; fi
   cp deploy/kvnode.service scripts/install-service.sh scripts/install-service.ps1 "artifacts/$name/"
   # The manual, with the files that it links to.
   tar -cf - {README,CHANGELOG,ARCHITECTURE,CONTRIBUTING,scripts/README}.md docs deploy PSModule/Help/*.md | tar -xf - -C "artifacts/$name"
@@ -65,23 +93,6 @@ for rid in "${rids[@]}"; do
   fi
   rm -rf "artifacts/$name"
 done
-
-pack_image() { # RID, file name
-  local options=(-t:PublishContainer -p:ContainerArchiveOutputPath="$PWD/$packages/$2" ${KV_BASE_IMAGE:+-p:ContainerBaseImage="$KV_BASE_IMAGE"})
-  rm -rf artifacts/image
-  if is_native "$1"; then
-    build_native artifacts/image "$1" "${options[@]}"
-  else
-    scripts/dev/publish-kvctl.sh artifacts/image "$1"
-    dotnet publish $project "${quiet[@]}" "${options[@]}" -r "$1" -p:UseCurrentRuntimeIdentifier=false -o artifacts/image
-  fi
-  rm -r artifacts/image
-  echo "created $packages/$2"
-}
-if [ $image = yes ]; then
-  pack_image linux-x64 "kvnode-$version-image.tar"
-  if [[ ${rids[*]} == *linux-arm64* ]]; then pack_image linux-arm64 "kvnode-$version-image-arm64.tar"; fi
-fi
 
 pack_tool() { # package id, project, dotnet pack options...
   dotnet pack "${@:2}" "${quiet[@]}" -p:AsTool=true -o $packages

@@ -8,14 +8,16 @@
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
 #   previous    Kv 0.3.0, 0.4.0 and 0.5.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
-#   kubernetes  Helm, kubectl and the control plane, in artifacts/kubernetes; needs micromamba or conda
-#   release     a C compiler, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
+#   image       skopeo and umoci, which build container images; as root or with sudo
+#   kubernetes  Helm, Kubernetes, CoreDNS and containerd, in artifacts/kubernetes; needs micromamba or conda, and root or sudo
+#   old-chart   the chart and the self-contained kvnode of Kv 0.5.0, in artifacts/old-chart
+#   release     a C compiler, the tools for images, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 #   pwsh72      PowerShell 7.2 with .NET 6, in artifacts/pwsh72; needs only the .NET SDK
 #   pwsh74      PowerShell 7.4 with .NET 8, in artifacts/pwsh74; needs only the .NET SDK
 set -euo pipefail
-usage=$(sed -n '3,16s/^# //p' "$0")
+usage=$(sed -n '3,18s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -39,20 +41,15 @@ packages() { # names...
   echo "installed ${missing[*]}"
 }
 
-keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+. scripts/dev/debian.sh
 
-# Unpacks packages of a Debian release. A separate apt state leaves the machine's configuration unchanged.
+# Unpacks packages of a Debian release, without their dependencies.
 unpack() ( # directory, release, packages...
-  mirror=$(apt-get indextargets --format '$(SITE) $(ORIGIN)' 'Created-By: Packages' |
-    awk '!found && $2 == "Debian" && $1 !~ /security/ { print $1; found = 1 }')
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
-  mkdir -p "$work/lists/partial" "$work/cache/archives/partial" "$work/state" "$1"
-  echo "deb [signed-by=$keyring] ${mirror:-http://deb.debian.org/debian} $2 main" >"$work/sources.list"
-  apt=(apt-get -qq -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=/dev/null
-    -o Dir::State="$work/state" -o Dir::State::Lists="$work/lists" -o Dir::Cache="$work/cache"
-    -o Dir::State::status=/var/lib/dpkg/status -o APT::Sandbox::User=root)
-  (cd "$work" && "${apt[@]}" update && "${apt[@]}" download "${@:3}") || fail "cannot download $3 from Debian $2"
+  mkdir -p "$1"
+  echo "deb [signed-by=$keyring] $(debian_mirror Debian debian) $2 main" >"$work/sources.list"
+  { apt_in "$work" update && apt_in "$work" download "${@:3}"; } || fail "cannot download $3 from Debian $2"
   for package in "$work"/*.deb; do dpkg-deb -x "$package" "$1"; done
 )
 
@@ -127,13 +124,24 @@ install_conda() {
   from_conda_forge artifacts/conda seaweedfs=4 actionlint
 }
 
+install_image() {
+  packages debian-archive-keyring openssl skopeo umoci
+}
+
 install_kubernetes() {
-  ls artifacts/kubernetes/bin/{helm,kubectl,kube-apiserver} &>/dev/null ||
-    from_conda_forge artifacts/kubernetes kubernetes-helm=4 kubernetes-client=1.34 kubernetes-server=1.34
+  packages conntrack debian-archive-keyring iproute2 iptables libseccomp2 mount util-linux
+  if ! ls artifacts/kubernetes/bin/{coredns,helm,kubectl,kube-apiserver,kubelet} &>/dev/null; then
+    rm -rf artifacts/kubernetes
+    from_conda_forge artifacts/kubernetes coredns kubernetes-helm=4 kubernetes-{client,node,server}=1.34
+  fi
+  # Installing containerd's package would start it on this machine.
+  [ -x artifacts/kubernetes/debian/usr/bin/containerd ] ||
+    unpack artifacts/kubernetes/debian bookworm containerd runc containernetworking-plugins busybox-static
 }
 
 install_release() {
   install_compiler
+  install_image
   [ -x artifacts/release-tools/bin/helm ] || from_conda_forge artifacts/release-tools kubernetes-helm=4 sysroot_linux-64=2.28
 }
 
@@ -182,6 +190,19 @@ install_previous() {
     done
     rm -rf "$sources"
   done
+}
+
+# An image has no .NET, so it cannot run the builds of install_previous.
+install_old-chart() {
+  local folder=artifacts/old-chart sources
+  [ ! -e $folder/deploy ] || return 0
+  echo "building Kv 0.5.0, whose pods must be upgradable"
+  sources=$(mktemp -d)
+  git archive a9c44684 | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
+  dotnet publish "$sources/Node.CSharp" -c Release -o $folder/kvnode -v quiet --nologo --self-contained \
+    -p:PublishReadyToRun=false -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
+  mv "$sources/deploy" $folder
+  rm -rf "$sources"
 }
 
 install_compiler() {

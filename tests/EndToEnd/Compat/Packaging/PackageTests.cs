@@ -1,12 +1,11 @@
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Harness;
 using Xunit;
 
 namespace Compat;
 
-/// <summary>Tests the packages as users get them: the self-contained archive with its service, the .NET tool, the PowerShell
-/// module and the container image.</summary>
+/// <summary>Tests the packages as users get them: the self-contained archive with its service, the
+/// .NET tool and the PowerShell module.</summary>
 [Trait("Tier", "packages")]
 public sealed class PackageTests : IDisposable
 {
@@ -23,7 +22,6 @@ public sealed class PackageTests : IDisposable
         await InstalledServiceRuns(unpacked);
         await ToolRuns(Path.GetFileName(unpacked).Split('-')[1]);
         await ModuleRuns();
-        await ImageRuns(unpacked);
     }
 
     [Fact]
@@ -180,59 +178,10 @@ public sealed class PackageTests : IDisposable
             Directory.EnumerateFiles(home, "*", SearchOption.AllDirectories), file => file.Contains("/Kv/", StringComparison.Ordinal));
     }
 
-    /// <summary>Runs the image like a container engine: with its layers, user, directory, variables and entry point, and the
-    /// operator's flags.</summary>
-    private async Task ImageRuns(string unpacked)
-    {
-        var image = Path.Combine(_directory, "image");
-        var root = Path.Combine(_directory, "container");
-        Directory.CreateDirectory(image);
-        Directory.CreateDirectory(root);
-        await Command.RunAsync("tar", "-C", image, "-xf", Only("kvnode-*-image.tar"));
-        var manifest = Read(Blob(Read(Path.Combine(image, "index.json"))["manifests"]![0]!));
-        foreach (var layer in manifest["layers"]!.AsArray())
-        {
-            await Command.RunAsync("tar", "-C", root, "-xf", Blob(layer!));
-        }
-
-        Assert.True(File.Exists($"{root}/app/createdump"));
-        Assert.Equal(await BuildIdAsync($"{unpacked}/kvnode"), await BuildIdAsync($"{root}/app/kvnode"));
-
-        // Every container engine provides this device.
-        await Command.RunAsync("mknod", "-m", "666", Path.Combine(root, "dev/urandom"), "c", "1", "9");
-        var config = Read(Blob(manifest["config"]!))["config"]!;
-        var user = (string)config["User"]!;
-        Assert.Equal(["2379/tcp", "2380/tcp"], config["ExposedPorts"]!.AsObject().Select(port => port.Key).Order());
-        foreach (var data in new string?[] { null, "/home/app/data" })
-        {
-            var ports = Ports.Free(2);
-            var url = $"http://127.0.0.1:{ports[0]}";
-            string[] variables = data is null ? Texts("Env") : [.. Texts("Env"), $"ETCD_DATA_DIR={data}"];
-            using var node = ServerProcess.Start("/usr/bin/env",
-            [
-                "-i", .. variables, "/usr/bin/unshare", "--mount", "--root", root, "--wd", (string)config["WorkingDir"]!,
-                "--mount-proc", "--setgid", user, "--setuid", user, .. Texts("Entrypoint"),
-                "--listen-client-urls", $"http://0.0.0.0:{ports[0]}", "--advertise-client-urls", url,
-                "--listen-peer-urls", $"http://127.0.0.1:{ports[1]}",
-            ]);
-            await node.WhenReadyAsync();
-            await EtcdCtl.RunAsync(url, "put", "a", "1");
-            Assert.Equal("a\n1\n", await Command.RunAsync(
-                "/usr/bin/env", ["-i", .. variables, "/usr/bin/unshare", "--root", root, "etcdctl", .. EtcdCtl.Patience, $"--endpoints={url}", "get", "a"]));
-            node.Terminate();
-            Assert.Equal(0, await node.WhenExitedAsync());
-            Assert.True(Directory.Exists(root + (data ?? Path.Combine((string)config["WorkingDir"]!, "default.kv")) + "/member"));
-        }
-
-        string[] Texts(string key) => [.. config[key]!.AsArray().Select(text => (string)text!)];
-        string Blob(JsonNode descriptor) => Path.Combine(image, "blobs", ((string)descriptor["digest"]!).Replace(':', '/'));
-        static JsonNode Read(string path) => JsonNode.Parse(File.ReadAllText(path))!;
-    }
-
     private static Task<string> BuildIdAsync(string file) =>
         Command.RunAsync("sh", "-c", "LC_ALL=C readelf --notes \"$0\" | grep 'Build ID'", file);
 
-    private static string Only(string pattern) =>
+    internal static string Only(string pattern) =>
         Directory.Exists(Packages) && Directory.GetFiles(Packages, pattern) is [var one]
             ? one
             : throw new InvalidOperationException($"not one {pattern} in {Packages}: run tests/EndToEnd/Compat/Packaging/make-packages.sh");

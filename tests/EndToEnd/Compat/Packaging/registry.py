@@ -1,12 +1,11 @@
-# A container registry with a single base image of one layer, which is enough to build on. Its settings match those of Microsoft's
-# .NET images.
+# A container registry with a single image of one layer, for the test of KV_BASE_IMAGE.
 # usage: registry.py PORT LAYER.tar
 import gzip, hashlib, http.server, json, sys
 raw = open(sys.argv[2], "rb").read()
 layer = gzip.compress(raw, 1, mtime=0)
 digest = lambda data: "sha256:" + hashlib.sha256(data).hexdigest()
 config = json.dumps({"architecture": "amd64", "os": "linux", "history": [],
-    "config": {"Env": ["PATH=/usr/bin:/bin", "APP_UID=1654", "ASPNETCORE_HTTP_PORTS=8080", "DOTNET_RUNNING_IN_CONTAINER=true"]},
+    "config": {"Env": ["PATH=/usr/bin:/bin", "FROM_BASE=1"], "Cmd": ["/bin/bash"]},
     "rootfs": {"type": "layers", "diff_ids": [digest(raw)]}}).encode()
 T = "application/vnd.oci.image."
 manifest = json.dumps({"schemaVersion": 2, "mediaType": T + "manifest.v1+json",
@@ -22,4 +21,6 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_header("Docker-Content-Digest", digest(body)); self.end_headers()
         if self.command == "GET": self.wfile.write(body)
     def log_message(self, *a): print(self.path, file=sys.stderr)
-http.server.HTTPServer(("127.0.0.1", int(sys.argv[1])), Handler).serve_forever()
+server = http.server.ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Handler)
+print("listening", file=sys.stderr)
+server.serve_forever()
