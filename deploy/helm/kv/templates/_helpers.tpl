@@ -37,6 +37,16 @@ app.kubernetes.io/component: member
 {{- concat (list (include "kv.service" .) $name (print $name ".svc") (print $name ".svc." .Values.clusterDomain)) .Values.service.hosts | join "," }}
 {{- end }}
 
+{{/*
+Whether kvctl in a member's pod trusts the cluster key. It does not if the values give kvctl its own authority or endpoints, or
+if the client port has other certificates than those of the key.
+*/}}
+{{- define "kv.setsAuthority" -}}
+{{- $variables := `"name":"(ETCDCTL_(CACERT|ENDPOINTS|DISCOVERY_SRV)|ETCD_(CERT_FILE|TRUSTED_CA_FILE|CLIENT_CERT_FILE|AUTO_TLS))"` }}
+{{- $flags := `"--?(cert-file|trusted-ca-file|client-cert-file|auto-tls)[="]` }}
+{{- if not (or (regexMatch $variables (toJson .Values.extraEnv)) (regexMatch $flags (toJson .Values.extraArgs))) }}true{{ end }}
+{{- end }}
+
 {{- define "kv.pod" -}}
 # Kubernetes would add KV_... variables, which look like settings.
 enableServiceLinks: false

@@ -45,6 +45,11 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: HOSTS
               valueFrom: {configMapKeyRef: {name: {{ include "kv.name" . }}-members, key: hosts}}
+            {{- if include "kv.setsAuthority" . }}
+            # For kubectl exec. kvctl reads only the certificates in the key, and its default endpoint is this member.
+            - name: ETCDCTL_CACERT
+              value: /etc/kv/kv.key
+            {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}
