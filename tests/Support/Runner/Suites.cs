@@ -33,6 +33,7 @@ internal sealed record Job(string Name, params string[] Command)
 /// <summary>The table of all suites.</summary>
 internal sealed class Suites(IReadOnlyList<Tier> chosen)
 {
+    private const string Chart = "tests/EndToEnd/Torture/Chart";
     private const string Remoting = "tests/EndToEnd/Remoting";
     private const string Wine = "tests/EndToEnd/Windows/Wine";
 
@@ -52,6 +53,9 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private static Dictionary<string, string> NativeNode =>
         new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") };
 
+    /// <summary>Whether KVNODE names a build, which the tier chart then uses.</summary>
+    private static bool HasGivenNode => Environment.GetEnvironmentVariable("KVNODE") is { Length: > 0 };
+
     /// <summary>Tiers that need only the SDK compile nothing to native code.</summary>
     private string[] BuildPrograms =>
         OperatingSystem.IsWindows() ? [.. Pwsh, "scripts/build.ps1"]
@@ -68,7 +72,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         // All builds of the programs share intermediate files.
         ("product", Computing, new("programs", BuildPrograms)),
         ("packages", Computing, new("release", "tests/EndToEnd/Compat/Packaging/make-packages.sh") { Queue = "programs" }),
-        ("native chart", Computing, new("native-programs", "scripts/build-native.sh") { Queue = "programs" }),
+        ("native-build", Computing, new("native-programs", "scripts/build-native.sh") { Queue = "programs" }),
+        ("chart", Computing, new("images", $"{Chart}/make-images.sh") { Queue = "programs" }),
         ("windows", Computing, new("windows-programs", $"{Wine}/build.sh") { Queue = "programs" }),
         ("mutants", Computing, new("planted-bugs", "tests/Simulation/Mutants/build.sh")),
         ("mutants", Computing, Mutants("Node.Simulation")),
@@ -116,11 +121,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         // These mostly wait for leases, so several classes run side by side.
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
-        ("chart", Alone, Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")) with
-        {
-            IsRoot = true,
-            Variables = NativeNode,
-        }),
+        ("chart", Alone, InPods(Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")))),
     ];
 
     public IEnumerable<Job> In(Phase phase)
@@ -152,6 +153,13 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
     private static Job UnderWine(string folder, params string[] more) =>
         new($"{Path.GetFileName(folder)}-wine", [$"{Wine}/run.sh", Job.ReportFile, $"tests/{folder}", .. more]) { IsRoot = true };
 
+    private static Job InPods(Job job) => job with
+    {
+        Command = [$"{Chart}/run.sh", .. job.Command],
+        IsRoot = true,
+        Variables = HasGivenNode ? [] : NativeNode,
+    };
+
     private static Job OnMachines(string name, params string[] specs)
     {
         var files = specs.Select(spec => $"{Remoting}/{spec}.Tests.ps1");
@@ -182,6 +190,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         "product" => chosen.Any(tier => tier.Name != "mutants"),
         "solution" => chosen.Any(tier => tier.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
+        "native-build" => Has("native") || (Has("chart") && !HasGivenNode),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),
         _ => chosen.Any(tier => tier.Name == name),
     };

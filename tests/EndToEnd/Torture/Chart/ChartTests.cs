@@ -1,13 +1,12 @@
 using Harness;
 using Kv.Client;
 using Xunit;
-using Xunit.Abstractions;
 
 namespace Torture.Chart;
 
 [Trait("Tier", "chart")]
 [Collection(nameof(TestHosts))]
-public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output) : IClassFixture<ControlPlane>
+public sealed class ChartTests(ControlPlane kubernetes) : IClassFixture<ControlPlane>
 {
     private const string Chart = "./deploy/helm/kv --set image=kvnode,secret=kv";
 
@@ -35,9 +34,9 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
         """)]
     public async Task Helm_and_the_api_server_accept_the_chart(string values)
     {
-        await File.WriteAllTextAsync($"{kubernetes.Home}/valid.yaml", values);
+        await File.WriteAllTextAsync($"{kubernetes.Prod.Home}/valid.yaml", values);
 
-        var created = await kubernetes.RunAsync($"""
+        var created = await kubernetes.Prod.RunAsync($"""
             helm lint --strict --quiet {Chart} -f valid.yaml >&2
             helm template valid {Chart} -f valid.yaml | kubectl create --dry-run=server --validate=strict --warnings-as-errors -o name -f - | cut -d/ -f1 | sort | xargs
             """);
@@ -59,16 +58,31 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
     [InlineData("kv.prod", "init=true", "part of host names")]
     public async Task Wrong_values_are_rejected(string release, string values, string error)
     {
-        var result = await kubernetes.TryAsync($"helm template {release} {Chart} --set {values}");
+        var result = await kubernetes.Prod.TryAsync($"helm template {release} {Chart} --set {values}");
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(error, result.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("extraArgs={--log-level=debug}", "/etc/kv/kv.key")]
+    [InlineData("extraArgs={--peer-cert-file=/tls/peer.crt}", "/etc/kv/kv.key")]
+    [InlineData("extraEnv[0].name=ETCDCTL_USER,extraEnv[0].value=anna", "/etc/kv/kv.key")]
+    [InlineData("extraEnv[0].name=ETCDCTL_CACERT,extraEnv[0].value=/tls/ca.crt", "/tls/ca.crt")]
+    [InlineData("extraEnv[0].name=ETCDCTL_ENDPOINTS,extraEnv[0].value=other:2379", "")]
+    [InlineData("extraEnv[0].name=ETCD_CERT_FILE,extraEnv[0].value=/tls/tls.crt", "")]
+    [InlineData("extraArgs={--cert-file=/tls/tls.crt}", "")]
+    [InlineData("extraArgs={--auto-tls}", "")]
+    public async Task Kvctl_trusts_the_cluster_key_unless_the_values_choose_other_certificates_or_endpoints(
+        string values, string authority) => Assert.Equal(authority, await kubernetes.Prod.RunAsync($$"""
+            helm template kv {{Chart}} --set '{{values}}' --show-only templates/members.yaml |
+              kubectl create --dry-run=server -f - -o 'jsonpath={..env[?(@.name=="ETCDCTL_CACERT")].value}'
+            """));
+
     [Fact]
     public async Task A_subchart_leaves_the_release_name_to_its_parent_unless_it_may_already_have_it() => Assert.Equal(
         "shop-kv shop-members\nstore store-members\nshop shop-members\nshop shop-members\n",
-        await kubernetes.RunAsync("""
+        await kubernetes.Prod.RunAsync("""
             mkdir -p shop/charts && cp -rL deploy/helm/kv shop/charts
             printf 'apiVersion: v2\nname: shop\nversion: 1.0.0\n' >shop/Chart.yaml
             services() { helm template shop ./shop --dry-run=server --take-ownership --set kv.image=kvnode,kv.secret=kv "$@" | kubectl create --dry-run=client -o name -f - | sed -n 's|^service/||p' | sort | xargs; }
@@ -82,20 +96,22 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
 
     [Fact]
     public async Task The_chart_has_the_version_of_the_programs() => Assert.Contains(
-        $"\nversion: {typeof(ChartTests).Assembly.GetName().Version!.ToString(3)}\n", await kubernetes.RunAsync("helm show chart ./deploy/helm/kv"), StringComparison.Ordinal);
+        $"\nversion: {typeof(ChartTests).Assembly.GetName().Version!.ToString(3)}\n",
+        await kubernetes.Prod.RunAsync("helm show chart ./deploy/helm/kv"));
 
     [Fact]
     public async Task All_clients_log_in_with_the_token_of_the_right_service_account()
     {
         using var cluster = new IdentityCluster();
-        var issuer = await kubernetes.RunAsync($$"""
+        var issuer = await kubernetes.Prod.RunAsync($$"""
             cd {{cluster.Folder}}
             for account in shop other; do kubectl create serviceaccount $account >&2; kubectl create token $account --audience kv-production >$account; done
             kubectl create token shop >token
             kubectl config view -o jsonpath={..server}
             """);
         cluster.Write("identities.yaml", File.ReadAllText($"{DocsPage.Repository}/docs/identities.md").Split("```yaml\n")[1].Split("```")[0]
-            .Replace("https://kubernetes.default.svc.cluster.local", issuer).Replace("ca.crt", $"{kubernetes.Home}/kubernetes.pem"));
+            .Replace("https://kubernetes.default.svc.cluster.local", issuer)
+            .Replace("ca.crt", kubernetes.AuthorityFile));
         await cluster.StartAsync();
 
         foreach (var (file, refusal) in new[] { ("shop", null), ("other", "sub is \"system:serviceaccount:prod:other\""), ("token", $"aud is \"{issuer}\"") })
@@ -110,25 +126,6 @@ public sealed class ChartTests(ControlPlane kubernetes, ITestOutputHelper output
                 [(await Record.ExceptionAsync(() => library.PutAsync("app/library", "x")))?.Message ?? "OK", kvctl.Output + kvctl.Error, module],
                 result => Assert.Contains(refusal is null ? "OK" : "authentication failed", result));
             await cluster.Nodes[0].Process!.WhenLoggedAsync(refusal ?? "loaded the keys");
-        }
-    }
-
-    [Fact]
-    public async Task A_cluster_keeps_its_data_through_the_documented_operations()
-    {
-        using var hosts = await TestHosts.MakeAsync(Kubelet.Addresses);
-        using var kubelet = new Kubelet(kubernetes, hosts);
-        using var scenario = new Scenario(kubernetes, kubelet, output);
-        using var end = new CancellationTokenSource();
-        var pods = Task.Run(() => kubelet.RunAsync(end.Token));
-        try
-        {
-            await await Task.WhenAny(pods, Task.Run(scenario.RunAsync));
-        }
-        finally
-        {
-            await end.CancelAsync();
-            await pods;
         }
     }
 }

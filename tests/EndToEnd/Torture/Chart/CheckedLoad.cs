@@ -30,14 +30,21 @@ internal static class CheckedLoad
         var context = new WorkloadContext(history, endpoints);
         var violations = new List<Violation>();
         using var load = new Load(context, new Random(1), Size);
+        using var writing = new CancellationTokenSource();
+        var writers = Task.WhenAll(
+            endpoints.Select(member => NewKeyWriter.RunAsync(context.NewCaller(), member, writing.Token)));
         try
         {
             await operation();
+            await writing.CancelAsync();
+            await writers;
             await load.EndWorkAsync();
             await new RecoveryCheck(context, new Caller(context, 0), violations).RunAsync(load.Followers);
         }
         finally
         {
+            await writing.CancelAsync();
+            await writers;
             await load.EndWorkAsync();
             await load.EndWatchesAsync();
         }
@@ -46,7 +53,11 @@ internal static class CheckedLoad
         violations.AddRange(report.Violations);
         Assert.True(violations.Count == 0, string.Join('\n', violations));
         Assert.Empty(report.Undecided);
-        Assert.Contains(Assert.Single(initial.Rows), (await ReadAllAsync(client)).Rows);
+        var rows = (await ReadAllAsync(client)).Rows;
+        Assert.Contains(Assert.Single(initial.Rows), rows);
+        var acknowledged = (await writers).SelectMany(keys => keys).ToList();
+        Assert.NotEmpty(acknowledged);
+        Assert.Empty(acknowledged.Except(rows.Select(row => row.Key)));
         return history;
     }
 

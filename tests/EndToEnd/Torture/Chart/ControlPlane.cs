@@ -1,99 +1,113 @@
 using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json.Nodes;
 using Harness;
 using Xunit;
 
 namespace Torture.Chart;
 
-/// <summary>A real kube-apiserver, which stores its data in a kvnode, and the controllers that create pods.</summary>
+/// <summary>A real kube-apiserver, which stores its data in a kvnode, and its controllers.</summary>
 public sealed class ControlPlane : IAsyncLifetime, IDisposable
 {
-    private readonly Stack<ServerProcess> _started = new();
-    private HttpClient _api = null!;
+    private const string Controllers = "statefulset,job,disruption,garbagecollector,namespace,endpointslice,"
+        + "persistentvolume-binder,pvc-protection,pv-protection";
 
-    /// <summary>The working directory of commands. It has a link to the repository's deploy folder.</summary>
-    public string Home { get; } = Directory.CreateTempSubdirectory("kv-chart-").FullName;
+    private readonly Stack<ServerProcess> _started = new();
+
+    public string Folder { get; } = Directory.CreateTempSubdirectory("kv-chart-").FullName;
+
+    /// <summary>The administrator's login, which all parts of Kubernetes also use.</summary>
+    public string KubeConfig => $"{Folder}/kubeconfig";
+
+    public string AuthorityFile => $"{Folder}/kubernetes.pem";
+
+    internal HttpClient Api { get; private set; } = null!;
+
+    /// <summary>The namespace prod.</summary>
+    internal Workspace Prod { get; private set; } = null!;
 
     public async Task InitializeAsync()
     {
-        var (ports, token) = (Ports.Free(3), RandomNumberGenerator.GetHexString(32));
-        var (server, store) = ($"https://127.0.0.1:{ports[0]}", $"http://127.0.0.1:{ports[1]}");
-        using var authority = new TestCertificates(Home, "kubernetes");
+        var ports = Ports.Free(3);
+        var token = RandomNumberGenerator.GetHexString(32);
+        var server = $"https://127.0.0.1:{ports[0]}";
+        var store = $"http://127.0.0.1:{ports[1]}";
+        using var authority = new TestCertificates(Folder, "kubernetes");
         var serving = authority.IssueNode("apiserver");
-        Directory.CreateSymbolicLink($"{Home}/deploy", $"{DocsPage.Repository}/deploy");
-        await File.WriteAllTextAsync($"{Home}/tokens", $"{token},admin,admin,system:masters\n");
-        await File.WriteAllTextAsync($"{Home}/kubeconfig", $$$"""
+        await File.WriteAllTextAsync($"{Folder}/tokens", $"{token},admin,admin,system:masters\n");
+        await File.WriteAllTextAsync(KubeConfig, $$$"""
             apiVersion: v1
             kind: Config
-            clusters: [{name: test, cluster: {server: "{{{server}}}", certificate-authority: "{{{authority.AuthorityFile}}}"}}]
+            clusters:
+              - name: test
+                cluster: {server: "{{{server}}}", certificate-authority: "{{{AuthorityFile}}}"}
             users: [{name: test, user: {token: "{{{token}}}"}}]
-            contexts: [{name: test, context: {cluster: test, user: test, namespace: prod}}]
+            contexts: [{name: test, context: {cluster: test, user: test}}]
             current-context: test
             """);
         await Start(
-            Tools.KvNode, $"--data-dir={Home}/store", $"--listen-client-urls={store}", $"--advertise-client-urls={store}",
+            Tools.KvNode,
+            $"--data-dir={Folder}/store",
+            $"--listen-client-urls={store}",
+            $"--advertise-client-urls={store}",
             $"--listen-peer-urls=http://127.0.0.1:{ports[2]}").WhenReadyAsync();
         var apiServer = Start(
-            $"{Tools.Kubernetes}/kube-apiserver", $"--etcd-servers={store}", "--bind-address=127.0.0.1", $"--secure-port={ports[0]}",
-            "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24",
-            $"--tls-cert-file={serving.Certificate}", $"--tls-private-key-file={serving.Key}", $"--token-auth-file={Home}/tokens",
-            $"--service-account-issuer={server}", $"--service-account-key-file={serving.Certificate}", $"--service-account-signing-key-file={serving.Key}",
-            "--disable-admission-plugins=ServiceAccount,StorageObjectInUseProtection");
+            $"{Tools.Kubernetes}/kube-apiserver",
+            $"--etcd-servers={store}",
+            "--bind-address=127.0.0.1",
+            $"--secure-port={ports[0]}",
+            "--advertise-address=127.0.0.1",
+            "--endpoint-reconciler-type=none",
+            "--service-cluster-ip-range=10.96.0.0/24",
+            "--kubelet-preferred-address-types=InternalIP",
+            $"--tls-cert-file={serving.Certificate}",
+            $"--tls-private-key-file={serving.Key}",
+            $"--token-auth-file={Folder}/tokens",
+            $"--service-account-issuer={server}",
+            $"--service-account-key-file={serving.Certificate}",
+            $"--service-account-signing-key-file={serving.Key}",
+            // The controllers that these plugins rely on do not run.
+            "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition");
 
-        _api = new HttpClient(TestCertificates.Trusting(authority.AuthorityFile))
+        Api = new HttpClient(TestCertificates.Trusting(AuthorityFile))
         {
-            BaseAddress = new Uri($"{server}/api/v1/namespaces/prod/"),
+            BaseAddress = new Uri(server),
             DefaultRequestHeaders = { Authorization = new("Bearer", token) },
         };
-        await Eventually.Holds(
-            () => apiServer.HasExited ? throw new InvalidOperationException(apiServer.Log) : Probe.SucceedsAsync(_api, "/readyz"), "kube-apiserver is ready");
+        await WaitAsync(() => Probe.SucceedsAsync(Api, "/readyz"), "kube-apiserver is ready");
         Start(
-            $"{Tools.Kubernetes}/kube-controller-manager", $"--kubeconfig={Home}/kubeconfig", "--secure-port=0", "--leader-elect=false",
-            "--controllers=statefulset,job,disruption,garbagecollector");
-        await RunAsync("kubectl create namespace prod && kubectl label namespace prod pod-security.kubernetes.io/{enforce,warn}=restricted");
+            $"{Tools.Kubernetes}/kube-controller-manager",
+            $"--kubeconfig={KubeConfig}",
+            "--secure-port=0",
+            "--leader-elect=false",
+            $"--flex-volume-plugin-dir={Folder}/plugins",
+            $"--controllers={Controllers}");
+        Prod = await Workspace.CreateAsync(this, "prod");
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
 
     public void Dispose()
     {
-        _api?.Dispose();
+        Api?.Dispose();
         while (_started.TryPop(out var started))
         {
             started.Dispose();
         }
 
-        Directory.Delete(Home, recursive: true);
+        Directory.Delete(Folder, recursive: true);
     }
 
-    /// <summary>Runs shell commands. The environment is empty, so that no variable can select another cluster.</summary>
-    internal Task<CommandResult> TryAsync(string commands) => Command.TryAsync(
-        "/usr/bin/env", "-i", "-C", Home, $"HOME={Home}", $"KUBECONFIG={Home}/kubeconfig", $"DOTNET_ROOT={Pod.DotnetRoot}",
-        $"PATH={Tools.Kubernetes}:{Path.GetDirectoryName(Tools.KvNode)}:/usr/bin:/bin", "timeout", "5m", "bash", "-euo", "pipefail", "-c", commands);
-
-    internal async Task<string> RunAsync(string commands)
-    {
-        var result = await TryAsync(commands);
-        Assert.True(result.ExitCode == 0, $"{result.Error}{result.Output}exit code {result.ExitCode} of: {commands}");
-        return result.Output;
-    }
-
-    internal async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await _api.GetStringAsync(path))!;
-
-    internal async Task<JsonNode[]> ListAsync(string kind) => [.. (await GetAsync(kind))["items"]!.AsArray()!];
-
-    internal async Task PatchAsync(string path, string patch)
-    {
-        using var content = new StringContent(patch, Encoding.UTF8, "application/merge-patch+json");
-        using var response = await _api.PatchAsync(path, content);
-        response.EnsureSuccessStatusCode();
-    }
-
-    private ServerProcess Start(string program, params string[] arguments)
+    /// <summary>Starts a program that runs as long as the control plane.</summary>
+    internal ServerProcess Start(string program, params string[] arguments)
     {
         var process = ServerProcess.Start(program, arguments);
         _started.Push(process);
         return process;
     }
+
+    /// <summary>Waits for a condition, but fails with the log of a started program that has exited.</summary>
+    internal Task WaitAsync(Func<Task<bool>> condition, string what) => Eventually.Holds(
+        () => _started.FirstOrDefault(process => process.HasExited) is { } exited
+            ? throw new InvalidOperationException(exited.Log)
+            : condition(),
+        what);
 }

@@ -6,11 +6,11 @@ using Harness;
 namespace Torture.Chart;
 
 /// <summary>Clients that use the service's name, but reach a chosen pod. Each connection reads the current certificates.</summary>
-internal sealed class ServiceClients(string directory, Kubelet kubelet)
+internal sealed class ServiceClients(Workspace shell, PodMonitor pods)
 {
-    private const string Service = "https://kv.prod.svc:2379";
-
     public TimeSpan ClockOffset { get; set; }
+
+    private string Service => $"https://kv.{shell.Name}.svc:2379";
 
     /// <param name="pod">The pod's name.</param>
     /// <param name="user">The name of a client certificate, or null for none.</param>
@@ -25,18 +25,22 @@ internal sealed class ServiceClients(string directory, Kubelet kubelet)
         SslOptions =
         {
             AllowTlsResume = false,
-            LocalCertificateSelectionCallback = user is null ? null : (_, _, _, _, _) => X509Certificate2.CreateFromPemFile($"{directory}/{user}.crt", $"{directory}/{user}.key"),
+            LocalCertificateSelectionCallback = user is null ? null : (_, _, _, _, _) => ReadCertificate(user),
             RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
                 errors == SslPolicyErrors.RemoteCertificateChainErrors && IsTrusted((X509Certificate2)certificate!),
         },
     };
+
+    private X509Certificate2 ReadCertificate(string user) =>
+        X509Certificate2.CreateFromPemFile($"{shell.Home}/{user}.crt", $"{shell.Home}/{user}.key");
 
     private async ValueTask<Stream> ConnectAsync(string pod, int port, CancellationToken token)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(kubelet.Find(pod)?.Address ?? throw new SocketException((int)SocketError.ConnectionRefused), port, token);
+            var found = pods.Find(pod) ?? throw new SocketException((int)SocketError.ConnectionRefused);
+            await socket.ConnectAsync(found.Address, port, token);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch
@@ -52,7 +56,7 @@ internal sealed class ServiceClients(string directory, Kubelet kubelet)
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.VerificationTime = DateTime.Now + ClockOffset;
-        chain.ChainPolicy.CustomTrustStore.ImportFromPemFile($"{directory}/ca.crt");
+        chain.ChainPolicy.CustomTrustStore.ImportFromPemFile($"{shell.Home}/ca.crt");
         return chain.Build(certificate);
     }
 }
