@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds all files of a release in artifacts/release, and publishes nothing. Needs Debian or Ubuntu on x64, Microsoft's build of
-# the SDK, and micromamba or conda. KV_BASE_IMAGE replaces Microsoft's .NET image.
+# the SDK, and micromamba or conda. KV_BASE_IMAGE replaces the image's Debian base.
 # usage: release.sh [--tag TAG] [RID...]     (default: all systems)
 #   --tag  fail unless TAG is this version, with a leading v, and CHANGELOG.md has its notes
 set -euo pipefail
