@@ -212,7 +212,6 @@ internal sealed class NodeParts : IAsyncDisposable
         // An empty builder ignores appsettings files and ASPNETCORE_ variables, so only the node's own options apply.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore();
-        builder.Services.AddRoutingCore();
         builder.Services.ConfigureListenSockets(options, isInternal);
         builder.Services.AddSingleton<IHostLifetime, NullHostLifetime>();
         builder.Services.AddSingleton(loggers);

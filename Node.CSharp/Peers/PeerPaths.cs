@@ -13,7 +13,7 @@ internal static class PeerPaths
     public const string UrgentStream = "/raft/urgent";
 
     /// <summary>GET: a stream of messages for an etcd member. The path contains the kind of stream and the reader's id.</summary>
-    public const string EtcdStreamRoute = Stream + "/{kind}/{reader}";
+    public const string EtcdStreamRoute = Stream + "/*/*";
 
     /// <summary>POST: one message from an etcd member.</summary>
     public const string EtcdMessage = "/raft";

@@ -37,7 +37,7 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
         }
 
         var kind = Enum.GetValues<EtcdStreamKind>()
-            .Where(kind => PeerPaths.NameOf(kind) == http.Request.RouteValues["kind"] as string)
+            .Where(kind => PeerPaths.NameOf(kind) == PeerRoutes.Segment(http, ^2))
             .Cast<EtcdStreamKind?>().FirstOrDefault();
         if (kind is null)
         {
@@ -164,7 +164,8 @@ internal sealed class EtcdEndpoints(PeerServerContext context, PeerGate gate, Ca
             return;
         }
 
-        if (!ulong.TryParse(http.Request.RouteValues["id"] as string, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+        var text = PeerRoutes.Segment(http, ^1);
+        if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
         {
             await gate.RefuseAsync(http, StatusCodes.Status404NotFound, "invalid member ID");
             return;
