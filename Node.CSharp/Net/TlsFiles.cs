@@ -62,7 +62,11 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
                     "client-cert-file", options.ClientCertFile, "client-key-file", options.ClientKeyFile,
                     authorities)
                 : server;
-            return new TlsMaterial(server, client, authorities, ReadRevocations()) { Issuers = _issuers, Key = ReadClusterKey() };
+            return new TlsMaterial(server, client, authorities, ReadRevocations())
+            {
+                Issuers = _issuers,
+                Key = ReadClusterKey(),
+            };
         }
 
         private ClusterKey? ReadClusterKey()

@@ -175,11 +175,13 @@ internal sealed class RpcCatalog(
         gate, new(AuthName, "RoleRevokePermission", AccessRule.Root, "/v3/auth/role/revoke"), auth.RoleRevokePermissionAsync);
 
     public UnaryRpc<LockRequest, LockResponse> Lock { get; } = new(
-        gate, new(LockName, "Lock", AccessRule.Content, "/v3/lock/lock"), OwnClientErrors.Of<LockRequest, LockResponse>(locks.LockAsync),
+        gate, new(LockName, "Lock", AccessRule.Content, "/v3/lock/lock"),
+        OwnClientErrors.Of<LockRequest, LockResponse>(locks.LockAsync),
         isBrief: static _ => true);
 
     public UnaryRpc<UnlockRequest, UnlockResponse> Unlock { get; } = new(
-        gate, new(LockName, "Unlock", AccessRule.Content, "/v3/lock/unlock"), OwnClientErrors.Of<UnlockRequest, UnlockResponse>(locks.UnlockAsync),
+        gate, new(LockName, "Unlock", AccessRule.Content, "/v3/lock/unlock"),
+        OwnClientErrors.Of<UnlockRequest, UnlockResponse>(locks.UnlockAsync),
         isBrief: static _ => true);
 
     public UnaryRpc<CampaignRequest, CampaignResponse> Campaign { get; } = new(

@@ -152,7 +152,8 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
         return await RangeAsync(state, range, caller, started, token);
     }
 
-    private ValueTask<RangeResponse> RangeAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token) =>
+    private ValueTask<RangeResponse> RangeAsync(
+        StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token) =>
         DeferredWork.IsOpen && !Effort.IsBrief(state, range)
             ? RangeOnPoolAsync(state, range, caller, started, token)
             : RangeNowAsync(state, range, caller, started, token);
@@ -168,7 +169,8 @@ internal sealed class KvCalls(ReplicatedStore store, NodeContext node, ResponseH
         return await response;
     }
 
-    private ValueTask<RangeResponse> RangeNowAsync(StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
+    private ValueTask<RangeResponse> RangeNowAsync(
+        StoreState state, Mvcc.RangeRequest range, Caller caller, long started, CallToken token)
     {
         RangeReply? reply = null;
         try

@@ -39,9 +39,10 @@ internal static class KvMessages
         };
     }
 
-    /// <summary>True if the read is brief in a store with few keys. <see cref="Core.Apply.Effort"/> decides that
-    /// for a given state.</summary>
-    public static bool MayBeBrief(Protos.RangeRequest request) => request.RangeEnd.IsEmpty || request.Limit == 1;
+    /// <summary>True if the read is brief in a store with few keys. <see cref="Core.Apply.Effort"/> decides
+    /// that for a given state.</summary>
+    public static bool MayBeBrief(Protos.RangeRequest request) =>
+        request.RangeEnd.IsEmpty || request.Limit == 1;
 
     /// <summary>Checks that a range can be streamed: only in the order of its keys, and without filters by revision.</summary>
     public static void RequireStreamable(Mvcc.RangeRequest range)

@@ -53,8 +53,9 @@ internal static class TxnMessages
     /// <summary>True if all ranges of a read-only transaction accept local data.</summary>
     public static bool IsSerializable(Protos.TxnRequest request) => AllSerializable(request.Success) && AllSerializable(request.Failure);
 
-    /// <summary>True if the transaction has only a few operations on single keys. One that writes may also read the first key of
-    /// an interval, as a lock does, because the applier chooses the thread for that.</summary>
+    /// <summary>True if the transaction has only a few operations on single keys. One that writes may also
+    /// read the first key of an interval, as a lock does, because the applier chooses the thread for
+    /// that.</summary>
     public static bool IsBrief(Protos.TxnRequest request)
     {
         const int operationsMax = 16;
@@ -238,7 +239,8 @@ internal static class TxnMessages
             var isBrief = operation.RequestCase switch
             {
                 RequestOp.RequestOneofCase.RequestPut => true,
-                RequestOp.RequestOneofCase.RequestRange when isProposed => KvMessages.MayBeBrief(operation.RequestRange),
+                RequestOp.RequestOneofCase.RequestRange when isProposed =>
+                    KvMessages.MayBeBrief(operation.RequestRange),
                 RequestOp.RequestOneofCase.RequestRange => operation.RequestRange.RangeEnd.IsEmpty,
                 RequestOp.RequestOneofCase.RequestDeleteRange => operation.RequestDeleteRange.RangeEnd.IsEmpty,
                 _ => false,

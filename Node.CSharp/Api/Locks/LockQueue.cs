@@ -142,7 +142,8 @@ internal sealed class LockQueue(ReplicatedStore store, WatchHub hub, IHostApplic
     {
         if (DeferredWork.IsOpen)
         {
-            // Leave the thread that reads the sockets: the hub holds its lock for long while it routes a large revision.
+            // Leave the thread that reads the sockets: the hub holds its lock for long while it routes a
+            // large revision.
             await Task.Yield();
         }
 

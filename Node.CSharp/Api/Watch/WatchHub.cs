@@ -83,8 +83,8 @@ internal sealed class WatchHub : IAsyncDisposable
     /// <summary>Starts the loop that routes published states. Disposal ends it.</summary>
     public void Start() => _running = _host.Threads.Run(RunAsync);
 
-    /// <summary>Queues a new state, and routes it only if that is quick. States must be published in the order in which they were
-    /// applied.</summary>
+    /// <summary>Queues a new state, and routes it only if that is quick. States must be published in the
+    /// order in which they were applied.</summary>
     public void Publish(StoreState state)
     {
         if (_isStopping)
@@ -223,7 +223,8 @@ internal sealed class WatchHub : IAsyncDisposable
         await _running;
     }
 
-    /// <summary>Routes directly if there are no watchers, or few watchers and few changes, to avoid waking a thread.</summary>
+    /// <summary>Routes directly if there are no watchers, or few watchers and few changes, to avoid waking a
+    /// thread.</summary>
     private bool TryAdvanceDirectly(StoreState state)
     {
         if (!_gate.TryEnter())
@@ -233,7 +234,8 @@ internal sealed class WatchHub : IAsyncDisposable
 
         try
         {
-            if (_synced.Count > 0 && (_synced.Count > _directWatchersMax || Effort.ChangesAfter(state, _routed) > DirectChangesMax))
+            if (_synced.Count > _directWatchersMax
+                || (_synced.Count > 0 && Effort.ChangesAfter(state, _routed) > DirectChangesMax))
             {
                 return false;
             }

@@ -163,7 +163,8 @@ internal sealed class Applier(NodeContext node, StoreState initial, Mailbox mail
         return bytes;
     }
 
-    // Only brief commands run on the Raft loop's thread. Those whose cost grows with the state would block the loop.
+    // Only brief commands run on the Raft loop's thread. Those whose cost grows with the state would block
+    // the loop.
     private bool AreSoonApplied(Entry[] entries)
     {
         if (entries.Length > WorkSignal.FewEntries)

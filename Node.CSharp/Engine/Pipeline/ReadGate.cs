@@ -30,8 +30,9 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
     public long Slow => Volatile.Read(ref _slow);
 
     /// <summary>Joins the next round.</summary>
-    /// <param name="resumesInline">True if the reader has little to do. The first reader of a round then continues as
-    /// <see cref="DeferredWork"/> of the thread that ends the round. The others share the thread pool.</param>
+    /// <param name="resumesInline">True if the reader has little to do. The first reader of a round then
+    /// continues as <see cref="DeferredWork"/> of the thread that ends the round. The others share the thread
+    /// pool.</param>
     public Task<StoreState> JoinAsync(bool resumesInline = false)
     {
         var round = _collecting;
@@ -153,7 +154,8 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
         }
     }
 
-    /// <summary>Asks the Raft loop to start a round. Returns true for the first reader of the round.</summary>
+    /// <summary>Asks the Raft loop to start a round. Returns true for the first reader of the
+    /// round.</summary>
     private bool Want(Round round, bool resumesInline)
     {
         var isFirst = round.MarkWanted(_clock.GetTimestamp(), resumesInline);
@@ -198,7 +200,8 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
 
         public Task<StoreState> Task => _done.Task;
 
-        /// <summary>Ends like <see cref="Task"/>, but as deferred work, which also runs its continuation.</summary>
+        /// <summary>Ends like <see cref="Task"/>, but as deferred work, which also runs its
+        /// continuation.</summary>
         public Task<StoreState> InlineTask => _inline.Task;
 
         /// <summary>Completes with true when the quorum has responded, or with false if the round has failed.</summary>
@@ -239,6 +242,8 @@ internal sealed class ReadGate(Mailbox mailbox, HostServices host, TimeSpan time
             EndInlineTask();
         }
 
-        private void EndInlineTask() => DeferredWork.Run(static round => ((Round)round!)._inline.TrySetFromTask(((Round)round).Task), this);
+        private void EndInlineTask() =>
+            DeferredWork.Run(
+                static round => ((Round)round!)._inline.TrySetFromTask(((Round)round).Task), this);
     }
 }

@@ -8,7 +8,8 @@ namespace Bench;
 
 /// <summary>Runs the work of a row on kvnode and etcd in turn, on the same machine and disk, and computes medians.</summary>
 /// <param name="pause">The time for background work after each run.</param>
-internal sealed class Comparison(Contender kvnode, Contender etcd, ITable table, int runs, TimeSpan time, TimeSpan pause, string drawings)
+internal sealed class Comparison(
+    Contender kvnode, Contender etcd, ITable table, int runs, TimeSpan time, TimeSpan pause, string drawings)
 {
     private const double OthersShareMax = 0.1;
 

@@ -5,13 +5,15 @@ internal sealed class Options
 {
     public const string Usage =
         """
-        usage: bench.sh [--quick] [--all] [--summary] [--only NAME]... [--runs N] [--etcd PATH] [--consoles N] [--backup] [--list] [--help]
+        usage: bench.sh [--quick] [--all] [--summary] [--only NAME]... [--runs N] [--etcd PATH]
+                        [--consoles N] [--backup] [--list] [--help]
           Compares kvnode and etcd in a table with ratios and targets.
           --only NAME   run only this row; can be repeated
           --quick       run only the main rows with short runs, in a few minutes
           --all         also run the rows that take many minutes or need root
           --summary     run the rows of the manual, and print only their main figures
-          --runs N      runs on each system, of which the median is shown (default: 5; with --quick or --summary 3)
+          --runs N      runs on each system, of which the median is shown
+                        (default: 5; with --quick or --summary 3)
           --etcd PATH   use this etcd, or another kvnode, instead of Debian 13's etcd
           --consoles N  measure kvnode with N open web consoles
           --backup      compare kvnode with and without --backup-to instead of with etcd

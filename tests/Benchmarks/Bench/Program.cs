@@ -63,7 +63,8 @@ try
     var (time, pause) = options.IsBackup ? (10, 6) : options.IsQuick ? (1, 0) : (3, 0);
     ITable table = options.IsSummary ? new Summary() : new Table();
     var comparison = new Comparison(
-        kvnode, etcd, table, options.Runs, TimeSpan.FromSeconds(time), TimeSpan.FromSeconds(pause), folder.FullName);
+        kvnode, etcd, table, options.Runs, TimeSpan.FromSeconds(time), TimeSpan.FromSeconds(pause),
+        folder.FullName);
     table.PrintHead(kvnode.Name, etcd.Name);
 
     try

@@ -11,12 +11,15 @@ internal sealed class CallingClient(Connection connection, long lease) : LockCli
     private readonly LockRequest _lock = new() { Name = Text.Of(Name), Lease = lease };
     private ByteString _key = ByteString.Empty;
 
-    public override void Lock(Action<long> onLocked) => Ask(Paths.Lock, _lock, LockResponse.Parser, response =>
-    {
-        _key = response.Key;
-        onLocked(response.Header.Revision);
-    });
+    public override void Lock(Action<long> onLocked) =>
+        Ask(Paths.Lock, _lock, LockResponse.Parser, response =>
+        {
+            _key = response.Key;
+            onLocked(response.Header.Revision);
+        });
 
     public override void Unlock(Action<long> onReleased) =>
-        Ask(Paths.Unlock, new UnlockRequest { Key = _key }, UnlockResponse.Parser, response => onReleased(response.Header.Revision));
+        Ask(
+            Paths.Unlock, new UnlockRequest { Key = _key }, UnlockResponse.Parser,
+            response => onReleased(response.Header.Revision));
 }

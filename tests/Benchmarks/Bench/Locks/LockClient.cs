@@ -3,7 +3,8 @@ using Google.Protobuf;
 
 namespace Bench.Locks;
 
-/// <summary>A client that takes and releases the benchmark's lock without blocking the poller's thread.</summary>
+/// <summary>A client that takes and releases the benchmark's lock without blocking the poller's
+/// thread.</summary>
 internal abstract class LockClient(Connection connection)
 {
     protected const string Name = "lock";
@@ -31,8 +32,11 @@ internal abstract class LockClient(Connection connection)
         private T? _response;
 
         public override void OnEnd(int status) =>
-            onResponse(status == 0 ? _response! : throw new IOException($"{path} failed with gRPC status {status}"));
+            onResponse(status == 0
+                ? _response!
+                : throw new IOException($"{path} failed with gRPC status {status}"));
 
-        protected override void OnMessage(ReadOnlySpan<byte> message) => _response = responses.ParseFrom(message);
+        protected override void OnMessage(ReadOnlySpan<byte> message) =>
+            _response = responses.ParseFrom(message);
     }
 }

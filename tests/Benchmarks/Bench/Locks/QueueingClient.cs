@@ -5,8 +5,8 @@ using Kv.Node.Protos;
 
 namespace Bench.Locks;
 
-/// <summary>Waits for the lock with the calls that the mutex of etcd's Go client makes. A handover takes a transaction, three
-/// linearizable reads, a watch on a new stream, and a deletion.</summary>
+/// <summary>Waits for the lock with the calls that the mutex of etcd's Go client makes. A handover takes a
+/// transaction, three linearizable reads, a watch on a new stream, and a deletion.</summary>
 internal sealed class QueueingClient(Connection connection, long lease) : LockClient(connection)
 {
     private static readonly ByteString Prefix = Text.Of(Name + "/");
@@ -19,13 +19,22 @@ internal sealed class QueueingClient(Connection connection, long lease) : LockCl
         var readHolder = new RequestOp { RequestRange = OneByAge(RangeRequest.Types.SortOrder.Ascend) };
         var enter = new TxnRequest
         {
-            Compare = { new Compare { Key = _key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 } },
-            Success = { new RequestOp { RequestPut = new PutRequest { Key = _key, Lease = lease } }, readHolder },
+            Compare =
+            {
+                new Compare { Key = _key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 },
+            },
+            Success =
+            {
+                new RequestOp { RequestPut = new PutRequest { Key = _key, Lease = lease } },
+                readHolder,
+            },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = _key } }, readHolder },
         };
         Ask(Paths.Txn, enter, TxnResponse.Parser, response =>
         {
-            var created = response.Succeeded ? response.Header.Revision : throw new InvalidDataException("a released key still exists");
+            var created = response.Succeeded
+                ? response.Header.Revision
+                : throw new InvalidDataException("a released key still exists");
             if (response.Responses[1].ResponseRange.Kvs[0].CreateRevision == created)
             {
                 onLocked(created);
@@ -38,10 +47,18 @@ internal sealed class QueueingClient(Connection connection, long lease) : LockCl
     }
 
     public override void Unlock(Action<long> onReleased) =>
-        Ask(Paths.DeleteRange, new DeleteRangeRequest { Key = _key }, DeleteRangeResponse.Parser, response => onReleased(response.Header.Revision));
+        Ask(
+            Paths.DeleteRange, new DeleteRangeRequest { Key = _key }, DeleteRangeResponse.Parser,
+            response => onReleased(response.Header.Revision));
 
-    private static RangeRequest OneByAge(RangeRequest.Types.SortOrder order) =>
-        new() { Key = Prefix, RangeEnd = PrefixEnd, SortTarget = RangeRequest.Types.SortTarget.Create, SortOrder = order, Limit = 1 };
+    private static RangeRequest OneByAge(RangeRequest.Types.SortOrder order) => new()
+    {
+        Key = Prefix,
+        RangeEnd = PrefixEnd,
+        SortTarget = RangeRequest.Types.SortTarget.Create,
+        SortOrder = order,
+        Limit = 1,
+    };
 
     private void WaitForOlderKeys(long created, Action<long> onLocked)
     {
@@ -56,19 +73,28 @@ internal sealed class QueueingClient(Connection connection, long lease) : LockCl
             }
 
             var watch = new DeletionWatch(Connection, () => WaitForOlderKeys(created, onLocked));
-            var create = new WatchCreateRequest { Key = response.Kvs[0].Key, StartRevision = response.Header.Revision };
+            var create = new WatchCreateRequest
+            {
+                Key = response.Kvs[0].Key,
+                StartRevision = response.Header.Revision,
+            };
             Connection.Open(watch, Paths.Watch);
             Connection.Send(watch, new WatchRequest { CreateRequest = create }, isLast: false);
         });
     }
 
-    private void ConfirmOwnKey(Action<long> onLocked) => Ask(Paths.Range, new RangeRequest { Key = _key }, RangeResponse.Parser, response =>
-        onLocked(response.Kvs.Count == 1 ? response.Header.Revision : throw new InvalidDataException("the key of a waiting client is missing")));
+    private void ConfirmOwnKey(Action<long> onLocked) =>
+        Ask(Paths.Range, new RangeRequest { Key = _key }, RangeResponse.Parser, response =>
+            onLocked(response.Kvs.Count == 1
+                ? response.Header.Revision
+                : throw new InvalidDataException("the key of a waiting client is missing")));
 
-    /// <summary>A stream with one watcher. The Go client resets a stream when its last watcher ends.</summary>
+    /// <summary>A stream with one watcher. The Go client resets a stream when its last watcher
+    /// ends.</summary>
     private sealed class DeletionWatch(Connection connection, Action onDeleted) : Call
     {
-        public override void OnEnd(int status) => throw new IOException($"a watch stream ended with gRPC status {status}");
+        public override void OnEnd(int status) =>
+            throw new IOException($"a watch stream ended with gRPC status {status}");
 
         protected override void OnMessage(ReadOnlySpan<byte> message)
         {

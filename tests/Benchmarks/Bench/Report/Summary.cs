@@ -3,7 +3,8 @@ using Bench.Rows;
 
 namespace Bench.Report;
 
-/// <summary>The main table of docs/performance.md: a few measures, in words that need no knowledge of the benchmark.</summary>
+/// <summary>The main table of docs/performance.md: a few measures, in words that need no knowledge of the
+/// benchmark.</summary>
 internal sealed class Summary : ITable
 {
     private static readonly (string Row, string Measure, string Text)[] Lines =
@@ -42,11 +43,12 @@ internal sealed class Summary : ITable
         foreach (var line in Lines.Where(line => line.Row == row.Name))
         {
             var (i, measure) = row.Measures.Index().Single(known => known.Item.Name == line.Measure);
-            Console.WriteLine(
-                $"| {name}| {line.Text} | {Number(kvnode[i], measure.Format)} | {Number(etcd[i], measure.Format)} | {Number(kvnode[i] / etcd[i], "F2")} |");
+            var figures = $"{Number(kvnode[i], measure.Format)} | {Number(etcd[i], measure.Format)}";
+            Console.WriteLine($"| {name}| {line.Text} | {figures} | {Number(kvnode[i] / etcd[i], "F2")} |");
             name = "";
         }
     }
 
-    private static string Number(double number, string format) => number.ToString(format, CultureInfo.InvariantCulture);
+    private static string Number(double number, string format) =>
+        number.ToString(format, CultureInfo.InvariantCulture);
 }

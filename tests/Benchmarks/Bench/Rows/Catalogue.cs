@@ -17,9 +17,15 @@ internal static class Catalogue
     [
         Secure("tls-put", "put, 300 clients", [.. Calls("puts/s", null), Cpu("each", 0.33)], cluster => PutBy(cluster, 30, ClientsEach)) with { Pace = Pace.Quick },
         Secure("tls-get", "get, 300 clients", [.. Calls("gets/s", null), Cpu("each", 0.25)], cluster => Get(cluster, isSerializable: false, 30)) with { Pace = Pace.Quick },
-        Secure("tls-watch", "1,000 watchers on one key, under puts", [.. Events, Cpu("each", format: "F2")], cluster => new Watching(cluster, 1_000, 1, 10)),
-        Secure("tls-lock", "one lock, 20 clients like etcd's in Go", Handovers, cluster => new Locking(cluster, (connection, lease) => new QueueingClient(connection, lease))),
-        Secure("tls-lock-call", "one lock, 20 clients that call Lock", Handovers, cluster => new Locking(cluster, (connection, lease) => new CallingClient(connection, lease))),
+        Secure(
+            "tls-watch", "1,000 watchers on one key, under puts", [.. Events, Cpu("each", format: "F2")],
+            cluster => new Watching(cluster, 1_000, 1, 10)),
+        Secure(
+            "tls-lock", "one lock, 20 clients like etcd's in Go", Handovers,
+            cluster => new Locking(cluster, (connection, lease) => new QueueingClient(connection, lease))),
+        Secure(
+            "tls-lock-call", "one lock, 20 clients that call Lock", Handovers,
+            cluster => new Locking(cluster, (connection, lease) => new CallingClient(connection, lease))),
         Secure("tls-h2load", "one key by h2load, 300 clients", [new("puts/s", "N0"), Cpu("put"), new("gets/s", "N0"), Cpu("get")], cluster => new Repeated(_ => OtherClients.Grpc(cluster))),
         Secure("tls-json", "put as JSON by h2load, 60 clients", [new("puts/s", "N0"), Cpu("each", 0.4)], cluster => new Repeated(_ => OtherClients.Json(cluster))),
         Secure("tls-powershell", "a step in a new PowerShell", OfShell, cluster => new Repeated(_ => OtherClients.PowerShell(cluster))),

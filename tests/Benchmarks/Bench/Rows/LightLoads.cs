@@ -27,7 +27,11 @@ internal static class LightLoads
         var idle = Run.Of(cluster, _ => Thread.Sleep(TimeSpan.FromSeconds(10)));
         var (memory, own) = (cluster.MegabytesEach, cluster.PrivateMegabytesEach);
         puts.Verify(poller, connections[0]);
-        return [first.CpuMicroseconds, later.CpuMicroseconds, later.P50, written / 1e3 / later.Latencies.Length, idle.CpuTime.TotalMicroseconds / idle.Seconds, memory, own];
+        return
+        [
+            first.CpuMicroseconds, later.CpuMicroseconds, later.P50, written / 1e3 / later.Latencies.Length,
+            idle.CpuTime.TotalMicroseconds / idle.Seconds, memory, own,
+        ];
     }
 
     /// <summary>Returns the CPU milliseconds of a member until the cluster is ready, with a cluster key and

@@ -7,8 +7,8 @@ using Kv.Node.Protos;
 
 namespace Bench.Rows;
 
-/// <summary>Clients that compete for one lock, and release it as soon as they have it. Each has its own connection and lease. The
-/// results are the handovers per second, and the CPU time of each.</summary>
+/// <summary>Clients that compete for one lock, and release it as soon as they have it. Each has its own
+/// connection and lease. The results are the handovers per second, and the CPU time of each.</summary>
 internal sealed class Locking : Experiment
 {
     private const int Clients = 20;
@@ -35,7 +35,9 @@ internal sealed class Locking : Experiment
         {
             var connection = _poller.Connect(cluster.Members[i % cluster.Members.Count].Client);
             var grant = new LeaseGrantRequest { TTL = LeaseSeconds };
-            return newClient(connection, BlockingCall.Ask(_poller, connection, Paths.LeaseGrant, grant, LeaseGrantResponse.Parser).ID);
+            return newClient(
+                connection,
+                BlockingCall.Ask(_poller, connection, Paths.LeaseGrant, grant, LeaseGrantResponse.Parser).ID);
         })];
     }
 

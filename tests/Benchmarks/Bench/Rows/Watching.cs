@@ -35,7 +35,8 @@ internal sealed class Watching : Experiment
     public Watching(Cluster cluster, int watchers, int keys, int putsAtOnce)
     {
         (_cluster, _keys, _watchersOfKey) = (cluster, keys, watchers / keys);
-        Connection Connect(int number) => _poller.Connect(cluster.Members[number % cluster.Members.Count].Client);
+        Connection Connect(int number) =>
+            _poller.Connect(cluster.Members[number % cluster.Members.Count].Client);
         for (var i = 0; i < Streams; i++)
         {
             var connection = Connect(i);

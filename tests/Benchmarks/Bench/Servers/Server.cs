@@ -38,7 +38,8 @@ internal sealed partial class Server(string program, string folder, IPEndPoint c
     /// <summary>The current resident memory.</summary>
     public long ResidentBytes => 1024 * FigureOf("status", "VmRSS:");
 
-    /// <summary>The resident memory without mapped files, such as the program, which the system can drop and read again.</summary>
+    /// <summary>The resident memory without mapped files, such as the program, which the system can drop and
+    /// read again.</summary>
     public long PrivateBytes => 1024 * FigureOf("status", "RssAnon:");
 
     /// <summary>The largest resident memory since the start.</summary>

@@ -37,7 +37,8 @@ internal sealed class Scenario(Release release)
 
             await release.StepAsync("rotate the key", RotateAsync);
             await release.StepAsync(
-                "upgrade, while strangers try to join", () => RejectStrangersAsync(during: release.UpgradeAsync));
+                "upgrade, while strangers try to join",
+                () => RejectStrangersAsync(during: release.UpgradeAsync));
             await release.StepAsync("grow to five", GrowAsync);
         });
 

@@ -25,7 +25,8 @@ internal sealed class ServiceClients(Workspace shell, PodMonitor pods)
         SslOptions =
         {
             AllowTlsResume = false,
-            LocalCertificateSelectionCallback = user is null ? null : (_, _, _, _, _) => ReadCertificate(user),
+            LocalCertificateSelectionCallback =
+                user is null ? null : (_, _, _, _, _) => ReadCertificate(user),
             RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
                 errors == SslPolicyErrors.RemoteCertificateChainErrors && IsTrusted((X509Certificate2)certificate!),
         },

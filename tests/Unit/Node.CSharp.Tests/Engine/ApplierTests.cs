@@ -66,13 +66,16 @@ public sealed class ApplierTests
     [Theory]
     [InlineData("", true)]
     [InlineData("b", false)]
-    public void The_deletion_of_one_key_is_applied_by_the_thread_that_brings_it(string rangeEnd, bool isInline)
+    public void The_deletion_of_one_key_is_applied_by_the_thread_that_brings_it(
+        string rangeEnd, bool isInline)
     {
         _applier.Signal.Open(_applier.RunOnce, fault => throw fault);
 
-        _applier.Enqueue([Entry(Command.NewDeleteRange(new("a"u8.ToArray(), System.Text.Encoding.UTF8.GetBytes(rangeEnd))))]);
+        var end = System.Text.Encoding.UTF8.GetBytes(rangeEnd);
+        _applier.Enqueue([Entry(Command.NewDeleteRange(new("a"u8.ToArray(), end)))]);
 
-        Assert.Equal((isInline ? 1UL : 0UL, !isInline), (_applier.State.AppliedIndex, _applier.Signal.IsPending));
+        Assert.Equal(
+            (isInline ? 1UL : 0UL, !isInline), (_applier.State.AppliedIndex, _applier.Signal.IsPending));
     }
 
     [Fact]

@@ -17,7 +17,8 @@ public sealed class BriefRangeTests(NodeFixture fixture) : IClassFixture<NodeFix
     [Theory]
     [InlineData("a", 20, true)]
     [InlineData("b", 300, false)]
-    public async Task A_socket_thread_finds_the_oldest_key_only_among_few_keys(string prefix, int keys, bool isInline)
+    public async Task A_socket_thread_finds_the_oldest_key_only_among_few_keys(
+        string prefix, int keys, bool isInline)
     {
         await using var services = new ServiceCollection()
             .AddLogging()
@@ -27,7 +28,8 @@ public sealed class BriefRangeTests(NodeFixture fixture) : IClassFixture<NodeFix
         var kv = services.GetRequiredService<KvCalls>();
         for (var i = keys; i > 0; i--)
         {
-            await kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8($"{prefix}/{i}") }, Caller.Node, default);
+            await kv.PutAsync(
+                new PutRequest { Key = ByteString.CopyFromUtf8($"{prefix}/{i}") }, Caller.Node, default);
         }
 
         var oldest = new RangeRequest

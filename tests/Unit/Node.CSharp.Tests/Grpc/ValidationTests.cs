@@ -150,7 +150,8 @@ public sealed class ValidationTests
     [Fact]
     public void Only_a_transaction_that_writes_is_brief_with_the_first_key_of_an_interval()
     {
-        var first = new RequestOp { RequestRange = new RangeRequest { Key = Text("a"), RangeEnd = Text("b"), Limit = 1 } };
+        var range = new RangeRequest { Key = Text("a"), RangeEnd = Text("b"), Limit = 1 };
+        var first = new RequestOp { RequestRange = range };
         Assert.True(TxnMessages.IsBrief(Then(Put("a"), first)));
         Assert.False(TxnMessages.IsBrief(Then(first)));
     }
