@@ -240,7 +240,8 @@ internal sealed record NodeTls(TlsSource? Clients, TlsSource? Peers)
             || options.ClientTls is { IsAvailable: true, ClientCertAuth: false })
         && options.PeerTls.HasAuthorities
         && options is { IdentityFile: "", EnableDistributedTracing: false, Discovery.IsConfigured: false }
-        && !options.Backup.To.Contains("://", StringComparison.Ordinal)
+        && !options.Backup.Earlier.Append(options.Backup.To)
+            .Any(destination => destination.Contains("://", StringComparison.Ordinal))
         && (hasData || !options.Joins);
 
     /// <summary>Returns a warning for each setting that lets others act as members.</summary>

@@ -31,6 +31,7 @@ public sealed class SystemAuthorityTests
                 closed with { EnableDistributedTracing = true },
                 closed with { Discovery = new() { Url = "https://registry.example" } },
                 closed with { Backup = new() { To = "s3://bucket/kv" } },
+                closed with { Backup = closed.Backup with { Earlier = ["/old", "s3://bucket/kv"] } },
             ];
 
             Assert.True(NodeTls.CanHideSystemAuthorities(closed, hasData: false));
