@@ -46,7 +46,13 @@ cp usr/share/base-passwd/group.master etc/group
 cp usr/share/libc-bin/nsswitch.conf usr/share/base-files/profile etc
 ln -s mawk usr/bin/awk
 ln -s /usr/share/zoneinfo/Etc/UTC etc/localtime
+mkdir -p media mnt opt srv run/lock usr/local/{bin,etc,lib,sbin,share/ca-certificates}
+chmod 1777 run/lock
+rmdir var/run var/lock
 ln -s /run var/run
+ln -s /run/lock var/lock
+# Without this list, update-ca-certificates would remove the public authorities from the bundle.
+(cd usr/share/ca-certificates && printf '%s\n' mozilla/*.crt) >etc/ca-certificates.conf
 for certificate in usr/share/ca-certificates/mozilla/*.crt; do
   ln -s "../../../$certificate" "etc/ssl/certs/$(basename "$certificate" .crt).pem"
 done

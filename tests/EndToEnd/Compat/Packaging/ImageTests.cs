@@ -53,6 +53,7 @@ public sealed class ImageTests : IDisposable
             tar -C /tmp -cz file | gzip -t
             find /tmp -name file | sed s/file/found/ | awk '{ print }' | grep -q found
             ps -p $$ >/dev/null
+            test /var/run -ef /run
             sh -c 'echo $(id -u) $(id -un) $(id -gn)'
             """));
         Assert.Empty(await Command.RunAsync("find", image.Root, "-type", "f", "-perm", "/6000"));
@@ -69,6 +70,21 @@ public sealed class ImageTests : IDisposable
             var verified = await image.RunAsync("openssl", "verify", "-no-CAstore", other, Authority);
             Assert.Equal($"{Authority}: OK\n", verified);
         }
+    }
+
+    [Fact]
+    public async Task A_derived_image_can_add_an_authority_and_keeps_the_public_ones()
+    {
+        var image = await UnpackAsync();
+        var bundle = $"{image.Root}/etc/ssl/certs/ca-certificates.crt";
+        var before = await File.ReadAllTextAsync(bundle);
+        using var company = new TestCertificates(_directory);
+        File.Copy(company.AuthorityFile, $"{image.Root}/usr/local/share/ca-certificates/company.crt");
+
+        await Command.RunAsync("env", "-u", "TMPDIR", "chroot", image.Root, "update-ca-certificates");
+
+        var after = await File.ReadAllTextAsync(bundle);
+        Assert.Equal(before.Split("-----BEGIN").Length + 1, after.Split("-----BEGIN").Length);
     }
 
     [Fact]
