@@ -13,7 +13,12 @@ internal static class OpenHealthCheck
         try
         {
             var (status, body) = await new HttpApi(member).GetAsync(endpoint, "/health");
-            return status == HttpStatusCode.OK ? "" : ReadReason(body) ?? $"/health returned {(int)status}";
+            return status switch
+            {
+                HttpStatusCode.OK => "",
+                HttpStatusCode.NotFound => "this port does not serve /health, so the check needs --user",
+                _ => ReadReason(body) ?? $"/health returned {(int)status}",
+            };
         }
         catch (CtlException problem)
         {

@@ -28,4 +28,16 @@ public sealed class HealthTests
         Assert.Equal(1, full.ExitCode);
         Assert.Contains("is unhealthy: failed to commit proposal: ALARM NOSPACE", full.Error);
     }
+
+    [Fact]
+    public async Task A_port_without_HTTP_asks_for_a_login()
+    {
+        using var cluster = await TestCluster.StartAsync(
+            1, "--bcrypt-cost=4", $"--listen-client-http-urls=http://127.0.0.1:{Ports.FreeOne()}");
+        var ctl = new Cli(cluster.Endpoints);
+        await ctl.RunAsync("user", "add", "root:pw");
+        await ctl.RunAsync("auth", "enable");
+
+        Assert.Contains("the check needs --user", (await ctl.TryAsync("endpoint", "health")).Error);
+    }
 }
