@@ -104,10 +104,7 @@ public partial class ReferencePair : IAsyncLifetime
 
     internal string Neutral(string text)
     {
-        text = text.Replace($":{_ports[0]}", ":CLIENT", StringComparison.Ordinal)
-            .Replace($":{_ports[1]}", ":PEER", StringComparison.Ordinal)
-            .Replace($":{_ports[2]}", ":CLIENT", StringComparison.Ordinal)
-            .Replace($":{_ports[3]}", ":PEER", StringComparison.Ordinal);
+        text = Port().Replace(text, port => NameOfPort(port.Value));
         text = JsonId().Replace(text, "\"$1\":N");
         text = FieldsId().Replace(text, "\"$1\" : N");
         text = Size().Replace(text, "SIZE");
@@ -118,9 +115,20 @@ public partial class ReferencePair : IAsyncLifetime
         return Layout().Replace(text, m => m.Value[..1]);
     }
 
+    private string NameOfPort(string port) => Array.FindIndex(_ports, known => $"{known}" == port) switch
+    {
+        0 or 2 => "CLIENT",
+        1 or 3 => "PEER",
+        _ => port,
+    };
+
     /// <summary>Returns only the message of etcdctl's log lines, which also contain times and names of targets.</summary>
     private static string Message(string error) =>
         string.Join('\n', error.Split('\n').Where(line => line.StartsWith("Error", StringComparison.Ordinal)));
+
+    /// <summary>A port follows a host. Other numbers, such as revisions, can have the same digits.</summary>
+    [GeneratedRegex(@"(?<=(\.[0-9]+|localhost|\]):)[0-9]+")]
+    private static partial Regex Port();
 
     [GeneratedRegex("\"(cluster_id|member_id|raft_term|raftTerm|raftIndex|raftAppliedIndex|leader|dbSize|dbSizeInUse|ID)\":[0-9]+")]
     private static partial Regex JsonId();
