@@ -89,7 +89,8 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             output.Where(static item => item is not ErrorRecord).Select(Describe),
             result.Warnings.Select(static text => $"warning {text}"),
             [$"host {_shell.Host.Console.Text[shown..]}"],
-            _gateway.Requests.Select(static r => $"request {r.Path} {r.Body}").Distinct().Order(),
+            _gateway.Requests.Where(static r => !LookAtQueue().IsMatch(r.Body))
+                .Select(static r => $"request {r.Path} {r.Body}").Distinct().Order(),
             File.ReadAllLines(_programLog).Select(static line => $"kvnode {line}"),
             Directory.GetFiles(_folder, "*", SearchOption.AllDirectories).Order()
                 .Select(static f => $"file {f}"),
@@ -172,6 +173,10 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
     /// random keys of Measure-KvPerformance.</summary>
     [GeneratedRegex("(a3YtbG9j|a3YtbWVh)[^\"]*|[0-9a-f]{8,}|[0-9]{4,}")]
     private static partial Regex Varying();
+
+    /// <summary>A cmdlet that waits for the lock x reads its queue only if the wait is slow.</summary>
+    [GeneratedRegex("""^\{"key":"eC8=","range_end":"eDA=","limit":"\d+",[^{]*"sort_target":"CREATE"\}$""")]
+    private static partial Regex LookAtQueue();
 
     /// <summary>Refuses all other requests, which also ends the cmdlets that would wait.</summary>
     private FakeReply Answer(FakeRequest request) => request.Path switch
