@@ -46,6 +46,8 @@ public sealed class TierTests
 
     private static IEnumerable<string> ProjectsOf(string tier) =>
         from job in Enum.GetValues<Phase>().SelectMany(new Suites(Tier.Named(tier)).In)
-        where job.Command is ["dotnet", "test", ..]
-        select Path.GetFileNameWithoutExtension(job.Command[2]);
+        // A script that prepares the tests can precede the command.
+        let command = job.Command.SkipWhile(word => word != "dotnet").ToArray()
+        where command is ["dotnet", "test", ..]
+        select Path.GetFileNameWithoutExtension(command[2]);
 }
