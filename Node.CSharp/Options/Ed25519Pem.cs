@@ -14,6 +14,8 @@ internal static class Ed25519Pem
     /// <exception cref="CryptographicException">The text has no valid Ed25519 key.</exception>
     public static (byte[] Key, bool IsPrivate) Read(string text)
     {
+        // Files that were joined can lack the line break between their blocks, which .NET requires.
+        text = text.Replace("----------", "-----\n-----", StringComparison.Ordinal);
         if (!PemEncoding.TryFind(text, out var pem) || text[pem.Label] is not ("PRIVATE KEY" or "PUBLIC KEY"))
         {
             throw Invalid();

@@ -161,6 +161,16 @@ public sealed class JwtTests : IDisposable
         Assert.False(verifier.CanSign);
     }
 
+    [Fact]
+    public void An_Ed25519_key_loads_from_files_that_were_joined_without_a_line_break()
+    {
+        var file = Path.Combine(_directory, "pair.pem");
+        var pair = PemOf("PRIVATE KEY", OpenSslPrivateKey) + PemOf("PUBLIC KEY", OpenSslPublicKey);
+        File.WriteAllText(file, pair);
+
+        Assert.True(JwtKey.Load(JwtOptions.Parse($"jwt,sign-method=EdDSA,priv-key={file}")!).CanSign);
+    }
+
     [Theory]
     [InlineData("PRIVATE KEY", OpenSslX25519Key)]
     [InlineData("PRIVATE KEY", OpenSslPublicKey)]
