@@ -8,4 +8,5 @@ if [ "${1:-}" != "v$version" ]; then
   echo "check-tag.sh: the tag must be v$version, the version in Directory.Build.props" >&2
   exit 1
 fi
-scripts/dev/release-notes.sh "$version" >/dev/null
+# Resolved links count towards the limit of the notes.
+scripts/dev/release-notes.sh "$version" "/${GITHUB_REPOSITORY:-owner/name}/blob/$1" >/dev/null

@@ -16,8 +16,14 @@ check_files() {
   (cd "$folder" && sha256sum --check --quiet SHA256SUMS >&2) || fail "the files in $folder do not match SHA256SUMS"
   cut -c 67- "$folder/SHA256SUMS" >"$work/listed"
   for file in "$folder"/*; do
-    [ "${file##*/}" = SHA256SUMS ] || grep -qxF "${file##*/}" "$work/listed" || fail "$file is not in SHA256SUMS"
+    [[ ${file##*/} =~ ^SHA256SUMS(\.p7s)?$ ]] || grep -qxF "${file##*/}" "$work/listed" || fail "$file is not in SHA256SUMS"
   done
+}
+
+# GH_REPO is OWNER/NAME or HOST/OWNER/NAME. A link without the host works on each GitHub server.
+files_url() {
+  [[ ${GH_REPO:-} =~ [^/]+/[^/]+$ ]] || fail "set GH_REPO to the repository, as OWNER/NAME"
+  echo "/${BASH_REMATCH[0]}/blob/$tag"
 }
 
 # The release exists if someone has created it on its web page, or if an earlier run has left a draft. It keeps its title, and its
@@ -30,7 +36,8 @@ complete_release() { # the release's current notes
 }
 
 "$scripts/check-tag.sh" "$tag"
-"$scripts/release-notes.sh" "$version" >"$work/notes"
+url=$(files_url)
+"$scripts/release-notes.sh" "$version" "$url" >"$work/notes"
 check_files
 
 if current_notes=$(gh release view "$tag" --json body --jq .body 2>"$work/error"); then

@@ -35,6 +35,14 @@ public sealed class PublishReleaseTests : IDisposable
     }
 
     [Fact]
+    public async Task The_signature_of_the_checksums_is_published()
+    {
+        await _clone.RunAsync($"echo signature >release/SHA256SUMS.p7s; {Publish}", Login);
+
+        Assert.Contains("SHA256SUMS.p7s", _clone.OnGitHub("assets"));
+    }
+
+    [Fact]
     public async Task A_second_run_publishes_the_draft_that_a_failed_upload_has_left()
     {
         Assert.Equal(1, (await _clone.TryAsync($"FAKE_FAILURE=upload {Publish}", Login)).ExitCode);

@@ -28,6 +28,18 @@ public sealed class ReleaseNotesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("[a](docs/a.md#b), [c](c.md)", "[a](/o/kv/blob/v1/docs/a.md#b), [c](/o/kv/blob/v1/c.md)")]
+    [InlineData("[a](#older)", "[a](/o/kv/blob/v1/CHANGELOG.md#older)")]
+    [InlineData("[a](https://example.org/a) [b](/b)", "[a](https://example.org/a) [b](/b)")]
+    [InlineData("```\n[int](a)\n```\n[b](c)", "```\n[int](a)\n```\n[b](/o/kv/blob/v1/c)")]
+    public async Task Relative_links_lead_to_the_files_of_the_release(string section, string notes)
+    {
+        var result = await NotesAsync($"## 1.2.3\n{section}\n", "/o/kv/blob/v1");
+
+        Assert.Equal(new(0, $"{notes}\n", ""), result);
+    }
+
+    [Theory]
     [InlineData("## Unreleased\nNew.\n## 1.2.3\nOld.\n", "must be '## 1.2.3', but is '## Unreleased'")]
     [InlineData("## 1.2.30\nNew.\n", "must be '## 1.2.3', but is '## 1.2.30'")]
     [InlineData("# Changelog\n", "must be '## 1.2.3', but is ''")]
@@ -69,9 +81,9 @@ public sealed class ReleaseNotesTests : IDisposable
         Assert.Contains(error, result.Error, StringComparison.Ordinal);
     }
 
-    private async Task<CommandResult> NotesAsync(string changelog)
+    private async Task<CommandResult> NotesAsync(string changelog, string url = "")
     {
         await File.WriteAllTextAsync(_clone.PathOf("CHANGELOG.md"), changelog);
-        return await _clone.TryAsync("scripts/dev/release-notes.sh 1.2.3");
+        return await _clone.TryAsync($"scripts/dev/release-notes.sh 1.2.3 {url}");
     }
 }

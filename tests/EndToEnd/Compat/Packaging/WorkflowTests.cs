@@ -82,7 +82,8 @@ public sealed class WorkflowTests : IDisposable
     private async Task AssertPublishedAsync()
     {
         var files = Directory.GetFiles(_clone.PathOf("artifacts/release")).Select(Path.GetFileName);
-        var notes = await _clone.RunAsync($"scripts/dev/release-notes.sh {ReleaseClone.Version}");
+        var notes = await _clone.RunAsync(
+            $"scripts/dev/release-notes.sh {ReleaseClone.Version} /example/kv/blob/v{ReleaseClone.Version}");
 
         Assert.Equal(["published"], _clone.OnGitHub("state"));
         Assert.Equal([$"v{ReleaseClone.Version}"], _clone.OnGitHub("tag"));
