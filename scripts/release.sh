@@ -1,17 +1,24 @@
 #!/usr/bin/env bash
 # Builds all files of a release in artifacts/release, and publishes nothing. Needs Debian or Ubuntu on x64, Microsoft's build of
 # the SDK, and micromamba or conda. KV_BASE_IMAGE replaces the image's Debian base.
-# usage: release.sh [--tag TAG] [RID...]     (default: all systems)
-#   --tag  fail unless TAG is this version, with a leading v, and CHANGELOG.md has its notes
+# usage: release.sh [--tag TAG] [--certificate FILE [--password-file FILE] [--timestamp URL]] [RID...]     (default: all systems)
+#   --tag          fail unless TAG is this version, with a leading v, and CHANGELOG.md has its notes
+#   --certificate  sign the release; sign-release.sh describes this option and the next two
 set -euo pipefail
-usage=$(sed -n '4,5s/^# //p' "$0")
+usage=$(sed -n '4,6s/^# //p' "$0")
+caller=$PWD
 cd "$(dirname "$0")/.."
 fail() { echo "release.sh: $1" >&2; exit 1; }
 version=$(sed -n 's|.*<Version>\(.*\)</Version>|\1|p' Directory.Build.props)
-if [ "${1:-}" = --tag ]; then
-  scripts/dev/check-tag.sh "${2:-}"
-  shift 2
-fi
+signing=()
+while [[ ${1:-} == -* ]]; do
+  case $1 in
+    --tag) scripts/dev/check-tag.sh "${2:-}" ;;
+    --certificate | --password-file | --timestamp) signing+=("$1" "${2:-}") ;;
+    *) break ;;
+  esac
+  shift 2 || break
+done
 [[ " $*" != *' -'* ]] || { echo "$usage" >&2; exit 2; }
 [ $# -gt 0 ] || set -- linux-{x64,arm64}{,-portable} linux-musl-x64 win-x64 osx-arm64 osx-x64
 [ "$(uname -sm)" = 'Linux x86_64' ] || fail "this needs Linux on x64; scripts/package.sh creates single packages on any system"
@@ -32,6 +39,13 @@ check_glibc() { # archive
   rm -r "${work:?}"/*
 }
 
+# The paths in the options are relative to the caller's directory.
+sign() { env -C "$caller" "$PWD/scripts/sign-release.sh" "${signing[@]}" "$1"; }
+
+if [ ${#signing[@]} -gt 0 ]; then
+  scripts/dev/install.sh signing
+  sign --check
+fi
 rm -rf artifacts/release $new
 scripts/dev/install.sh release
 if [[ " $* " == *' linux-arm64 '* ]]; then
@@ -53,7 +67,9 @@ for rid; do
   [ ! -e "$prefix-$rid.dbg.gz" ] || cp "$prefix-$rid.dbg.gz" $new
 done
 "$tools/bin/helm" package deploy/helm/kv --app-version "$version" --destination $new >/dev/null
+scripts/dev/sbom.sh $new
 (cd $new && sha256sum -- *) >"$work/SHA256SUMS"
 mv "$work/SHA256SUMS" $new
+[ ${#signing[@]} = 0 ] || sign "$PWD/$new"
 mv $new artifacts/release
 echo "created Kv $version in artifacts/release"

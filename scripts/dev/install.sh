@@ -11,13 +11,14 @@
 #   image       skopeo and umoci, which build container images; as root or with sudo
 #   kubernetes  Helm, Kubernetes, CoreDNS and containerd, in artifacts/kubernetes; needs micromamba or conda, and root or sudo
 #   old-chart   the chart and the self-contained kvnode of Kv 0.5.0, in artifacts/old-chart
-#   release     a C compiler, the tools for images, and Helm and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
+#   release     a C compiler, the tools for images, and Helm, Syft and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
+#   signing     osslsigncode 2.8 or later, OpenSSL and zip; as root or with sudo
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
 #   wine        Wine 10, in artifacts/wine
 #   pwsh72      PowerShell 7.2 with .NET 6, in artifacts/pwsh72; needs only the .NET SDK
 #   pwsh74      PowerShell 7.4 with .NET 8, in artifacts/pwsh74; needs only the .NET SDK
 set -euo pipefail
-usage=$(sed -n '3,18s/^# //p' "$0")
+usage=$(sed -n '3,19s/^# //p' "$0")
 cd "$(dirname "$0")/../.."
 
 fail() {
@@ -142,7 +143,18 @@ install_kubernetes() {
 install_release() {
   install_compiler
   install_image
-  [ -x artifacts/release-tools/bin/helm ] || from_conda_forge artifacts/release-tools kubernetes-helm=4 sysroot_linux-64=2.28
+  packages jq unzip
+  if ! ls artifacts/release-tools/bin/{helm,syft} &>/dev/null; then
+    rm -rf artifacts/release-tools
+    from_conda_forge artifacts/release-tools kubernetes-helm=4 syft=1 sysroot_linux-64=2.28
+  fi
+}
+
+# Debian 12 has a version that cannot sign PowerShell files.
+install_signing() {
+  packages debian-archive-keyring openssl osslsigncode unzip zip
+  dpkg --compare-versions "$(dpkg-query -W -f '${Version}' osslsigncode)" ge 2.8 ||
+    [ -x artifacts/signing/usr/bin/osslsigncode ] || unpack artifacts/signing bookworm-backports osslsigncode
 }
 
 install_arm64() {

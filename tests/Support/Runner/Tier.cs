@@ -29,7 +29,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
             "conda etcd compiler system machines previous"),
         new("chart", 20, "the image and the Helm chart in real pods, and logins of pods",
             "compiler image kubernetes old-chart", "Tier=chart"),
-        new("packages", 15, "the release for this machine", "etcd system release", "Tier=packages"),
+        new("packages", 15, "the release for this machine", "etcd system release signing", "Tier=packages"),
         new("native", 35, "all end-to-end suites with the native build",
             "conda etcd compiler clients system machines"),
         new("windows", 15, "tests of the Windows build under Wine", "wine"),

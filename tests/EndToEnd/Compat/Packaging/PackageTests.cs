@@ -21,7 +21,7 @@ public sealed class PackageTests : IDisposable
         var unpacked = await UnpackAsync("linux-x64");
         await InstalledServiceRuns(unpacked);
         await ToolRuns(Path.GetFileName(unpacked).Split('-')[1]);
-        await ModuleRuns();
+        await ModuleRunsAsync(Packages, Path.Combine(_directory, "home"));
     }
 
     [Fact]
@@ -158,9 +158,9 @@ public sealed class PackageTests : IDisposable
     }
 
     /// <summary>Installs, uses and removes the module in its own home folder, where no file of it may remain.</summary>
-    private async Task ModuleRuns()
+    internal static async Task ModuleRunsAsync(string packages, string home)
     {
-        var home = Directory.CreateDirectory(Path.Combine(_directory, "home")).FullName;
+        Directory.CreateDirectory(home);
         var user = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         var environment = new Dictionary<string, string>
         {
@@ -170,7 +170,8 @@ public sealed class PackageTests : IDisposable
             ["NUGET_PACKAGES"] = Environment.GetEnvironmentVariable("NUGET_PACKAGES") ?? Path.Combine(user, ".nuget/packages"),
         };
         var walk = await Command.TryAsync(
-            "dotnet", environment, "pwsh", "-NoProfile", "-File", Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Packaging/use-module.ps1"), Packages);
+            "dotnet", environment, "pwsh", "-NoProfile", "-File",
+            Path.Combine(Tools.Scripts, "../tests/EndToEnd/Compat/Packaging/use-module.ps1"), packages);
         Assert.True(walk.ExitCode == 0, walk.Error + walk.Output);
         // Assert.Matches would show only the start of the output.
         Assert.True(Regex.IsMatch(walk.Output, "3 added, 0 changed, 0 removed.*\n.*nothing to do.*\nhello\nOK\n$"), walk.Error + walk.Output);
