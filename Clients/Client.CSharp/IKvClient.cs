@@ -1,7 +1,11 @@
+using System.Runtime.CompilerServices;
+
 namespace Kv.Client;
 
 /// <summary>The calls of a <see cref="KvClient"/>, for code whose unit tests substitute it. <see cref="KvFakes"/> creates their
 /// results.</summary>
+/// <remarks>Members that a release adds have a default implementation, so existing implementations still
+/// compile. Most of these defaults throw <see cref="NotSupportedException"/>.</remarks>
 public interface IKvClient
 {
     /// <summary>Checks that the client can log in, and that a majority of the members responds. It needs no permissions.</summary>
@@ -78,13 +82,53 @@ public interface IKvClient
         string name, TimeSpan timeout, KvLockHolder holder, CancellationToken cancellationToken = default) =>
         TryLockAsync(name, timeout, cancellationToken);
 
+    /// <summary>Waits for a lock that may have several holders. Disposing the result releases it.</summary>
+    /// <exception cref="KvLockTimeoutException">The time ran out behind other holders.</exception>
+    /// <exception cref="KvException">The lock is in use with another limit of holders.</exception>
+    Task<KvLock> AcquireLockAsync(
+        string name, KvLockOptions options, CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Waits for a lock, and keeps it for a time even if this program ends. If the owner already
+    /// holds the lock, its time starts again.</summary>
+    /// <param name="owner">A name of up to 200 characters, such as that of a pipeline run or a machine. Any
+    /// client can resume or release the lock with this name. Case is ignored.</param>
+    /// <exception cref="KvLockTimeoutException">The time ran out behind other holders.</exception>
+    /// <exception cref="KvLockLostException">Another client released the owner's waiting claim.</exception>
+    Task<KvOwnedLock> LockForOwnerAsync(
+        string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
+        CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Checks that an owner still holds a lock, and starts its time again. It never waits.</summary>
+    /// <param name="options">May replace the reason, and check the limit of holders.</param>
+    /// <exception cref="KvLockLostException">The lock has expired or was released.</exception>
+    Task<KvOwnedLock> ResumeLockAsync(
+        string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
+        CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Releases an owner's lock or its place in the queue, and returns whether it had one.</summary>
+    Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <summary>Releases the claim of any client, and returns false if the claim has already ended. A holder
+    /// may keep working until it notices the loss.</summary>
+    Task<bool> UnlockAsync(KvLockClaim claim, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
+    /// <summary>Lists the holders and waiters of a lock or election, and the keys that block it.</summary>
+    Task<KvLockState> GetLockAsync(string name, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
     /// <summary>Waits to become the leader of an election: a lock with a value, such as the leader's address.</summary>
     Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default);
 
-    /// <summary>Returns the key and value of an election's leader; null if there is none.</summary>
+    /// <summary>Returns the key and value of an election's leader; null if there is none. A key that is not
+    /// a claim is never the leader.</summary>
     Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Returns an election's leader now and whenever it changes; null while there is none. It may skip a brief
     /// leadership.</summary>
     IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default);
+
+    private NotSupportedException Missing([CallerMemberName] string member = "") =>
+        new($"{GetType().Name} does not implement {nameof(IKvClient)}.{member}");
 }

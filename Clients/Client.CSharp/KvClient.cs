@@ -40,6 +40,9 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         }
     }
 
+    /// <inheritdoc cref="Blockers.Current"/>
+    internal IEnumerable<string> BlockedWaits => _connection.Blockers.Current;
+
     /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellationToken = default) =>
         _connection.ReadAsync(Rpc.MemberList, new MemberListRequest { Linearizable = true }, stop: cancellationToken);
@@ -159,12 +162,62 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <inheritdoc/>
-    public async Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default) =>
-        (await new LockWait(_connection, Ranges.Key(name), value.Wire, _lockSeconds, Timeout.InfiniteTimeSpan).RunAsync(cancellationToken).ConfigureAwait(false))!;
+    public Task<KvLock> AcquireLockAsync(
+        string name, KvLockOptions options, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var note = (options.Holder ?? new()).ToValue(options.MaxHolders);
+        var wait = new LockWait(_connection, Ranges.Key(name), note, _lockSeconds, options.Timeout);
+        return wait.RequireAsync(cancellationToken);
+    }
 
     /// <inheritdoc/>
-    public Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default) =>
-        FirstAsync(Leaders.Oldest(Ranges.Key(name)), cancellationToken);
+    public Task<KvOwnedLock> LockForOwnerAsync(
+        string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        Owned(name, owner).AcquireAsync(Life(timeToLive), options ?? new(), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<KvOwnedLock> ResumeLockAsync(
+        string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        Owned(name, owner).ResumeAsync(Life(timeToLive), options ?? new(), cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
+        Owned(name, owner).ReleaseAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<bool> UnlockAsync(KvLockClaim claim, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(claim);
+        return LockQueue.RemoveAsync(_connection, claim.Entry, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async Task<KvLockState> GetLockAsync(string name, CancellationToken cancellationToken = default)
+    {
+        var reading = LockQueue.ReadAsync(_connection, Ranges.Key(name), cancellationToken);
+        return new(await reading.ConfigureAwait(false));
+    }
+
+    /// <inheritdoc/>
+    public async Task<KvLock> CampaignAsync(
+        string name, KvValue value, CancellationToken cancellationToken = default)
+    {
+        var (key, endless) = (Ranges.Key(name), Timeout.InfiniteTimeSpan);
+        var wait = new LockWait(_connection, key, value.Wire, _lockSeconds, endless) { IsElection = true };
+        return await wait.RequireAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default)
+    {
+        return ConvertAsync(Leaders.FindAsync(_connection, Ranges.Key(name), cancellationToken));
+
+        static async Task<KvEntry?> ConvertAsync(Task<KeyValue?> finding) =>
+            await finding.ConfigureAwait(false) is { } leader ? new(leader) : null;
+    }
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default) =>
@@ -186,11 +239,16 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     private static long Seconds(TimeSpan time) => (long)Math.Ceiling(time.TotalSeconds);
 
-    private KeyExpiry Expiry(string key, TimeSpan timeToLive)
+    private static long Life(TimeSpan timeToLive)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
-        return new(_connection, Ranges.Key(key), Seconds(timeToLive));
+        return Seconds(timeToLive);
     }
+
+    private KeyExpiry Expiry(string key, TimeSpan timeToLive) =>
+        new(_connection, Ranges.Key(key), Life(timeToLive));
+
+    private OwnerLock Owned(string name, string owner) => new(_connection, Ranges.Key(name), owner);
 
     private async Task<KvEntry?> FirstAsync(RangeRequest request, CancellationToken stop) =>
         KvEntry.First(await _connection.ReadAsync(Rpc.Range, request, stop: stop).ConfigureAwait(false));

@@ -34,3 +34,11 @@ public sealed class KvHistoryLostException(string message, Exception? innerExcep
     internal const string Restored = "the cluster was restored or replaced, so the watch cannot continue: "
         + "read the keys again, and start a new watch";
 }
+
+/// <summary>The time ran out while a call waited for a lock. The message names the holders, and any key that
+/// blocks the lock.</summary>
+public sealed class KvLockTimeoutException(string message)
+    : KvException(message, StatusCode.DeadlineExceeded);
+
+/// <summary>An owner does not hold its lock, because the lock has expired or was released.</summary>
+public sealed class KvLockLostException(string message) : KvException(message, StatusCode.FailedPrecondition);

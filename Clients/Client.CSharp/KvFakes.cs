@@ -43,4 +43,18 @@ public static class KvFakes
     /// <summary>Creates a lock that is lost when it is disposed or the token is canceled.</summary>
     public static KvLock Lock(string name, long fencingToken = 1, CancellationToken lost = default) =>
         new(Lease(Timeout.InfiniteTimeSpan, lost), Ranges.Append(Ranges.Key(name), "/1"), fencingToken);
+
+    /// <summary>Creates a lock that has an owner.</summary>
+    public static KvOwnedLock OwnedLock(string name, long fencingToken = 1) =>
+        new(Ranges.Append(Ranges.Key(name), "/1"), fencingToken, 1);
+
+    /// <summary>Creates the state of a lock. The first owners hold the lock, and the others wait.</summary>
+    public static KvLockState LockState(string name, int maxHolders, params string[] owners) =>
+        new(LockQueue.StateOf(Ranges.Key(name), owners.Select((owner, at) => new KeyValue
+        {
+            Key = Ranges.Append(Ranges.Key(name), $"/{at + 1:x}"),
+            Value = new KvLockHolder().ToValue(maxHolders, owner),
+            Lease = at + 1,
+            CreateRevision = at + 1,
+        })));
 }

@@ -29,8 +29,11 @@ internal static partial class Log
     [LoggerMessage(8, LogLevel.Warning, "Cannot check that a watch is up to date: {Reason}")]
     public static partial void WatchUnchecked(this ILogger logger, string reason);
 
-    [LoggerMessage(9, LogLevel.Warning, "The lock {Name} is waiting behind the key {Key}, which has no lease and never expires; move that key or rename the lock")]
-    public static partial void LockBlocked(this ILogger logger, string name, string key);
+    // Structured logs also get the name and the key as properties.
+#pragma warning disable SYSLIB1015
+    [LoggerMessage(9, LogLevel.Warning, "{Explanation}")]
+    public static partial void LockBlocked(this ILogger logger, string name, string key, string explanation);
+#pragma warning restore SYSLIB1015
 
     [LoggerMessage(10, LogLevel.Warning, "Cannot join the queue of a lock; retrying: {Reason}")]
     public static partial void LockDelayed(this ILogger logger, string reason);

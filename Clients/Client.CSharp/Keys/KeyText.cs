@@ -12,8 +12,11 @@ internal static class KeyText
     private const int Escape = 0xdc00;
 
     /// <summary>Returns a key for a log message.</summary>
-    public static string Printable(ByteString key) =>
-        string.Concat(key.ToStringUtf8().Select(letter => char.IsControl(letter) ? $"\\x{(int)letter:x2}" : $"{letter}"));
+    public static string Printable(ByteString key) => Printable(key.ToStringUtf8());
+
+    /// <summary>Escapes control characters, so that text from other clients stays on one line.</summary>
+    public static string Printable(string text) =>
+        string.Concat(text.Select(letter => char.IsControl(letter) ? $"\\x{(int)letter:x2}" : $"{letter}"));
 
     public static string Decode(ReadOnlySpan<byte> bytes)
     {

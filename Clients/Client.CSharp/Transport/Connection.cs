@@ -42,6 +42,7 @@ internal sealed class Connection : IDisposable
         ClientTls.Read(settings);
         _members = new MemberPool(settings, Endpoints, Closed);
         Guard = new LeaseGuard(this);
+        Blockers = new Blockers(settings.Logger);
     }
 
     public ClientSettings Settings { get; }
@@ -57,6 +58,8 @@ internal sealed class Connection : IDisposable
     public TimeSpan SinceSuccess => _members.SinceSuccess;
 
     public LeaseGuard Guard { get; }
+
+    public Blockers Blockers { get; }
 
     public CancellationToken Closed => _closed.Token;
 

@@ -8,15 +8,30 @@ internal sealed class LockCommand : CtlCommand
 {
     private readonly Flag<long> _life = Flag.Number("ttl", "Seconds after which the lock is released if kvctl or its connection fails.", 10);
     private readonly Flag<string> _reason = Flag.Text("reason", "Why you need the lock, for those who wait.");
+    private readonly Flag<long> _limit =
+        Flag.Number("max-holders", "Number of clients that may hold the lock at the same time.", 1);
+
+    private readonly Flag<bool> _list =
+        Flag.Switch("list", "Print the holders and waiters of a lock or election instead.");
+
+    private readonly Flag<string> _owner =
+        Flag.Text("owner", "Keep the lock under this name for --ttl seconds, and exit.");
+
+    private readonly Flag<bool> _resume =
+        Flag.Switch("resume", "Extend the lock of --owner, and fail if the owner no longer holds it.");
+
+    private readonly Flag<bool> _release = Flag.Switch("release", "Release the lock of --owner.");
 
     public LockCommand()
-        : base("lock", "Acquires a lock.", "<lockname> [-- program arguments...]") => Add(_life, _reason);
+        : base("lock", "Acquires a lock.", "<lockname> [-- program arguments...]") =>
+        Add(_life, _reason, _limit, _list, _owner, _resume, _release);
 
     public override string Details => """
         Without a program, the lock is held until Ctrl+C. With a program, it is held while the program
         runs, and the exit code is the program's. ETCD_LOCK_KEY and ETCD_LOCK_REV are in its environment.
         The program reads kvctl's standard input.
         If the lock is lost, the program gets SIGTERM (on Windows, it is killed), and the exit code is 1.
+        With --owner, nothing renews the lock. Any client can resume or release it under the owner's name.
         """;
 
     public override IReadOnlyList<OutputFormat> Missing => [];
@@ -24,15 +39,89 @@ internal sealed class LockCommand : CtlCommand
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length > 0, "lock takes a lock name argument and an optional command to execute");
+        var name = RawText.Encode(run.Words[0]);
+        var options = ReadOptions(run);
+        await (run.Get(_list) ? ListAsync(run, name)
+            : _owner.IsGiven(run.Parsed) ? ActForOwnerAsync(run, name, options)
+            : HoldAsync(run, name, options));
+    }
+
+    private static async Task ListAsync(Invocation run, ByteString name)
+    {
+        using var connection = await run.ConnectAsync();
+        var state = await LockQueue.ReadAsync(connection, name, CancellationToken.None);
+        run.Print(LockReplies.Of(state));
+        if (state.Blockers is [var blocker, ..])
+        {
+            connection.Blockers.NoteQuery(name, state, blocker);
+        }
+    }
+
+    /// <exception cref="CtlException">The flags do not fit together.</exception>
+    private KvLockOptions ReadOptions(Invocation run)
+    {
+        var (hasOwner, lists) = (_owner.IsGiven(run.Parsed), run.Get(_list));
+        var (resumes, releases) = (run.Get(_resume), run.Get(_release));
+        Invocation.Require(
+            run.Get(_limit) is >= 1 and <= LockNote.HoldersMax,
+            $"--max-holders must be between 1 and {LockNote.HoldersMax}");
+        Invocation.Require(
+            !hasOwner || run.Get(_owner).Length is >= 1 and <= LockNote.LengthMax,
+            $"--owner must have between 1 and {LockNote.LengthMax} characters");
+        Invocation.Require(hasOwner || !(resumes || releases), "--resume and --release need --owner");
+        Invocation.Require(!(resumes && releases), "--resume and --release cannot be used together");
+        Invocation.Require(!(lists && hasOwner), "--list and --owner cannot be used together");
+        Invocation.Require(
+            run.Words.Length == 1 || !(lists || hasOwner), "--list and --owner take no program to execute");
+        Invocation.Require(
+            !hasOwner || releases || (_life.IsGiven(run.Parsed) && run.Get(_life) > 0),
+            "--owner needs --ttl, the number of seconds for which the lock lasts");
+        Invocation.Require(
+            !(lists || hasOwner) || run.Format is not (OutputFormat.Fields or OutputFormat.Protobuf),
+            "--list and --owner support only the output formats simple, table and json");
+        return new()
+        {
+            MaxHolders = _limit.IsGiven(run.Parsed) ? (int)run.Get(_limit) : null,
+            Holder = new() { Reason = run.Get(_reason) },
+        };
+    }
+
+    private async Task ActForOwnerAsync(Invocation run, ByteString name, KvLockOptions options)
+    {
+        using var connection = await run.ConnectAsync();
+        using var stop = new StopSignal();
+        var owned = new OwnerLock(connection, name, run.Get(_owner));
+        try
+        {
+            if (!run.Get(_release))
+            {
+                run.Print(LockReplies.Of(await (run.Get(_resume)
+                    ? owned.ResumeAsync(run.Get(_life), options, stop.Token)
+                    : owned.AcquireAsync(run.Get(_life), options, stop.Token))));
+            }
+            else if (!await owned.ReleaseAsync(stop.Token))
+            {
+                // A pipeline's last step also runs when its first step has failed.
+                await Console.Error.WriteLineAsync($"Warning: {owned.NotHeld().Message}");
+            }
+        }
+        catch (OperationCanceledException problem) when (stop.Token.IsCancellationRequested)
+        {
+            throw Canceled(problem);
+        }
+    }
+
+    private async Task HoldAsync(Invocation run, ByteString name, KvLockOptions options)
+    {
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
         await using var lease = await LeaseKeeper.GrantAsync(connection, run.Get(_life), CancellationToken.None);
-        var claim = new Claim(connection, lease, RawText.Encode(run.Words[0]));
+        var claim = new Claim(connection, lease, name);
         var isHeld = false;
         try
         {
-            var holder = new KvLockHolder { Reason = run.Get(_reason) };
-            var held = await claim.AcquireAsync(holder.ToValue(), stop.Token) ?? throw Expired();
+            var note = options.Holder!.ToValue(options.MaxHolders);
+            var held = await claim.AcquireAsync(note, stop.Token) ?? throw Expired();
             isHeld = true;
             if (run.Words.Length > 1)
             {
@@ -50,10 +139,12 @@ internal sealed class LockCommand : CtlCommand
         {
             if (!isHeld)
             {
-                throw new CtlException(ExitCode.Error, "context canceled", problem);
+                throw Canceled(problem);
             }
         }
     }
+
+    private static CtlException Canceled(Exception cause) => new(ExitCode.Error, "context canceled", cause);
 
     private static CtlException Expired() => new(ExitCode.Error, "session expired");
 

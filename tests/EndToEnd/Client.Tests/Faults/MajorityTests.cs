@@ -55,6 +55,36 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
         Assert.All(clients, client => Assert.Equal(["idle/first", "idle/last"], client.Seen));
     }
 
+    [Fact]
+    public async Task Waiters_keep_their_places_when_the_leader_is_killed()
+    {
+        var leader = await cluster.LeaderAsync();
+        var urls = cluster.Members.OrderBy(member => member != leader).Select(member => member.ClientUrl);
+        using var kv = Patient.Client(
+            $"{cluster.ConnectionString};Endpoints={string.Join(',', urls)};FailoverTimeout=1");
+        var (two, hour) = (new KvLockOptions { MaxHolders = 2 }, TimeSpan.FromHours(1));
+        await kv.LockForOwnerAsync("places", "a", hour, two);
+        await kv.LockForOwnerAsync("places", "b", hour, two);
+        var first = kv.AcquireLockAsync("places", two);
+        await WaitersAsync(1);
+        var second = kv.LockForOwnerAsync("places", "c", hour, two);
+        var places = await WaitersAsync(2);
+
+        leader.Kill();
+        await kv.UnlockAsync("places", "a");
+        await using var held = await first.WaitAsync(Eventually.Patience);
+        Assert.False(second.IsCompleted);
+        await kv.UnlockAsync("places", "b");
+        Assert.Equal(places, [held.FencingToken, (await second.WaitAsync(Eventually.Patience)).FencingToken]);
+
+        async Task<List<long>> WaitersAsync(int count)
+        {
+            await Eventually.Holds(
+                async () => (await kv.GetLockAsync("places")).Waiters.Count == count, $"{count} clients wait");
+            return [.. (await kv.GetLockAsync("places")).Waiters.Select(claim => claim.FencingToken)];
+        }
+    }
+
     /// <param name="fault">Gets the member that the clients use.</param>
     private async Task SurviveAsync(Func<Server, Task> fault, bool isLeader = true)
     {

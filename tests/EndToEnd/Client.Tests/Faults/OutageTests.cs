@@ -79,12 +79,12 @@ public sealed class OutageTests(SharedServer server) : IDisposable
         await _admin.PutAsync("plain/setting", "");
         using var kv = Connect(timeout: 600);
         Assert.Null(await kv.TryLockAsync("plain", TimeSpan.Zero));
-        Assert.Contains("behind the key plain/setting", _log.Text);
+        Assert.Contains("blocked by the key 'plain/setting'", _log.Text);
         using var command = ServerProcess.Start(
             Tools.KvCtl, KvCtl.WithLimits($"--endpoints={_relay.Url}", "lock", "plain", "--", "true"));
-        await command.WhenLoggedAsync("behind the key plain/setting");
+        await command.WhenLoggedAsync("blocked by the key 'plain/setting'");
         using var shell = ModuleDriver.Connect(new([_relay.Url]));
-        Assert.Contains("behind the key 'plain/setting'", await ModuleDriver.RunAsync(
+        Assert.Contains("the key 'plain/setting'", await ModuleDriver.RunAsync(
             shell, "try { Lock-KvResource plain -TimeoutSec 120 -WarningAction Stop } catch { \"$_\" }"));
     }
 

@@ -140,10 +140,11 @@ public sealed class RestoreTests : IAsyncLifetime
     {
         // The first holder is in the snapshot, and returns with the restore. The waiters' keys are lost.
         var lease = (await RunAsync(Member, "lease", "grant", "3600")).Split(' ')[1];
-        await RunAsync(Member, "put", "job/first", "first", $"--lease={lease}");
+        await RunAsync(Member, "put", $"job/{lease}", "first", $"--lease={lease}");
         await PutAsync(Member, "ready=yes");
         await RunAsync(Member, "snapshot", "save", SnapshotFile);
-        await PutAsync(Member, "ready=no", "job/first=renamed");
+        await PutAsync(Member, "ready=no");
+        await RunAsync(Member, "put", $"job/{lease}", "renamed", $"--lease={lease}");
 
         var access = new Access([_relay.Url]);
         var client = Own(Patient.Client($"{access.ConnectionString};FailoverTimeout=5"));

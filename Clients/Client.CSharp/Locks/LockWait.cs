@@ -8,7 +8,23 @@ namespace Kv.Client;
 internal sealed class LockWait(Connection connection, ByteString name, ByteString value, long seconds, TimeSpan timeout)
 {
     private KvUnavailableException? _failure;
-    private bool _hasRival;
+    private LockState? _lastWait;
+
+    public bool IsElection { get; init; }
+
+    /// <summary>Creates the error for a waiting claim that another client has released. Without this
+    /// function, the call joins the queue again.</summary>
+    public Func<KvException>? IfReleased { get; init; }
+
+    private string Outcome => KeyText.Printable(
+        (IsElection
+            ? $"The election '{name.ToStringUtf8()}' was not won in time. "
+            : $"The lock '{name.ToStringUtf8()}' could not be acquired in time. ")
+        + _lastWait?.DescribeWait());
+
+    /// <exception cref="KvLockTimeoutException">The time ran out behind another holder.</exception>
+    public async Task<KvLock> RequireAsync(CancellationToken stop) =>
+        await RunAsync(stop).ConfigureAwait(false) ?? throw new KvLockTimeoutException(Outcome);
 
     /// <summary>Returns null if the time ran out behind another holder.</summary>
     /// <exception cref="KvUnavailableException">The time ran out before the cluster reported a holder.</exception>
@@ -24,14 +40,20 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
             {
                 held = await QueueAsync(end.Token, patience.Token).ConfigureAwait(false);
             }
-            while (held is null && !(patience.IsCancellationRequested && _hasRival));
+            while (held is null && !(patience.IsCancellationRequested && _lastWait is not null));
 
             return held;
+        }
+        catch (OperationCanceledException problem)
+            when (stop.IsCancellationRequested && _lastWait is not null)
+        {
+            // For most callers, the token is their timeout.
+            throw new OperationCanceledException(Outcome, problem, stop);
         }
         catch (OperationCanceledException)
         {
             connection.ThrowIfStopped(stop);
-            return _hasRival ? null : throw _failure ?? connection.Unavailable();
+            return _lastWait is not null ? null : throw _failure ?? connection.Unavailable();
         }
         finally
         {
@@ -81,7 +103,7 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
         {
             if (await claim.AcquireAsync(value, stop, patience).ConfigureAwait(false) is null)
             {
-                return null;
+                return claim.WasReleased && IfReleased is not null ? throw IfReleased() : null;
             }
 
             lease.Held = claim;
@@ -90,7 +112,7 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
         }
         finally
         {
-            _hasRival |= claim.HasWaited;
+            _lastWait = claim.LastWait ?? _lastWait;
             if (lease.Held is null)
             {
                 // Usually long enough that a program that exits now leaves no key in the queue.
@@ -112,6 +134,7 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
             {
                 _failure = problem;
                 connection.Settings.Logger?.LockDelayed(problem.Message);
+                await connection.PauseAsync(stop).ConfigureAwait(false);
             }
         }
     }

@@ -9,51 +9,64 @@ namespace Kv.Client;
 /// <summary>Finds and follows the holder of a lock or the leader of an election.</summary>
 internal static class Leaders
 {
-    /// <summary>Returns a request for the oldest key in the queue.</summary>
-    public static RangeRequest Oldest(ByteString name) => new()
+    /// <summary>Returns the leader's key; null if nobody leads.</summary>
+    public static async Task<KeyValue?> FindAsync(
+        Connection connection, ByteString name, CancellationToken stop)
     {
-        Key = Ranges.Append(name, "/"),
-        RangeEnd = Ranges.Append(name, "0"),
-        SortTarget = RangeRequest.Types.SortTarget.Create,
-        SortOrder = RangeRequest.Types.SortOrder.Ascend,
-        Limit = 1,
-    };
+        var read = await connection.ReadAsync(Rpc.Range, LockQueue.Oldest(name), stop: stop)
+            .ConfigureAwait(false);
+        return LeaderOf(connection, name, read.Kvs.FirstOrDefault());
+    }
 
     /// <summary>Returns the leader's key now and after each change. A response without a key means that nobody leads.</summary>
     public static async IAsyncEnumerable<RangeResponse> ObserveAsync(Connection connection, ByteString name, [EnumeratorCancellation] CancellationToken stop)
     {
-        var oldest = Oldest(name);
-        var read = await connection.ReadAsync(Rpc.Range, oldest, stop: stop).ConfigureAwait(false);
-        yield return read;
+        var request = LockQueue.Oldest(name);
+        var read = await connection.ReadAsync(Rpc.Range, request, stop: stop).ConfigureAwait(false);
+        var leader = LeaderOf(connection, name, read.Kvs.FirstOrDefault());
+        yield return Report(read.Header);
         var history = new WatchHistory();
         while (true)
         {
-            var (leader, revision) = (read.Kvs.FirstOrDefault(), read.Header.Revision);
-            WatchedKey? sample = leader is null ? null : HistoryCheck.KeyOf(leader);
+            var (oldest, revision) = (read.Kvs.FirstOrDefault(), read.Header.Revision);
+            WatchedKey? sample = oldest is null ? null : HistoryCheck.KeyOf(oldest);
             history.Begin(read.Header.ClusterId, revision, read.Count, sample, unchangedAfter: revision);
-            var queue = new WatchCreateRequest { Key = oldest.Key, RangeEnd = oldest.RangeEnd };
+            var queue = new WatchCreateRequest { Key = request.Key, RangeEnd = request.RangeEnd };
             var changes = ChangesAsync(connection, queue, read.Header, history, stop);
             await foreach (var (header, change) in changes.ConfigureAwait(false))
             {
-                if (leader is null || change.Kv.Key == leader.Key)
+                if (oldest is null || change.Kv.Key == oldest.Key)
                 {
                     if (change.Type == Event.Types.EventType.Delete)
                     {
                         break;
                     }
 
-                    leader = change.Kv;
-                    yield return new RangeResponse { Header = header, Kvs = { leader } };
+                    oldest = change.Kv;
+                    if (ChangesLeader(oldest))
+                    {
+                        yield return Report(header);
+                    }
                 }
             }
 
             read = await connection.PersistAsync(
-                () => HistoryCheck.ReadAsync(connection, oldest, history, stop), stop).ConfigureAwait(false);
-            if (!Equals(read.Kvs.FirstOrDefault(), leader))
+                () => HistoryCheck.ReadAsync(connection, request, history, stop), stop).ConfigureAwait(false);
+            if (ChangesLeader(read.Kvs.FirstOrDefault()))
             {
-                yield return read;
+                yield return Report(read.Header);
             }
         }
+
+        bool ChangesLeader(KeyValue? oldest)
+        {
+            var before = leader;
+            leader = LeaderOf(connection, name, oldest);
+            return !Equals(before, leader);
+        }
+
+        RangeResponse Report(ResponseHeader header) =>
+            new() { Header = header, Kvs = { leader is null ? [] : new[] { leader } } };
     }
 
     /// <summary>Returns the changes after a read. Ends if the watch cannot continue, and the caller then reads again.</summary>
@@ -87,5 +100,17 @@ internal static class Leaders
                 return false;
             }
         }
+    }
+
+    /// <summary>Returns the oldest key if it is a claim. Any other key blocks the election.</summary>
+    private static KeyValue? LeaderOf(Connection connection, ByteString name, KeyValue? oldest)
+    {
+        var state = LockQueue.StateOf(name, oldest is null ? [] : [oldest]);
+        if (state.Blockers is [var blocker])
+        {
+            connection.Blockers.NoteQuery(name, state, blocker);
+        }
+
+        return state.Holders.Count > 0 ? oldest : null;
     }
 }

@@ -1,0 +1,74 @@
+using System.Globalization;
+using Google.Protobuf;
+
+namespace Kv.Ctl.Output;
+
+/// <summary>The output of the flags of "lock" that etcdctl does not have.</summary>
+internal static class LockReplies
+{
+    /// <summary>Lists all keys of a lock, oldest first.</summary>
+    public static Reply Of(LockState state)
+    {
+        var table = new Table(
+            ["STATE", "KEY", "SINCE", "CLIENT"],
+            [.. state.Entries.Select(
+                entry => new[] { StateOf(entry), KeyOf(entry), Since(entry) ?? "", ClientOf(entry) })]);
+        return new()
+        {
+            Simple = table.WriteSimple,
+            Table = table,
+            Json = json => json.Object(() => json
+                .Name("max_holders").Value(state.MaxHolders)
+                .Name("keys").Array(state.Entries, entry => json.Object(() => WriteFields(json, entry)))),
+        };
+
+        // The holders are the oldest keys.
+        string StateOf(LockEntry entry) => !state.IsClaim(entry) ? "blocker"
+            : state.Holders is [.., var last] && entry.CreateRevision <= last.CreateRevision ? "holder"
+            : "waiter";
+
+        string ClientOf(LockEntry entry) => !state.IsClaim(entry) ? ""
+            : entry.Use == LockUse.Election ? KeyText.Printable(ByteString.CopyFrom(entry.Value))
+            : KeyText.Printable(entry.ToString());
+
+        void WriteFields(GoJson json, LockEntry entry)
+        {
+            var note = entry.Note;
+            (string Name, object? Value)[] fields =
+            [
+                ("state", StateOf(entry)), ("key", ByteString.CopyFrom(entry.Key)),
+                ("create_revision", entry.CreateRevision), ("lease", entry.Lease),
+                ("client", state.IsClaim(entry) ? ClientOf(entry) : null), ("owner", note?.Owner),
+                ("user", note?.User), ("machine", note?.Machine), ("process", note?.Process),
+                ("reason", note?.Reason), ("since", Since(entry)),
+            ];
+            foreach (var (name, value) in fields.Where(field => field.Value is not null))
+            {
+                json.Name(name).Value(value);
+            }
+        }
+    }
+
+    public static Reply Of(KvOwnedLock held)
+    {
+        var key = KeyText.Encode(held.Key);
+        return new()
+        {
+            Simple = output =>
+            {
+                output.Key(key);
+                output.Line();
+            },
+            Table = new(
+                ["KEY", "CREATE REVISION", "LEASE"],
+                [[KeyText.Printable(key), $"{held.FencingToken}", $"{held.LeaseId:x}"]]),
+            Json = json => json.Object(() => json.Name("key").Value(key)
+                .Name("create_revision").Value(held.FencingToken).Name("lease").Value(held.LeaseId)),
+        };
+    }
+
+    private static string KeyOf(LockEntry entry) => KeyText.Printable(ByteString.CopyFrom(entry.Key));
+
+    private static string? Since(LockEntry entry) =>
+        entry.Note?.Since?.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+}
