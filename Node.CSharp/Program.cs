@@ -46,6 +46,8 @@ try
             return await CheckCommand.RunAsync(rest);
         case [CertificateCommand.Name, .. var rest]:
             return CertificateCommand.Run(rest);
+        case [CheckCertificateCommand.Name, .. var rest]:
+            return CheckCertificateCommand.Run(rest);
         case [ClusterKeyCommand.Name, .. var rest]:
             return ClusterKeyCommand.Run(rest);
         case [ReplayCommand.Name, .. var rest]:

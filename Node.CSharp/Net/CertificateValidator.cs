@@ -72,11 +72,24 @@ internal static class CertificateValidator
     }
 
     /// <summary>Returns the common name in a certificate's subject; empty if it has none.</summary>
-    public static string CommonName(X509Certificate2 certificate) =>
-        certificate.SubjectName.EnumerateRelativeDistinguishedNames()
+    public static string CommonName(X509Certificate2 certificate) => CommonName(certificate.SubjectName);
+
+    public static string CommonName(X500DistinguishedName subject) =>
+        subject.EnumerateRelativeDistinguishedNames()
             .Where(name => !name.HasMultipleElements && name.GetSingleElementType().Value == CommonNameOid)
             .Select(name => name.GetSingleElementValue() ?? "")
             .LastOrDefault("");
+
+    /// <summary>Returns whether a certificate has a host among its alternative names. Browsers and Go ignore
+    /// the common name.</summary>
+    public static bool IsFor(this X509Certificate2 certificate, string host) =>
+        Uri.CheckHostName(host) != UriHostNameType.Unknown
+        && certificate.MatchesHostname(host, allowCommonName: false);
+
+    /// <summary>A certificate without an extended key usage allows every use.</summary>
+    public static bool IsForServers(this X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()
+            .All(extension => extension.EnhancedKeyUsages[ServerUsage.Value!] is not null);
 
     private static string Describe(X509ChainStatus status) => status.Status switch
     {

@@ -30,11 +30,16 @@ internal static class NodeCertificates
         X509Certificate2Collection trusted = [.. authorities.Select(authority => authority.Certificate)];
         // The list keeps browsers from offering unrelated certificates. Windows can only send that of a system store.
         var trust = SslCertificateTrust.CreateForX509Collection(trusted, sendTrustInHandshake: !isPeerPort && !OperatingSystem.IsWindows());
+        var signed = Issue(CertificateValidator.ServerUsage, Hosts(node, isPeerPort));
         return material with
         {
-            Server = Issue(CertificateValidator.ServerUsage, Hosts(node, isPeerPort)),
+            Server = material is { HasOwnServer: true, Server: { } own }
+                ? SslStreamCertificateContext.Create(
+                    own.TargetCertificate, [.. own.IntermediateCertificates], offline: true, trust)
+                : signed,
+            KeyServer = signed,
             // Without hosts, SanCheck does not depend on DNS. On the client port, such a certificate would be a user's login.
-            Client = isPeerPort ? Issue(CertificateValidator.ClientUsage, []) : null,
+            Client = isPeerPort ? Issue(CertificateValidator.ClientUsage, []) : material.Client,
             Authorities = trusted,
             SignedAt = now,
         };

@@ -71,7 +71,10 @@ internal static class PortListening
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = HandshakeTimeout,
-            OnConnection = handshake => new(tls.ForServer(handshake.Connection.RemoteEndPoint)),
+            OnConnection = handshake => new(tls.ForServer(
+                handshake.Connection.RemoteEndPoint,
+                handshake.Connection.LocalEndPoint,
+                handshake.ClientHelloInfo.ServerName)),
         });
         if (tls.ComparesClientAddress)
         {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -7,9 +8,11 @@ using Kv.Node.Protocol;
 
 namespace Kv.Node.Net;
 
-/// <summary>Reads the PEM files of one port. Every error message contains the flag and the file.</summary>
+/// <summary>Reads the PEM and PFX files of one port. Every error message contains the flag and the
+/// file.</summary>
 /// <param name="prefix">The prefix of the port's flags: empty or <c>peer-</c>.</param>
-internal sealed class TlsFiles(TlsOptions options, string prefix)
+/// <param name="store">Replaces the files of the server certificate; null if there is no store.</param>
+internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateStore? store = null)
 {
     /// <param name="stamp">The <see cref="Stamp"/> of the files before they were read.</param>
     /// <exception cref="OptionsException">A file cannot be read, or has invalid content.</exception>
@@ -24,18 +27,18 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
             contents = Paths().Distinct().ToDictionary(static path => path, FileContent.Read);
         }
         while (Stamp() != stamp);
-        return new Parser(options, prefix, contents).Parse();
+        return new Parser(options, prefix, contents).Parse(store);
     }
 
     /// <summary>Returns text that changes whenever a file is modified or replaced. It follows symbolic links, because Kubernetes
     /// updates a secret by replacing the directory that its files link to.</summary>
-    public string Stamp() => string.Join(';', Paths().Select(NativeFiles.ReadVersion));
+    public string Stamp() => string.Join(';', Paths().Select(NativeFiles.ReadVersion)) + store?.Stamp();
 
     private IEnumerable<string> Paths() =>
         new[]
         {
             options.CertFile, options.KeyFile, options.ClientCertFile, options.ClientKeyFile, options.TrustedCaFile,
-            options.CrlFile, options.ClusterKeyFile,
+            options.CrlFile, options.ClusterKeyFile, options.PasswordFile,
         }.Where(path => path.Length > 0);
 
     /// <summary>Parses the contents of the files.</summary>
@@ -51,12 +54,12 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
 
         private readonly List<X509Certificate2> _issuers = [];
 
-        public TlsMaterial Parse()
+        public TlsMaterial Parse(CertificateStore? store)
         {
             var authorities = ReadAuthorities();
             var server = options.CertFile.Length > 0
                 ? ReadPair("cert-file", options.CertFile, "key-file", options.KeyFile, authorities)
-                : null;
+                : store?.Read();
             var client = options.ClientCertFile.Length > 0
                 ? ReadPair(
                     "client-cert-file", options.ClientCertFile, "client-key-file", options.ClientKeyFile,
@@ -64,7 +67,8 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
                 : server;
             return new TlsMaterial(server, client, authorities, ReadRevocations())
             {
-                Issuers = _issuers,
+                Issuers = store is null ? _issuers : [.. _issuers, .. server!.IntermediateCertificates],
+                HasOwnServer = server is not null,
                 Key = ReadClusterKey(),
             };
         }
@@ -86,37 +90,78 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
             string certificateFlag, string certificatePath, string keyFlag, string keyPath,
             X509Certificate2Collection? authorities)
         {
+            if (keyPath.Length == 0)
+            {
+                return ReadPfx(certificateFlag, certificatePath, authorities);
+            }
+
             var chain = ReadCertificates(certificateFlag, certificatePath);
             var key = ReadText(keyFlag, keyPath);
+            var isEncrypted = key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
             try
             {
-                using var own = FindOwn(chain, key);
-                X509Certificate2Collection issuers = [.. chain.Where(other => !other.Equals(own))];
-                _issuers.AddRange(issuers);
-                issuers.AddRange(HiddenAuthorities.FindIssuers(chain, authorities));
-                return SslStreamCertificateContext.Create(TlsIdentity.Of(own), issuers, offline: true);
+                using var own = FindOwn(chain, key, isEncrypted ? ReadPassword() : null);
+                return ContextOf(own, chain, authorities);
             }
             catch (Exception problem) when (problem.IsKeyError())
             {
                 var reason = UnknownAlgorithms.TryGetValue(chain[0].GetKeyAlgorithm(), out var algorithm)
                         ? $"a key of {algorithm}, which TLS in .NET does not support: create the key and certificate with ECDSA or RSA"
+                    : isEncrypted && options.PasswordFile.Length == 0
+                        ? $"the key is encrypted: specify its password with --{prefix}cert-password-file"
+                    : isEncrypted
+                        ? $"the password is wrong, or the key does not belong to {certificatePath}"
                     : key.Contains("ENCRYPTED", StringComparison.Ordinal)
-                        ? "the key is encrypted, which is not supported; decrypt it with openssl pkey -in KEY -out NEW"
+                        ? "the key is encrypted in an old format; run openssl pkey -in KEY -out NEW"
                     : $"not the private key (unencrypted, in PEM format) of the certificate in {certificatePath}: {problem.Message}";
                 throw new OptionsException($"--{prefix}{keyFlag} {keyPath}: {reason}");
             }
         }
 
+        private SslStreamCertificateContext ReadPfx(
+            string flag, string path, X509Certificate2Collection? authorities)
+        {
+            try
+            {
+                var all = PfxFile.Read(BytesOf(flag, path), ReadPassword(), $"--{prefix}cert-password-file");
+                using var own = PfxFile.FindOwn(all);
+                return ContextOf(own, all, authorities);
+            }
+            catch (Exception problem) when (problem is FormatException || problem.IsKeyError())
+            {
+                throw new OptionsException($"--{prefix}{flag} {path}: {problem.Message}");
+            }
+        }
+
+        private SslStreamCertificateContext ContextOf(
+            X509Certificate2 own, X509Certificate2Collection chain, X509Certificate2Collection? authorities)
+        {
+            X509Certificate2Collection issuers = [.. chain.Where(other => !other.Equals(own))];
+            _issuers.AddRange(issuers);
+            issuers.AddRange(HiddenAuthorities.FindIssuers(chain, authorities));
+            return SslStreamCertificateContext.Create(TlsIdentity.Of(own), issuers, offline: true);
+        }
+
+        /// <summary>Spaces can be part of a password, so only the line end is removed.</summary>
+        private string? ReadPassword() => options.PasswordFile.Length == 0
+            ? null
+            : TextFile.Decode(BytesOf("cert-password-file", options.PasswordFile), options.PasswordFile)
+                .TrimEnd('\r', '\n');
+
         /// <summary>Returns the certificate that belongs to the key, together with the key. It should be the first one, but in
         /// some files authorities come first.</summary>
-        private static X509Certificate2 FindOwn(X509Certificate2Collection chain, string key)
+        private static X509Certificate2 FindOwn(
+            X509Certificate2Collection chain, string key, string? password)
         {
             Exception? reason = null;
             foreach (var certificate in chain)
             {
                 try
                 {
-                    return X509Certificate2.CreateFromPem(certificate.ExportCertificatePem(), key);
+                    var pem = certificate.ExportCertificatePem();
+                    return password is null
+                        ? X509Certificate2.CreateFromPem(pem, key)
+                        : X509Certificate2.CreateFromEncryptedPem(pem, key, password);
                 }
                 catch (Exception problem) when (problem.IsKeyError())
                 {
@@ -160,9 +205,11 @@ internal sealed class TlsFiles(TlsOptions options, string prefix)
                 throw new OptionsException($"--{prefix}{flag} {path}: the file contains a damaged certificate: {problem.Message}");
             }
 
+            var hint = TlsOptions.IsPfx(path) ? "; a PFX file is used without a key file" : "";
             return certificates.Count > 0
                 ? certificates
-                : throw new OptionsException($"--{prefix}{flag} {path}: the file contains no certificate in PEM format");
+                : throw new OptionsException(
+                    $"--{prefix}{flag} {path}: the file contains no certificate in PEM format{hint}");
         }
 
         private string ReadText(string flag, string path)
@@ -213,7 +260,33 @@ internal sealed record TlsMaterial(
     /// <summary>The key from which <see cref="NodeCertificates"/> creates the certificates; null if they come from files.</summary>
     public ClusterKey? Key { get; init; }
 
+    /// <summary>Whether <see cref="Server"/> comes from a file or a store instead of the key.</summary>
+    public bool HasOwnServer { get; init; }
+
+    /// <summary>The key's server certificate; null without a key.</summary>
+    public SslStreamCertificateContext? KeyServer { get; init; }
+
     public DateTimeOffset SignedAt { get; init; }
 
     public AcceptedChains Accepted { get; } = new();
+
+    /// <summary>Returns the port's own certificate, unless only the key's certificate has the name that the
+    /// client uses. So tools on the machine can still use localhost.</summary>
+    /// <param name="name">The server name in the handshake. Clients send none for an IP address.</param>
+    /// <param name="local">The address that has accepted the connection.</param>
+    public SslStreamCertificateContext? ServerFor(string? name, EndPoint? local)
+    {
+        if (!HasOwnServer || KeyServer is null)
+        {
+            return Server;
+        }
+
+        var address = (local as IPEndPoint)?.Address;
+        var host = name is { Length: > 0 }
+            ? name
+            : (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString() ?? "";
+        return !Server!.TargetCertificate.IsFor(host) && KeyServer.TargetCertificate.IsFor(host)
+            ? KeyServer
+            : Server;
+    }
 }

@@ -60,12 +60,13 @@ internal sealed class TlsSource
         Open(node, node.PeerTls, "peer-", PeerPort, node.ListenPeerUrls.Concat(node.InitialAdvertisePeerUrls), logger, clock);
 
     /// <summary>Returns the options for an incoming handshake.</summary>
-    public SslServerAuthenticationOptions ForServer(EndPoint? remote)
+    /// <param name="serverName">The name that the client has sent; empty if it sent none.</param>
+    public SslServerAuthenticationOptions ForServer(EndPoint? remote, EndPoint? local, string serverName)
     {
         var material = Current;
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = material.Server,
+            ServerCertificateContext = material.ServerFor(serverName, local),
             ClientCertificateRequired = _options.RequestsCertificate,
             // Accept verifies the chain. .NET builds one first, and would download issuers from any URL that a stranger's certificate names.
             CertificateChainPolicy = new X509ChainPolicy
@@ -113,10 +114,16 @@ internal sealed class TlsSource
             options = options with { CertFile = certificate, KeyFile = key };
         }
 
+        clock ??= TimeProvider.System;
+        var store = options.Store.Length > 0 ? new CertificateStore(options, HostOf(node), clock) : null;
         return options.IsAvailable || options.TrustedCaFile.Length > 0 || options.ClientCertFile.Length > 0 || options.CrlFile.Length > 0
-            ? new TlsSource(name, options, node, new TlsFiles(options, prefix), logger, clock ?? TimeProvider.System)
+            ? new TlsSource(name, options, node, new TlsFiles(options, prefix, store), logger, clock)
             : null;
     }
+
+    private static string HostOf(NodeOptions node) =>
+        node.AdvertiseClientUrls.Where(url => !url.IsSocket()).OrderBy(url => !url.IsSecure())
+            .Select(url => url.IdnHost).FirstOrDefault("localhost");
 
     private void Refresh()
     {
@@ -182,8 +189,8 @@ internal sealed class TlsSource
         if (material.Key is { } key)
         {
             material = NodeCertificates.Sign(material, _node, Name == PeerPort, _clock.GetUtcNow());
-            var (pairs, term) = (string.Join(", ", key.Pairs.Select(pair => pair.Name)), CertificateTerm.Of(material).First());
-            _logger.TlsSigned(Name, pairs, term.ShownEnd);
+            var term = CertificateTerm.Of("server", material.KeyServer!.TargetCertificate);
+            _logger.TlsSigned(Name, string.Join(", ", key.Pairs.Select(pair => pair.Name)), term.ShownEnd);
         }
 
         return material;

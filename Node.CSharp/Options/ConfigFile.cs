@@ -138,6 +138,7 @@ internal static class ConfigFile
         {
             ["cert-file"] = prefix + "cert-file",
             ["key-file"] = prefix + "key-file",
+            ["cert-password-file"] = prefix + "cert-password-file",
             ["client-cert-file"] = prefix + "client-cert-file",
             ["client-key-file"] = prefix + "client-key-file",
             ["client-cert-auth"] = prefix + "client-cert-auth",

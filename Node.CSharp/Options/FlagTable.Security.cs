@@ -14,6 +14,18 @@ internal static partial class FlagTable
             (o, v) => o with { ClusterKeyFile = v }, o => o.ClusterKeyFile),
         Text("cluster-key-hosts", Security, "HOST,...", "Additional names and addresses in these certificates, such as a load balancer's.",
             (o, v) => o with { ClusterKeyHosts = FlagValue.Hosts(v) }, o => string.Join(',', o.ClusterKeyHosts)),
+        Boolean("keep-cluster-key", Security,
+            "Also accept the cluster key's client certificates if the client port has its own certificate.",
+            (o, v) => o with { ClientTls = o.ClientTls with { KeepsClusterKey = v } },
+            o => o.ClientTls.KeepsClusterKey),
+        Text("cert-store", Security, "LOCATION/NAME",
+            "System store with the certificate for clients, such as LocalMachine/My; instead of --cert-file.",
+            (o, v) => o with { ClientTls = o.ClientTls with { Store = StoreAddress.Parse(v).ToString() } },
+            o => o.ClientTls.Store),
+        Text("cert-store-issuer", Security, "NAME",
+            "Common name of the authority whose certificates in --cert-store are used; empty: any.",
+            (o, v) => o with { ClientTls = o.ClientTls with { StoreIssuer = v } },
+            o => o.ClientTls.StoreIssuer),
         .. TlsRows(
             "", "clients", "client-crl-file", "client-cert-allowed-", "skip-client-san-verification",
             (o, change) => o with { ClientTls = change(o.ClientTls) }, o => o.ClientTls),
@@ -53,9 +65,13 @@ internal static partial class FlagTable
         string prefix, string whom, string crlFlag, string allowedPrefix, string skipFlag,
         Func<NodeOptions, Func<TlsOptions, TlsOptions>, NodeOptions> change, Func<NodeOptions, TlsOptions> get)
     {
-        yield return Path("cert-file", $"Certificate presented to {whom} (PEM).", (o, v) => o with { CertFile = v }, o => o.CertFile);
+        yield return Path("cert-file", $"Certificate presented to {whom} (PEM, or PFX with its key).",
+            (o, v) => o with { CertFile = v }, o => o.CertFile);
         yield return Path("key-file", "Private key of the certificate (PEM).", (o, v) => o with { KeyFile = v }, o => o.KeyFile);
-        yield return Path("client-cert-file", "Certificate for outgoing connections, if different (PEM).",
+        yield return Path("cert-password-file", "File with the password of a PFX file or an encrypted key.",
+            (o, v) => o with { PasswordFile = v }, o => o.PasswordFile);
+        yield return Path("client-cert-file",
+            "Certificate for outgoing connections, if different (PEM or PFX).",
             (o, v) => o with { ClientCertFile = v }, o => o.ClientCertFile);
         yield return Path("client-key-file", "Private key of the certificate for outgoing connections (PEM).", (o, v) => o with { ClientKeyFile = v }, o => o.ClientKeyFile);
         yield return Flag(prefix + "client-cert-auth", $"Require certificates from {whom}.",

@@ -93,7 +93,7 @@ internal static partial class FlagTable
             (o, v) => o with { ConsoleName = v }, o => o.ConsoleName),
         Text("console-color", Member, "red|orange|green|blue|purple", "Color of this name, to distinguish clusters.",
             (o, v) => o with { ConsoleColor = v.Length == 0 ? v : FlagValue.Choice(v, "red", "orange", "green", "blue", "purple") }, o => o.ConsoleColor),
-        Text("cors", Member, "ORIGIN,...", "Allowed CORS origins; *: any.",
+        Text("cors", Member, "ORIGIN,...", "Allowed CORS origins; *: any; none: only the node's own pages.",
             (o, v) => o with { Cors = FlagValue.List(v) }, o => string.Join(',', o.Cors)),
         Text("host-whitelist", Member, "HOST,...", "Allowed host names in requests without TLS; *: any.",
             (o, v) => o with { HostWhitelist = FlagValue.List(v) }, o => string.Join(',', o.HostWhitelist)),

@@ -21,6 +21,7 @@ internal static class HelpText
         text.Append("       kvnode backup COMMAND URL [flags]                     list, verify, read or begin a backup\n");
         text.Append("       kvnode cluster-key [COMMAND] FILE [flags]             create, use or rotate a cluster key\n");
         text.Append("       kvnode certificate FILE [flags]                       create a CA or a TLS certificate\n");
+        text.Append("       kvnode check-certificate [FILE] [flags]               check a certificate\n");
         text.Append("       kvnode reset-password DIR [flags]                     reset a forgotten root password\n");
         text.Append("       kvnode salvage DIR [flags]                            recover data from a damaged directory\n\n");
         text.Append("Without flags, kvnode runs a local node: clients use port 2379, data is stored in default.kv,\n");

@@ -2,13 +2,27 @@ using System.Security.Authentication;
 
 namespace Kv.Node.Options;
 
-/// <summary>TLS settings of the client or peer port. Files are in PEM format; an empty path means not set.</summary>
+/// <summary>TLS settings of the client or peer port. An empty path means not set.</summary>
 internal sealed record TlsOptions
 {
     /// <summary>This member's certificate, followed by intermediate certificates.</summary>
     public string CertFile { get; init; } = "";
 
+    /// <summary>Empty if the certificate is a PFX file.</summary>
     public string KeyFile { get; init; } = "";
+
+    /// <summary>The file with the password of PFX files and encrypted keys.</summary>
+    public string PasswordFile { get; init; } = "";
+
+    /// <summary>The system's store that has the certificate, as LOCATION/NAME.</summary>
+    public string Store { get; init; } = "";
+
+    /// <summary>The common name of the authority whose certificates in the store count; empty for
+    /// any.</summary>
+    public string StoreIssuer { get; init; } = "";
+
+    /// <summary>Whether the cluster key also applies if the port has its own certificate.</summary>
+    public bool KeepsClusterKey { get; init; }
 
     /// <summary>The certificate for outgoing connections; by default the server certificate.</summary>
     public string ClientCertFile { get; init; } = "";
@@ -41,9 +55,11 @@ internal sealed record TlsOptions
 
     public bool UsesClusterKey => ClusterKeyFile.Length > 0;
 
-    public bool OverridesClusterKey => HasCertificate || AutoTls || TrustedCaFile.Length > 0 || ClientCertFile.Length > 0;
+    public bool OverridesClusterKey =>
+        !KeepsClusterKey
+        && (HasCertificate || AutoTls || TrustedCaFile.Length > 0 || ClientCertFile.Length > 0);
 
-    public bool HasCertificate => CertFile.Length > 0 || KeyFile.Length > 0;
+    public bool HasCertificate => CertFile.Length > 0 || KeyFile.Length > 0 || Store.Length > 0;
 
     /// <summary>Whether the port trusts its own authorities instead of those of the system.</summary>
     public bool HasAuthorities => UsesClusterKey || TrustedCaFile.Length > 0;
@@ -59,6 +75,8 @@ internal sealed record TlsOptions
 
     /// <summary>Whether the common name of a client's certificate is its user name.</summary>
     public bool LogsInByCertificate => ClientCertAuth || UsesClusterKey;
+
+    public static bool IsPfx(string path) => Path.GetExtension(path).ToLowerInvariant() is ".pfx" or ".p12";
 }
 
 /// <summary>Names of TLS versions in flags.</summary>

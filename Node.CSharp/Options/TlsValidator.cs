@@ -9,6 +9,7 @@ internal static class TlsValidator
     {
         RequirePairs("", options.ClientTls);
         RequirePairs("peer-", options.PeerTls);
+        CheckOwnCertificate(options);
         CheckClusterKey(options, warnings);
         CheckPort("", "listen-client-urls", options.ListenClientUrls, options.ClientTls, warnings);
         CheckPort("", "listen-client-http-urls", options.ListenClientHttpUrls, options.ClientTls, null);
@@ -37,6 +38,24 @@ internal static class TlsValidator
         if (OperatingSystem.IsWindows())
         {
             throw new OptionsException("--cipher-suites is not supported on Windows; use a group policy to set the suites of all programs");
+        }
+    }
+
+    private static void CheckOwnCertificate(NodeOptions options)
+    {
+        var problem = options.ClientTls switch
+        {
+            { Store.Length: > 0, CertFile.Length: > 0 } =>
+                "--cert-store and --cert-file cannot be used together",
+            { Store.Length: 0, StoreIssuer.Length: > 0 } => "--cert-store-issuer needs --cert-store",
+            { KeepsClusterKey: true, UsesClusterKey: false } => "--keep-cluster-key needs --cluster-key-file",
+            { KeepsClusterKey: true } and ({ AutoTls: true } or { TrustedCaFile.Length: > 0 }) =>
+                "--keep-cluster-key cannot be used with --trusted-ca-file or --auto-tls",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw new OptionsException(problem);
         }
     }
 
@@ -92,10 +111,12 @@ internal static class TlsValidator
 
     private static void RequirePair(string certificateFlag, string certificate, string keyFlag, string key)
     {
-        if (certificate.Length > 0 != key.Length > 0)
+        // Earlier releases read PEM from a file of any name, so a key file is still allowed.
+        if (certificate.Length > 0 != key.Length > 0 && !TlsOptions.IsPfx(certificate))
         {
             var (given, missing) = certificate.Length > 0 ? (certificateFlag, keyFlag) : (keyFlag, certificateFlag);
-            throw new OptionsException($"--{given} needs --{missing}");
+            var hint = key.Length > 0 ? "" : ", unless it is a PFX file whose name ends with .pfx or .p12";
+            throw new OptionsException($"--{given} needs --{missing}{hint}");
         }
     }
 }

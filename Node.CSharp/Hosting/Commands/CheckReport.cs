@@ -35,6 +35,8 @@ internal sealed class CheckReport
 
     public string? BackupClusterId { get; set; }
 
+    public bool? ClientPortUsesClusterKey { get; set; }
+
     public string[] UnknownKeys { get; set; } = [];
 
     public List<CheckResult> Checks { get; } = [];
@@ -78,9 +80,15 @@ internal sealed record BackupReport(
 /// <summary>The output of <c>kvnode init -w json</c>.</summary>
 internal sealed record InitReport(string ClusterId, int Voters, string? Restored);
 
+/// <summary>The output of <c>kvnode check-certificate -w json</c>.</summary>
+/// <param name="Chain">The certificate and its issuers, in DER; empty if it cannot be read.</param>
+/// <param name="Problems">The reasons why clients would reject the certificate.</param>
+internal sealed record CertificateReport(byte[][] Chain, string[] Problems);
+
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(CheckReport))]
 [JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(InitReport))]
+[JsonSerializable(typeof(CertificateReport))]
 internal sealed partial class CheckJson : JsonSerializerContext;

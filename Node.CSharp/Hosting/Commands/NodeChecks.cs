@@ -28,6 +28,7 @@ internal static class NodeChecks
         NodeOptions options, CheckReport report, [EnumeratorCancellation] CancellationToken token)
     {
         yield return new CheckResult(CheckGrade.Ok, "configuration", $"member \"{options.Name}\" with data in {options.DataDir}");
+        report.ClientPortUsesClusterKey = options.ClientTls.UsesClusterKey;
         var tls = OpenTls(options, out var certificates);
         yield return certificates;
         foreach (var risk in tls?.FindRisks(options) ?? [])
@@ -111,7 +112,8 @@ internal static class NodeChecks
             result = first is null ? new(CheckGrade.Ok, What, "none required")
                 : first.End < now ? new(CheckGrade.Warning, What, $"one expired on {first.ShownEnd}: {which}")
                 : first.End < now.AddDays(30) ? new(CheckGrade.Warning, What, $"one expires soon, on {first.ShownEnd}: {which}")
-                : tls.Ports.All(source => source.Current.Key is not null) ? new(CheckGrade.Ok, What, "signed and renewed with the cluster key")
+                : tls.Ports.All(source => source.Current is { Key: not null, HasOwnServer: false })
+                    ? new(CheckGrade.Ok, What, "signed and renewed with the cluster key")
                 : new(CheckGrade.Ok, What, $"valid until {first.ShownEnd}");
             return tls;
         }

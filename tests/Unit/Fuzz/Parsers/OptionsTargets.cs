@@ -148,6 +148,7 @@ internal sealed class FlagValueTarget() : OptionsTarget("flag-value")
         "log-rotation-config-json" => """{"maxsize":1,"maxage":7,"maxbackups":5,"localtime":true,"compress":true}""",
         "cipher-suites" => "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
         "accept-etcd-release" => "3.8",
+        "cert-store" => "LocalMachine/My",
         "console-color" => "red",
         "replaces-clusters" => "cdf818194e3a8c32,1f",
         "discovery" or "discovery-proxy" => "http://127.0.0.1:1/v2/keys/_etcd/registry/t",

@@ -14,7 +14,9 @@ public sealed class OptionsValidatorTests
         "--listen-peer-urls has http://example.com:2380: expected an IP address or localhost to listen on",
         "--listen-peer-urls=http://example.com:2380")]
     [InlineData("--listen-peer-urls has https://localhost:2380: TLS needs --peer-cert-file and --peer-key-file, or --peer-auto-tls", "--listen-peer-urls=https://localhost:2380")]
-    [InlineData("--cert-file needs --key-file", "--cert-file=/c")]
+    [InlineData(
+        "--cert-file needs --key-file, unless it is a PFX file whose name ends with .pfx or .p12",
+        "--cert-file=/c")]
     [InlineData("--peer-client-key-file needs --peer-client-cert-file", "--peer-client-key-file=/c")]
     [InlineData(
         "--cipher-suites cannot be used with --tls-min-version=TLS1.3, whose suites are fixed",
