@@ -3,6 +3,7 @@
 using System;
 using System.Collections.Generic;
 using System.Management.Automation;
+using System.Net.Security;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -50,6 +51,10 @@ internal sealed class KvClientOptions
     public string? AuthorityFile { get; init; }
 
     public bool SkipCertificateCheck { get; init; }
+
+    /// <summary>Called first for each server certificate, with the host. If it returns false, the authorities
+    /// decide.</summary>
+    public Func<string, X509Certificate2, X509Chain?, SslPolicyErrors, bool>? AlsoAccepts { get; init; }
 
     /// <summary>An existing token to authenticate with, or null.</summary>
     public SecureString? Token { get; init; }

@@ -20,12 +20,15 @@ internal static class ServerTrust
     public static Func<string, X509Certificate2?, X509Chain?, SslPolicyErrors, bool> For(KvClientOptions options) =>
         options.SkipCertificateCheck
             ? static (_, _, _, _) => true
-            : (host, certificate, chain, errors) => Refusal(host, certificate, chain, errors, options.Authorities) is not null
+            : (host, certificate, chain, errors) =>
+                (certificate is null || options.AlsoAccepts?.Invoke(host, certificate, chain, errors) != true)
+                && Refusal(host, certificate, chain, errors, options.Authorities) is not null
                 && Refusal(host, certificate, chain, errors, options.CurrentAuthorities()) is { } refusal
                 ? throw refusal
                 : true;
 
-    private static CertificateRefusedException? Refusal(
+    /// <summary>Returns why these authorities do not vouch for a certificate; null if they do.</summary>
+    public static CertificateRefusedException? Refusal(
         string host, X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection roots)
     {
         if (certificate is null)

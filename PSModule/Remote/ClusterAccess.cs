@@ -23,17 +23,18 @@ internal sealed class ClusterAccess : IDisposable
 
     private readonly X509Certificate2 _certificate;
     private readonly KvClient _client;
+    private readonly CertificateTrust _trust;
     private readonly CancellationToken _stop;
 
-    public ClusterAccess(IssuedFiles login, CancellationToken stop)
+    public ClusterAccess(IssuedFiles login, CertificateTrust trust, CancellationToken stop)
     {
-        _stop = stop;
+        (_trust, _stop) = (trust, stop);
         Authorities = login.Authorities;
         _certificate = CertificateFiles.FromPfx(login.Pfx);
         _client = Connect([]);
     }
 
-    /// <summary>The content of ca.crt.</summary>
+    /// <summary>The authorities of the cluster key, in PEM.</summary>
     public byte[] Authorities { get; }
 
     public void Dispose()
@@ -53,6 +54,24 @@ internal sealed class ClusterAccess : IDisposable
         catch (KvException failure)
         {
             return (Answer.Unknown, failure.Message.TrimEnd('.'));
+        }
+    }
+
+    /// <summary>Returns why a new connection fails or gets another certificate; null if it works.</summary>
+    public async Task<string?> TryHandshakeAsync(MachineFacts machine, byte[] expected)
+    {
+        byte[] presented = [];
+        using var client = Connect([], credential: null, certificate => presented = certificate.RawData);
+        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
+        try
+        {
+            await client.Http.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/version", limit.Token, _stop)
+                .ConfigureAwait(false);
+            return presented.SequenceEqual(expected) ? null : "it presents another certificate";
+        }
+        catch (KvException failure)
+        {
+            return failure.Message.TrimEnd('.');
         }
     }
 
@@ -163,15 +182,8 @@ internal sealed class ClusterAccess : IDisposable
     }
 
     /// <summary>Returns another client, which the caller disposes.</summary>
-    public KvClient Connect(IEnumerable<string> endpoints, PSCredential? credential = null) => new(new()
-    {
-        Endpoints = [.. endpoints.Select(endpoint => KvEndpoint.Parse(endpoint))],
-        ConnectTimeout = RequestTimeout,
-        OperationTimeout = RequestTimeout,
-        Authorities = new X509Certificate2Collection(CertificateFiles.Authorities(Authorities)),
-        ClientIdentity = credential is null && _certificate is not null ? new(_certificate) : null,
-        Credential = credential,
-    });
+    public KvClient Connect(IEnumerable<string> endpoints, PSCredential? credential = null) =>
+        Connect(endpoints, credential, _ => { });
 
     private static MemberFacts FactsOf(Member member) =>
         new(new JoinHost(new Uri(member.PeerUrls![0])), member.ClientUrls?.FirstOrDefault())
@@ -180,6 +192,25 @@ internal sealed class ClusterAccess : IDisposable
             Name = member.Name,
             IsLearner = member.IsLearner,
         };
+
+    private KvClient Connect(
+        IEnumerable<string> urls, PSCredential? credential, Action<X509Certificate2> observe)
+    {
+        return new(new()
+        {
+            Endpoints = [.. urls.Select(url => KvEndpoint.Parse(url))],
+            AlsoAccepts = (host, certificate, chain, errors) =>
+            {
+                observe(certificate);
+                return _trust.Accepts(host, certificate, chain, errors);
+            },
+            ConnectTimeout = RequestTimeout,
+            OperationTimeout = RequestTimeout,
+            Authorities = new X509Certificate2Collection(CertificateFiles.Authorities(Authorities)),
+            ClientIdentity = credential is null && _certificate is not null ? new(_certificate) : null,
+            Credential = credential,
+        });
+    }
 
     private KvCall Call() => new(RequestTimeout, _stop);
 

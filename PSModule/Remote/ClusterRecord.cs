@@ -1,6 +1,7 @@
 // What this computer keeps about an installed cluster. The list of members shows that the cluster existed, even if all machines
 // of a later run are empty. The cluster key is never stored here.
 
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -46,6 +47,29 @@ internal sealed class ClusterRecord(string name)
             .Intersect(CertificateFiles.Authorities(authorities).Select(static given => given.Thumbprint))
             .Any();
 
+    /// <summary>Returns the profile's authorities that are not from a cluster key, in DER.</summary>
+    public byte[][] OtherAuthorities() =>
+    [
+        .. from authority in AuthoritiesOf(ClusterProfile.Find(name))
+           where !authority.Subject.StartsWith("CN=Kv client CA ", StringComparison.Ordinal)
+           select authority.RawData,
+    ];
+
+    /// <summary>Adds authorities to an existing profile. Open connections read it again when a member
+    /// presents an unknown certificate.</summary>
+    public void AddAuthorities(byte[][] added)
+    {
+        if (added.Length > 0 && ClusterProfile.Find(name) is { AuthorityFile: not null } profile)
+        {
+            var all = Authorities.ToPem(added.Concat(AuthoritiesOf(profile).Select(one => one.RawData)));
+            Save(profile, CertificateFiles.Authorities(all));
+            if (File.Exists(AuthorityFile))
+            {
+                AtomicFile.Write(AuthorityFile, Encoding.ASCII.GetString(all));
+            }
+        }
+    }
+
     public void Save(ClusterProfile profile, X509Certificate2[] authorities)
     {
         Directory.CreateDirectory(Folder);
@@ -71,6 +95,9 @@ internal sealed class ClusterRecord(string name)
             }
         }
     }
+
+    private static X509Certificate2[] AuthoritiesOf(ClusterProfile? profile) =>
+        profile?.AuthorityFile is { } file && File.Exists(file) ? CertificateFiles.Authorities(file) : [];
 
     private void SaveMembers(IEnumerable<string> members) => AtomicFile.Write(MembersFile, string.Concat(members.Select(static m => m + "\n")));
 }

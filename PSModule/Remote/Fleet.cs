@@ -44,6 +44,7 @@ internal sealed class Fleet(string name, IConsole console, TimeSpan timeout) : I
     private const int PartBytes = 2 << 20;
 
     private readonly Dictionary<string, ClusterAccess> _accessByKey = [];
+    private readonly CertificateTrust _trust = new();
 
     public string Name => name;
 
@@ -72,11 +73,19 @@ internal sealed class Fleet(string name, IConsole console, TimeSpan timeout) : I
     /// <summary>Logs in with the machine's current key. No machine may be running a step.</summary>
     public ClusterAccess AccessTo(MachineFacts machine)
     {
+        foreach (var each in Machines)
+        {
+            _trust.Add(each.Facts.Certificate);
+            _trust.Add(each.StagedCertificate);
+        }
+
         var key = KeyOf(this[machine]);
         if (!_accessByKey.TryGetValue(key, out var access))
         {
             var issuer = Machines.Where(m => KeyOf(m) == key).OrderBy(m => m.Facts.Version is null).First();
-            access = _accessByKey[key] = new(console.Await(issuer.IssueAsync("root", 1)), console.Stop);
+            _trust.AddAuthorities(Record.OtherAuthorities());
+            var login = console.Await(issuer.IssueAsync("root", 1));
+            access = _accessByKey[key] = new(login, _trust, console.Stop);
         }
 
         return access;

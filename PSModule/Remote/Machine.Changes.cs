@@ -126,6 +126,7 @@ internal sealed partial class Machine
             next.Package,
             PreviousPackage = Facts.Package ?? "unknown",
             WasReady = next.Machine.IsReady == Answer.Yes,
+            NeedsConfirmation = next.ChangesCertificate,
             UnreadableDataLine = new NodeOutput(Facts.Version).IsJson ? null : NodeOutput.UnreadableDataLine,
         }),
     });

@@ -78,6 +78,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
             ProgramSpace = found.Get<long>("ProgramSpace"),
             MountPoints = found.Get<string[]>("MountPoints"),
         };
+        Facts = Facts with { Certificate = await ReadCertificateAsync().ConfigureAwait(false) };
     }
 
     /// <summary>Updates the state of the service. Fails if kvnode init has failed.</summary>
@@ -113,12 +114,15 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     public Task<string[]> ListOldDataAsync() =>
         GetAsync<string[]>("ListOldData", "Paths", new { Facts.DataDirectory, Facts.LogDirectory });
 
-    /// <summary>Returns all files and folders with data, settings or keys.</summary>
-    public async Task<(string[] Paths, string[] BackupKeys)> ListRemainsAsync()
+    /// <summary>Returns all files and folders with data, settings or keys, and the default audit
+    /// logs.</summary>
+    public async Task<(string[] Paths, string[] BackupKeys, string[] AuditLogs)> ListRemainsAsync()
     {
         var with = new { Facts.DataDirectory, Facts.LogDirectory, Facts.BackupKeyFile };
         var found = await session.RunAsync("ListRemains", with).ConfigureAwait(false);
-        return (found.Get<string[]>("Paths"), found.Get<string[]>("BackupKeys"));
+        return (Paths("Paths"), Paths("BackupKeys"), Paths("AuditLogs"));
+
+        string[] Paths(string name) => found.Get<string[]?>(name) ?? [];
     }
 
     /// <summary>Reads all data of the stopped member.</summary>

@@ -19,7 +19,7 @@ public abstract class RolloutCommandBase : MachineCommandBase
     public string[]? NodePath { get; set; }
 
     /// <summary>Flags of kvnode with their values, such as @{ 'quota-backend-bytes' = 4GB }. The value $null removes a setting.
-    /// Addresses, certificates and the data directory cannot be set.</summary>
+    /// Addresses, certificate files and the data directory cannot be set.</summary>
     [Parameter]
     [ValidateNotNull]
     public IDictionary? Setting { get; set; }

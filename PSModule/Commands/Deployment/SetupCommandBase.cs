@@ -8,7 +8,7 @@ using Kv.PowerShell.Remote;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Adds the parameters for new and reinstalled machines.</summary>
-public abstract class SetupCommandBase : RolloutCommandBase
+public abstract class SetupCommandBase : CertificateCommandBase
 {
     /// <summary>The names or addresses at which members and clients reach new machines, if they differ from the computer names of
     /// the sessions: @{ a = '10.0.0.1' }. With host:port, the port is for peers, and the one below it for clients.</summary>
@@ -25,7 +25,10 @@ public abstract class SetupCommandBase : RolloutCommandBase
     private protected SetupRequest ReadSetup()
     {
         Require.FullPaths(DataDirectory);
-        return new(OfferFor, SettingChanges.Read(Setting), DataDirectory);
+        return new(OfferFor, SettingChanges.Read(Setting), DataDirectory)
+        {
+            Certificates = ReadCertificates(),
+        };
     }
 
     private protected override string[] Hosts(string[] computerNames)

@@ -11,7 +11,7 @@ namespace Kv.PowerShell.Commands;
 /// <summary>Upgrades or reconfigures an installed cluster, one member at a time.</summary>
 [Cmdlet(VerbsData.Update, "KvCluster", SupportsShouldProcess = true, DefaultParameterSetName = Snapshot)]
 [OutputType(typeof(KvCluster))]
-public sealed class UpdateKvClusterCommand : RolloutCommandBase
+public sealed class UpdateKvClusterCommand : CertificateCommandBase
 {
     private const string Snapshot = "Snapshot";
 
@@ -62,6 +62,7 @@ public sealed class UpdateKvClusterCommand : RolloutCommandBase
             RestartsAll = Restart,
             Leaders = PreferredLeaders.Of(PreferredLeader),
             Identity = IdentityFile is null ? null : new(Array.ConvertAll(IdentityFile, FullPath)),
+            Certificates = ReadCertificates(),
             Snapshot = NoSnapshot ? null : snapshot,
             SnapshotExists = File.Exists(snapshot),
         };

@@ -59,6 +59,9 @@ internal sealed record MachineFacts(int Index, string Name, JoinHost Host)
     /// <summary>The files in the folder identity, by name.</summary>
     public Dictionary<string, byte[]> IdentityFiles { get; init; } = [];
 
+    /// <summary>The client port's own certificate; null if the cluster key signs it.</summary>
+    public CertificateFacts? Certificate { get; init; }
+
     /// <summary>The voters after the last successful command; empty if there was none.</summary>
     public string[] RecordedMembers { get; init; } = [];
 

@@ -20,6 +20,9 @@ internal sealed record CheckReport
 
     public string? Backup { get; init; }
 
+    /// <summary>Null before Kv 0.6.0, and if the settings are invalid.</summary>
+    public bool? ClientPortUsesClusterKey { get; init; }
+
     public long? Revision { get; init; }
 
     public ulong? LastTerm { get; init; }
@@ -63,6 +66,11 @@ internal sealed class NodeOutput(Version? release)
 
     public static Inventory? SnapshotInventory(string[] lines) =>
         Json(lines) is { HasValues: true } json ? json.ToObject<Inventory>() : null;
+
+    public static CertificateFacts Certificate(string[] lines, string? problem) =>
+        Json(lines) is { HasValues: true } json
+            ? json.ToObject<CertificateFacts>()!
+            : new() { Problems = [problem ?? "kvnode check-certificate printed nothing"] };
 
     /// <summary>Reads the text of kvnode backup list, which is the same in all releases.</summary>
     public static BackupListing Listing(string destination, string[] lines, string? problem)

@@ -84,6 +84,7 @@ internal static class InstallPlan
         {
             Staged = missing,
             Warnings = [.. ReturnWarnings(facts), .. Warnings(facts, request, missing)],
+            Notes = [.. request.KeptCertificates(facts)],
             Question = serving.Length > 0
                 ? $"The old cluster on {serving} may still serve clients. Stop it, and set its data aside?"
                 : null,

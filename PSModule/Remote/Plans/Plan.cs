@@ -41,6 +41,13 @@ internal sealed record Installation(MachineFacts Machine, ProgramOffer? Programs
 
     public BackupTarget Backup { get; init; } = Machine.Backup;
 
+    /// <summary>The new certificate of the client port; null if the user has specified none.</summary>
+    public CertificateInput? Certificate { get; init; }
+
+    /// <summary>Whether the client port may present another certificate afterwards.</summary>
+    public bool ChangesCertificate => Certificate is not null
+        || CertificateSettings.Keys.Any(key => Settings[key] != (Machine.Applied ?? Machine.Settings)?[key]);
+
     /// <summary>The keys of the settings that the user has specified.</summary>
     public string[] Changes { get; init; } = [];
 
@@ -58,7 +65,7 @@ internal sealed record Installation(MachineFacts Machine, ProgramOffer? Programs
     /// data.</summary>
     public SettingsText PreviousSettings =>
         Machine is { IsEdited: true, Applied: { } applied, Settings: { } edited }
-        && applied.Keys.Union(edited.Keys)
+        && applied.Keys.Union(edited.Keys).Except(CertificateSettings.Keys)
             .All(key => key == "join" || !SettingChanges.IsManaged(key) || applied[key] == edited[key])
             ? applied
             : Machine.Settings!;

@@ -158,6 +158,7 @@ internal static class RecoveryPlan
                    + "it continues with the old data. When it returns, take it back with Install-KvCluster.",
         ];
         warnings.AddRange(InstallPlan.ReturnWarnings(facts));
+        warnings.AddRange(request.Setup.KeptCertificates(facts));
         var ignoring = facts.Current.Where(m => m.IsInstalled && request.Setup.IsIgnoredBy(m));
         if (ignoring.Any())
         {

@@ -94,8 +94,11 @@ internal static class Require
     {
         None(from machine in machines
              where machine.IsReady == Answer.Unknown
-             select $"{machine}: {machine.Problem}. Check the firewall for port {machine.ClientUrl.Port}, "
-                 + "and this computer's clock.");
+             select $"{machine}: {machine.Problem}. " + (machine.Settings.LocksOutCmdlets()
+                 ? "A member that was started with cert-file refuses the cmdlets. Remove cert-file and "
+                     + $"key-file from kvnode.yaml in {machine.SettingsFolder}, restart the service, and "
+                     + "pass the certificate to Update-KvCluster -CertificateFile."
+                 : $"Check the firewall for port {machine.ClientUrl.Port}, and this computer's clock."));
         var clusters = machines.Where(m => m.Data.ClusterId is not null).ToLookup(m => m.Data.ClusterId);
         var list = string.Join("; ", clusters.Select(same => $"{same.Key} on {same.Names()}"));
         That(

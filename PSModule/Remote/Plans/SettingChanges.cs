@@ -15,6 +15,7 @@ internal static class SettingChanges
 {
     private static readonly Regex Managed = new(
         "^(name|host|join|(data|wal)-dir|cluster-key-file|force-new-cluster|initial-cluster.*|.*-(client|peer)-urls"
+        + "|keep-cluster-key|(peer-)?cert-password-file"
         + "|(peer-)?((client-)?(cert|key)-file|trusted-ca-file|auto-tls|client-cert-auth))$",
         RegexOptions.CultureInvariant | RegexOptions.IgnoreCase);
 
@@ -35,11 +36,21 @@ internal static class SettingChanges
 
             if (IsManaged(key))
             {
+                var hint = CertificateSettings.Keys.Contains(key) ? ". Use -CertificateFile" : null;
                 throw Invalid(
-                    key, "the cmdlet manages members, addresses, certificates and the data directory");
+                    key, "the cmdlet manages members, addresses, certificates and the data directory" + hint);
             }
 
             changes[key] = Text(key, entry.Value);
+        }
+
+        if (changes.TryGetValue(CertificateSettings.Store, out var store))
+        {
+            // A store replaces the files, and the issuer means nothing without a store.
+            string[] obsolete = store is null
+                ? [CertificateSettings.StoreIssuer]
+                : [CertificateSettings.File, CertificateSettings.KeyFile, CertificateSettings.PasswordFile];
+            Array.ForEach(obsolete, key => changes[key] = null);
         }
 
         return changes;

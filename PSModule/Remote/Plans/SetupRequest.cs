@@ -17,6 +17,8 @@ internal sealed record SetupRequest(
 {
     public PreferredLeaders? Leaders { get; init; }
 
+    public CertificateChoice? Certificates { get; init; }
+
     public string? DataDirectoryOf(ClusterFacts facts, MachineFacts machine) =>
         DataDirectory?.Replace('\\', '/').TrimEnd('/')
         ?? (ModelFor(facts, machine) is { } model && model.System == machine.System
@@ -28,12 +30,14 @@ internal sealed record SetupRequest(
     {
         Require.Ownership(facts);
         Leaders?.Check(facts, Changes);
+        Certificates?.Check(facts, Changes);
         var complete = facts.Current.Where(m => m.IsInstalled).ToList();
         var oldest = complete.Min(m => m.Version);
         Installation[] missing = [.. facts.Machines.Except(complete).Select(m => InstallationOf(facts, m))];
         Require.None(
         [
             .. Conflicts(facts),
+            .. CertificateProblems(complete, missing),
             .. missing.SelectMany(Require.Shortages),
             .. from next in missing
                where oldest is not null && next.Programs!.Version is { } version && version < oldest
@@ -47,8 +51,45 @@ internal sealed record SetupRequest(
     public bool IsIgnoredBy(MachineFacts machine) =>
         ChangesFor(machine).Any(change => machine.Settings?[change.Key] != change.Value);
 
-    private IReadOnlyDictionary<string, string?> ChangesFor(MachineFacts machine) =>
-        Leaders?.AddTo(Changes, machine) ?? Changes;
+    /// <summary>Returns a note if the user has specified certificates for installed machines.</summary>
+    public IEnumerable<string> KeptCertificates(ClusterFacts facts) =>
+        facts.Current.Where(m => m.IsInstalled && Certificates?.For(m) is not null).Names()
+            is { Length: > 0 } names
+            ? [$"{names}: installed machines keep their certificates. Update-KvCluster replaces them."]
+            : [];
+
+    private IReadOnlyDictionary<string, string?> ChangesFor(MachineFacts machine)
+    {
+        var changes = Leaders?.AddTo(Changes, machine) ?? Changes;
+        return Certificates?.AddTo(changes, machine) ?? changes;
+    }
+
+    /// <summary>Installed machines start with their settings as they are, and new ones must not be the only
+    /// members that the company's clients cannot verify.</summary>
+    private IEnumerable<string> CertificateProblems(List<MachineFacts> complete, Installation[] missing)
+    {
+        foreach (var machine in complete.Where(m => m.Settings.HasOwnCertificate()))
+        {
+            if (machine.Settings.LocksOutCmdlets())
+            {
+                yield return $"{machine}: with the certificate in its kvnode.yaml, the member would refuse "
+                    + "the cmdlets. Apply that edit with Update-KvCluster, or undo it.";
+            }
+            else if (machine.Certificate is { Root: null } unreadable)
+            {
+                yield return $"{machine}: the member cannot start ({unreadable.Problems.Names()}). Correct "
+                    + "that, or remove the certificate from kvnode.yaml.";
+            }
+        }
+
+        var all = complete.Select(m => m.Settings).Concat(missing.Select(next => next.Settings));
+        var lacking = missing.Where(next => !next.Machine.HasData && !next.Settings.HasOwnCertificate());
+        if (Certificates?.IsClusterKey != true && lacking.Any() && all.Any(one => one.HasOwnCertificate()))
+        {
+            yield return $"{lacking.Names()}: other members have their own certificates. Pass one for each "
+                + "new machine to -CertificateFile, or specify -UseClusterKey.";
+        }
+    }
 
     /// <summary>A new machine follows a member, preferably one with the same kind of paths.</summary>
     private static MachineFacts? ModelFor(ClusterFacts facts, MachineFacts machine) => facts.Current
@@ -62,8 +103,9 @@ internal sealed record SetupRequest(
         var keepsSettings = machine.Settings is not null && !facts.Returned.Contains(machine);
         var settings = keepsSettings ? machine.Settings! : SettingsLike(model, facts, machine);
         var backup = model?.Backup ?? BackupTarget.None;
-        return new(machine, Programs(machine), settings.With(ChangesFor(machine)))
+        return new(machine, Programs(machine), settings.With(ChangesFor(machine)).KeepingKey())
         {
+            Certificate = Certificates?.For(machine),
             Key = facts.Current.Select(m => m.Key).FirstOrDefault(key => key is not null),
             IdentityFiles = (model ?? machine).IdentityFiles,
             Backup = keepsSettings ? backup with { Key = machine.Backup.Key ?? backup.Key } : backup,
@@ -73,7 +115,9 @@ internal sealed record SetupRequest(
 
     private SettingsText SettingsLike(MachineFacts? model, ClusterFacts facts, MachineFacts machine)
     {
-        var settings = model?.Settings!.Named(facts.Name) ?? SettingsText.OfCluster(facts.Name);
+        var settings = model is null
+            ? SafeDefaults.For(facts.Name, machine)
+            : SafeDefaults.Copy(model, machine).Named(facts.Name);
         if (model?.Backup.Key is not null)
         {
             settings = model.Backup.In(settings, machine);

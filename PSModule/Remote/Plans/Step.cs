@@ -48,6 +48,9 @@ internal abstract record Step
 
     internal sealed record AwaitRestorePoint(bool IsRequired) : Step;
 
+    /// <summary>Gives running members their staged certificates, without a restart.</summary>
+    internal sealed record RenewCertificates(MachineFacts[] Machines) : Step;
+
     internal sealed record InstallIdentity(MachineFacts[] Machines) : Step;
 
     internal sealed record AwaitIdentity(IdentityFiles Files) : Step;

@@ -19,13 +19,18 @@ internal sealed record UpdateRequest(
 
     public PreferredLeaders? Leaders { get; init; }
 
+    public CertificateChoice? Certificates { get; init; }
+
     /// <summary>Where to save a snapshot first, or null.</summary>
     public string? Snapshot { get; init; }
 
     public bool SnapshotExists { get; init; }
 
-    public IReadOnlyDictionary<string, string?> ChangesFor(MachineFacts machine) =>
-        Leaders?.AddTo(Changes, machine) ?? Changes;
+    public IReadOnlyDictionary<string, string?> ChangesFor(MachineFacts machine)
+    {
+        var changes = Leaders?.AddTo(Changes, machine) ?? Changes;
+        return Certificates?.AddTo(changes, machine) ?? changes;
+    }
 }
 
 /// <summary>Restarts one member at a time with new programs or settings.</summary>
@@ -35,11 +40,14 @@ internal static class UpdatePlan
     {
         Require.Manageable(facts);
         request.Leaders?.Check(facts, request.Changes);
+        request.Certificates?.Check(facts, request.Changes);
         var all = Array.ConvertAll(
             facts.Machines, m => InstallationOf(m, request, KeepsPrograms(m, request)));
         var restarts = Restarts(facts, all, request.RestartsAll);
         MachineFacts[] reloading = [.. facts.Machines.Where(m => request.Identity?.IsOn(m) == false)];
-        List<Step> steps = [new Step.InstallIdentity(reloading)];
+        MachineFacts[] renewing =
+            [.. from next in all.Except(restarts) where next.Certificate is not null select next.Machine];
+        List<Step> steps = [new Step.InstallIdentity(reloading), new Step.RenewCertificates(renewing)];
         if (restarts.Length > 0 && request.Snapshot is { } path)
         {
             Require.That(
@@ -70,13 +78,15 @@ internal static class UpdatePlan
 
         var cluster = $"cluster '{facts.Name}'";
         var action = restarts.Length > 0 ? $"Update and restart the members of {cluster} in this order"
+            : renewing.Length > 0 ? $"Renew the certificates of {cluster} without a restart"
             : request.Identity is not null ? $"Set the identity rules of {cluster} without a restart"
             : $"Keep {cluster}, which is up to date";
-        var checks = all.Except(restarts).Where(next => reloading.Contains(next.Machine));
+        var checks = all.Except(restarts)
+            .Where(next => reloading.Concat(renewing).Contains(next.Machine));
         return new((restarts.Length > 0 ? restarts : all).Names(), action, [.. steps])
         {
             Staged = [.. restarts, .. checks.Select(next => next with { IsUpdate = false, Programs = null })],
-            Warnings = [.. OutageWarning(facts, restarts), .. Warnings(facts, request)],
+            Warnings = [.. OutageWarning(facts, restarts), .. Warnings(facts, request), .. Mixture(all)],
             Notes = reloading.Length > 0
                 ? [$"{reloading.Names()}: new identity rules, which a rollback keeps"]
                 : [],
@@ -87,11 +97,12 @@ internal static class UpdatePlan
         MachineFacts machine, UpdateRequest request, bool keepsPrograms)
     {
         var programs = keepsPrograms ? null : request.Programs(machine);
-        var changed = machine.Settings!.With(request.ChangesFor(machine));
+        var changed = machine.Settings!.With(request.ChangesFor(machine)).KeepingKey();
         var isUpgrade = programs is { IsInstalled: false };
         return new(machine, programs, EarlierBackups.AfterChange(machine.Settings, changed, isUpgrade))
         {
             IsUpdate = true,
+            Certificate = request.Certificates?.For(machine),
             Changes = [.. request.ChangesFor(machine).Keys],
             IdentityFiles = request.Identity?.For(machine) ?? machine.IdentityFiles,
         };
@@ -153,8 +164,8 @@ internal static class UpdatePlan
         facts.Machines.First(m => m.Index == next.Machine.Index);
 
     /// <summary>Programs that the user has not selected never replace newer ones, nor another build of their
-    /// release for a change of settings. A change of identity rules may be urgent, so it does not
-    /// upgrade.</summary>
+    /// release for a change of settings. A change of identity rules or a renewal may be urgent, so it
+    /// does not upgrade.</summary>
     private static bool KeepsPrograms(MachineFacts machine, UpdateRequest request)
     {
         if (request.HasNodePath || machine.Version is not { } installed)
@@ -163,11 +174,20 @@ internal static class UpdatePlan
         }
 
         var changesRules = request.Identity is not null && machine.Settings![IdentityFiles.Key] is not null;
+        var renews = request.Certificates?.For(machine) is not null
+            && machine.Settings!.UsesInstalledFile(machine);
         return request.RestartsAll
             || changesRules
+            || renews
             || (request.Programs(machine).Version is { } own
                 && (own < installed || (own == installed && request.ChangesFor(machine).Count > 0)));
     }
+
+    private static string[] Mixture(Installation[] all) =>
+        all.Any(next => next.ChangesCertificate && next.Settings.HasOwnCertificate())
+        && all.Where(next => !next.Settings.HasOwnCertificate()).Names() is { Length: > 0 } names
+            ? [$"{names}: the cluster key still signs the certificate, so clients still need a profile."]
+            : [];
 
     private static IEnumerable<string> Warnings(ClusterFacts facts, UpdateRequest request)
     {

@@ -20,7 +20,7 @@ internal sealed class Remains(Fleet fleet)
     /// <summary>For machines that no longer have a service.</summary>
     public void ShowAll(MachineFacts[] machines, bool keepsCluster) => Show(machines, async machine =>
     {
-        var (paths, backupKeys) = await fleet[machine].ListRemainsAsync().ConfigureAwait(false);
+        var (paths, backupKeys, auditLogs) = await fleet[machine].ListRemainsAsync().ConfigureAwait(false);
         List<string> lines = [];
         if (paths.Length > 0)
         {
@@ -36,6 +36,11 @@ internal sealed class Remains(Fleet fleet)
         {
             lines.Add("backup keys remain. A backup cannot be restored without its key, so keep a copy. Then "
                 + Deletion(machine, backupKeys));
+        }
+
+        if (auditLogs.Length > 0)
+        {
+            lines.Add("the audit log is kept. When you no longer need it, " + Deletion(machine, auditLogs));
         }
 
         if (machine.Backup.Folder is { } folder)

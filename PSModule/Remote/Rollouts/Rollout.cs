@@ -13,6 +13,7 @@ internal sealed class Rollout(Fleet fleet)
 {
     private readonly IConsole _console = fleet.Console;
     private readonly MemberChanges _members = new(fleet);
+    private readonly CertificateChanges _certificates = new(fleet);
     private readonly Remains _remains = new(fleet);
     private string? _snapshot;
 
@@ -25,6 +26,9 @@ internal sealed class Rollout(Fleet fleet)
 
     public void Apply(Plan plan)
     {
+        // Clients with this computer's profile must trust a certificate before a member presents it.
+        var roots = fleet.Machines.Select(m => m.StagedCertificate?.Root);
+        fleet.Record.AddAuthorities([.. roots.OfType<byte[]>()]);
         foreach (var step in plan.Steps)
         {
             Apply(step);
@@ -101,6 +105,9 @@ internal sealed class Rollout(Fleet fleet)
             case Step.AwaitRestorePoint(var isRequired):
                 Backup.WaitForRestorePoint(isRequired);
                 break;
+            case Step.RenewCertificates(var machines):
+                _certificates.Renew(machines);
+                break;
             case Step.InstallIdentity(var machines):
                 fleet.On(machines, machine => machine.InstallIdentityAsync());
                 break;
@@ -176,8 +183,11 @@ internal sealed class Rollout(Fleet fleet)
         var endpoints = voters.Select(host => Array.Find(ready, m => m.Address == host)?.Endpoint
             ?? facts.Members.First(member => member.Address == host).ClientUrl).OfType<string>().ToArray();
         var id = ready.Select(m => m.Data.ClusterId).FirstOrDefault(known => known is not null);
-        var authorities = fleet.AccessTo(ready[0]).Authorities;
-        var wasTrusted = fleet.Record.Trusts(authorities);
+        var ofKey = fleet.AccessTo(ready[0]).Authorities;
+        var wasTrusted = fleet.Record.Trusts(ofKey);
+
+        // Java's keytool imports only the first authority of a file.
+        byte[] authorities = [.. Authorities.ToPem(_certificates.AuthoritiesOf(facts)), .. ofKey];
         fleet.Record.Save(
             new(endpoints, id is null ? null : Convert.ToUInt64(id, 16), null), voters, authorities);
         fleet.On(ready, machine => machine.RecordAsync(voters, authorities));
@@ -198,7 +208,7 @@ internal sealed class Rollout(Fleet fleet)
 
         Cluster = new(fleet.Name, endpoints, fleet.Record.AuthorityFile)
         {
-            Changed = [.. _members.Restarted.Union(changed)],
+            Changed = [.. _members.Restarted.Union(_certificates.Renewed).Union(changed)],
             SnapshotPath = _snapshot,
         };
     }

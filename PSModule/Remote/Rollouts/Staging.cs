@@ -27,9 +27,10 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
             next => fleet[next.Machine].KeepProgramsAsync());
         var key = all[0].Key ?? fleet.Console.Await(fleet[all[0].Machine].NewKeyAsync());
         fleet.Console.Begin("Checking the settings");
-        var reports = fleet.OnAll(
-            all, next => fleet[next.Machine].StageAsync(next, next.Key ?? key, Checked(next)));
+        var reports = fleet.OnAll(all, next =>
+            fleet[next.Machine].StageAsync(next, next.Key ?? key, Checked(next).WithoutCertificate()));
         Require.None(all.SelectMany((next, i) => Problems(next, reports[i])));
+        new CertificateChanges(fleet).Stage(all);
         Require.None(fleet.OnAll(all, DeniedAsync).SelectMany(problems => problems));
         foreach (var (next, report) in all.Zip(reports, (next, report) => (next, report)))
         {
@@ -67,8 +68,8 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         }
     }
 
-    /// <summary>Leaves out a key of the backup that arrives later. A member's old identity rules must not
-    /// block other changes.</summary>
+    /// <summary>Leaves out the files and folders that are created later. A member's old identity rules
+    /// must not block other changes.</summary>
     private static SettingsText Checked(Installation next)
     {
         string?[] skipped =
@@ -76,7 +77,13 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
             next.IsUpdate && next.Machine.Settings!["backup-key-file"] is not null ? null : "backup-key-file",
             next.Machine.Package is null ? null : IdentityFiles.Key,
         ];
-        return skipped.OfType<string>().Except(next.Changes)
+        var hasDefaultAuditLog = next.Settings[SafeDefaults.AuditKey] == SafeDefaults.AuditPath(next.Machine);
+        string?[] created =
+        [
+            hasDefaultAuditLog ? SafeDefaults.AuditKey : null,
+            next.Settings.UsesInstalledFile(next.Machine) ? CertificateSettings.File : null,
+        ];
+        return skipped.Except(next.Changes).Concat(created).OfType<string>()
             .Aggregate(next.Settings, (settings, key) => settings.With(key, null));
     }
 
@@ -86,6 +93,15 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         foreach (var key in report.UnknownKeys.Intersect(next.Changes))
         {
             yield return $"{next}: unrecognized key \"{key}\" in kvnode.yaml. Correct it with -Setting.";
+        }
+
+        // Releases before 0.6.0 do not report whether the client port uses the key.
+        var mayOverride = next.Settings["auto-tls"] == "true"
+            || Regex.IsMatch(next.Settings.ToString(), @"(?m)^\s+(cert-file|auto-tls) *:");
+        if (!(report.ClientPortUsesClusterKey ?? !mayOverride))
+        {
+            yield return $"{next}: with the TLS settings in its kvnode.yaml, the member would refuse the "
+                + "cmdlets. Remove them, and pass the certificate to -CertificateFile.";
         }
 
         // The check has an empty data directory, so it takes the machine for a new member.

@@ -74,10 +74,9 @@ function Get-NodeCommand([string] $Folder) {
     "$Folder/kvnode.dll"
 }
 
-function Start-Node {
-    $folder = if ([IO.Directory]::Exists("$stage/programs")) { "$stage/programs" } else { $programs }
-    Start-Program (@(Get-NodeCommand $folder) + $args)
-}
+function Get-NodeFolder { if ([IO.Directory]::Exists("$stage/programs")) { "$stage/programs" } else { $programs } }
+
+function Start-Node { Start-Program (@(Get-NodeCommand (Get-NodeFolder)) + $args) }
 
 # Older releases cannot repair their data, so a repair brings other programs.
 function Start-Tool {

@@ -95,5 +95,5 @@ function Step-RemoveSettings {
     if (-not $onWindows) { Remove-Path $backupUnit }
     if ($With.WithBackupKey) { Get-ChildItem -LiteralPath $settings -Filter backup.key* -ErrorAction Ignore | Remove-Item -Force }
     Remove-Path "$settings/backup.credentials"
-    foreach ($name in 'kv.key', 'ca.crt', 'identity', 'rotating', 'members', 'installed', 'installed.yaml', 'rejected.yaml', 'kvnode.yaml') { Remove-Path "$settings/$name" }
+    foreach ($name in 'kv.key', 'client-port.pfx', 'ca.crt', 'identity', 'rotating', 'members', 'installed', 'installed.yaml', 'rejected.yaml', 'kvnode.yaml') { Remove-Path "$settings/$name" }
 }

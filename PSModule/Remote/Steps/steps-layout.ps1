@@ -119,5 +119,6 @@ function Step-ListRemains {
     @{
         Paths = @(Select-Outermost @(Get-MemberPaths; Get-OldPaths; Get-DefaultPaths; $others) | Sort-Object)
         BackupKeys = @($backupKeys | Sort-Object)
+        AuditLogs = @(Get-Entries $state '^audit(-.*)?\.log$' | Sort-Object)
     }
 }

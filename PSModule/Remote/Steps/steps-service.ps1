@@ -29,6 +29,7 @@ function Install-Service([string] $From, [string] $Config, [string] $Package) {
     $null = if ($onWindows) { & (Get-Installer) -From $From -Config $Config -NoStart }
     else { Invoke-Program bash "$stage/service/install-service.sh" --from $From --config $Config --no-start }
     if ($onWindows) { Sync-Path "$settings/kvnode.yaml", "$settings/kv.key" }
+    Install-Certificate $Config
     Step-AllowBackup
     if ($With.HasIdentity) { Step-InstallIdentity }
     Write-Installed $Package

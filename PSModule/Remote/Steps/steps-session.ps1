@@ -84,6 +84,7 @@ function Step-Close {
     if (-not $KvSetup) { return }
     try {
         Stop-Listeners
+        Step-EndRenewal
         if ($KvSetup.Init) {
             Stop-Process -InputObject $KvSetup.Init.Process -Force -ErrorAction Ignore
             $KvSetup.Init.Process.WaitForExit()

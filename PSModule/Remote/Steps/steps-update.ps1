@@ -7,14 +7,16 @@ function Test-Update {
 }
 
 # Returns Ready, Exited or NotReady. If the machine cannot probe its member, it asks the cmdlet.
-function Wait-Ready {
+# The probe accepts any certificate, so the cmdlet also confirms a new one.
+function Wait-Ready([bool] $NeedsConfirmation) {
     $question = "$job/question-$([guid]::NewGuid())"
     try {
         for ($clock = [Diagnostics.Stopwatch]::StartNew(); $clock.Elapsed.TotalSeconds -lt $With.Seconds; Start-Sleep -Milliseconds 300) {
             if ((Get-ServiceState) -ne 'Running') { return 'Exited' }
-            $isReady = if ([IO.Directory]::Exists("$question/yes")) { 'Yes' } else { (Step-Probe).IsReady }
-            if ($isReady -eq 'Yes') { return 'Ready' }
-            if ($isReady -eq 'Unknown') { $null = [IO.Directory]::CreateDirectory($question) }
+            if ([IO.Directory]::Exists("$question/yes")) { return 'Ready' }
+            $isReady = (Step-Probe).IsReady
+            if ($isReady -eq 'Yes' -and -not $NeedsConfirmation) { return 'Ready' }
+            if ($isReady -ne 'No') { $null = [IO.Directory]::CreateDirectory($question) }
         }
         'NotReady'
     }
@@ -51,7 +53,7 @@ function Step-Update {
         try {
             Install-Service "$job/programs" "$job/settings" $With.Package
             Step-Start
-            $result.Outcome = if ($wasReady) { Wait-Ready } else { 'Ready' }
+            $result.Outcome = if ($wasReady) { Wait-Ready ([bool] $With.NeedsConfirmation) } else { 'Ready' }
         }
         catch { $result.Outcome = "$_" }
         if ($result.Outcome -ne 'Ready') {
@@ -81,6 +83,7 @@ function Remove-UpdateTask { Get-ScheduledTask kvnode-update -ErrorAction Silent
 
 function Step-BeginUpdate {
     Write-Stage ($With.Installer + $With.Previous + @{ 'machine.ps1' = [Text.Encoding]::UTF8.GetBytes($source) })
+    Copy-InstalledCertificate previous
     $With.Update | Export-Clixml -LiteralPath "$stage/with.xml"
     $command = @(Get-ShellCommand) + '-NoProfile', '-NonInteractive', '-Command',
         "& ([scriptblock]::Create([IO.File]::ReadAllText('$job/machine.ps1'))) Update (Import-Clixml -LiteralPath '$job/with.xml')"

@@ -90,7 +90,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("extended", Computing, Xunit("tests/Unit/Checking.Tests")),
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
 
-        ("remoting", Clusters, OnMachines("Remoting", "Cluster", "Disasters", "Drill", "Years")),
+        ("remoting", Clusters, OnMachines(
+            "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Years")),
         ("shells", Clusters, InShell("Pester-7.2", "pwsh72")),
         ("shells", Clusters, InShell("Pester-7.4", "pwsh74")),
         Live("interop", "Compat", "-interop"),
