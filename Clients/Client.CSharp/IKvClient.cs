@@ -22,6 +22,22 @@ public interface IKvClient
     /// <summary>Reads the keys with a prefix into memory, with the revision after which a watch can continue.</summary>
     Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default);
 
+    /// <summary>Reads a key as it was at a revision, and returns null if it did not exist then.</summary>
+    /// <exception cref="KvHistoryLostException">The revision was compacted.</exception>
+    Task<KvEntry?> GetAtRevisionAsync(
+        string key, long revision, CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Reads the keys with a prefix as they were at a revision.</summary>
+    /// <exception cref="KvHistoryLostException">The revision was compacted.</exception>
+    Task<KvSnapshot> GetAllAtRevisionAsync(
+        string prefix, long revision, CancellationToken cancellationToken = default) => throw Missing();
+
+    /// <summary>Returns the stored writes and deletions of a key, oldest first. Of compacted history, only
+    /// the key's state at the compaction remains.</summary>
+    /// <exception cref="KvHistoryLostException">A compaction or restore interrupted the read.</exception>
+    IAsyncEnumerable<KvChange> GetHistoryAsync(string key, CancellationToken cancellationToken = default) =>
+        throw Missing();
+
     /// <summary>Writes a key, detaches it from any lease, and returns the revision of the write.</summary>
     Task<long> PutAsync(string key, KvValue value, CancellationToken cancellationToken = default);
 
@@ -46,6 +62,11 @@ public interface IKvClient
 
     /// <summary>Deletes a key, and returns whether it existed.</summary>
     Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default);
+
+    /// <summary>Deletes all keys with a prefix atomically, and returns their number. The prefix must not be
+    /// empty.</summary>
+    Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default) =>
+        throw Missing();
 
     /// <summary>Starts to build a transaction.</summary>
     KvTransaction Transaction();

@@ -14,6 +14,9 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <summary>The name of the client's <see cref="System.Diagnostics.ActivitySource"/>.</summary>
     public const string ActivitySourceName = "Kv.Client";
 
+    /// <summary>The name of the client's <see cref="System.Diagnostics.Metrics.Meter"/>.</summary>
+    public const string MeterName = "Kv.Client";
+
     private readonly Connection _connection;
     private readonly long _lockSeconds;
 
@@ -32,7 +35,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         _lockSeconds = Seconds(options.LockTimeToLive);
         try
         {
-            _connection = new Connection(options.ToSettings());
+            _connection = new Connection(options.ToSettings(), Telemetry.Shared);
         }
         catch (FormatException problem)
         {
@@ -65,7 +68,29 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvSnapshot.LoadAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
+        KvSnapshot.LoadAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), 0, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<KvEntry?> GetAtRevisionAsync(
+        string key, long revision, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
+        return FirstAsync(new RangeRequest { Key = Ranges.Key(key), Revision = revision }, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<KvSnapshot> GetAllAtRevisionAsync(
+        string prefix, long revision, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
+        var range = Ranges.OfPrefix(Ranges.Encode(prefix));
+        return KvSnapshot.LoadAsync(_connection, range, revision, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<KvChange> GetHistoryAsync(
+        string key, CancellationToken cancellationToken = default) =>
+        new KeyHistory(_connection, Ranges.Key(key)).ReadAsync(cancellationToken);
 
     /// <inheritdoc/>
     public Task<long> PutAsync(string key, KvValue value, CancellationToken cancellationToken = default) => PutAsync(key, value, null, cancellationToken);
@@ -110,6 +135,15 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc/>
     public async Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default) =>
         (await _connection.WriteAsync(Rpc.DeleteRange, new DeleteRangeRequest { Key = Ranges.Key(key) }, stop: cancellationToken).ConfigureAwait(false)).Deleted > 0;
+
+    /// <inheritdoc/>
+    public async Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default)
+    {
+        var (key, end) = Ranges.OfPrefix(Ranges.Key(prefix));
+        var request = new DeleteRangeRequest { Key = key, RangeEnd = end };
+        var deleting = _connection.WriteAsync(Rpc.DeleteRange, request, stop: cancellationToken);
+        return (await deleting.ConfigureAwait(false)).Deleted;
+    }
 
     /// <inheritdoc/>
     public KvTransaction Transaction() => new(_connection);
@@ -260,7 +294,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         var watch = new WatchStream(_connection, new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = fromRevision });
         await foreach (var response in watch.ReadAsync(stop).ConfigureAwait(false))
         {
-            foreach (var batch in KvChangeBatch.Of(response))
+            foreach (var batch in watch.BatchesOf(response))
             {
                 yield return batch;
             }

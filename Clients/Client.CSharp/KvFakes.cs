@@ -16,7 +16,9 @@ public static class KvFakes
 
     /// <summary>Creates the changes of a revision.</summary>
     public static KvChangeBatch Batch(long revision, IEnumerable<KvEntry> written, params string[] deleted) =>
-        new(revision, [.. written.Select(entry => new KvChange(entry.Key, entry)), .. deleted.Select(key => new KvChange(key, null))]);
+        new(revision, [
+            .. written.Select(entry => new KvChange(entry.Key, entry, revision)),
+            .. deleted.Select(key => new KvChange(key, null, revision))]);
 
     /// <summary>Creates a view that applies the changes as they arrive.</summary>
     public static KvView View(KvSnapshot first, IAsyncEnumerable<KvChangeBatch>? changes = null) =>

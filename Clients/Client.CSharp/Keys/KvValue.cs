@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -8,6 +9,9 @@ namespace Kv.Client;
 /// <summary>The immutable bytes of a value. Strings convert to it as UTF-8.</summary>
 public readonly struct KvValue : IEquatable<KvValue>
 {
+    private const string Reflection =
+        "This overload uses reflection. In a trimmed or native application, pass a JsonTypeInfo.";
+
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
     private readonly ByteString? _bytes;
@@ -18,6 +22,9 @@ public readonly struct KvValue : IEquatable<KvValue>
     public ReadOnlyMemory<byte> Bytes => Wire.Memory;
 
     internal ByteString Wire => _bytes ?? ByteString.Empty;
+
+    /// <summary>A file from Windows may begin with a byte order mark, which the serializer rejects.</summary>
+    private ReadOnlySpan<byte> JsonText => Wire.Span is [0xef, 0xbb, 0xbf, .. var rest] ? rest : Wire.Span;
 
     /// <summary>Encodes text as UTF-8.</summary>
     public static implicit operator KvValue(string text) => new(ByteString.CopyFrom(text ?? throw new ArgumentNullException(nameof(text)), Strict));
@@ -37,9 +44,32 @@ public readonly struct KvValue : IEquatable<KvValue>
     /// <summary>Serializes an object as JSON.</summary>
     public static KvValue Json<T>(T value, JsonTypeInfo<T> type) => new(UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(value, type)));
 
+    /// <summary>Serializes an object as JSON, with reflection and the serializer's defaults.</summary>
+    [RequiresUnreferencedCode(Reflection)]
+    [RequiresDynamicCode(Reflection)]
+    public static KvValue Json<T>(T value) => Json(value, JsonSerializerOptions.Default);
+
+    /// <summary>Serializes an object as JSON, with reflection.</summary>
+    [RequiresUnreferencedCode(Reflection)]
+    [RequiresDynamicCode(Reflection)]
+    public static KvValue Json<T>(T value, JsonSerializerOptions options) =>
+        new(UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(value, options)));
+
     /// <summary>Deserializes the value from JSON.</summary>
     /// <exception cref="JsonException">The value is not JSON of this type.</exception>
-    public T? ReadJson<T>(JsonTypeInfo<T> type) => JsonSerializer.Deserialize(Wire.Span, type);
+    public T? ReadJson<T>(JsonTypeInfo<T> type) => JsonSerializer.Deserialize(JsonText, type);
+
+    /// <summary>Deserializes the value from JSON, with reflection and the serializer's defaults.</summary>
+    /// <exception cref="JsonException">The value is not JSON of this type.</exception>
+    [RequiresUnreferencedCode(Reflection)]
+    [RequiresDynamicCode(Reflection)]
+    public T? ReadJson<T>() => ReadJson<T>(JsonSerializerOptions.Default);
+
+    /// <summary>Deserializes the value from JSON, with reflection.</summary>
+    /// <exception cref="JsonException">The value is not JSON of this type.</exception>
+    [RequiresUnreferencedCode(Reflection)]
+    [RequiresDynamicCode(Reflection)]
+    public T? ReadJson<T>(JsonSerializerOptions options) => JsonSerializer.Deserialize<T>(JsonText, options);
 
     /// <summary>Decodes the value as UTF-8.</summary>
     public override string ToString() => Wire.ToStringUtf8();

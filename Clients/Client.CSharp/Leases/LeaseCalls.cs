@@ -18,6 +18,17 @@ internal static class LeaseCalls
     /// server chooses.</param>
     public static Task<(LeaseGrantResponse Response, long Sent)> GrantAsync(
         Connection connection, long seconds, Func<long> newId, CancellationToken stop) =>
+        connection.TraceAsync(Rpc.LeaseGrant, () => RunGrantAsync(connection, seconds, newId, stop));
+
+    /// <param name="life">The time to live, if known. A member gets a sixth of it before the next one is tried.</param>
+    /// <returns>The response, whose time to live is 0 if the lease does not exist.</returns>
+    public static Task<(LeaseKeepAliveResponse Response, long Sent)> RenewAsync(
+        Connection connection, long lease, TimeSpan? life = null, CancellationToken stop = default) =>
+        connection.TraceAsync(
+            Rpc.LeaseKeepAlive, () => RunRenewalAsync(connection, new() { ID = lease }, life, stop));
+
+    private static Task<(LeaseGrantResponse Response, long Sent)> RunGrantAsync(
+        Connection connection, long seconds, Func<long> newId, CancellationToken stop) =>
         connection.RunAsync(seconds, async (ttl, member, options) =>
         {
             var request = new LeaseGrantRequest { TTL = ttl, ID = newId() };
@@ -25,11 +36,9 @@ internal static class LeaseCalls
             return (await member.CallAsync(Rpc.LeaseGrant, request, options).ConfigureAwait(false), sent);
         }, new(IsRepeatable: true, NeedsLeader: true), stop);
 
-    /// <param name="life">The time to live, if known. A member gets a sixth of it before the next one is tried.</param>
-    /// <returns>The response, whose time to live is 0 if the lease does not exist.</returns>
-    public static Task<(LeaseKeepAliveResponse Response, long Sent)> RenewAsync(
-        Connection connection, long lease, TimeSpan? life = null, CancellationToken stop = default) =>
-        connection.RunAsync(new LeaseKeepAliveRequest { ID = lease }, async (request, member, options) =>
+    private static Task<(LeaseKeepAliveResponse Response, long Sent)> RunRenewalAsync(
+        Connection connection, LeaseKeepAliveRequest renewal, TimeSpan? life, CancellationToken stop) =>
+        connection.RunAsync(renewal, async (request, member, options) =>
         {
             var sent = connection.Time.GetTimestamp();
             using var call = member.Invoker.AsyncDuplexStreamingCall(Rpc.LeaseKeepAlive, null, options);
@@ -37,5 +46,5 @@ internal static class LeaseCalls
             return await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false)
                 ? (call.ResponseStream.Current, sent)
                 : throw Failures.StreamEnded();
-        }, new(IsRepeatable: true, AttemptLimit: life / 6, NeedsLeader: true), stop);
+        }, new(IsRepeatable: true, AttemptLimit: life / 6, NeedsLeader: true) { Request = renewal }, stop);
 }

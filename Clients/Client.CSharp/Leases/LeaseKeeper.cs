@@ -172,6 +172,7 @@ internal sealed class LeaseKeeper : IAsyncDisposable
             End(null);
             if (_loss is { } loss)
             {
+                _connection.Telemetry?.NoteLostLease();
                 _connection.Settings.Logger?.LeaseLost(Id, loss);
             }
         }

@@ -28,7 +28,11 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
 
     /// <summary>Returns null if the time ran out behind another holder.</summary>
     /// <exception cref="KvUnavailableException">The time ran out before the cluster reported a holder.</exception>
-    public async Task<KvLock?> RunAsync(CancellationToken stop)
+    public Task<KvLock?> RunAsync(CancellationToken stop) =>
+        connection.Telemetry?.WaitAsync(IsElection ? "Campaign" : "Lock", connection, () => WaitAsync(stop))
+        ?? WaitAsync(stop);
+
+    private async Task<KvLock?> WaitAsync(CancellationToken stop)
     {
         using var patience = new CancellationTokenSource(timeout, connection.Time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);

@@ -11,7 +11,12 @@ namespace Kv.Client.Transport;
 /// <param name="NeedsLeader">Whether a member without a leader also rejects it for kvctl, many of whose calls need none.</param>
 /// <param name="Bytes">The size of a write.</param>
 internal readonly record struct CallPolicy(
-    bool IsRepeatable, TimeSpan? Limit = null, TimeSpan? AttemptLimit = null, bool NeedsLeader = false, int Bytes = 0);
+    bool IsRepeatable, TimeSpan? Limit = null, TimeSpan? AttemptLimit = null, bool NeedsLeader = false,
+    int Bytes = 0)
+{
+    /// <summary>The request, whose keys a denial names.</summary>
+    public object? Request { get; init; }
+}
 
 /// <summary>Makes calls to a cluster, and decides which failed ones are repeated: a write only if it certainly had no
 /// effect.</summary>
@@ -24,9 +29,9 @@ internal sealed class Connection : IDisposable
     private readonly MemberPool _members;
 
     /// <exception cref="FormatException">An endpoint or a certificate file is invalid.</exception>
-    public Connection(ClientSettings settings)
+    public Connection(ClientSettings settings, Telemetry? telemetry = null)
     {
-        Settings = settings;
+        (Settings, Telemetry) = (settings, telemetry);
         Endpoints = [.. settings.Endpoints.Select(text => Endpoint.Parse(text, settings.HasTls))];
         if (!settings.MayMixTls && Endpoints.Any(endpoint => endpoint.IsTls != Endpoints[0].IsTls))
         {
@@ -40,12 +45,15 @@ internal sealed class Connection : IDisposable
 
         // Report mistakes in the files before connecting.
         ClientTls.Read(settings);
-        _members = new MemberPool(settings, Endpoints, Closed);
+        _members = new MemberPool(settings, Endpoints, telemetry, Closed);
         Guard = new LeaseGuard(this);
         Blockers = new Blockers(settings.Logger);
     }
 
     public ClientSettings Settings { get; }
+
+    /// <summary>Null for kvctl and kvnode.</summary>
+    public Telemetry? Telemetry { get; }
 
     public TimeProvider Time => Settings.Time;
 
@@ -229,7 +237,7 @@ internal sealed class Connection : IDisposable
                         continue;
                     }
 
-                    throw Refusal(status, isHarmless, problem);
+                    throw Refusal(status, isHarmless, policy.Request, problem);
                 }
 
                 var isSlow = member.Sockets.Received - received > DownloadBytesMin && member.Sockets.Silence < Settings.FailoverTimeout
@@ -258,6 +266,16 @@ internal sealed class Connection : IDisposable
         }
     }
 
+    /// <summary>Returns the exception for a request that the server has refused.</summary>
+    public KvException Refusal(string message, StatusCode code, object? request, Exception? cause = null) =>
+        code == StatusCode.PermissionDenied
+            ? new(Denial.Explain(message, Settings, request), code, cause)
+            : new(message, code, cause);
+
+    /// <summary>Adds a call that uses <see cref="RunAsync"/> to the traces and metrics.</summary>
+    public Task<T> TraceAsync<T>(IMethod method, Func<Task<T>> call) =>
+        Telemetry?.CallAsync(method.Name, this, call) ?? call();
+
     public void ThrowIfStopped(CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
@@ -273,12 +291,12 @@ internal sealed class Connection : IDisposable
     /// <summary>Called after a refused login, because a replaced cluster may have outdated users.</summary>
     private Task<bool> HasSuccessorAsync(CancellationToken stop) => _members.SurveyAsync().WaitAsync(stop);
 
-    private KvException Refusal(Status status, bool isHarmless, Exception cause) =>
+    private KvException Refusal(Status status, bool isHarmless, object? request, Exception cause) =>
         !isHarmless && (Failures.IsResponseTooLarge(status.Detail) || status.StatusCode is StatusCode.Unknown or StatusCode.DataLoss)
             && status.Detail != "etcdserver: too many requests" ? Unknown(status, status.Describe(), cause)
         : ClientRules.IsDiskFull(status.Detail) ? new KvUnavailableException(status.Detail, cause)
         : status.Detail == KvHistoryLostException.Compacted ? new KvHistoryLostException(status.Detail, cause)
-        : new KvException(status.Describe(), status.StatusCode, cause);
+        : Refusal(status.Describe(), status.StatusCode, request, cause);
 
     /// <summary>Scripts know the server's own errors from etcdctl, so kvctl prints them unchanged.</summary>
     private KvOutcomeUnknownException Unknown(Status status, string reason, Exception cause) =>
@@ -294,7 +312,7 @@ internal sealed class Connection : IDisposable
     private Task<TResponse> TraceAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallPolicy policy, CancellationToken stop)
         where TRequest : class
         where TResponse : class =>
-        Tracing.IsEnabled ? Tracing.RunAsync(method, () => CallAsync(method, request, policy, stop)) : CallAsync(method, request, policy, stop);
+        TraceAsync(method, () => CallAsync(method, request, policy with { Request = request }, stop));
 
     private Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallPolicy policy, CancellationToken stop)
         where TRequest : class

@@ -14,6 +14,7 @@ internal sealed class MemberPool : IDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(800);
 
     private readonly ClientSettings _settings;
+    private readonly Telemetry? _telemetry;
     private readonly MemberChannel[] _members;
     private readonly bool _isSingle;
     private readonly Lock _gate = new();
@@ -21,9 +22,11 @@ internal sealed class MemberPool : IDisposable
     private volatile MemberChannel? _latest;
     private long _succeeded;
 
-    public MemberPool(ClientSettings settings, IReadOnlyList<Endpoint> endpoints, CancellationToken closed)
+    public MemberPool(
+        ClientSettings settings, IReadOnlyList<Endpoint> endpoints, Telemetry? telemetry,
+        CancellationToken closed)
     {
-        (_settings, _isSingle) = (settings, endpoints.Count == 1);
+        (_settings, _telemetry, _isSingle) = (settings, telemetry, endpoints.Count == 1);
         var targets = _isSingle ? Enumerable.Repeat(endpoints[0], ChannelsOfSingleEndpoint) : endpoints;
         _members = [.. targets.Select(endpoint => new MemberChannel(settings, endpoint))];
         _ = Background.Run(() => MonitorAsync(closed));
@@ -72,6 +75,7 @@ internal sealed class MemberPool : IDisposable
             _choice = null;
         }
 
+        _telemetry?.NoteMemberFailure(member.Endpoint);
         _settings.Logger?.MemberFailed(member.Endpoint.Text, reason);
     }
 

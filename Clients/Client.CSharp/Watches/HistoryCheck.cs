@@ -19,7 +19,7 @@ internal sealed class HistoryCheck(
     public static Task<RangeResponse> ReadAsync(
         Connection connection, RangeRequest read, WatchHistory history, CancellationToken stop)
     {
-        return connection.RunAsync(read, AttemptAsync, new(IsRepeatable: true), stop);
+        return connection.RunAsync(read, AttemptAsync, new(IsRepeatable: true) { Request = read }, stop);
 
         async Task<RangeResponse> AttemptAsync(RangeRequest range, MemberChannel member, CallOptions options)
         {

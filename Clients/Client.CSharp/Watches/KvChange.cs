@@ -5,12 +5,14 @@ namespace Kv.Client;
 /// <summary>A key that was written or deleted.</summary>
 public sealed class KvChange
 {
-    internal KvChange(string key, KvEntry? entry) => (Key, Entry) = (key, entry);
+    internal KvChange(string key, KvEntry? entry, long revision) =>
+        (Key, Entry, Revision) = (key, entry, revision);
 
     internal KvChange(Event change)
     {
         var entry = new KvEntry(change.Kv);
         (Key, Entry) = (entry.Key, change.Type == Event.Types.EventType.Put ? entry : null);
+        Revision = entry.ModRevision;
     }
 
     /// <summary>The whole key.</summary>
@@ -18,6 +20,9 @@ public sealed class KvChange
 
     /// <summary>The key after the change; null if it was deleted.</summary>
     public KvEntry? Entry { get; }
+
+    /// <summary>The revision of the change.</summary>
+    public long Revision { get; }
 }
 
 /// <summary>All changes to the watched keys in one revision.</summary>
@@ -30,9 +35,4 @@ public sealed class KvChangeBatch
 
     /// <summary>The changes, in the order of their transaction.</summary>
     public IReadOnlyList<KvChange> Changes { get; }
-
-    /// <summary>A response may contain several revisions, but never part of one.</summary>
-    internal static IEnumerable<KvChangeBatch> Of(WatchResponse response) => response.Canceled
-        ? throw WatchStream.Refusal(response)
-        : response.Events.GroupBy(change => change.Kv.ModRevision, change => new KvChange(change)).Select(group => new KvChangeBatch(group.Key, [.. group]));
 }

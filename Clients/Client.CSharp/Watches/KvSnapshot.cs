@@ -21,11 +21,13 @@ public sealed class KvSnapshot
 
     internal ResponseHeader Header { get; }
 
-    internal static async Task<KvSnapshot> LoadAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
+    internal static async Task<KvSnapshot> LoadAsync(
+        Connection connection, (ByteString Key, ByteString End) range, long revision, CancellationToken stop)
     {
         ResponseHeader? header = null;
         var entries = ImmutableSortedDictionary.CreateBuilder<string, KvEntry>(StringComparer.Ordinal);
-        await foreach (var page in Ranges.ReadPagesAsync(connection, range, 0, stop).ConfigureAwait(false))
+        var pages = Ranges.ReadPagesAsync(connection, range, revision, stop);
+        await foreach (var page in pages.ConfigureAwait(false))
         {
             header ??= page.Header;
             foreach (var entry in page.Kvs.Select(row => new KvEntry(row)))
@@ -34,7 +36,9 @@ public sealed class KvSnapshot
             }
         }
 
-        return new(header!, entries.ToImmutable());
+        // A response has the current revision, even if the read is of an older one.
+        header!.Revision = revision == 0 ? header.Revision : revision;
+        return new(header, entries.ToImmutable());
     }
 
     /// <summary>Makes a watch's history start with these keys.</summary>

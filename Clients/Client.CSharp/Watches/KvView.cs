@@ -74,7 +74,7 @@ public sealed class KvView : IAsyncDisposable
     internal static async Task<KvView> OpenAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
     {
         var sent = connection.Time.GetTimestamp();
-        var first = await KvSnapshot.LoadAsync(connection, range, stop).ConfigureAwait(false);
+        var first = await KvSnapshot.LoadAsync(connection, range, 0, stop).ConfigureAwait(false);
         return new(connection.Time, first, sent, (view, end) => view.FollowAsync(connection, range, end));
     }
 
@@ -89,7 +89,7 @@ public sealed class KvView : IAsyncDisposable
                 if (needsLoad)
                 {
                     var sent = _time.GetTimestamp();
-                    var loaded = await KvSnapshot.LoadAsync(connection, range, stop).ConfigureAwait(false);
+                    var loaded = await KvSnapshot.LoadAsync(connection, range, 0, stop).ConfigureAwait(false);
                     // If an old cluster has responded, the watch moves the client to another member.
                     if (!history.IsReplaced(loaded.Header.ClusterId))
                     {
@@ -103,7 +103,8 @@ public sealed class KvView : IAsyncDisposable
                 var watch = new WatchStream(connection, request, history) { OnCurrent = Confirm };
                 await foreach (var response in watch.ReadAsync(stop).ConfigureAwait(false))
                 {
-                    Publish(KvChangeBatch.Of(response).Aggregate(_current, (snapshot, batch) => snapshot.After(batch)));
+                    Publish(watch.BatchesOf(response)
+                        .Aggregate(_current, (snapshot, batch) => snapshot.After(batch)));
                 }
             }
             catch (KvException problem)

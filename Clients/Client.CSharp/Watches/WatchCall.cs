@@ -25,7 +25,9 @@ internal sealed class WatchCall : IDisposable
 
     /// <summary>Returns a stream whose <see cref="Current"/> response creates or refuses the watch.</summary>
     public static Task<WatchCall> OpenAsync(Connection connection, WatchCreateRequest request, CancellationToken stop) =>
-        connection.RunAsync(request.Clone(), AttemptAsync, new(IsRepeatable: true, NeedsLeader: true), stop);
+        connection.RunAsync(
+            request.Clone(), AttemptAsync, new(IsRepeatable: true, NeedsLeader: true) { Request = request },
+            stop);
 
     /// <summary>Returns false if the watch needs a new stream. If the cause lasts, opening that stream reports it.</summary>
     public async Task<bool> MoveNextAsync()

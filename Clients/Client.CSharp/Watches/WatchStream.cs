@@ -34,12 +34,13 @@ internal sealed class WatchStream(
     /// <summary>Whether a watch that has started waits for an unavailable cluster.</summary>
     public bool OutlastsOutages { get; init; } = true;
 
-    /// <summary>Returns the exception for a response that cancels a watch.</summary>
-    public static KvException Refusal(WatchResponse response) => response.CompactRevision != 0
-        ? new KvHistoryLostException(KvHistoryLostException.Compacted)
-        : new KvException(
-            $"the server canceled the watch: {response.CancelReason}",
-            response.CancelReason.Contains("permission denied", StringComparison.Ordinal) ? StatusCode.PermissionDenied : StatusCode.InvalidArgument);
+    /// <summary>Returns the changes in a response. A response may contain several revisions, but never part
+    /// of one.</summary>
+    /// <exception cref="KvException">The response cancels the watch.</exception>
+    public IEnumerable<KvChangeBatch> BatchesOf(WatchResponse response) => response.Canceled
+        ? throw Refusal(response)
+        : response.Events.GroupBy(change => change.Kv.ModRevision, change => new KvChange(change))
+            .Select(group => new KvChangeBatch(group.Key, [.. group]));
 
     /// <summary>Returns the responses with events, requested progress, or the reason why the server canceled the watch.</summary>
     /// <exception cref="KvException">The first connection failed, a login was refused, or the cluster was restored.</exception>
@@ -81,6 +82,15 @@ internal sealed class WatchStream(
         Interlocked.Increment(ref _progressWanted);
         await _call!.RequestProgressAsync().ConfigureAwait(false);
     }
+
+    private KvException Refusal(WatchResponse response) => response.CompactRevision != 0
+        ? new KvHistoryLostException(KvHistoryLostException.Compacted)
+        : connection.Refusal(
+            $"the server canceled the watch: {response.CancelReason}",
+            response.CancelReason.Contains("permission denied", StringComparison.Ordinal)
+                ? StatusCode.PermissionDenied
+                : StatusCode.InvalidArgument,
+            request);
 
     private bool TakeProgressRequest() => Volatile.Read(ref _progressWanted) > 0 && Interlocked.Decrement(ref _progressWanted) >= 0;
 

@@ -25,6 +25,15 @@ public sealed class KeyTests(SharedServer server)
     }
 
     [Fact]
+    public async Task Deleting_a_prefix_spares_its_neighbors_and_needs_a_prefix()
+    {
+        await _kv.Transaction().Put("gone/a", "").Put("gone/b/c", "").Put("gone0", "").CommitAsync();
+        Assert.Equal((2, 0), (await _kv.DeletePrefixAsync("gone/"), await _kv.DeletePrefixAsync("gone/")));
+        await Assert.ThrowsAsync<ArgumentException>(() => _kv.DeletePrefixAsync(""));
+        Assert.Equal(["gone0"], (await _kv.GetAllAsync("gone")).Entries.Keys);
+    }
+
+    [Fact]
     public async Task All_pages_of_a_list_have_one_revision()
     {
         var keys = Enumerable.Range(0, 1100).Select(number => $"page/{number:0000}").ToList();
