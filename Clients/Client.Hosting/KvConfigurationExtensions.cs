@@ -37,6 +37,6 @@ public static class KvConfigurationExtensions
         var options = KvClientOptions.Parse(connectionString);
         configure?.Invoke(options);
         var logger = options.LoggerFactory?.CreateLogger(KvClient.ActivitySourceName) ?? NullLogger.Instance;
-        return new(() => new SettingsProvider(options, layout, optional, startupTimeout, logger));
+        return new(options, known => new SettingsLoader(known, layout, optional, startupTimeout, logger));
     }
 }

@@ -39,7 +39,9 @@ public static class KvHostingExtensions
     /// <summary>Loads the keys with a prefix as settings, and reloads them when they change. With the prefix app/, the key
     /// app/Mail/Host is the setting Mail:Host. Also adds the health check <c>connectionName:prefix</c>, which is degraded while the
     /// settings may be stale.</summary>
-    /// <param name="connectionName">The name under ConnectionStrings in the configuration so far.</param>
+    /// <param name="connectionName">The name under ConnectionStrings. The settings load at once if the
+    /// configuration has that entry. If a later source adds or changes the entry, they load when the host is
+    /// built.</param>
     /// <param name="optional">Whether the application starts without these settings if they cannot be loaded. They then arrive
     /// later.</param>
     /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds,
@@ -88,15 +90,41 @@ public static class KvHostingExtensions
         Action<KvClientOptions>? configure)
     {
         var log = new DeferredLog();
-        var options = ReadOptions(builder.Configuration, connectionName, configure is not null);
-        options.LoggerFactory = log;
-        configure?.Invoke(options);
-        var source = new SettingsSource(() => new SettingsProvider(options, layout, optional, startupTimeout, log));
-        builder.Configuration.Add(source);
+        var configuration = builder.Configuration;
+        var used = configuration.GetConnectionString(connectionName);
+        var first = Read(mayBeMissing: true);
+        var isKnown = !string.IsNullOrEmpty(used + first.Profile) || first.Endpoints.Count > 0;
+        var source = new SettingsSource(
+            isKnown ? first : null, options => new(options, layout, optional, startupTimeout, log));
+        configuration.Add(source);
+        // WebApplicationFactory adds its sources while the host is built. The host then reads its options,
+        // before the application can use any service.
+        builder.Services.Configure<HostOptions>(_ =>
+        {
+            if (!isKnown || IsOverridden(configuration, connectionName, used))
+            {
+                source.Connect(Read(mayBeMissing: configure is not null), configuration);
+                (isKnown, used) = (true, configuration.GetConnectionString(connectionName));
+            }
+        });
         builder.Services.AddSingleton<IHostedService>(services => log.Attach(services.GetRequiredService<ILoggerFactory>()));
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration($"{connectionName}:{layout.Name}", source, null, Tags));
         return builder;
+
+        KvClientOptions Read(bool mayBeMissing)
+        {
+            var options = ReadOptions(configuration, connectionName, mayBeMissing);
+            options.LoggerFactory = log;
+            configure?.Invoke(options);
+            return options;
+        }
     }
+
+    /// <summary>A connection string stored in Kv does not redirect the source that loads it.</summary>
+    private static bool IsOverridden(IConfiguration configuration, string name, string? used) =>
+        configuration.GetConnectionString(name) is { Length: > 0 } text && text != used
+        && (configuration as IConfigurationRoot)?.Providers
+            .LastOrDefault(one => one.TryGet($"ConnectionStrings:{name}", out _)) is not SettingsProvider;
 
     private static KvClientOptions ReadOptions(IConfiguration configuration, string name, bool mayBeMissing) =>
         configuration.GetConnectionString(name) is { Length: > 0 } text ? KvClientOptions.Parse(text)

@@ -1,164 +1,56 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Hosting;
 
-/// <summary>Settings from a view. Each reload replaces all of them, and the next one waits until the listeners have run, so that
-/// options are bound from one revision.</summary>
-internal sealed class SettingsProvider(KvClientOptions options, SettingsLayout layout, bool isOptional, TimeSpan? startupTimeout, ILogger logger)
-    : ConfigurationProvider, IDisposable
+/// <summary>Holds the settings of a source. If the source gets another connection, the provider replaces
+/// its loader, because replacing the provider would reload all other sources of the configuration.</summary>
+internal sealed class SettingsProvider(SettingsLoader? first) : ConfigurationProvider, IDisposable
 {
-    /// <summary>Three missed checks of the view.</summary>
-    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(15);
+    private readonly Lock _gate = new();
+    private volatile SettingsLoader? _loader = first;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
-
-    private readonly KvClient _client = new(options);
-    private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile KvView? _view;
-    private volatile KvException? _failure;
-    private volatile InvalidDataException? _invalid;
-    private HashSet<string> _warnings = [];
-    private volatile bool _isDisposed;
-    private Task? _following;
-
-    /// <summary>The providers whose wait optional settings do not repeat. Empty after loading.</summary>
-    public List<SettingsProvider> Earlier { get; } = [];
-
-    private TimeSpan StartupTimeout => startupTimeout ?? TimeSpan.FromSeconds(isOptional ? 5 : 30);
-
-    private string NotLoaded =>
-        $"cannot load the settings under {layout.Name}: {_invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time"}";
+    /// <summary>Null until the source has a connection.</summary>
+    public SettingsLoader? Loader => _loader;
 
     public override void Load()
     {
-        if (_following is not null)
+        if (_loader is { } loader)
         {
-            return;
-        }
-
-        _following = Task.Run(FollowAsync);
-        var hasWaited = isOptional && Earlier.Exists(one => one.HasWaitedInVain(options, StartupTimeout));
-        Earlier.Clear();
-        var wait = hasWaited ? TimeSpan.Zero : StartupTimeout;
-        if (!Task.WhenAny(_settled.Task, _following).Wait(wait) && isOptional)
-        {
-            logger.StartingWithoutSettings(layout.Name, wait.TotalSeconds);
-        }
-
-        if (_invalid is { } invalid)
-        {
-            Dispose();
-            throw new InvalidDataException(NotLoaded, invalid);
-        }
-
-        if (_view is null && !isOptional)
-        {
-            Dispose();
-            throw _failure is null or KvUnavailableException
-                ? new KvUnavailableException(NotLoaded, _failure ?? _following.Exception?.InnerException)
-                : new KvException(NotLoaded, _failure.StatusCode, _failure);
+            loader.Load(settings => Publish(loader, settings));
         }
     }
 
-    public HealthCheckResult CheckHealth() => _invalid is null && _view is { Age: var age, Current.Revision: var revision }
-        ? new HealthCheckResult(
-            age > AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy, $"the settings were up to date {age.TotalSeconds:0} s ago",
-            data: new Dictionary<string, object> { ["age"] = age, ["revision"] = revision })
-        : HealthCheckResult.Degraded(NotLoaded);
-
-    public void Dispose()
+    /// <summary>Discards the settings, and loads those of another connection.</summary>
+    public void Replace(SettingsLoader loader)
     {
-        _isDisposed = true;
-        _client.Dispose();
+        _loader?.Dispose();
+        lock (_gate)
+        {
+            _loader = loader;
+        }
+
+        Publish(loader, new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase));
+        Load();
     }
 
-    private bool HasWaitedInVain(KvClientOptions cluster, TimeSpan time) =>
-        _following is not null && !_settled.Task.IsCompleted && !_isDisposed
-        && time != Timeout.InfiniteTimeSpan && time <= StartupTimeout
-        && cluster.Endpoints.SequenceEqual(options.Endpoints) && cluster.Profile == options.Profile;
+    public HealthCheckResult CheckHealth() =>
+        _loader?.CheckHealth() ?? HealthCheckResult.Degraded("the settings have no connection string");
 
-    private async Task FollowAsync()
+    public void Dispose() => _loader?.Dispose();
+
+    private void Publish(SettingsLoader loader, IDictionary<string, string?> settings)
     {
-        try
+        lock (_gate)
         {
-            var view = await OpenAsync().ConfigureAwait(false);
-            for (var snapshot = view.Current; ; snapshot = await view.WaitForChangeAsync(snapshot).ConfigureAwait(false))
+            if (loader != _loader || settings.SequenceEqual(Data))
             {
-                Apply(snapshot);
-                _view = view;
-                _settled.TrySetResult();
-            }
-        }
-        catch (ObjectDisposedException)
-        {
-            // The view has ended with the client.
-        }
-    }
-
-    private async Task<KvView> OpenAsync()
-    {
-        while (true)
-        {
-            try
-            {
-                return await layout.OpenAsync(_client).ConfigureAwait(false);
-            }
-            catch (KvException problem)
-            {
-                _failure = problem;
-                logger.SettingsUnavailable(layout.Name, problem.Message);
-                if (problem is not (KvUnavailableException or KvHistoryLostException))
-                {
-                    // Startup does not wait for a refusal, such as a wrong password, to pass.
-                    _settled.TrySetResult();
-                }
-
-                await Task.Delay(RetryPause, options.TimeProvider).ConfigureAwait(false);
-            }
-        }
-    }
-
-    /// <summary>Returns null if the settings are invalid. Logs each warning once for as long as it applies.</summary>
-    private IDictionary<string, string?>? Read(KvSnapshot snapshot)
-    {
-        try
-        {
-            HashSet<string> warnings = [];
-            var settings = layout.Read(snapshot, warning => warnings.Add(warning));
-            foreach (var warning in warnings.Except(_warnings))
-            {
-                logger.SettingsAmbiguous(layout.Name, warning);
+                return;
             }
 
-            (_warnings, _invalid) = (warnings, null);
-            return settings;
-        }
-        catch (InvalidDataException problem)
-        {
-            _invalid = problem;
-            logger.SettingsInvalid(layout.Name, problem.Message);
-            return null;
-        }
-    }
-
-    private void Apply(KvSnapshot snapshot)
-    {
-        if (Read(snapshot) is not { } settings || settings.SequenceEqual(Data))
-        {
-            return;
+            Data = settings;
         }
 
-        Data = settings;
-        try
-        {
-            OnReload();
-        }
-        catch (AggregateException problem)
-        {
-            // An invalid value must not keep its correction from arriving.
-            logger.SettingsRejected(problem, layout.Name);
-        }
+        OnReload();
     }
 }

@@ -12,6 +12,13 @@ internal sealed class BlockedDriver(Access access) : LibraryDriver(access, "bloc
 
     public static void Main(string[] args)
     {
+        // WebApplicationFactory also starts its application at the assembly's entry point.
+        if (args.Any(argument => argument.StartsWith("--applicationName", StringComparison.Ordinal)))
+        {
+            WebFactoryTests.RunApplication(args);
+            return;
+        }
+
         var builder = HostingTests.CreateBuilder(args[0]);
         builder.AddKvClient("kv").Services.AddKvLeaderService<Holder>(args[1]);
         builder.Build().Run();
