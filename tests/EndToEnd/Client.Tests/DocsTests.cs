@@ -2,17 +2,22 @@ using System.Text.Json.Serialization;
 using Kv.Testing;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using NSubstitute;
 
 namespace Kv.Client.Tests;
 
-/// <summary>Runs the examples of docs/dotnet.md and the README, which are the regions of this file.</summary>
+/// <summary>Runs the examples of docs/dotnet.md and the README, which are regions of the tests.</summary>
 [Collection(SharedServer.Name)]
 public sealed partial class DocsTests(SharedServer shared)
 {
+    private static readonly string[] Sources =
+        [nameof(DocsTests), nameof(RecipeTests), nameof(TelemetryTests), nameof(WebFactoryTests)];
+
     [Fact]
     public void The_page_has_the_code_that_is_tested() => Assert.All(
-        DocsPage.Regions("tests/EndToEnd/Client.Tests/DocsTests.cs"),
+        Sources.SelectMany(name => DocsPage.Regions($"tests/EndToEnd/Client.Tests/{name}.cs")),
         region =>
         {
             var (page, code) = region.Name == "readme" ? ("../README.md", AsProgram(region.Code)) : ("dotnet.md", region.Code);
@@ -48,10 +53,18 @@ public sealed partial class DocsTests(SharedServer shared)
         #endregion
         Assert.Equal((true, "blue", "red"), (saved, color.Value.ToString(), Assert.Single(all).Value.ToString()));
         #region json
-        await kv.PutAsync("mail", KvValue.Json(new Mail("smtp", 25), AppJson.Default.Mail));
-        var mail = (await kv.GetAsync("mail"))?.Value.ReadJson(AppJson.Default.Mail);
+        await kv.PutAsync("mail", KvValue.Json(new Mail("smtp", 25)));
+        var mail = (await kv.GetAsync("mail"))?.Value.ReadJson<Mail>();
+        var same = (await kv.GetAsync("mail"))?.Value.ReadJson(AppJson.Default.Mail);   // without reflection
         #endregion
-        Assert.Equal(new Mail("smtp", 25), mail);
+        Assert.Equal((new Mail("smtp", 25), mail), (mail, same));
+        #region history
+        var before = await kv.GetAtRevisionAsync("app/color", color.ModRevision);       // blue
+        var deleted = await kv.DeletePrefixAsync("app/");                               // 1
+        var changes = await kv.GetHistoryAsync("app/color").ToListAsync();              // blue, red, deleted
+        #endregion
+        Assert.Equal(("blue", 1), (before!.Value.ToString(), deleted));
+        Assert.Equal(["blue", "red", null], changes.Select(change => change.Entry?.Value.ToString()));
         await kv.PutAsync("task/1", "free");
         #region transaction
         var result = await kv.Transaction()
@@ -122,6 +135,12 @@ public sealed partial class DocsTests(SharedServer shared)
         var result = await kv.Transaction().If(held.IsHeld).Put("version", "7").CommitAsync();
         #endregion
         Assert.True(result.Succeeded);
+        #region several holders
+        var options = new KvLockOptions { MaxHolders = 2, Timeout = TimeSpan.FromMinutes(5) };
+        await using var slot = await kv.AcquireLockAsync("import", options);
+        var state = await kv.GetLockAsync("import");            // Holders, Waiters and BlockingKeys
+        #endregion
+        Assert.Equal((slot.Key, 2), (Assert.Single(state.Holders).Key, state.MaxHolders));
         #region election
         await using var leadership = await kv.CampaignAsync("primary", "http://10.0.0.7");
         var leader = await kv.GetLeaderAsync("primary");        // or WatchLeaderAsync
@@ -187,7 +206,7 @@ public sealed partial class DocsTests(SharedServer shared)
         kv.Transaction().Returns(_ => KvFakes.Transaction(succeeded: true));
         #endregion
         var held = await kv.LockAsync("deploy");
-        var billing = new Billing(kv).RunAsync(held, held.Lost);
+        var billing = new Billing(kv, NullLogger<Billing>.Instance).RunAsync(held, held.Lost);
         await loss.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => billing);
 
@@ -196,19 +215,35 @@ public sealed partial class DocsTests(SharedServer shared)
         Assert.Equal(["new"], (await view.WaitForChangeAsync(first)).Entries.Keys);
     }
 
+#pragma warning disable CA1848 // The example logs as most applications do.
     #region leader service
-    internal sealed class Billing(IKvClient kv) : IKvLeaderService
+    internal sealed class Billing(IKvClient kv, ILogger<Billing> log) : IKvLeaderService
     {
         public async Task RunAsync(KvLock held, CancellationToken stop)
         {
             while (true)
             {
-                await kv.Transaction().If(held.IsHeld).Put("billed", $"{DateTime.UtcNow:O}").CommitAsync(stop);
-                await Task.Delay(TimeSpan.FromMinutes(1), stop);
+                try
+                {
+                    var write = kv.Transaction().If(held.IsHeld).Put("billed", $"{DateTime.UtcNow:O}");
+                    if (!(await write.CommitAsync(stop)).Succeeded)
+                    {
+                        return;                         // this instance no longer leads
+                    }
+
+                    await Task.Delay(TimeSpan.FromMinutes(1), stop);
+                }
+                catch (KvException error) when (error is KvUnavailableException or KvOutcomeUnknownException)
+                {
+                    // A member has failed, but this instance still leads. This write is safe to repeat.
+                    log.LogWarning(error, "Cannot record the billing run; retrying");
+                    await Task.Delay(TimeSpan.FromSeconds(1), stop);
+                }
             }
         }
     }
     #endregion
+#pragma warning restore CA1848
 
     private sealed record Mail(string Host, int Port);
 

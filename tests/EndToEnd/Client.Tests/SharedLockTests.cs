@@ -182,12 +182,8 @@ public sealed class SharedLockTests(SharedServer server)
         });
     }
 
-    private async Task<string> LockAsync(params string[] arguments)
-    {
-        var result = await KvCtl.TryAsync([$"--endpoints={server.Server.Endpoint}", "lock", .. arguments]);
-        Assert.Equal((0, ""), (result.ExitCode, result.Error));
-        return result.Output;
-    }
+    private Task<string> LockAsync(params string[] arguments) =>
+        KvCtl.RunAsync([$"--endpoints={server.Server.Endpoint}", "lock", .. arguments]);
 
     private Task WhenWaitingAsync(string name, int count) => Eventually.Holds(
         async () => (await _kv.GetLockAsync(name)).Waiters.Count == count, $"{name} has {count} waiters");

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Kv.Client.Tests.Faults;
 
@@ -83,6 +84,27 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
                 async () => (await kv.GetLockAsync("places")).Waiters.Count == count, $"{count} clients wait");
             return [.. (await kv.GetLockAsync("places")).Waiters.Select(claim => claim.FencingToken)];
         }
+    }
+
+    [Fact]
+    public async Task The_documented_leader_service_outlasts_a_leader_that_dies_during_its_write()
+    {
+        var leader = await cluster.LeaderAsync();
+        var urls = cluster.Members.OrderBy(member => member != leader).Select(member => member.ClientUrl);
+        using var kv = Patient.Client($"{cluster.ConnectionString};Endpoints={string.Join(',', urls)}");
+        using var stop = new CancellationTokenSource();
+        await using var held = await kv.CampaignAsync("billing", "me");
+        leader.Process!.Pause();
+        var service = new DocsTests.Billing(kv, NullLogger<DocsTests.Billing>.Instance);
+        var running = service.RunAsync(held, stop.Token);
+        // The write waits at the frozen leader for as long as the others need to elect a new one.
+        await cluster.CreateAsync("elected");
+        leader.Kill();
+        await Eventually.Holds(
+            async () => running.IsCompleted || await cluster.Admin.GetAsync("billed") is not null, "a write");
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        Assert.False(held.Lost.IsCancellationRequested);
     }
 
     /// <param name="fault">Gets the member that the clients use.</param>
