@@ -21,7 +21,8 @@ public sealed class KvClusterStatus : KvClusterItem
         Online = members.Count(static m => m.Status == KvMemberStatus.Online);
         Leader = members.FirstOrDefault(static m => m.IsLeader)?.ToString();
         var spare = voters.Count(static m => m.IsHealthy) - ((voters.Length / 2) + 1);
-        Health = spare < 0 || Leader is null || alarms.Length > 0 ? KvHealth.Unhealthy
+        var hasLeader = members.Any(static m => m.IsNamedAsLeader);
+        Health = spare < 0 || !hasLeader || alarms.Length > 0 ? KvHealth.Unhealthy
             : members.All(static m => m.IsHealthy) ? KvHealth.Healthy
             : KvHealth.Degraded;
         FailuresTolerated = Math.Max(0, spare);
@@ -52,7 +53,7 @@ public sealed class KvClusterStatus : KvClusterItem
     /// <summary>Healthy, Degraded or Unhealthy.</summary>
     public KvHealth Health { get; }
 
-    /// <summary>The leader; null if there is none.</summary>
+    /// <summary>The leader; null if there is none, or if it does not respond.</summary>
     public string? Leader { get; }
 
     /// <summary>The number of members that respond and have a leader.</summary>

@@ -34,7 +34,8 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     /// <summary>True if it receives the log but cannot vote.</summary>
     public bool IsLearner { get; }
 
-    /// <summary>True if it is the leader, according to the members that responded.</summary>
+    /// <summary>True if the member responds and is the leader. False for a member that is
+    /// unreachable.</summary>
     public bool IsLeader { get; internal set; }
 
     /// <summary>The member's --leader-priority; null if the member did not respond.</summary>
@@ -92,6 +93,9 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
     /// <summary>Leader, Follower, Learner, or empty if unknown.</summary>
     public string Role => IsLeader ? "Leader" : IsLearner ? "Learner"
         : Status is KvMemberStatus.Online ? "Follower" : string.Empty;
+
+    /// <summary>True if other members follow this one, which this client may be unable to reach.</summary>
+    internal bool IsNamedAsLeader { get; set; }
 
     internal string[] Warnings { get; set; } = [];
 

@@ -14,7 +14,7 @@ public sealed class MoveKvLeaderCommand : MemberSelectionCommandBase
 {
     private protected override void Change(KvMember member)
     {
-        var leader = Send(MemberSurvey.AskAsync).FirstOrDefault(static m => m.IsLeader)
+        var leader = Send(MemberSurvey.AskAsync).FirstOrDefault(static m => m.IsNamedAsLeader)
             ?? throw new KvConnectionException(
                 KvErrorId.NoLeader, ErrorCategory.ResourceUnavailable, "The cluster has no leader that could transfer its leadership.");
         if (leader.Id != member.Id && ShouldProcess($"{member} ({member.HexId})", $"Transfer leadership from {leader}"))

@@ -24,9 +24,11 @@ internal static class MemberSurvey
             .OrderByDescending(static k => k.Status!.RaftTerm)
             .Select(static k => k.Status!.Leader)
             .FirstOrDefault();
-        foreach (var (member, _) in known)
+        foreach (var (member, status) in known)
         {
-            member.IsLeader = leader != 0 && member.Id == leader;
+            // Followers still name a leader that has failed, until their election timeout.
+            member.IsNamedAsLeader = leader != 0 && member.Id == leader;
+            member.IsLeader = member.IsNamedAsLeader && status?.Leader == leader;
         }
 
         return Array.ConvertAll(known, static k => k.Member);

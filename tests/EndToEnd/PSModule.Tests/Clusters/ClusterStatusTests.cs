@@ -45,12 +45,24 @@ public sealed class ClusterStatusTests
         Assert.Equal(status.Warning, result.Warnings);
     }
 
-    /// <param name="fields">The additional fields in the status of each member.</param>
-    private static async Task<(ShellResult Status, bool IsAvailable)> ReadAsync(params string[] fields)
+    [Fact]
+    public async Task A_member_that_does_not_respond_is_not_the_leader_although_the_others_name_it()
+    {
+        var status = (await ReadAsync("", null, "")).Status.Single<KvClusterStatus>();
+
+        Assert.Equal(KvMemberStatus.Unreachable, status.Member[1].Status);
+        Assert.DoesNotContain(status.Member, static member => member.IsLeader || member.Role == "Leader");
+        // The leader may be healthy, and only hidden from this client by a firewall.
+        Assert.Equal((null, KvHealth.Degraded), (status.Leader, status.Health));
+    }
+
+    /// <param name="fields">The additional fields in the status of each member; null if it fails.</param>
+    private static async Task<(ShellResult Status, bool IsAvailable)> ReadAsync(params string?[] fields)
     {
         var members = "";
         var gateways = Array.ConvertAll(fields, more => new FakeGateway(request => request.Path switch
         {
+            _ when more is null => FakeReply.Error(503, 14, "etcdserver: server stopped"),
             "/v3/maintenance/status" => FakeReply.Json($$"""{{{FakeGateway.Header}},"leader":"2"{{more}}}"""),
             "/v3/cluster/member/list" =>
                 FakeReply.Json($$"""{{{FakeGateway.Header}},"members":[{{members}}]}"""),
