@@ -2,7 +2,6 @@ using System.Globalization;
 using Google.Protobuf;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Lease;
-using Kv.Node.Api.Locks;
 
 namespace Kv.Node.Api.Inventories;
 
@@ -14,7 +13,7 @@ internal sealed class LockClaims
     /// <summary>Longer names and descriptions are cut.</summary>
     private const int LengthMax = 200;
 
-    private readonly Dictionary<ByteString, Claim> _claims = [];
+    private readonly Dictionary<ByteString, LockEntry> _claims = [];
 
     /// <summary>Returns whether a key ends with a slash and the id of a lease.</summary>
     public static bool MayBeClaim(ReadOnlySpan<byte> key) =>
@@ -25,14 +24,13 @@ internal sealed class LockClaims
     public void Put(Row row, ReadOnlySpan<byte> value)
     {
         var key = ByteString.CopyFrom(row.Key.Span);
-        var note =
-            row.Lease == 0 || value.Length > LockNote.BytesMax ? null : LockNote.Parse(value.ToArray());
 
-        // A lock that outlives its process keeps its key when it moves to another lease.
-        if (note is not null
-            || (row.Lease != 0 && key.Span.EndsWith(new QueueKeys(ByteString.Empty).KeyOf(row.Lease).Span)))
+        // Only a note matters, and the value of a candidate may be large.
+        var kept = row.Lease == 0 || value.Length > LockNote.BytesMax ? [] : value.ToArray();
+        var entry = new LockEntry(key.ToByteArray(), kept, row.Lease, row.CreateRevision, row.ModRevision);
+        if (entry.IsClaim)
         {
-            _claims[key] = new(key, row.CreateRevision, row.Lease, note);
+            _claims[key] = entry;
         }
         else
         {
@@ -43,23 +41,17 @@ internal sealed class LockClaims
     /// <summary>Returns each queue in its order; null if there are too many claims.</summary>
     public InventoryClaim[]? List(Func<long, Core.Apply.Lease?> findLease) => _claims.Count > CountMax
         ? null
-        : [.. _claims.Values.OrderBy(claim => claim.Created).GroupBy(claim => claim.Name).SelectMany(queue =>
-        {
-            var holders = LockNote.CountHolders([.. queue.Select(claim => claim.Note?.MaxHolders)]);
-            return queue.Select((claim, at) => claim.Describe(at < holders, findLease(claim.LeaseId)));
-        })];
+        : [.. _claims.Values.OrderBy(claim => claim.CreateRevision)
+            .GroupBy(claim => ByteString.CopyFrom(claim.Name))
+            .Select(claims => new LockState(claims.Key.ToByteArray(), claims))
+            .SelectMany(queue => queue.Entries.Select(
+                (claim, at) => Describe(claim, at < queue.Holders.Count, findLease(claim.Lease))))];
 
-    private sealed record Claim(ByteString Key, long Created, long LeaseId, LockNote? Note)
-    {
-        public ByteString Name => ByteString.CopyFrom(Key.Span[..Key.Span.LastIndexOf((byte)'/')]);
-
-        /// <summary>A restore recreates a lease that a snapshot lacks, with the maximum TTL.</summary>
-        public InventoryClaim Describe(bool isHolder, Core.Apply.Lease? lease) => new(
-            Inventory.Fingerprint(Key.Span),
-            [.. Name.Take(LengthMax)],
-            string.Concat(
-                (Note?.ToString() ?? $"a client with lease {LeaseId:x}").EnumerateRunes().Take(LengthMax)),
-            isHolder,
-            lease is null ? LeaseCalls.TtlMax : lease.RemainingTtl > 0 ? lease.RemainingTtl : lease.Ttl);
-    }
+    /// <summary>A restore recreates a lease that a snapshot lacks, with the maximum TTL.</summary>
+    private static InventoryClaim Describe(LockEntry claim, bool isHolder, Core.Apply.Lease? lease) => new(
+        Inventory.Fingerprint(claim.Key),
+        [.. claim.Name.Take(LengthMax)],
+        string.Concat(claim.ToString().EnumerateRunes().Take(LengthMax)),
+        isHolder,
+        lease is null ? LeaseCalls.TtlMax : lease.RemainingTtl > 0 ? lease.RemainingTtl : lease.Ttl);
 }
