@@ -11,13 +11,17 @@ using Kv.PowerShell.Errors;
 namespace Kv.PowerShell.Client;
 
 /// <param name="client">The connection that acquired the key.</param>
-/// <param name="key">The key.</param>
-/// <param name="revision">A revision at which the key existed. If it was created again later, it is at the end of the queue.</param>
+/// <param name="entry">The key. If it was created again later, it is at the end of the queue.</param>
+/// <param name="revision">A revision at which the key was a holder.</param>
 /// <param name="keeper">Renews the key's lease; null if the user does.</param>
-internal sealed class Claim(KvClient client, byte[] key, long revision, LeaseKeeper? keeper)
+internal sealed class Claim(KvClient client, LockEntry entry, long revision, LeaseKeeper? keeper)
 {
     private volatile bool _isReleased;
     private volatile bool _isLost;
+
+    public LockEntry Entry => entry;
+
+    public long Revision => revision;
 
     public LeaseKeeper? Keeper => keeper;
 
@@ -52,8 +56,9 @@ internal sealed class Claim(KvClient client, byte[] key, long revision, LeaseKee
 
         try
         {
-            var found = await client.RangeAsync(new RangeRequest { Key = key, KeysOnly = true }, call).ConfigureAwait(false);
-            if (!found.Kvs.Any(row => row.CreateRevision <= revision))
+            var request = new RangeRequest { Key = entry.Key, KeysOnly = true };
+            var found = await client.RangeAsync(request, call).ConfigureAwait(false);
+            if (!found.Kvs.Any(row => row.CreateRevision == entry.CreateRevision))
             {
                 _isLost = true;
             }

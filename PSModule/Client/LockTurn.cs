@@ -8,129 +8,140 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
-/// <summary>Acquires a lock. The server's lock service waits for a single holder. With several,
-/// the first waiter watches the holders, and every other one only the key before its own.</summary>
-internal sealed class LockTurn(KvClient client, string name, byte[] note, int limit)
+/// <summary>A place in the queue of a lock or election. Each step can be repeated at any member, so the place
+/// survives a failover. The server's Lock and Campaign calls delete the key if the connection ends.</summary>
+/// <param name="client">The connection.</param>
+/// <param name="name">The name of the lock or election.</param>
+/// <param name="value">The note of a lock, or the value of a candidate.</param>
+/// <param name="limit">The maximum number of holders; null for an election.</param>
+/// <param name="lease">The lease of the key.</param>
+/// <param name="keeper">Renews the lease; null if the user does.</param>
+internal sealed class LockTurn(
+    KvClient client, string name, byte[] value, int? limit, long lease, LeaseKeeper? keeper)
 {
-    /// <summary>A client that has died does not wake the next one.</summary>
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private readonly byte[] _key = KvText.Encode($"{name}/{lease:x}");
+    private LockEntry? _own;
+    private (LockStep Step, LockEntry? Previous) _next;
+    private long _revision;
+    private bool _hasWaited;
 
-    /// <summary>The key, if the last attempt has created it.</summary>
-    public KeyValue? Created { get; private set; }
+    public LeaseKeeper? Keeper => keeper;
 
-    public async Task<LockKey> AcquireAsync(long lease, bool waits, KvCall call)
+    /// <summary>The result of the last read; null before the first one.</summary>
+    public LockState? Queue { get; private set; }
+
+    /// <summary>Joins the queue or reads it again. Returns null while other keys are ahead.</summary>
+    /// <exception cref="KvException">The place is lost, or a request has failed.</exception>
+    public async Task<Claim?> AdvanceAsync(bool waits, KvCall call)
     {
-        var deadline = new KvDeadline(call.Timeout, call.Stop);
-        var key = KvText.Encode($"{name}/{lease:x}");
-        RequestOp[] reads =
-        [
-            new() { Range = new() { Key = key } },
-            // More than the holders, because the keys of other clients may come first, and state no limit.
-            new() { Range = LockQueue.Oldest(name, LockNote.HoldersMax) },
-        ];
-        var join = new TxnRequest
+        var joins = _own is null;
+        var read = await (joins ? JoinAsync(waits, call) : ReadAsync(call)).ConfigureAwait(false);
+        var rows = read.Responses.SelectMany(static response => response.Range?.Kvs ?? []);
+        (Queue, _revision) = (QueueCalls.StateOf(name, rows), read.Header?.Revision ?? 0);
+        _own ??= Queue.Entries.FirstOrDefault(entry => entry.Key.SequenceEqual(_key));
+        _next = Queue.StepOf(_key, _own?.CreateRevision ?? 0);
+        _hasWaited |= _next.Previous is not null;
+        if (joins && limit is { } stated)
         {
-            Compare = [new() { Target = "CREATE", Key = key, CreateRevision = 0 }],
-            Success = [new() { Put = new() { Key = key, Value = note, Lease = lease } }, .. reads],
-            Failure = reads,
-        };
-        var joined = await client.TxnAsync(join, Request(call, deadline)).ConfigureAwait(false);
-        var own = joined.Responses[joined.Succeeded ? 1 : 0].Range!.Kvs[0];
-        Created = joined.Succeeded ? own : null;
-        var queue = new LockQueue(name, joined.Responses.Last().Range!.Kvs);
-        queue.RequireLimit(limit);
-        if (queue.Holders.Any(row => row.Key.SequenceEqual(key)))
-        {
-            return new LockKey { Key = key, Header = joined.Header };
+            Queue.RequireLimit(stated);
         }
 
-        if (!waits)
+        var isHeld = _next.Step == LockStep.Hold && await AnnounceAsync(call).ConfigureAwait(false);
+        if (keeper is { IsLost: true })
         {
-            throw new KvBusyException($"'{name}' is held by {queue.DescribeHolders()}.");
+            throw new KvTimeoutException("The lease could not be renewed in time.");
         }
 
-        return limit == 1
-            ? await client.LockAsync(name, lease, call.Within(deadline.Left)).ConfigureAwait(false)
-            : await WaitAsync(own, deadline, call).ConfigureAwait(false);
+        if (isHeld || _own is null || _next.Previous is not null)
+        {
+            return isHeld ? new Claim(client, _own!, _revision, keeper) : null;
+        }
+
+        if (keeper is not null)
+        {
+            // This fails if the lease has ended, and the caller then joins the queue again.
+            await client.LeaseKeepAliveAsync(lease, call).ConfigureAwait(false);
+        }
+
+        throw new KvValueException(
+            KvErrorId.LeaseLost,
+            ErrorCategory.ResourceUnavailable,
+            $"The place in the queue of '{name}' was released, or its lease has ended.");
     }
 
-    private static TimeSpan Shorter(TimeSpan time, KvDeadline deadline) =>
-        TimeSpan.FromTicks(Math.Max(0, Math.Min(time.Ticks, deadline.Left.Ticks)));
-
-    private KvCall Request(KvCall call, KvDeadline deadline) =>
-        call.Within(Shorter(client.Options.OperationTimeout, deadline));
-
-    private async Task<LockKey> WaitAsync(KeyValue own, KvDeadline deadline, KvCall call)
+    /// <summary>Waits until the queue may have moved, for at most the call's time limit.</summary>
+    public async Task WatchAsync(KvCall call)
     {
-        // One more key than the holders and this one shows whether the previous key waits.
-        var ahead = LockQueue.Oldest(name, limit + 2);
-        (ahead.SortOrder, ahead.MaxCreateRevision) = ("DESCEND", own.CreateRevision);
-        while (deadline.Left > TimeSpan.Zero)
-        {
-            try
-            {
-                var read = await client.RangeAsync(ahead, Request(call, deadline)).ConfigureAwait(false);
-                var queue = new LockQueue(name, read.Kvs);
-                var waiters = queue.Rows.Length - queue.Holders.Length;
-                if (waiters == 0 || read.Kvs[0].CreateRevision != own.CreateRevision)
-                {
-                    return await AnnounceAsync(own, Request(call, deadline)).ConfigureAwait(false);
-                }
-
-                WatchCreateRequest watch = waiters == 1
-                    ? new() { Key = ahead.Key, RangeEnd = ahead.RangeEnd, Filters = ["NOPUT"] }
-                    : new() { Key = read.Kvs[1].Key };
-                watch.StartRevision = read.Header!.Revision + 1;
-                await WatchAsync(watch, Shorter(CheckInterval, deadline), call).ConfigureAwait(false);
-            }
-            catch (KvException failure) when (!client.IsClosed
-                && failure is KvConnectionException or KvTimeoutException or KvRevisionException)
-            {
-                await Task.Delay(Shorter(RetryPause, deadline), call.Stop).ConfigureAwait(false);
-            }
-        }
-
-        throw new KvTimeoutException("The time limit was reached.");
-    }
-
-    /// <summary>Writes the key again, which wakes the next client. Fails if the key is gone.</summary>
-    private async Task<LockKey> AnnounceAsync(KeyValue own, KvCall call)
-    {
-        var put = new RequestOp { Put = new() { Key = own.Key, Value = own.Value, IgnoreLease = true } };
-        var written = await client.IfQueuedAsync(own, put, call).ConfigureAwait(false);
-        if (!written.Succeeded)
-        {
-            throw new KvValueException(
-                KvErrorId.LeaseLost,
-                ErrorCategory.ResourceUnavailable,
-                $"The place in the queue of '{name}' was released, or its lease has ended.");
-        }
-
-        return new LockKey { Key = own.Key, Header = written.Header };
-    }
-
-    private async Task WatchAsync(WatchCreateRequest request, TimeSpan time, KvCall call)
-    {
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
-        end.CancelAfter(time);
+        var all = KeyRange.Prefix(name + "/");
+        WatchCreateRequest request = _next.Step == LockStep.WatchDeletions
+            ? new() { Key = all.Start, RangeEnd = all.End, Filters = ["NOPUT"] }
+            : new() { Key = _next.Previous!.Key };
+        request.StartRevision = _revision + 1;
+        using var end = new KvDeadline(call.Timeout, call.Stop).Slice(1);
         try
         {
             var source = new WatchSource(client, request, reconnectLimit: null);
             await source.RunAsync(new Waker(end, call), end.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
+        catch (Exception problem) when (!call.Stop.IsCancellationRequested
+            && problem is OperationCanceledException or KvRevisionException)
         {
-            // The caller reads the queue again.
+            // The next read shows what has changed, also after a compaction or a restore.
         }
+    }
+
+    /// <summary>Gives up the place. In an outage, the key stays for as long as the user's lease.</summary>
+    public void Leave(Action<string> note, CancellationToken stop)
+    {
+        keeper?.End(note, stop, isLate: true);
+        if (keeper is null && _hasWaited)
+        {
+            var call = new KvCall(LeaveLimit, CancellationToken.None);
+            Task.WaitAny([client.LeaveQueueAsync(_own!, call)], call.Stop);
+        }
+    }
+
+    private Task<TxnResponse> JoinAsync(bool waits, KvCall call)
+    {
+        // More than the holders, because the keys of other clients may come first, and state no limit.
+        var oldest = QueueCalls.Oldest(name, LockNote.HoldersMax);
+        RequestOp[] reads = [new() { Range = new() { Key = _key } }, new() { Range = oldest }];
+
+        // A refused attempt at a single holder writes nothing, so that it cannot make another one fail.
+        var (start, end) = waits || limit > 1 ? (_key, null) : (oldest.Key, oldest.RangeEnd);
+        var join = new TxnRequest
+        {
+            Compare = [new() { Target = "CREATE", Key = start, RangeEnd = end, CreateRevision = 0 }],
+            Success = [new() { Put = new() { Key = _key, Value = value, Lease = lease } }, .. reads],
+            Failure = reads,
+        };
+        return client.TxnAsync(join, call);
+    }
+
+    private Task<TxnResponse> ReadAsync(KvCall call)
+    {
+        var (oldest, newest) = (QueueCalls.Oldest(name, (limit ?? 1) + 1), QueueCalls.Oldest(name, 2));
+        newest.SortOrder = "DESCEND";
+        oldest.MaxCreateRevision = newest.MaxCreateRevision = _own!.CreateRevision;
+        return client.ReadTxnAsync([new() { Range = oldest }, new() { Range = newest }], call);
+    }
+
+    /// <summary>With several holders, writing the key again wakes the next waiter. Returns false if the key
+    /// is gone.</summary>
+    private async Task<bool> AnnounceAsync(KvCall call)
+    {
+        var put = new RequestOp { Put = new() { Key = _key, Value = _own!.Value, IgnoreLease = true } };
+        return !(_hasWaited && limit > 1)
+            || (await client.IfQueuedAsync(_own, put, call).ConfigureAwait(false)).Succeeded;
     }
 
     private sealed class Waker(CancellationTokenSource end, KvCall call) : IWatchSink
     {
         public void Change(WatchEvent change)
         {
-            call.Verbose("The queue of the lock has moved.");
+            call.Verbose("The queue has moved.");
             end.Cancel();
         }
 

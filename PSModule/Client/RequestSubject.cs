@@ -44,8 +44,6 @@ internal static class RequestSubject
         TxnRequest txn => Operations(txn).SelectMany(Things).Concat((txn.Compare ?? []).Select(static c => Keys(c.Key, c.RangeEnd))),
         LeaseGrantRequest { Id: not 0 } grant => [Lease(grant.Id)],
         LeaseRequest lease => [Lease(lease.Id)],
-        LockRequest @lock => [$"lock '{KvText.Decode(@lock.Name)}'"],
-        ElectionRequest { Name: { } name } => [$"election '{KvText.Decode(name)}'"],
         MemberChangeRequest member => [Member(member.Id)],
         MoveLeaderRequest move => [Member(move.TargetId)],
         MemberAddRequest add => add.PeerUrls,
@@ -68,8 +66,6 @@ internal static class RequestSubject
     private static IEnumerable<string> Leases(object? request) => request switch
     {
         PutRequest { Lease: not 0 } put => [Lease(put.Lease)],
-        LockRequest { Lease: not 0 } @lock => [Lease(@lock.Lease)],
-        ElectionRequest { Lease: not 0 } election => [Lease(election.Lease)],
         TxnRequest txn => Operations(txn).SelectMany(Leases),
         _ => [],
     };

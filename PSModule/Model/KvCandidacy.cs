@@ -1,22 +1,16 @@
 using System;
 using System.Globalization;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 
 /// <summary>The leadership of this session in an election. No other candidate is elected while its key exists.</summary>
 public sealed class KvCandidacy : KvClusterItem
 {
-    internal KvCandidacy(KvClient client, string name, string value, LeaderKey leader, LeaseKeeper keeper)
+    internal KvCandidacy(string name, string value, Claim claim)
     {
-        Name = name;
-        Value = value;
-        Message = leader;
-        LeaderKey = KvText.Decode(leader.Key);
-        LeaseId = keeper.Lease.Id;
-        ElectedAt = DateTime.Now;
-        Claim = new Claim(client, leader.Key, leader.Revision, keeper);
+        (Name, Value, Claim, ElectedAt) = (name, value, claim, DateTime.Now);
+        (LeaderKey, LeaseId) = (KvText.Decode(claim.Entry.Key), claim.Entry.Lease);
     }
 
     /// <summary>The name of the election.</summary>
@@ -40,8 +34,6 @@ public sealed class KvCandidacy : KvClusterItem
 
     /// <summary>False after resigning or losing the leadership. Reads the leader's key from the cluster each time.</summary>
     public bool IsLeader => Claim.IsHeld;
-
-    internal LeaderKey Message { get; }
 
     internal Claim Claim { get; }
 

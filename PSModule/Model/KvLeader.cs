@@ -1,13 +1,12 @@
 using System.Globalization;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 
 /// <summary>The leader of an election.</summary>
 public sealed class KvLeader : KvClusterItem
 {
-    internal KvLeader(string name, KeyValue row)
+    internal KvLeader(string name, LockEntry row)
     {
         Name = name;
         Value = KvText.Decode(row.Value);

@@ -1,22 +1,16 @@
 using System;
 using System.Globalization;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 
 namespace Kv.PowerShell.Model;
 
 /// <summary>A lock. No other client can acquire it while its key exists.</summary>
 public sealed class KvLock : KvClusterItem
 {
-    internal KvLock(KvClient client, string name, LockKey key, long leaseId, LeaseKeeper? keeper)
+    internal KvLock(string name, Claim claim)
     {
-        Name = name;
-        RawKey = key.Key;
-        LockKey = KvText.Decode(key.Key);
-        LeaseId = leaseId;
-        Revision = key.Header?.Revision ?? 0;
-        AcquiredAt = DateTime.Now;
-        Claim = new Claim(client, RawKey, Revision, keeper);
+        (Name, Claim, AcquiredAt) = (name, claim, DateTime.Now);
+        (LockKey, LeaseId, Revision) = (KvText.Decode(claim.Entry.Key), claim.Entry.Lease, claim.Revision);
     }
 
     /// <summary>The name of the lock.</summary>
@@ -40,8 +34,6 @@ public sealed class KvLock : KvClusterItem
 
     /// <summary>False after the lock was released or lost. Reads the lock's key from the cluster each time.</summary>
     public bool IsHeld => Claim.IsHeld;
-
-    internal byte[] RawKey { get; }
 
     internal Claim Claim { get; }
 

@@ -1,6 +1,6 @@
 using System;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Model;
 
@@ -9,10 +9,10 @@ public sealed class KvLockClaim : KvClusterItem
 {
     private readonly LockNote? _note;
 
-    internal KvLockClaim(string name, KeyValue row, bool isHolder)
+    internal KvLockClaim(string name, LockEntry row, bool isClaim, bool isHolder)
     {
-        (Name, Row, IsHolder) = (name, row, isHolder);
-        _note = LockNote.Parse(row.Value);
+        (Name, Row, IsClaim, IsHolder) = (name, row, isClaim, isHolder);
+        _note = row.Note;
         if (DateTime.UtcNow - _note?.Since is { } age)
         {
             Age = TimeSpan.FromSeconds(Math.Max(0, Math.Floor(age.TotalSeconds)));
@@ -22,11 +22,15 @@ public sealed class KvLockClaim : KvClusterItem
     /// <summary>The name of the lock.</summary>
     public string Name { get; }
 
-    /// <summary>False if the client waits.</summary>
+    /// <summary>False for an ordinary key or the claim on a nested lock. Such a key never holds the lock, but
+    /// blocks all later clients.</summary>
+    public bool IsClaim { get; }
+
+    /// <summary>False if the client waits, or if the key is not a claim.</summary>
     public bool IsHolder { get; }
 
     /// <summary>All that is known about the client, in one line.</summary>
-    public string Client => LockQueue.Describe(Row);
+    public string Client => Printable.Line(IsClaim ? Row.ToString() : $"the key '{Key}'");
 
     /// <summary>The client's machine; null if it did not say.</summary>
     public string? Machine => _note?.Machine;
@@ -52,10 +56,10 @@ public sealed class KvLockClaim : KvClusterItem
     /// <summary>The client's key in the queue.</summary>
     public string Key => KvText.Decode(Row.Key);
 
-    /// <summary>The lease that the claim depends on; 0 for an ordinary key that blocks the lock.</summary>
+    /// <summary>The lease that the claim depends on; 0 for a key without a lease.</summary>
     public long LeaseId => Row.Lease;
 
-    internal KeyValue Row { get; }
+    internal LockEntry Row { get; }
 
     /// <summary>The lock and the client.</summary>
     public override string ToString() => $"the claim on '{Name}' by {Client}";

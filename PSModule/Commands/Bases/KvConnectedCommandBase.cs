@@ -235,12 +235,12 @@ public abstract class KvConnectedCommandBase : KvCommandBase
 
     /// <summary>Gives up a lock or leadership, and returns whether it was still held. If the request fails,
     /// the renewals end all the same.</summary>
-    private protected bool Release(Claim claim, Func<KvClient, KvCall, Task<PlainResponse>> removeKey)
+    private protected bool Release(Claim claim)
     {
         try
         {
             var isLost = Send((_, call) => claim.IsLostAsync(call));
-            Send(removeKey);
+            Send((client, call) => client.LeaveQueueAsync(claim.Entry, call));
             return !isLost;
         }
         finally

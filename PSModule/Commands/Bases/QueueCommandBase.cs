@@ -1,10 +1,7 @@
 using System;
-using System.Linq;
 using System.Management.Automation;
-using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
@@ -13,8 +10,10 @@ namespace Kv.PowerShell.Commands;
 /// wait is canceled, and wait without a time limit by default.</summary>
 public abstract class QueueCommandBase : KvConnectedCommandBase
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromDays(1);
+    /// <summary>A waiter that has died does not wake the next one, and a waiter does not watch its own
+    /// key.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span, text like 5m, or
@@ -30,13 +29,8 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
 
     private protected override bool IsPrecondition => true;
 
-    /// <summary>The value of this client's key in the queue.</summary>
-    private protected virtual byte[] QueuedValue => [];
-
     /// <summary>The time to live of the lease that this session renews.</summary>
     private protected virtual TimeSpan SessionLife => TimeToLive;
-
-    private protected virtual int HoldersMax => 1;
 
     /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says
     /// otherwise.</summary>
@@ -56,103 +50,50 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         }
     }
 
-    /// <summary>Waits with a new lease, which the caller must keep alive. After a failure, it joins the queue again with another lease,
-    /// because the abandoned request may still delete its key.</summary>
-    private protected (T Won, LeaseKeeper Keeper) Acquire<T>(string name, Func<KvClient, long, KvCall, Task<T>> request, string late)
+    /// <summary>Waits until this client holds a lock or leads an election. It keeps its place through
+    /// failures, and joins the queue again only if its own lease has ended.</summary>
+    /// <param name="name">The name of the lock or election.</param>
+    /// <param name="value">The value of this client's key.</param>
+    /// <param name="limit">The maximum number of holders; null for an election.</param>
+    /// <param name="lease">The user's lease, or 0 for a new one that this session renews.</param>
+    private protected Claim Acquire(string name, byte[] value, int? limit, long lease = 0)
     {
-        var deadline = new KvDeadline(GivenTimeout ?? Patience, Stop);
-        // Without a time limit, a cluster that is unavailable from the start is an error.
-        for (var mayRetry = GivenTimeout is not null; ; Pause(RetryPause))
-        {
-            LeaseKeeper? unused = null;
-            try
-            {
-                var limit = deadline.Left < Used.OperationTimeout ? deadline.Left : Used.OperationTimeout;
-                var keeper = unused = Send(
-                    (client, call) => LeaseKeeper.GrantAsync(client, SessionLife, call), limit);
-                mayRetry |= !NoWait;
-                var won = Acquire(name, keeper.Lease.Id, request, late, deadline.Left, keeper);
-                unused = null;
-                return (won, keeper);
-            }
-            catch (KvException failure) when (mayRetry && failure is not KvBusyException
-                && !Used.Client.IsClosed && deadline.Left > RetryPause + RetryPause
-                && (failure is KvConnectionException or KvTimeoutException || unused is { IsLost: true }))
-            {
-                WriteVerbose($"The wait for '{Printable.Line(name)}' was interrupted; retrying: {(failure.InnerException as KvException ?? failure).Message}");
-            }
-            finally
-            {
-                unused?.End(WriteVerbose, Stop, isLate: true);
-            }
-        }
-    }
-
-    /// <summary>Waits with an existing lease.</summary>
-    private protected T Acquire<T>(
-        string name, long lease, Func<KvClient, long, KvCall, Task<T>> request, string late, TimeSpan? limit = null, LeaseKeeper? keeper = null)
-    {
-        Session.FlushWrites();
-        // With a single holder, a refused attempt need not write anything.
-        if (NoWait
-            && HoldersMax == 1
-            && Send((client, call) => client.TryEnterAsync(name, QueuedValue, lease, call)) is { } rivals)
-        {
-            rivals.RequireLimit(HoldersMax);
-            throw new KvBusyException($"'{name}' is held by {rivals.DescribeHolders()}.")
-            {
-                Endpoint = Used.CurrentEndpoint,
-            };
-        }
-
-        var time = NoWait ? GivenTimeout ?? Used.OperationTimeout : limit ?? GivenTimeout ?? Patience;
-        var deadline = new KvDeadline(time, Stop);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(Stop);
-        var call = new KvCall(time, end.Token);
-        var waiting = request(Used.Client, lease, call);
-        using var progress = new ProgressBar(this, $"Waiting for '{Printable.Line(name)}'", 0);
-        KeyValue? previous = null;
-        string? shown = null;
+        var late = limit is null
+            ? $"The election '{name}' was not won in time."
+            : $"The lock '{name}' could not be acquired in time.";
+        var deadline = new KvDeadline(GivenTimeout ?? TimeSpan.MaxValue, Stop);
+        using var notice = new WaitNotice(this, name);
+        LockTurn? turn = null;
+        Claim? won = null;
         try
         {
-            var turns = 0;
-            for (var pause = RetryPause; Task.WaitAny([waiting], pause) < 0; pause = CheckInterval)
+            // Without a time limit, a cluster that is unavailable from the start is an error.
+            for (var mayRetry = GivenTimeout is not null; ; Pause(RetryPause))
             {
-                var reading = Used.Client.FirstInQueueAsync(name, HoldersMax, new(CheckInterval, end.Token));
-                var queue = Task.WaitAny(waiting, reading) == 1 ? Wait(reading) : null;
-                var first = queue?.FirstOrDefault();
-                if (first is { Lease: 0 } && first.CreateRevision != previous?.CreateRevision)
+                try
                 {
-                    WriteWarning($"'{name}' is waiting behind the key '{KvText.Decode(first.Key)}', which has no lease and never expires. Move that key, or use another name.");
+                    var keeper = turn is not null || lease > 0 ? null : Send(
+                        (client, call) => LeaseKeeper.GrantAsync(client, SessionLife, call),
+                        Shorter(Used.OperationTimeout, deadline.Left));
+                    turn ??= new LockTurn(Used.Client, name, value, limit, keeper?.Lease.Id ?? lease, keeper);
+                    mayRetry |= !NoWait && keeper is not null;
+                    return won = Await(turn, deadline, notice, late);
                 }
-
-                // A frozen member would never add the key, or never report that it is this session's turn.
-                turns = queue is not null && (first is null || first.Lease == lease) ? turns + 1 : 0;
-                if (keeper is { IsLost: true } || turns > 1)
+                catch (KvException failure) when (IsTransient(failure, turn) && deadline.Left > RetryPause
+                    && (mayRetry || (!NoWait && turn?.Queue is not null)))
                 {
-                    throw new KvTimeoutException("The member stopped responding.");
+                    WriteVerbose($"The wait for '{Printable.Line(name)}' was interrupted; retrying: "
+                        + failure.Message);
+                    if (failure is KvNotFoundException || turn?.Keeper is { IsLost: true })
+                    {
+                        turn!.Leave(WriteVerbose, Stop);
+                        turn = null;
+                    }
                 }
-
-                if (RivalsIn(name, queue, lease) is { } holders && holders != shown)
-                {
-                    shown = holders;
-                    progress.Show($"held by {holders}");
-                    WriteInformation($"Waiting for '{Printable.Line(name)}', held by {holders}", []);
-                }
-
-                previous = first;
-                WriteNotes(call);
             }
-
-            return Wait(waiting);
         }
         catch (KvTimeoutException failure) when (failure is not KvBusyException)
         {
-            if (deadline.Left < RetryPause && FindRivals(name, lease, shown) is { } holders)
-            {
-                throw new KvBusyException($"{late} It is held by {holders}.") { Endpoint = failure.Endpoint };
-            }
-
             throw new KvTimeoutException($"{late} The cluster did not respond.", failure)
             {
                 Code = failure.Code,
@@ -161,24 +102,44 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         }
         finally
         {
-            end.Cancel();
-            WriteNotes(call);
+            (won is null ? turn : null)?.Leave(WriteVerbose, Stop);
         }
     }
 
-    private static string? RivalsIn(string name, KeyValue[]? oldest, long lease) =>
-        oldest is { Length: > 0 } && oldest[0].Lease != lease
-            ? new LockQueue(name, oldest).DescribeHolders()
-            : null;
+    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
-    /// <summary>Names the other clients that are first in the queue, or were at the last check. Returns null
-    /// if there are none, or the cluster does not respond. The caller's time is up, so this gets only a part
-    /// of a request's limit.</summary>
-    private string? FindRivals(string name, long lease, string? previous)
+    private bool IsTransient(KvException failure, LockTurn? turn) => !Used.Client.IsClosed
+        && (failure is KvConnectionException or (KvTimeoutException and not KvBusyException)
+            || (failure is KvNotFoundException && turn?.Keeper is not null));
+
+    private Claim Await(LockTurn turn, KvDeadline deadline, WaitNotice notice, string late)
     {
-        var limit = TimeSpan.FromTicks(Used.OperationTimeout.Ticks / 5);
-        return Send((client, call) => client.FirstInQueueAsync(name, HoldersMax, call), limit) is { } queue
-            ? RivalsIn(name, queue, lease) ?? previous
-            : null;
+        while (true)
+        {
+            // When the time is up, one brief read distinguishes a busy lock from an unavailable cluster.
+            var brief = TimeSpan.FromTicks(turn.Queue is null ? 0 : Used.OperationTimeout.Ticks / 5);
+            var time = Shorter(Used.OperationTimeout, deadline.Left > brief ? deadline.Left : brief);
+            if (Send((_, call) => turn.AdvanceAsync(!NoWait, call), time) is { } claim)
+            {
+                return claim;
+            }
+
+            notice.Warn(turn.Queue!);
+            if (NoWait || deadline.Left <= TimeSpan.Zero)
+            {
+                var text = Printable.Line((NoWait ? null : late + " ") + turn.Queue!.DescribeWait());
+                throw new KvBusyException(text) { Endpoint = Used.CurrentEndpoint };
+            }
+
+            var call = new KvCall(Shorter(CheckInterval, deadline.Left), Stop);
+            var watching = turn.WatchAsync(call);
+            if (Task.WaitAny([watching], RetryPause) < 0)
+            {
+                notice.Show(turn.Queue!);
+            }
+
+            Wait(watching);
+            WriteNotes(call);
+        }
     }
 }

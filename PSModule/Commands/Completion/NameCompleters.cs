@@ -58,6 +58,44 @@ public sealed class KvKeyCompleter : NameCompleterBase
     }
 }
 
+/// <summary>Completes the names of locks and elections that are in use.</summary>
+public sealed class KvLockCompleter : NameCompleterBase
+{
+    private const int PagesMax = 5;
+    private const int KeysPerPage = 200;
+
+    private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call)
+    {
+        var range = KeyRange.Prefix(start);
+        var request = new RangeRequest
+        {
+            Key = range.Start,
+            RangeEnd = range.End,
+            KeysOnly = true,
+            Limit = KeysPerPage,
+            Serializable = true,
+        };
+        List<KeyValue> rows = [];
+        for (var page = 0; page < PagesMax; page++)
+        {
+            var response = await client.RangeAsync(request, call).ConfigureAwait(false);
+            rows.AddRange(response.Kvs);
+            if (!response.More)
+            {
+                break;
+            }
+
+            // Skip the rest of a large folder, which would hide all locks after it.
+            var last = KvText.Decode(response.Kvs.Last().Key);
+            var slash = last.IndexOf('/', Math.Min(Math.Max(start.Length, 1), last.Length));
+            request.Key = KvText.Encode(slash < 0 ? last + "\0" : last.Substring(0, slash) + "0");
+        }
+
+        return [.. rows.Select(QueueCalls.EntryOf).Where(static entry => entry.IsClaim)
+            .Select(static claim => KvText.Decode(claim.Name)).Distinct()];
+    }
+}
+
 /// <summary>Completes names of members.</summary>
 public sealed class KvMemberCompleter : NameCompleterBase
 {

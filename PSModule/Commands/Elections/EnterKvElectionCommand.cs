@@ -14,6 +14,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("N")]
     [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string Name { get; set; } = string.Empty;
 
@@ -25,8 +26,6 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     [AllowNull]
     public string Value { get; set => field = value ?? Environment.MachineName; } = Environment.MachineName;
 
-    private protected override byte[] QueuedValue => KvText.Encode(Value);
-
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
@@ -37,11 +36,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
 
         Require(Name, () =>
         {
-            var (answer, keeper) = Acquire(
-                Name,
-                (client, lease, call) => client.CampaignAsync(Name, QueuedValue, lease, call),
-                $"The election '{Name}' was not won in time.");
-            var candidacy = new KvCandidacy(Used.Client, Name, Value, answer.Leader, keeper);
+            var candidacy = new KvCandidacy(Name, Value, Acquire(Name, KvText.Encode(Value), limit: null));
             ClaimOwner.Monitor(candidacy.Claim);
             WriteObject(candidacy);
         });

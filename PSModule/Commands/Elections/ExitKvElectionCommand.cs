@@ -1,5 +1,4 @@
 using System.Management.Automation;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -22,7 +21,7 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
         UseHolderOf(candidacy);
         if (ShouldProcess($"election '{candidacy.Name}'", "Resign"))
         {
-            if (!Release(candidacy.Claim, (client, call) => client.ResignAsync(candidacy.Message, call)))
+            if (!Release(candidacy.Claim))
             {
                 WriteWarning($"The leadership of '{candidacy.Name}' was lost before this session resigned.");
             }

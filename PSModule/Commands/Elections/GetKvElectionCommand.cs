@@ -13,22 +13,25 @@ public sealed class GetKvElectionCommand : KvConnectedCommandBase
     /// <summary>The names of the elections.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvLockCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
-        try
+        var queue = Send((client, call) => client.ReadQueueAsync(name, call, count: 1));
+        using var notice = new WaitNotice(this, name);
+        notice.Warn(queue);
+        if (queue.Holders.Count == 0)
         {
-            if (Send((client, call) => client.LeaderAsync(name, call)).Kv is { } row)
+            var text = Printable.Line($"The election '{name}' has no leader. {queue.DescribeWait()}".Trim());
+            throw new KvNotFoundException(KvErrorId.ElectionNotFound, text)
             {
-                WriteObject(new KvLeader(name, row));
-            }
+                Endpoint = Used.CurrentEndpoint,
+            };
         }
-        catch (KvException failure) when (failure.Message.Contains("no leader"))
-        {
-            throw new KvNotFoundException(KvErrorId.ElectionNotFound, $"The election '{name}' has no leader.") { Endpoint = failure.Endpoint };
-        }
+
+        WriteObject(new KvLeader(name, queue.Holders[0]));
     });
 }

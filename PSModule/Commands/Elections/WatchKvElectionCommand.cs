@@ -14,12 +14,13 @@ namespace Kv.PowerShell.Commands;
 public sealed class WatchKvElectionCommand : KvStreamingCommandBase
 {
     private readonly Dictionary<string, KeyValue> _candidates = [];
-    private KeyValue? _shown;
+    private LockEntry? _shown;
     private int _emitted;
 
     /// <summary>The name of the election.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string Name { get; set; } = string.Empty;
 
@@ -31,10 +32,12 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
     private protected override void Take()
     {
         _shown = null;
-        Try(Name, () => Follow(KeyRange.Prefix(Name + "/"), Read, item => Apply((WatchEvent)item)));
+        using var notice = new WaitNotice(this, Name);
+        var keys = KeyRange.Prefix(Name + "/");
+        Try(Name, () => Follow(keys, rows => Read(rows, notice), item => Apply((WatchEvent)item, notice)));
     }
 
-    private bool Read(KeyValue[] rows)
+    private bool Read(KeyValue[] rows, WaitNotice notice)
     {
         _candidates.Clear();
         foreach (var row in rows)
@@ -42,10 +45,10 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
             _candidates[KvText.Decode(row.Key)] = row;
         }
 
-        return Show();
+        return Show(notice);
     }
 
-    private bool Apply(WatchEvent change)
+    private bool Apply(WatchEvent change, WaitNotice notice)
     {
         var key = KvText.Decode(change.Kv.Key);
         if (change.Type == "DELETE")
@@ -57,26 +60,28 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
             _candidates[key] = change.Kv;
         }
 
-        return Show();
+        return Show(notice);
     }
 
     /// <summary>After a restore, another write may have the same revision.</summary>
-    private bool IsShown(KeyValue leader) => leader.ModRevision == _shown?.ModRevision
+    private bool IsShown(LockEntry leader) => leader.ModRevision == _shown?.ModRevision
         && leader.Key.SequenceEqual(_shown.Key)
         && leader.Value.SequenceEqual(_shown.Value);
 
     /// <summary>Emits the leader if it or its value has changed. Returns false when -First is reached.</summary>
-    private bool Show()
+    private bool Show(WaitNotice notice)
     {
-        var leader = _candidates.Values.OrderBy(static row => row.CreateRevision).FirstOrDefault();
-        if (leader is null || IsShown(leader))
+        var oldest = _candidates.Values.OrderBy(static row => row.CreateRevision).Take(1);
+        var queue = QueueCalls.StateOf(Name, oldest);
+        notice.Warn(queue);
+        if (queue.Holders.Count == 0 || IsShown(queue.Holders[0]))
         {
             return true;
         }
 
-        _shown = leader;
+        _shown = queue.Holders[0];
         _emitted++;
-        WriteObject(new KvLeader(Name, leader));
+        WriteObject(new KvLeader(Name, _shown));
         return First == 0 || _emitted < First;
     }
 }

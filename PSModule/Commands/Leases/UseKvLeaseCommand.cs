@@ -8,7 +8,7 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Runs a script with a lease, renews the lease while the script runs, and revokes it afterwards.</summary>
-[Cmdlet(VerbsOther.Use, "KvLease")]
+[Cmdlet(VerbsOther.Use, "KvLease", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(PSObject))]
 public sealed class UseKvLeaseCommand : KvConnectedCommandBase
 {
@@ -34,6 +34,11 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        if (!ShouldProcess($"lease of {TimeToLive}", "Grant, and run the script block"))
+        {
+            return;
+        }
+
         LeaseKeeper keeper;
         try
         {

@@ -1,3 +1,4 @@
+using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
@@ -13,6 +14,7 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvLockCompleter))]
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
@@ -20,14 +22,16 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
         var queue = Send((client, call) => client.ReadQueueAsync(name, call));
-        if (queue.Rows.Length == 0 && name.Contains("*"))
+        if (queue.Entries.Count == 0 && name.Contains("*"))
         {
             WriteWarning($"No lock has the exact name '{name}'. The web console lists all locks.");
         }
 
-        for (var at = 0; at < queue.Rows.Length; at++)
+        using var notice = new WaitNotice(this, name);
+        notice.Warn(queue);
+        foreach (var entry in queue.Entries)
         {
-            WriteObject(new KvLockClaim(name, queue.Rows[at], isHolder: at < queue.Holders.Length));
+            WriteObject(new KvLockClaim(name, entry, queue.IsClaim(entry), queue.Holders.Contains(entry)));
         }
     });
 }

@@ -55,13 +55,6 @@ public sealed class LockKvResourceCommand : LockCommandBase
         });
     }
 
-    private protected override LockNote NewNote()
-    {
-        var note = base.NewNote();
-        note.Owner = Owner;
-        return note;
-    }
-
     private KvLock TakeForOwner()
     {
         if (Owner is null || LeaseId != 0 || !MyInvocation.BoundParameters.ContainsKey(nameof(TimeToLive)))
@@ -78,7 +71,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
         }
 
         // Unless its key has moved to the owner's lease, it ends with this one.
-        var waited = Resume ? null : Take(0);
+        var waited = Resume ? null : Take(0, Owner);
         try
         {
             if (waited is not null && Extend() is { } held)
@@ -111,12 +104,13 @@ public sealed class LockKvResourceCommand : LockCommandBase
             queue.RequireLimit(MaxHolders);
         }
 
-        var note = LockNote.Parse(own.Value)!;
+        var note = own.Note!;
         note.Reason = Reason ?? note.Reason;
         var lease = Send((client, call) => client.LeaseGrantAsync(TimeToLive, 0, call)).Id;
         var put = new RequestOp { Put = new() { Key = own.Key, Value = note.ToBytes(), Lease = lease } };
         var moved = Send((client, call) => client.IfQueuedAsync(own, put, call));
-        var key = new LockKey { Key = own.Key, Header = moved.Header };
-        return moved.Succeeded ? new KvLock(Used.Client, Name, key, lease, null) : null;
+        var revision = moved.Header?.Revision ?? 0;
+        var entry = new LockEntry(own.Key, put.Put.Value, lease, own.CreateRevision, revision);
+        return moved.Succeeded ? new KvLock(Name, new Claim(Used.Client, entry, revision, null)) : null;
     }
 }

@@ -1,7 +1,6 @@
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -38,6 +37,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     [Parameter(
         Mandatory = true, Position = 0, ParameterSetName = "Owner", ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
+    [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string? Name { get; set; }
 
@@ -56,7 +56,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
             UseHolderOf(held);
             if (ShouldProcess($"lock '{held.Name}'", "Release"))
             {
-                if (!Release(held.Claim, (client, call) => client.UnlockAsync(held.RawKey, call)))
+                if (!Release(held.Claim))
                 {
                     WriteWarning($"The lock '{held.Name}' was lost before it was released.");
                 }

@@ -6,7 +6,7 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Runs a script while holding a lock, and releases the lock afterwards.</summary>
-[Cmdlet(VerbsOther.Use, "KvLock")]
+[Cmdlet(VerbsOther.Use, "KvLock", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(PSObject))]
 public sealed class UseKvLockCommand : LockCommandBase
 {
@@ -26,6 +26,11 @@ public sealed class UseKvLockCommand : LockCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        if (!ShouldProcess($"lock '{Name}'", "Take, and run the script block"))
+        {
+            return;
+        }
+
         KvLock? held = null;
         Require(Name, () =>
         {

@@ -27,7 +27,7 @@ Describe 'If PowerShell lacks a member, -StopOnLoss' {
 
     It 'fails before it sends a request: <_>' -ForEach 'Use-KvLock missing', 'Use-KvLease 60' {
         Invoke-Script "`$null = Connect-KvCluster spec; $_ { 'ran' } -StopOnLoss -Verbose 4>&1; 'continued'" |
-            Should -Be KvPowerShellUnsupported
+            Where-Object { "$_" -notlike 'Performing the operation*' } | Should -Be KvPowerShellUnsupported
     }
 
     It 'is the only feature that fails' {

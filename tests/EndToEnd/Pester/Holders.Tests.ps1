@@ -34,7 +34,7 @@ Describe 'A claim' {
         $kvctl = (Get-Command kvctl).Definition
         try { $value = kvctl --endpoints $endpoints lock cli --reason why -- $kvctl --endpoints $endpoints get cli/ --prefix --print-value-only }
         finally { $env:KV_LOCK_USER = $null }
-        Set-KvKey cli/copy $value
+        Set-KvKey cli/copy $value -TimeToLive 600
         (Get-KvLock cli).Client | Should -BeLike 'anna on * (kvctl *): why'
     }
 
@@ -44,7 +44,7 @@ Describe 'A claim' {
         (Get-KvLock shown).IsHolder | Should -Be $true, $false
         Wait-Spec { $waiter.Streams.Information.Count }
         "$($waiter.Streams.Information[0])" | Should -BeLike "Waiting for 'shown', held by *: first"
-        { Lock-KvResource shown -TimeoutSec 2 -LeaseId (New-KvLease 600) } | Should -Throw '*in time. It is held by *: first.'
+        { Lock-KvResource shown -TimeoutSec 2 -LeaseId (New-KvLease 600) } | Should -Throw "*in time. 'shown' is held by *: first."
         $waiter.Dispose()
         $lock | Unlock-KvResource
     }
@@ -73,7 +73,8 @@ Describe 'A lock with several holders' {
 
     It 'is not shared with a client that states no limit' {
         $lock = Lock-KvResource mixed -MaxHolders 3
-        Set-KvKey mixed/1 '' -TimeToLive 600
+        $lease = New-KvLease 600
+        Set-KvKey ('mixed/{0:x}' -f $lease.LeaseId) '' -LeaseId $lease.LeaseId
         { Lock-KvResource mixed -MaxHolders 3 -NoWait } | Should-FailOnce KvTimeout
         $lock | Unlock-KvResource
         { Lock-KvResource mixed -MaxHolders 3 -NoWait } | Should -Throw '*held by a client with lease*'

@@ -64,6 +64,40 @@ Describe 'A lock' {
         Test-KvKey deploy/* | Should -BeFalse
     }
 
+    It 'is offered by tab completion, also after a large folder' {
+        1..1100 | ForEach-Object { [pscustomobject] @{ Key = "tab-data/$_"; Value = 1 } } | Set-KvKey
+        $null = Lock-KvResource tab-owned -Owner a -TimeToLive 600
+        $lock = Lock-KvResource tab-plain/eu
+        foreach ($command in 'Use-KvLock', 'Get-KvLock', 'Unlock-KvResource -Name', 'Get-KvElection') {
+            # On a busy machine, the response may arrive too late for a single completion.
+            Wait-Spec { "$((TabExpansion2 "$command tab-").CompletionMatches.CompletionText)" -eq 'tab-owned tab-plain/eu' }
+        }
+        $lock | Unlock-KvResource
+    }
+
+    It 'gives the lock to the script as $_, and keeps the variables of a loop visible' {
+        'web1', 'web2' | ForEach-Object { $server = $_; Use-KvLock deploy { "$server $($_.Name)" } } |
+            Should -Be 'web1 deploy', 'web2 deploy'
+    }
+
+    It 'fails a waiter whose place is released, and queues one again whose lease ends' -Tag Extended {
+        $held = Lock-KvResource places
+        $waiter = Start-SpecJob { try { Lock-KvResource places -Connection $using:other } catch { $_.FullyQualifiedErrorId } }
+        Wait-Queue places 2
+        Remove-KvLease (Get-KvLock places)[1].LeaseId -Confirm:$false
+        Wait-Queue places 2
+        (Get-KvLock places)[1] | Unlock-KvResource -Force
+        $held | Unlock-KvResource
+        Receive-SpecJob $waiter | Should -BeLike 'KvLeaseLost,*'
+    }
+
+    It 'writes nothing when an attempt without waiting is refused' {
+        $held = Lock-KvResource refused
+        { Lock-KvResource refused -NoWait } | Should-FailOnce KvTimeout
+        (Set-KvKey after refusal -PassThru).ModRevision | Should -Be ($held.Revision + 1)
+        $held | Unlock-KvResource
+    }
+
     It 'is released when the script fails' {
         { Use-KvLock deploy { 'before'; throw 'broken' } } | Should -Throw -ExpectedMessage 'broken'
         Test-KvKey deploy/ -Prefix | Should -BeExactly $false
@@ -98,6 +132,40 @@ Describe 'A lock' {
     It 'reports a loss at the very end of a script, as a lease does' {
         { Use-KvLock deploy { Unlock-KvResource -LockKey $_.LockKey } } | Should -Throw -ErrorId 'KvLeaseLost*'
         { Use-KvLease 600 { $_ | Remove-KvLease -Confirm:$false } } | Should -Throw -ErrorId 'KvLeaseLost*'
+    }
+}
+
+Describe 'A key with a lease that is not a claim' {
+    BeforeAll {
+        Set-KvKey billing/2027-01-03 done -TimeToLive 7d
+        $blocked = "*'billing' is blocked by the key 'billing/2027-01-03', which is not a claim*"
+    }
+
+    It 'is named in one warning and in the error: <_>' -ForEach @(
+        { Lock-KvResource billing -NoWait -ErrorAction Continue }
+        { Lock-KvResource billing -NoWait -MaxHolders 2 -ErrorAction Continue }
+        { Enter-KvElection billing -NoWait -ErrorAction Continue }
+        { Get-KvElection billing -ErrorAction Continue }
+    ) {
+        $output = & $_ 2>&1 3>&1
+        $output | ForEach-Object { $_.GetType().Name } | Should -Be WarningRecord, ErrorRecord
+        $output | Should -BeLike $blocked
+    }
+
+    It 'is listed, but not as the holder' {
+        $row = Get-KvLock billing -WarningVariable warned -WarningAction SilentlyContinue
+        $row.Key, $row.IsClaim, $row.IsHolder | Should -Be billing/2027-01-03, $false, $false
+        "$warned" | Should -BeLike $blocked
+    }
+
+    It 'is named in a timeout, and blocks an election until it is deleted' -Tag Extended {
+        { Enter-KvElection billing -TimeoutSec 3 -WarningAction Ignore } | Should -Throw "*not won in time. $blocked"
+        $watch = Start-SpecJob { Watch-KvElection billing -First 1 -Connection $using:other }
+        $waiter = Start-SpecJob { Enter-KvElection billing anna -Connection $using:other }
+        Wait-Spec { $watch.Warning.Count -and $waiter.Warning.Count }
+        Remove-KvKey billing/2027-01-03
+        (Receive-SpecJob $watch 3>$null).Value | Should -Be anna
+        Exit-KvElection (Receive-SpecJob $waiter 3>$null)
     }
 }
 

@@ -28,7 +28,7 @@ public sealed class StopTests
     [InlineData("Get-KvBackup", "/kv/backup")]
     [InlineData("Invoke-KvTransaction -Then (New-KvOperation Get a)", "/v3/kv/txn")]
     [InlineData("Lock-KvResource a", "/v3/kv/txn")]
-    [InlineData("Enter-KvElection a", "/v3/election/campaign")]
+    [InlineData("Enter-KvElection a", "/v3/kv/txn")]
     [InlineData("Save-KvSnapshot ([System.IO.Path]::GetTempFileName()) -Force", "/v3/maintenance/snapshot")]
     [InlineData("Measure-KvPerformance", "/v3/kv/put")]
     [InlineData("Get-KvClusterStatus", "/v3/cluster/member/list")]

@@ -16,6 +16,8 @@ public sealed class WhatIfTests
     [InlineData("Remove-KvKey a?c -Force -WhatIf")]
     [InlineData("Remove-KvKey -From a -Force -WhatIf")]
     [InlineData("Get-KvKey a* | Remove-KvKey -WhatIf")]
+    [InlineData("Use-KvLock a { 'the block has run' } -WhatIf")]
+    [InlineData("Use-KvLease 60 { 'the block has run' } -WhatIf")]
     [InlineData("Add-KvMember http://x:1 -WhatIf")]
     [InlineData("Get-KvMember -NoStatus | Remove-KvMember -WhatIf")]
     [InlineData("Get-KvMember -NoStatus | Set-KvMember -Promote -PeerUrl http://x:1 -WhatIf")]

@@ -117,16 +117,17 @@ public sealed class WatchResumeTests
     }
 
     [Theory]
-    [InlineData("Wait-KvKey a")]
-    [InlineData("Watch-KvElection a -First 1")]
-    public async Task Who_wants_the_state_reads_it_again_after_a_compaction(string script)
+    [InlineData("Wait-KvKey a", "YQ==")]
+    [InlineData("Watch-KvElection a -First 1", "YS8x")]
+    public async Task Who_wants_the_state_reads_it_again_after_a_compaction(string script, string key)
     {
         var reads = 0;
         await using var gateway = new FakeGateway(request => request.Path != "/v3/kv/range"
             ? Lasting(new ConcurrentQueue<long>(), reads == 1 ? [Compacted] : [])(request)
             : FakeReply.Json(++reads == 1
                 ? $"{{{FakeGateway.Header}}}"
-                : $"{{{FakeGateway.Header},\"kvs\":[{{\"key\":\"YQ==\",\"mod_revision\":\"95\",\"version\":\"1\"}}]}}"));
+                : $"{{{FakeGateway.Header},\"kvs\":[{{\"key\":\"{key}\",\"mod_revision\":\"95\","
+                    + "\"lease\":\"1\",\"version\":\"1\"}]}"));
         using var shell = Connect(gateway);
         Assert.Single(shell.Run(script).WithoutErrors().Output);
         Assert.Equal(2, reads);

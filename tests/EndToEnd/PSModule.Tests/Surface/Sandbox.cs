@@ -16,7 +16,9 @@ public sealed class SandboxCollection;
 public sealed partial class Sandbox : IAsyncLifetime, IDisposable
 {
     private const string LockKey = "eC8x";
-    private const string LockRead = $$"""{"response_range":{"kvs":[{"key":"{{LockKey}}"}] } }""";
+    private const string LockRead =
+        $$"""{"response_range":{"kvs":[{"key":"{{LockKey}}","create_revision":"4","lease":"1"}] } }""";
+
     private const string Row =
         """{"key":"eA==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}""";
 
@@ -89,8 +91,7 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
             output.Where(static item => item is not ErrorRecord).Select(Describe),
             result.Warnings.Select(static text => $"warning {text}"),
             [$"host {_shell.Host.Console.Text[shown..]}"],
-            _gateway.Requests.Where(static r => !LookAtQueue().IsMatch(r.Body))
-                .Select(static r => $"request {r.Path} {r.Body}").Distinct().Order(),
+            _gateway.Requests.Select(static r => $"request {r.Path} {r.Body}").Distinct().Order(),
             File.ReadAllLines(_programLog).Select(static line => $"kvnode {line}"),
             Directory.GetFiles(_folder, "*", SearchOption.AllDirectories).Order()
                 .Select(static f => $"file {f}"),
@@ -174,10 +175,6 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
     [GeneratedRegex("(a3YtbG9j|a3YtbWVh)[^\"]*|[0-9a-f]{8,}|[0-9]{4,}")]
     private static partial Regex Varying();
 
-    /// <summary>A cmdlet that waits for the lock x reads its queue only if the wait is slow.</summary>
-    [GeneratedRegex("""^\{"key":"eC8=","range_end":"eDA=","limit":"\d+",[^{]*"sort_target":"CREATE"\}$""")]
-    private static partial Regex LookAtQueue();
-
     /// <summary>Refuses all other requests, which also ends the cmdlets that would wait.</summary>
     private FakeReply Answer(FakeRequest request) => request.Path switch
     {
@@ -186,7 +183,6 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),
         "/v3/kv/txn" when request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($""" "responses":[{LockRead},{LockRead}] """),
-        "/v3/election/campaign" => Reply(""" "leader":{"name":"eA==","key":"eA==","rev":"4","lease":"1"} """),
         "/v3/cluster/member/list" => Reply($$""" "members":[{"ID":"2","name":"x","clientURLs":["{{_gateway.Url}}"]}] """),
         _ => FakeReply.Error(403, 7, "etcdserver: permission denied"),
     };
