@@ -122,6 +122,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         // These mostly wait for leases, so several classes run side by side.
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
+        ("releases", Alone, Xunit("tests/EndToEnd/Client.Tests", "-releases", Of("releases"))),
         ("chart", Alone, InPods(Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")))),
     ];
 

@@ -9,7 +9,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     /// <summary>The filter of a plain dotnet test: the tiers standard and extended.</summary>
     public const string Plain = $"Runs!=alone&Tier!=faults&Tier!=long&{SdkOnly}";
 
-    private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages";
+    private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages&Tier!=releases";
     private const int BuildMinutes = 3;
     private const int CiMinutes = 23;
 
@@ -27,6 +27,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
         new("remoting", 35, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
+        new("releases", 10, "locks shared with the module of 0.5.0", "previous", "Tier=releases"),
         new("chart", 20, "the image and the Helm chart in real pods, and logins of pods",
             "compiler image kubernetes old-chart", "Tier=chart"),
         new("packages", 15, "the release for this machine", "etcd system release signing", "Tier=packages"),
