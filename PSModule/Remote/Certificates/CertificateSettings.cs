@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Remote;
@@ -22,6 +23,11 @@ internal static class CertificateSettings
 
     public static readonly Version FirstRelease = new(0, 6);
 
+    /// <summary>etcd's form of the settings, which the cmdlets do not edit.</summary>
+    private static readonly Regex CertificateInSection = new(
+        @"^client-transport-security *:.*\n(([ \t#].*)?\n)*?[ \t]+(cert-file *: *[^\s#]|auto-tls *: *true)",
+        RegexOptions.Multiline | RegexOptions.CultureInvariant);
+
     /// <summary>Returns where the cmdlets install a certificate with its key and chain. One file can be
     /// replaced atomically. The scripts in Steps use the same name.</summary>
     public static string InstalledPath(MachineFacts machine) =>
@@ -33,14 +39,18 @@ internal static class CertificateSettings
     public static bool UsesInstalledFile(this SettingsText settings, MachineFacts machine) =>
         settings[File] == InstalledPath(machine);
 
-    /// <summary>True for an operator's edit that no update has completed.</summary>
+    /// <summary>True if an operator's edit takes the cluster key from the client port.</summary>
     public static bool LocksOutCmdlets(this SettingsText? settings) =>
-        settings.HasOwnCertificate()
-        && !"true".Equals(settings![KeepKey], StringComparison.OrdinalIgnoreCase);
+        settings is not null
+        && ((settings.HasOwnCertificate() && !IsTrue(settings[KeepKey]))
+            || IsTrue(settings["auto-tls"])
+            || CertificateInSection.IsMatch(settings.ToString()));
 
     public static SettingsText KeepingKey(this SettingsText settings) =>
         settings.With(KeepKey, settings.HasOwnCertificate() ? "true" : null);
 
     public static SettingsText WithoutCertificate(this SettingsText settings) =>
         settings.With(Keys.Select(key => new KeyValuePair<string, string?>(key, null)));
+
+    private static bool IsTrue(string? value) => "true".Equals(value, StringComparison.OrdinalIgnoreCase);
 }

@@ -68,14 +68,14 @@ internal sealed record SetupRequest(
     /// members that the company's clients cannot verify.</summary>
     private IEnumerable<string> CertificateProblems(List<MachineFacts> complete, Installation[] missing)
     {
-        foreach (var machine in complete.Where(m => m.Settings.HasOwnCertificate()))
+        foreach (var machine in complete)
         {
             if (machine.Settings.LocksOutCmdlets())
             {
                 yield return $"{machine}: with the certificate in its kvnode.yaml, the member would refuse "
                     + "the cmdlets. Apply that edit with Update-KvCluster, or undo it.";
             }
-            else if (machine.Certificate is { Root: null } unreadable)
+            else if (machine.Settings.HasOwnCertificate() && machine.Certificate is { Root: null } unreadable)
             {
                 yield return $"{machine}: the member cannot start ({unreadable.Problems.Names()}). Correct "
                     + "that, or remove the certificate from kvnode.yaml.";

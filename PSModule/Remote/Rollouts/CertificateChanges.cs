@@ -99,8 +99,8 @@ internal sealed class CertificateChanges(Fleet fleet)
             .OfType<byte[]>().Concat(fleet.Record.OtherAuthorities());
         if (fleet.Machines.Any(m => m.Facts.HasData) && !known.Any(certificate.Root!.SequenceEqual))
         {
-            _console.Warn("Clients with an earlier profile or ca.crt can no longer connect, because those "
-                + $"files lack the authority '{certificate.RootName}'. Append its certificate to the files "
+            _console.Warn("Clients with an earlier profile or ca.crt cannot verify the new certificates, "
+                + $"because those files lack the authority '{certificate.RootName}'. Append it to the files "
                 + "first, or replace them afterwards (Export-KvProfile). This computer's profile, client "
                 + "certificates and passwords keep working.");
         }

@@ -96,9 +96,7 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         }
 
         // Releases before 0.6.0 do not report whether the client port uses the key.
-        var mayOverride = next.Settings["auto-tls"] == "true"
-            || Regex.IsMatch(next.Settings.ToString(), @"(?m)^\s+(cert-file|auto-tls) *:");
-        if (!(report.ClientPortUsesClusterKey ?? !mayOverride))
+        if (!(report.ClientPortUsesClusterKey ?? !next.Settings.LocksOutCmdlets()))
         {
             yield return $"{next}: with the TLS settings in its kvnode.yaml, the member would refuse the "
                 + "cmdlets. Remove them, and pass the certificate to -CertificateFile.";

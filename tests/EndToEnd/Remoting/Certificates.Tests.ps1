@@ -2,8 +2,9 @@
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
-    New-Machine a b c
-    Copy-Program a b c
+    Add-Content "$env:MACHINES/hosts" '192.0.2.4 d.corp.example'
+    New-Machine a b c d
+    Copy-Program a b c d
     $machines = New-PSSession -HostName a, b, c
     $pki = (New-Item -ItemType Directory "$TestDrive/pki").FullName
     $curve = 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256'
@@ -37,7 +38,7 @@ BeforeAll {
 
 AfterAll {
     Get-PSSession | Remove-PSSession
-    Save-Journal a b c
+    Save-Journal a b c d
 }
 
 Describe 'A cluster with the certificates of a company' {
@@ -196,5 +197,20 @@ Describe 'A cluster with the certificates of a company' {
         Uninstall-KvCluster corp $machines -RemoveData -Confirm:$false -InformationVariable told
         Assert-Empty
         $told -like "*audit log is kept*rm -rf '/var/lib/kvnode/audit.log'" | Should -HaveCount 3
+    }
+}
+
+Describe 'A cluster with a short name, and a session with sudo' {
+    It 'gets a certificate for its full name, and its earlier profile keeps working' {
+        $common = @{ Session = New-PSSession -HostName admin@d; SudoPassword = ConvertTo-SecureString secret -AsPlainText }
+        $cluster = Install-KvCluster short-name @common -Credential $root -Setting @{ 'cluster-key-hosts' = 'd', 'd.corp.example' }
+        Copy-Item $cluster.CACertificateFile "$TestDrive/earlier.crt"
+        'advertise-client-urls: https://d.corp.example:2379' | ssh d 'cat >>/etc/kvnode/kvnode.yaml'
+        $cluster = Update-KvCluster short-name @common -CertificateFile (New-Server full d.corp.example) -CertificatePassword $password -NoSnapshot
+        $cluster.Endpoint | Should -Be https://d.corp.example:2379
+        Get-Presented d.corp.example | Should -Be full
+        $null = Connect-KvCluster https://d:2379 -CACertificateFile "$TestDrive/earlier.crt" -Credential $root
+        Set-KvKey greeting hello
+        (Get-KvKey greeting).Value | Should -Be hello
     }
 }

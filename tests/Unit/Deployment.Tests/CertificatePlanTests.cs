@@ -64,9 +64,21 @@ public sealed class CertificatePlanTests : IDisposable
         Assert.Equal("true", next.Settings["keep-cluster-key"]);
         Assert.True(next.ChangesCertificate);
         Assert.Same(applied, next.PreviousSettings);
+    }
+
+    [Theory]
+    [InlineData("cert-file: /a.crt", true)]
+    [InlineData("auto-tls: true", true)]
+    [InlineData("client-transport-security:\n  # ours\n\n  key-file: /a.key\n  cert-file: /a.crt", true)]
+    [InlineData("cert-file: /a.crt\nkeep-cluster-key: true", false)]
+    [InlineData("client-transport-security:\n  cert-file:\n  auto-tls: false", false)]
+    [InlineData("client-transport-security:\npeer-transport-security:\n  cert-file: /a.crt", false)]
+    public void A_restore_refuses_an_edit_that_would_lock_it_out(string edit, bool isRefused)
+    {
+        var facts = Edited("ready", text => new($"{text}{edit}\n")).WithSource(1);
         Assert.Matches(
-            "^refused a: .*Apply that edit",
-            Outcome(() => RecoveryPlan.Restore(facts.WithSource(1), Recovery)));
+            isRefused ? "^refused a: .*Apply that edit" : "Restore a",
+            Outcome(() => RecoveryPlan.Restore(facts, Recovery)));
     }
 
     [Fact]
