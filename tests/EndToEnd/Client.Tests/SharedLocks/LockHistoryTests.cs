@@ -91,8 +91,13 @@ public sealed class LockHistoryTests(ITestOutputHelper output) : IAsyncLifetime
                 continue;
             }
 
-            // Hold the lock until all rivals have had the chance to take it wrongly.
+            // A killed holder is not in the history, but keeps its place until its lease ends.
             var start = Tick();
+            var queue = await _admin.ListAsync("job/", cancellationToken: stop).ToListAsync(stop);
+            var created = queue.Find(row => row.Key == key)?.CreateRevision;
+            Assert.InRange(queue.Count(row => row.CreateRevision < created), 0, limit - 1);
+
+            // Hold the lock until all rivals have had the chance to take it wrongly.
             await Eventually.Holds(
                 async () => stop.IsCancellationRequested
                     || await _admin.ListAsync("job/").CountAsync() >= Clients.Length
