@@ -7,6 +7,27 @@ namespace PSModule.Tests.Clusters;
 
 public sealed class MachineTextTests
 {
+    [Fact]
+    public void The_steps_of_a_signed_module_form_a_valid_script()
+    {
+        const string signature =
+            "\r\n# SIG # Begin signature block\r\n# MIIF\r\n# SIG # End signature block\r\n";
+        var folder = Directory.CreateDirectory(Hosting.TestPaths.NewFolder()).FullName;
+        var files = Directory.GetFiles(ServiceFiles.PathOf(""), "*.ps1");
+        foreach (var file in files)
+        {
+            var signed = Path.Combine(folder, Path.GetFileName(file));
+            File.WriteAllText(signed, File.ReadAllText(file) + signature);
+        }
+
+        var script = ServiceFiles.JoinSteps(folder);
+
+        System.Management.Automation.Language.Parser.ParseInput(script, out _, out var errors);
+        Assert.Empty(errors);
+        Assert.Contains("function Step-Install ", script, StringComparison.Ordinal);
+        Assert.EndsWith("\nInvoke-Step", script, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("/mnt/kv/", "/mnt/kv-new")]
     [InlineData(@"\\files\share\kv-20260101-120000", @"\\files\share\kv-new")]
