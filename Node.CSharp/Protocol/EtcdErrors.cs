@@ -193,10 +193,10 @@ internal static class EtcdErrors
     public static EtcdException MissingLeaderKey => Unmapped("\"leader\" field must be provided");
 
     public static EtcdException RangeStreamSorted =>
-        new(StatusCode.Unimplemented, "etcdserver: range stream serves key order only");
+        new(StatusCode.Unimplemented, "RangeStream does not support custom sort orders");
 
     public static EtcdException RangeStreamFiltered =>
-        new(StatusCode.Unimplemented, "etcdserver: range stream serves no revision filters");
+        new(StatusCode.Unimplemented, "RangeStream does not support revision filters");
 
     private static EtcdException Unmapped(string message) => new(StatusCode.Unknown, message);
 

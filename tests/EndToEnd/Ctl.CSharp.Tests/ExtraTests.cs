@@ -45,7 +45,8 @@ public sealed class ExtraTests(TwoStores servers)
 
         Assert.Equal("12\n", await _ctl.RunAsync("del", "streamed/", "--prefix"));
         var sorted = await _ctl.TryAsync("get", "a", "--stream", "--order=DESCEND");
-        Assert.Contains("range stream serves key order only", sorted.Error, StringComparison.Ordinal);
+        Assert.Contains(
+            "RangeStream does not support custom sort orders", sorted.Error, StringComparison.Ordinal);
 
         // The lease of another test may expire in between.
         async Task<string> ReadAsync(string[] words) =>

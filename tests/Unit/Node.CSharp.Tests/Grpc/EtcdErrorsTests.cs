@@ -61,8 +61,8 @@ public sealed class EtcdErrorsTests
         PermissionDenied 7 etcdserver: permission denied
         PermissionNotGiven 3 etcdserver: permission not given
         PermissionNotGranted 9 etcdserver: permission is not granted to the role
-        RangeStreamFiltered 12 etcdserver: range stream serves no revision filters
-        RangeStreamSorted 12 etcdserver: range stream serves key order only
+        RangeStreamFiltered 12 RangeStream does not support revision filters
+        RangeStreamSorted 12 RangeStream does not support custom sort orders
         RequestCanceled 1 etcdserver: request canceled
         RequestTooLarge 3 etcdserver: request is too large
         ResponseMemoryBusy 8 etcdserver: timed out waiting for memory that other responses use; retry later, or request fewer values at once (any writes in the request were applied)
