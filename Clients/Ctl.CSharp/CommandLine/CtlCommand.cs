@@ -41,6 +41,9 @@ internal abstract class CtlCommand(string name, string help, string usage = "") 
     /// <summary>True if --cacert does not apply to all of its connections.</summary>
     public virtual bool UsesSecondCluster => false;
 
+    /// <summary>True if standard input has the command's data, so that it cannot have the password.</summary>
+    public virtual bool ReadsInput(Invocation run) => false;
+
     /// <exception cref="CtlException">The command failed.</exception>
     public abstract Task RunAsync(Invocation run);
 }

@@ -67,13 +67,14 @@ internal sealed class GlobalFlags
         "always" => true,
         "never" => false,
         "auto" => !Console.IsOutputRedirected && string.IsNullOrEmpty(Environment.GetEnvironmentVariable("NO_COLOR"))
-            && Terminal.Kind != "dumb",
+            && Terminal.Kind != "dumb" && !ProgramName.IsEtcdctl,
         _ => throw new CtlException(ExitCode.BadArguments, "--color must be auto, always or never"),
     };
 
     /// <summary>Reads the settings for the connection. May look up SRV records and ask for a password.</summary>
+    /// <param name="isInputTaken">Whether the command reads its data from standard input.</param>
     /// <exception cref="CtlException">A setting is invalid.</exception>
-    public async Task<ClientSettings> ReadAsync(ParseResult parsed)
+    public async Task<ClientSettings> ReadAsync(ParseResult parsed, bool isInputTaken = false)
     {
         foreach (var file in new[] { _cert, _key, _cacert, _profile })
         {
@@ -99,7 +100,7 @@ internal sealed class GlobalFlags
         var identity = Identity(parsed);
         var (user, password) = identity is not null ? (Value(parsed, _user).Split(':')[0], "")
             : IsCertificateLogin(parsed) ? ("", "")
-            : Login(Value(parsed, _user), Value(parsed, _password), "Password: ");
+            : Login(Value(parsed, _user), Value(parsed, _password), "Password: ", isInputTaken);
         Invocation.Require(identity is null || user.Length > 0, "--identity needs --user");
         return new ClientSettings
         {
@@ -144,14 +145,17 @@ internal sealed class GlobalFlags
     public TimeSpan CommandTimeout(ParseResult parsed) => Value(parsed, _commandTimeout);
 
     /// <summary>Splits name:password, and prompts for a missing password.</summary>
-    public static (string User, string Password) Login(string user, string password, string prompt)
+    public static (string User, string Password) Login(
+        string user, string password, string prompt, bool isInputTaken = false)
     {
         if (user.Length == 0 || password.Length > 0)
         {
             return (user, password);
         }
 
-        return user.Split(':', 2) is [var name, var given] ? (name, given) : (user, Secret.Read(prompt));
+        return user.Split(':', 2) is [var name, var given]
+            ? (name, given)
+            : (user, isInputTaken ? Secret.ReadFromTerminal(prompt) : Secret.Read(prompt));
     }
 
     private static ClusterProfile ReadProfile(string name)

@@ -26,7 +26,7 @@ internal sealed record Invocation(
         var command = (CtlCommand)Parsed.CommandResult.Command;
         var settings = command.Missing.Contains(Format)
             ? throw new CtlException(ExitCode.BadFeature, $"{Format.ToString().ToLowerInvariant()} not supported as output format")
-            : await Global.ReadAsync(Parsed);
+            : await Global.ReadAsync(Parsed, command.ReadsInput(this));
         return command.UsesSecondCluster ? settings : SystemRoots.HideFor(settings);
     }
 

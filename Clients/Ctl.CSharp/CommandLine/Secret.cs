@@ -9,6 +9,15 @@ internal static class Secret
     /// <summary>Reads a password from the terminal, or a line of standard input if that is not a terminal.</summary>
     public static string Read(string prompt) => Console.IsInputRedirected ? ReadLine() : HiddenInput.Read(prompt);
 
+    /// <summary>Reads a password for a command whose standard input has other data.</summary>
+    /// <exception cref="CtlException">There is no terminal.</exception>
+    public static string ReadFromTerminal(string prompt) => !Console.IsInputRedirected
+        ? HiddenInput.Read(prompt)
+        : TerminalPassword.Read(prompt) ?? throw new CtlException(
+            ExitCode.BadArguments,
+            "cannot read the password from a terminal, and standard input has the command's data; "
+            + "set ETCDCTL_PASSWORD");
+
     private static string ReadLine()
     {
         using var input = new StreamReader(StandardStreams.OpenInput(), new UTF8Encoding(false));

@@ -51,6 +51,8 @@ internal sealed class PutCommand : CtlCommand
         };
     }
 
+    public override bool ReadsInput(Invocation run) => run.Words.Length == 1 && !run.Get(_ignoreValue);
+
     public override async Task RunAsync(Invocation run)
     {
         var request = Request(run);

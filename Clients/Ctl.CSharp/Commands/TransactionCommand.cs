@@ -27,6 +27,8 @@ internal sealed class TransactionCommand : CtlCommand
         get key
         """;
 
+    public override bool ReadsInput(Invocation run) => true;
+
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length == 0, "txn command does not accept argument");

@@ -26,6 +26,8 @@ internal sealed class WatchCommand : CtlCommand
         With --interactive, the lines are "watch KEY ..." and "progress".
         """;
 
+    public override bool ReadsInput(Invocation run) => run.Get(_interactive);
+
     public override async Task RunAsync(Invocation run)
     {
         if (run.Get(_interactive))

@@ -32,6 +32,42 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Theory]
+    [Trait("Tier", "interop")]
+    [InlineData("kvctl", "", "is \e[32mhealthy\e[0m")]
+    [InlineData("etcdctl", "", "is healthy")]
+    [InlineData("etcdctl", "--color=always", "is \e[32mhealthy\e[0m")]
+    public async Task Under_the_name_etcdctl_a_terminal_gets_colors_only_on_request(
+        string name, string flag, string expected)
+    {
+        var program = Path.Combine(Path.GetDirectoryName(Tools.KvCtl)!, name);
+        var flags = string.Join(' ', KvCtl.WithLimits($"--endpoints={servers.KvUrl}", flag));
+
+        var output = await Command.RunAsync(
+            "script", "-qec", $"TERM=xterm NO_COLOR= '{program}' {flags} endpoint health", "/dev/null");
+
+        Assert.Contains(expected, output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Needs", "linux")]
+    [InlineData("txn")]
+    [InlineData("put", "key")]
+    [InlineData("watch", "-i")]
+    public async Task Without_a_terminal_the_data_of_a_command_is_not_taken_for_the_password(
+        params string[] command)
+    {
+        var result = await Command.TryAsync(
+            "sh",
+            [
+                "-c", "echo data | setsid --wait \"$@\"", "sh", .. KvCtl.Words,
+                $"--endpoints={servers.KvUrl}", "--user=root", .. command,
+            ]);
+
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.Contains("standard input has the command's data", result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("--dial-timeout=0")]
     [InlineData("--keepalive-timeout=500ms")]
     [InlineData("--keepalive-time=9999h")]
