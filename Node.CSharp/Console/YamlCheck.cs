@@ -27,9 +27,9 @@ internal static class YamlCheck
     private static YamlProblem? Read(string text, List<string> meaning)
     {
         var parser = YamlTokens.ParserOf(text);
+        var open = new Stack<Collection>();
         try
         {
-            var open = new Stack<Collection>();
             while (parser.MoveNext())
             {
                 var current = parser.Current!;
@@ -47,7 +47,7 @@ internal static class YamlCheck
 
                 if (current is MappingStart or SequenceStart)
                 {
-                    open.Push(new Collection(current is MappingStart));
+                    open.Push(new Collection(current));
                 }
                 else if (current is MappingEnd or SequenceEnd)
                 {
@@ -68,23 +68,39 @@ internal static class YamlCheck
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException)
         {
-            // The library throws these exceptions for some truncated texts.
-            return new YamlProblem(parser.Current?.End.Line ?? 1, e.Message);
+            // The library throws these exceptions without a cause, mostly if a line inside brackets is not
+            // indented.
+            return open.Select(collection => collection.Unclosed).FirstOrDefault(found => found is not null)
+                ?? new YamlProblem(
+                    parser.Current?.End.Line ?? 1,
+                    "the text is invalid from this line on; check its brackets, quotes and indentation");
         }
     }
 
     /// <summary>A map or list whose end has not been read.</summary>
-    private sealed class Collection(bool isMap)
+    private sealed class Collection(ParsingEvent start)
     {
         private readonly HashSet<string> _keys = [];
         private bool _isValue;
 
+        /// <summary>The error if the text breaks off here; null unless a bracket has opened the
+        /// collection.</summary>
+        public YamlProblem? Unclosed => start switch
+        {
+            SequenceStart { Style: SequenceStyle.Flow } => NotClosed('['),
+            MappingStart { Style: MappingStyle.Flow } => NotClosed('{'),
+            _ => null,
+        };
+
         /// <summary>Returns false if a map already has this key.</summary>
         public bool TryAdd(ParsingEvent node)
         {
-            var isKey = isMap && !_isValue;
+            var isKey = start is MappingStart && !_isValue;
             _isValue = !_isValue;
             return !isKey || node is not Scalar key || _keys.Add(key.Value);
         }
+
+        private YamlProblem NotClosed(char bracket) =>
+            new(start.Start.Line, $"the '{bracket}' is not closed, or a line inside it is not indented");
     }
 }

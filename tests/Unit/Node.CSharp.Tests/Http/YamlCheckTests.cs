@@ -8,6 +8,9 @@ public sealed class YamlCheckTests
 {
     [Theory]
     [InlineData("a: 1\nb: [1, 2\n", 3, "did not find expected ',' or ']'")]
+    [InlineData("a: [1\nb: 2\n", 1, "the '[' is not closed")]
+    [InlineData("x: 1\na:\n  b: [1,\n    2\nc: 2\n", 3, "the '[' is not closed")]
+    [InlineData("x: 1\na: {b: 1\nc: 2\n", 2, "the '{' is not closed")]
     [InlineData("a: 1\nb: 2\na: 3\n", 3, "duplicate key 'a'")]
     [InlineData("a: b: c\n", 1, "invalid mapping")]
     [InlineData("a:\n\tb: 1\n", 2, "the line is indented with a tab")]
