@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Google.Protobuf;
 using Grpc.Core;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
@@ -10,9 +8,7 @@ using Kv.Core.Mvcc;
 using Kv.Node.Api.Auth;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
-using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
-using Kv.Node.Api.Locks;
 using Kv.Node.Api.Responses;
 using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Replication;
@@ -47,11 +43,8 @@ internal sealed class KeyQuestions(
     /// <summary>Number of history rows after which a response ends, even if it has only a few items.</summary>
     private const int RowsMax = 100_000;
 
-    /// <summary>Maximum number of leases whose keys are searched for a response.</summary>
-    private const int LeasesMax = 10_000;
-
-    /// <summary>Maximum number of bytes returned of a queued client's value, which is usually an address.</summary>
-    private const int ValueMax = 1_000;
+    /// <summary>Maximum number of keys that a search for leases compares.</summary>
+    private const int LeaseKeysMax = 200_000;
 
     /// <summary>Maximum number of revisions in a request for their times.</summary>
     private const int TimesMax = 1_000;
@@ -63,6 +56,8 @@ internal sealed class KeyQuestions(
         "api/search" => ServeAsync(context, KeyQuestionsJson.Default.SearchQuestion, SearchAsync, KeyQuestionsJson.Default.FolderAnswer),
         "api/changes" => ServeAsync(context, KeyQuestionsJson.Default.ChangesQuestion, Changes, KeyQuestionsJson.Default.ChangesAnswer),
         "api/queues" => ServeAsync(context, KeyQuestionsJson.Default.QueuesQuestion, QueuesAsync, KeyQuestionsJson.Default.QueuesAnswer),
+        "api/leases" => ServeAsync(
+            context, KeyQuestionsJson.Default.SearchQuestion, Leases, KeyQuestionsJson.Default.LeasesAnswer),
         "api/times" => ServeTimesAsync(context),
         _ => null,
     };
@@ -210,15 +205,43 @@ internal sealed class KeyQuestions(
         return new ChangesAnswer(changes, Next: null, NextChange: 0);
     }
 
-    /// <summary>Finds locks and elections by the format of their keys: a name, a slash and the ID of the key's own
-    /// lease.</summary>
+    /// <summary>Finds the leases with a key that contains a text, ignoring the case of ASCII
+    /// letters.</summary>
+    private LeasesAnswer Leases(SearchQuestion question, Caller caller)
+    {
+        var state = store.State;
+        var text = new TextSearch(question.Text);
+        List<string> found = [];
+        var searched = 0;
+        foreach (var lease in state.Leases)
+        {
+            if (searched >= LeaseKeysMax || found.Count >= ItemsMax)
+            {
+                return new LeasesAnswer(found, IsWhole: false);
+            }
+
+            var keys = state.LeaseKeys(lease.Id);
+            searched += keys.Length;
+            if (Array.Exists(keys, key => text.IsIn(key.Span)
+                && IsWithin(key.Span, question.Key, question.RangeEnd)
+                && MayRead(state, caller, key, default)))
+            {
+                found.Add(lease.Id.ToString(CultureInfo.InvariantCulture));
+            }
+        }
+
+        return new LeasesAnswer(found, IsWhole: true);
+    }
+
     private async ValueTask<QueuesAnswer> QueuesAsync(QueuesQuestion question, Caller caller, CallToken token)
     {
+        var claims = Math.Min(store.State.LeaseCount, LockQueues.LeasesMax);
         var delivery = await loader.BeginStreamAsync(
-            ResponseLoader.ScanBytes + (Math.Min(store.State.LeaseCount, LeasesMax) * ValueMax), token.Recipient, token);
+            ResponseLoader.ScanBytes + (claims * LockQueues.ValueMax), token.Recipient, token);
         try
         {
-            var answer = await FindQueuesAsync(question, caller, token);
+            var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
+            var answer = await new LockQueues(store, revisions, caller, now).FindAsync(question, token);
             delivery.IsSending = true;
             token.Recipient!.KeepUntilSent(delivery);
             return answer;
@@ -230,77 +253,11 @@ internal sealed class KeyQuestions(
         }
     }
 
-    private async ValueTask<QueuesAnswer> FindQueuesAsync(QueuesQuestion question, Caller caller, CancellationToken token)
+    /// <exception cref="EtcdException">The caller is not logged in.</exception>
+    public static bool MayRead(
+        StoreState state, Caller caller, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd)
     {
-        var state = store.State;
-        List<Contender> contenders = [];
-        Dictionary<ByteString, long> lastHolders = [];
-        var now = clock.GetUtcNow().ToUnixTimeMilliseconds();
-        foreach (var lease in state.Leases.Take(LeasesMax))
-        {
-            var end = new QueueKeys(ByteString.Empty).KeyOf(lease.Id);
-            foreach (var key in state.LeaseKeys(lease.Id))
-            {
-                var slash = key.Span.LastIndexOf((byte)'/');
-                if (!LockClaims.MayBeClaim(key.Span)
-                    || !IsWithin(key.Span, question.Key, question.RangeEnd)
-                    || !MayRead(state, caller, key)
-                    || state.Get(key, 0) is not { } row)
-                {
-                    continue;
-                }
-
-                // A lock that outlives its process keeps its key when it moves to another lease.
-                var note = LockNote.Parse(await NoteOfAsync(row, token));
-                if (note is null && !key.Span.EndsWith(end.Span))
-                {
-                    continue;
-                }
-
-                var name = ByteString.CopyFrom(key.Span[..slash]);
-                if (!lastHolders.TryGetValue(name, out var last))
-                {
-                    lastHolders[name] = last = await LastHolderAsync(state, new QueueKeys(name), token);
-                }
-
-                var (age, isExact) = revisions.AgeOf(row.CreateRevision, now);
-                var value = note is null
-                    ? await store.Values.ReadAsync(row, token)
-                    : Encoding.UTF8.GetBytes(note.ToString());
-                contenders.Add(new Contender(
-                    key.ToArray(), RowFacts.Of(row)!, row.CreateRevision,
-                    value[..Math.Min(value.Length, ValueMax)].ToArray(),
-                    IsHolder: row.CreateRevision <= last, age / 1_000, isExact));
-            }
-        }
-
-        return new QueuesAnswer(contenders, IsWhole: state.LeaseCount <= LeasesMax);
-    }
-
-    /// <summary>Returns the revision that created the key of a queue's last holder. Clients wait for any
-    /// older key below the name, even one that does not belong to the lock.</summary>
-    private async Task<long> LastHolderAsync(StoreState state, QueueKeys queue, CancellationToken token)
-    {
-        var oldest = queue.First;
-        oldest.Limit = LockNote.HoldersMax;
-        var (error, reply) = state.Range(oldest);
-        StoreErrors.ThrowIfAny(error);
-        List<int?> limits = [];
-        foreach (var row in reply.Rows.TakeWhile((_, at) => at == 0 || at < limits[0]))
-        {
-            var rest = row.Key[queue.Prefix.Length..].ToArray();
-            limits.Add(LockNote.LimitIn(rest, await NoteOfAsync(row, token)));
-        }
-
-        return reply.Rows[LockNote.CountHolders(limits) - 1].CreateRevision;
-    }
-
-    private async ValueTask<byte[]> NoteOfAsync(Row row, CancellationToken token) =>
-        row.ValueLength > LockNote.BytesMax ? [] : (await store.Values.ReadAsync(row, token)).ToArray();
-
-    private static bool MayRead(StoreState state, Caller caller, ReadOnlyMemory<byte> key)
-    {
-        var refusal = state.Auth.CheckRead(caller, key, default);
+        var refusal = state.Auth.CheckRead(caller, key, rangeEnd);
         if (refusal is not (StoreError.None or StoreError.PermissionDenied))
         {
             throw StoreErrors.ToException(refusal);
@@ -309,7 +266,7 @@ internal sealed class KeyQuestions(
         return refusal == StoreError.None;
     }
 
-    private static bool IsWithin(ReadOnlySpan<byte> key, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
+    public static bool IsWithin(ReadOnlySpan<byte> key, ReadOnlySpan<byte> start, ReadOnlySpan<byte> end) =>
         key.SequenceCompareTo(start) >= 0 && (end is [0] || key.SequenceCompareTo(end) < 0);
 
     private Task ServeAsync<TQuestion, TAnswer>(

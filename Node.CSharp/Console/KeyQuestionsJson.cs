@@ -95,14 +95,50 @@ internal sealed record KeyChange(byte[] Key, RowFacts? Before, RowFacts? After);
 /// <summary>Requests the clients that hold or wait for locks and elections in a key range.</summary>
 internal sealed record QueuesQuestion : KeyQuestion;
 
-/// <param name="Contenders">All clients, in no particular order.</param>
+/// <param name="Queues">All locks and elections, in no particular order.</param>
+/// <param name="Contenders">The clients of each queue, oldest first.</param>
 /// <param name="IsWhole">False if there were too many leases to search.</param>
-internal sealed record QueuesAnswer(IReadOnlyList<Contender> Contenders, bool IsWhole);
+internal sealed record QueuesAnswer(
+    IReadOnlyList<QueueFacts> Queues, IReadOnlyList<Contender> Contenders, bool IsWhole);
+
+/// <summary>A lock or election.</summary>
+/// <param name="Blockers">The oldest keys below the name that are not claims.</param>
+internal sealed record QueueFacts(
+    byte[] Name, bool IsElection, int MaxHolders, IReadOnlyList<Blocker> Blockers, bool HasMoreBlockers);
 
 /// <summary>A client that holds or waits for a lock or election.</summary>
+/// <param name="Value">The value of a candidate, or the note of a lock's client in one line.</param>
 /// <param name="Age">Seconds since the client joined the queue.</param>
 /// <param name="IsAgeExact">False if the age is only a minimum.</param>
-internal sealed record Contender(byte[] Key, RowFacts Row, long CreateRevision, byte[] Value, bool IsHolder, long Age, bool IsAgeExact);
+internal sealed record Contender(
+    byte[] Name,
+    byte[] Key,
+    RowFacts Row,
+    long CreateRevision,
+    byte[] Value,
+    ClientFacts? Client,
+    bool IsHolder,
+    long Age,
+    bool IsAgeExact);
+
+/// <summary>The fields of a <see cref="LockNote"/> that describe the client.</summary>
+internal sealed record ClientFacts(
+    string? User, string? Machine, string? Process, string? Owner, string? Reason)
+{
+    public ClientFacts(LockNote note)
+        : this(note.User, note.Machine, note.Process, note.Owner, note.Reason)
+    {
+    }
+}
+
+/// <summary>A key that is not a claim, and blocks all later claims.</summary>
+/// <param name="NestedName">The nested lock that the key belongs to; null for an ordinary key.</param>
+internal sealed record Blocker(
+    byte[] Key, RowFacts Row, long CreateRevision, byte[]? NestedName, long Age, bool IsAgeExact);
+
+/// <param name="Leases">The lease IDs in decimal.</param>
+/// <param name="IsWhole">False if there were too many keys to search, or too many matches.</param>
+internal sealed record LeasesAnswer(IReadOnlyList<string> Leases, bool IsWhole);
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
@@ -113,5 +149,6 @@ internal sealed record Contender(byte[] Key, RowFacts Row, long CreateRevision, 
 [JsonSerializable(typeof(ChangesAnswer))]
 [JsonSerializable(typeof(QueuesQuestion))]
 [JsonSerializable(typeof(QueuesAnswer))]
+[JsonSerializable(typeof(LeasesAnswer))]
 [JsonSerializable(typeof(long?[]))]
 internal sealed partial class KeyQuestionsJson : JsonSerializerContext;

@@ -12,6 +12,11 @@ export function kvctl(command, endpoint = location.origin) {
   return `kvctl --endpoints=${shellWord(fromText(endpoint))}${authority(endpoint, ' --cacert=')}${user() === null ? '' : ` --user=${shellWord(fromText(user()))}`} ${command}`;
 }
 
+/** Adds names or keys to a kvctl command. Returns null for a zero byte, at which the shell would cut the argument. */
+export function withArguments(command, words, end = '') {
+  return words.some(word => word.includes('\0')) ? null : kvctl(`${command} -- ${words.map(shellWord).join(' ')}${end}`);
+}
+
 /** Connects to this node in PowerShell before a command. */
 export function connected(command) {
   return `Connect-KvCluster ${powershellText(fromText(location.origin))}${authority(location.origin, ' -CACertificateFile ')}${user() === null ? '' : ` -Credential ${powershellText(fromText(user()))}`}; ${command}`;
@@ -69,19 +74,18 @@ export function putLines(key, value, lease, modRevision) {
   const leased = lease === '0' ? '' : ` --lease=${hex(lease)}`;
   return {
     kvctl: isLong
-      ? kvctl(`put${leased} -- ${shellWord(key)} <value.bin`)
+      ? withArguments(`put${leased}`, [key], ' <value.bin')
       : transaction([`mod(${goText(key)}) = "${modRevision}"`], [`put${leased} -- ${goText(key)} ${goText(value)}`]),
     powershell: `Set-KvKey ${powershellText(key)} ${isLong ? '([IO.File]::ReadAllBytes("$PWD/value.bin"))' : powershellText(value)}`
       + `${lease === '0' ? '' : ` -LeaseId 0x${hex(lease)}`} -IfModRevision ${modRevision}`,
   };
 }
 
-/** Deletes the key of a lock, unless it has been created again. */
-export function releaseLines(key, createRevision) {
+/** Deletes the key of a lock. kvctl spares a key that has been created again, and PowerShell asks first. */
+export function releaseLines(name, key, createRevision) {
   return {
     kvctl: transaction([`create(${goText(key)}) = "${createRevision}"`], [`del -- ${goText(key)}`]),
-    powershell: `Invoke-KvTransaction -If (New-KvCompare ${powershellText(key)} -CreateRevision ${createRevision})`
-      + ` -Then (New-KvOperation Remove ${powershellText(key)})`,
+    powershell: `Get-KvLock ${powershellText(name)} | Where-Object Key -CEQ ${powershellText(key)} | Unlock-KvResource`,
   };
 }
 
@@ -109,7 +113,7 @@ export function copyLines(from, to, rows, { isFolder, isMove, mayReplace }) {
 
 /** Saves all keys in a folder to a file. */
 export function exportLines(folder, file) {
-  return { powershell: `Export-KvKey ${file}${folder === '' ? '' : ` -Prefix ${powershellText(folder)}`}` };
+  return { powershell: `Export-KvKey ${powershellText(file)}${folder === '' ? '' : ` -Prefix ${powershellText(folder)}`}` };
 }
 
 /** Undoes the changes since a revision. */
@@ -120,7 +124,7 @@ export function restoreFolderLines(folder, revision) {
 /** Deletes all keys with a prefix. */
 export function deleteFolderLines(prefix) {
   return {
-    kvctl: kvctl(`del --prefix -- ${shellWord(prefix)}`),
+    kvctl: withArguments('del --prefix', [prefix]),
     powershell: `Remove-KvKey ${powershellText(prefix)} -Prefix`,
   };
 }

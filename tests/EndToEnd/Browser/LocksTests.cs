@@ -7,7 +7,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Browser;
 
-/// <summary>Tests the page of locks and elections.</summary>
+/// <summary>Tests the page of locks and elections, and the filter for leases.</summary>
 public sealed class LocksTests(Store store) : IClassFixture<Store>
 {
     [Fact]
@@ -17,18 +17,20 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         await CampaignAsync("election/a", await GrantAsync(2), "anna");
         await store.CallAsync("/v3/kv/put", new() { ["key"] = JsonClient.Base64("address"), ["value"] = JsonClient.Base64("here"), ["lease"] = "2" });
         var waiting = CampaignAsync("election/a", await GrantAsync(1), "<i>bob");
-        await Expect(page.Column("State")).ToHaveTextAsync(["holds", "waits (#1)"]);
-        await Expect(page.Column("Client")).ToHaveTextAsync(["anna · lease 2 · key", "<i>bob · lease 1 · key"]);
+        await Expect(page.Column("State")).ToHaveTextAsync(["leads", "waits (#1)"]);
+        await Expect(page.Column("Candidate")).ToHaveTextAsync(["anna", "<i>bob"]);
+        await Expect(page.GetByRole(AriaRole.Region, new() { Name = "Locks" })).ToBeHiddenAsync();
         await Expect(page.Column("Age").First).ToHaveTextAsync(new Regex("^(at least )?[1-9][0-9]? (s|min)"));
         Assert.Empty((await page.RunAxe()).Violations.Select(violation => violation.Help));
 
         await page.GetByRole(AriaRole.Button, new() { Name = "Release election/a" }).ClickAsync();
         await Expect(page.Locator(".what")).ToContainTextAsync(
-            "away from “anna” (lease 2), if that client still holds it. Next in the queue is “<i>bob” (lease 1). The holder may not notice");
+            "away from “anna” (lease 2), if that client still holds it. "
+            + "Next in the queue is “<i>bob” (lease 1). The leader may not notice");
         await page.DialogButton("Release").ClickAsync();
         await waiting;
-        await Expect(page.Column("State")).ToHaveTextAsync(["holds"]);
-        await Expect(page.Column("Client")).ToContainTextAsync("<i>bob");
+        await Expect(page.Column("State")).ToHaveTextAsync(["leads"]);
+        await Expect(page.Column("Candidate")).ToContainTextAsync("<i>bob");
         Assert.Equal("here", await store.GetAsync("address"));
     });
 
@@ -45,7 +47,7 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         await RunAsync();
         Assert.Null(await store.GetAsync("again/3"));
         await CampaignAsync("again", "3", "second");
-        await Expect(page.Column("Client")).ToContainTextAsync("second");
+        await Expect(page.Column("Candidate")).ToContainTextAsync("second");
 
         await page.DialogButton("Release").ClickAsync();
         await Expect(page.Locator(".fault")).ToContainTextAsync("Nothing was released");
@@ -58,9 +60,13 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
     {
         await CampaignAsync("outer/inner", await GrantAsync(4), "");
         var waiting = CampaignAsync("outer", await GrantAsync(5), "");
-        await Expect(page.Column("State")).ToHaveTextAsync(["waits (#1)", "holds"]);
-        await Expect(page.Column("Name").First).ToContainTextAsync("Blocked by an older key in outer/");
-        await Expect(page.Column("Actions")).ToHaveTextAsync(["", "Release …"]);
+        await Expect(page.Column("State")).ToHaveTextAsync(["blocks", "waits (#1)", "holds"]);
+        await Expect(page.Column("Name").First).ToContainTextAsync("no holder");
+        await Expect(page.Column("Reason").First)
+            .ToContainTextAsync("outer/inner/4This key belongs to “outer/inner”");
+        await Expect(page.Column("User")).ToHaveTextAsync(["", "unknown", "unknown"]);
+        await Expect(page.Column("Reason").Last).ToHaveTextAsync("A client with lease 4");
+        await Expect(page.Column("Actions")).ToHaveTextAsync(["", "", "Release …"]);
         await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = "4" });
         await waiting;
         await Expect(page.Column("State")).ToHaveTextAsync(["holds"]);
@@ -83,8 +89,85 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         }
 
         await Expect(page.Column("State")).ToHaveTextAsync(["holds", "holds", "waits (#1)"]);
-        await Expect(page.Column("Client").First).ToContainTextAsync("anna on a (pwsh 7): <b>x; · lease 6");
+        await Expect(page.Column("Name").First).ToHaveTextAsync("patch2 of 2 holders");
+        await Expect(page.Column("User")).ToHaveTextAsync(["anna", "anna", "anna"]);
+        await Expect(page.Column("Machine")).ToHaveTextAsync(["apwsh 7", "bpwsh 7", "cpwsh 7"]);
+        await Expect(page.Column("Reason").First).ToHaveTextAsync("<b>x;");
+        await Expect(page.GetByText("Elections", new() { Exact = true })).ToBeHiddenAsync();
+        var timeLeft = page.Column("Time left").First.GetByRole(AriaRole.Link);
+        await Expect(timeLeft).ToHaveTextAsync(new Regex(@"^1 h \d+ min$"));
+        await timeLeft.ClickAsync();
+        await Expect(page.Column("Lease")).ToHaveTextAsync(["6"]);
     });
+
+    [Theory]
+    [InlineData(ColorScheme.Light, Chromium.Wide)]
+    [InlineData(ColorScheme.Dark, Chromium.Phone)]
+    public async Task A_key_that_is_not_a_claim_is_named_and_never_leads(ColorScheme scheme, int width)
+    {
+        var name = $"billing{width}";
+        await PutAsync($"{name}/2027-01-03", "done", await GrantAsync(width));
+        await PutAsync($"{name}/{width + 1:x}", "anna", await GrantAsync(width + 1));
+        await store.PutAsync($"{name}/<b>notes", "");
+        await Chromium.VisitAsync(store.Page($"locks?prefix={name}"), LookAsync, scheme, width);
+
+        async Task LookAsync(IPage page)
+        {
+            await Expect(page.Column("State")).ToHaveTextAsync(["blocks", "waits (#1)", "will block"]);
+            await Expect(page.Column("Name").First).ToHaveTextAsync($"{name}no leader");
+            await Expect(page.Column("Candidate")).ToContainTextAsync(
+                [$"{name}/2027-01-03This key belongs to no client", "anna", $"{name}/<b>notes"]);
+            await Expect(page.Column("Time left")).ToContainTextAsync(["1 h ", "never expires"]);
+            await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Release" })).ToHaveCountAsync(0);
+            Assert.Empty((await page.RunAxe()).Violations.Select(violation => violation.Help));
+            Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+
+            await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{width}" });
+            await Expect(page.Column("State")).ToHaveTextAsync(["leads", "will block"]);
+        }
+    }
+
+    [Fact]
+    public async Task A_claim_that_is_named_after_a_decimal_lease_is_found()
+    {
+        const string lease = "7587869470816231431";
+        await store.CallAsync("/v3/lease/grant", new() { ["ID"] = lease, ["TTL"] = "6000" });
+        await PutAsync($"npm/{lease}", "web1", lease);
+
+        await Chromium.VisitAsync(
+            store.Page("locks?prefix=npm"), page => Expect(page.Column("State")).ToHaveTextAsync(["leads"]));
+    }
+
+    [Fact]
+    public async Task The_filter_finds_leases_by_ID_or_key_beyond_the_first_page()
+    {
+        for (var id = 0xabc00; id < 0xabc20; id++)
+        {
+            await PutAsync($"services/Web-{id - 0xabc00}.example", "", await GrantAsync(id));
+        }
+
+        await Chromium.VisitAsync(store.Page("leases?filter=abc"), async page =>
+        {
+            await Expect(page.GetByText(new Regex(@"^32 of \d+ leases$"))).ToBeVisibleAsync();
+            await Expect(page.Column("Lease")).ToHaveCountAsync(25);
+            foreach (var (text, lease) in new[]
+            {
+                (" web-31. ", "abc1f"), ("0xABC1E", "abc1e"), ("00000000000abc1d", "abc1d"),
+                ($"{0xabc1c}", "abc1c"),
+            })
+            {
+                await page.GetByLabel("Filter by ID or key").FillAsync(text);
+                await Expect(page.Column("Lease")).ToHaveTextAsync([lease]);
+            }
+
+            await page.GetByLabel("Filter by ID or key").FillAsync("nothing");
+            await Expect(page.GetByText(new Regex(@"^0 of \d+ leases$"))).ToBeVisibleAsync();
+        });
+    }
+
+    private async Task PutAsync(string key, string value, string lease) => await store.CallAsync(
+        "/v3/kv/put",
+        new() { ["key"] = JsonClient.Base64(key), ["value"] = JsonClient.Base64(value), ["lease"] = lease });
 
     private async Task<string> GrantAsync(int id) =>
         (string)(await store.CallAsync("/v3/lease/grant", new() { ["ID"] = $"{id}", ["TTL"] = "6000" }))["ID"]!;

@@ -1,7 +1,7 @@
 // Leases with their remaining time and their keys.
 
 import { call, mayWrite } from '../api.js';
-import { labelled, toParameter } from '../bytes.js';
+import { fromText, interval, labelled, toParameter } from '../bytes.js';
 import { proposeChange } from '../change.js';
 import { hex, kvctl } from '../commands.js';
 import { copyButton, emptyState, fill, make, menu, setText, showSeconds, table, tableRow } from '../dom.js';
@@ -17,9 +17,19 @@ const refreshMs = 5_000;
 /** Number of keys listed per lease. */
 const keysMax = 3;
 
+/** Delay after the last typed character before filtering. */
+const typingMs = 200;
+
 export async function show(element, parameters, signal) {
   let shownMax = shownAtFirst;
   let wanted = parameters.get('id');
+  let typing = null;
+  const filter = make('input', {
+    type: 'search', id: 'filter', value: parameters.get('filter'), autocapitalize: 'none', spellcheck: 'false', oninput: () => {
+      clearTimeout(typing);
+      typing = setTimeout(() => signal.aborted || applyFilter(), typingMs);
+    },
+  });
   const headings = ['Lease', 'Time left', 'Keys', ...mayWrite() ? ['Actions'] : []];
   const said = make('span', { class: 'muted', role: 'status' });
   const list = table('Leases', headings, []);
@@ -31,31 +41,64 @@ export async function show(element, parameters, signal) {
   } }, 'Show more');
   fill(element,
     make('div', { class: 'head' }, said, mayWrite() && make('button', { class: 'primary', onclick: () => grant().then(read) }, 'Grant a lease')),
+    make('div', { class: 'find' }, make('label', { for: 'filter' }, 'Filter by ID or key'), filter),
     list, empty, more);
 
   await read();
   while (!signal.aborted) {
     await rest(refreshMs, signal);
     if (!signal.aborted) {
-      await read().catch(error => signal.aborted || fill(said, error.message));
+      await read().catch(fail);
     }
   }
 
+  function fail(error) {
+    if (!signal.aborted) {
+      fill(said, error.message);
+    }
+  }
+
+  function applyFilter() {
+    [wanted, shownMax] = [null, shownAtFirst];
+    history.replaceState(null, '', `#/leases?${new URLSearchParams(filter.value === '' ? [] : [['filter', filter.value]])}`);
+    read().catch(fail);
+  }
+
+  /** Returns { matches, isWhole }: the leases with the text in a key, or in their ID. kvctl shows IDs in hexadecimal, and PowerShell in decimal. */
+  async function search(ids, text) {
+    if (text === '') {
+      return { matches: ids, isWhole: true };
+    }
+
+    const { key, range_end: rangeEnd } = interval('');
+    const { leases, isWhole } = await call('/console/api/leases', { key, rangeEnd, text: btoa(fromText(text)) }, signal);
+    const [withKey, digits] = [new Set(leases), text.toLowerCase().replace(/^(0x)?0*(?=.)/, '')];
+    return { matches: ids.filter(id => withKey.has(id) || id === text || hex(id).includes(digits)), isWhole };
+  }
+
   async function read() {
+    const text = filter.value.trim();
     const { leases = [] } = await call('/v3/lease/leases', {}, signal);
     const ids = leases.map(({ ID }) => ID);
     const found = wanted && ids.filter(id => hex(id) === wanted);
-    const shown = found || ids.slice(0, shownMax);
+    const { matches, isWhole } = await search(ids, text);
+    const shown = found || matches.slice(0, shownMax);
     const known = await Promise.all(shown.map(id => call('/v3/lease/timetolive', { ID: id, keys: true }, signal)));
+    // A response for an earlier filter may arrive last.
+    if (text !== filter.value.trim()) {
+      return;
+    }
+
     fill(said, found
-      ? [found.length === 0 ? `Lease ${wanted} has ended. ` : '', make('button', { onclick: () => {
-        wanted = null;
-        read();
-      } }, 'Show all leases')]
-      : ids.length === 0 ? '' : ids.length === 1 ? '1 lease' : `${ids.length.toLocaleString('en')} leases`);
+      ? [found.length === 0 ? `Lease ${wanted} has ended. ` : '', make('button', { onclick: applyFilter }, 'Show all leases')]
+      : ids.length > 0 && [
+        text !== '' && `${matches.length.toLocaleString('en')} of `,
+        ids.length === 1 ? '1 lease' : `${ids.length.toLocaleString('en')} leases`,
+        !isWhole && ' (incomplete: there are too many keys to search all of them)',
+      ]);
     empty.hidden = Boolean(found) || ids.length > 0;
-    list.hidden = (found || ids).length === 0;
-    more.hidden = Boolean(found) || ids.length <= shownMax;
+    list.hidden = shown.length === 0;
+    more.hidden = Boolean(found) || matches.length <= shownMax;
 
     // Reuse the rows of existing leases, so that a click is not lost during an update.
     const old = new Map([...rows.children].map(row => [row.id, row]));

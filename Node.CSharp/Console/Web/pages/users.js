@@ -4,7 +4,7 @@ import { call, loadSettings, mayWrite, settings } from '../api.js';
 import { after, fromText, label, labelled } from '../bytes.js';
 import { proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
-import { kvctl, powershellText, shellWord } from '../commands.js';
+import { kvctl, powershellText, withArguments } from '../commands.js';
 import { emptyState, fill, make, menu, notify, table } from '../dom.js';
 import { rest } from '../live.js';
 
@@ -89,7 +89,7 @@ export async function show(element, parameters, signal) {
       fields: [make('label', { for: 'name' }, 'Name'), name, make('label', { for: 'new-password' }, 'Password'), password],
       what: () => `This adds the user ${label(named(name))}, who has no permissions until you grant a role.`,
       // Omit the password, which must not appear in the shell history. Both commands prompt for it.
-      lines: () => ({ kvctl: kvctl(`user add ${shellWord(named(name))}`), powershell: `New-KvUser ${powershellText(named(name))} (Read-Host -AsSecureString)` }),
+      lines: () => ({ kvctl: withArguments('user add', [named(name)]), powershell: `New-KvUser ${powershellText(named(name))} (Read-Host 'New password' -AsSecureString)` }),
       act: () => call('/v3/auth/user/add', { name: name.value, password: password.value }),
       done: 'User added.',
       button: 'Add',
@@ -101,7 +101,7 @@ export async function show(element, parameters, signal) {
     return proposeChange('Set a new password', {
       fields: [make('label', { for: 'new-password' }, 'New password'), password],
       what: () => `This changes the password of ${label(fromText(name))}, who must sign in again.`,
-      lines: () => ({ kvctl: kvctl(`user passwd ${shellWord(fromText(name))}`), powershell: `Set-KvUser ${powershellText(fromText(name))} (Read-Host -AsSecureString)` }),
+      lines: () => ({ kvctl: withArguments('user passwd', [fromText(name)]), powershell: `Set-KvUser ${powershellText(fromText(name))} (Read-Host 'New password' -AsSecureString)` }),
       act: () => call('/v3/auth/user/changepw', { name, password: password.value, mustTakeEffect: true }),
       done: 'Password changed.',
       button: 'Change',
@@ -112,7 +112,7 @@ export async function show(element, parameters, signal) {
     return proposeChange(`Delete a ${kind}`, {
       what: () => `This deletes the ${kind} ${label(fromText(name))}${kind === 'role' ? ' and revokes it from all users' : ''}.`,
       lines: () => ({
-        kvctl: kvctl(`${kind} delete ${shellWord(fromText(name))}`),
+        kvctl: withArguments(`${kind} delete`, [fromText(name)]),
         powershell: `Remove-Kv${kind === 'user' ? 'User' : 'Role'} ${powershellText(fromText(name))}`,
       }),
       act: () => call(`/v3/auth/${kind}/delete`, kind === 'user' ? { name } : { role: name }),
@@ -134,7 +134,7 @@ export async function show(element, parameters, signal) {
         return `This grants the role ${label(fromText(role.value))} to ${label(fromText(user))}.`;
       },
       lines: () => ({
-        kvctl: kvctl(`user grant-role ${shellWord(fromText(user))} ${shellWord(fromText(role.value))}`),
+        kvctl: withArguments('user grant-role', [fromText(user), fromText(role.value)]),
         powershell: `Grant-KvRole ${powershellText(fromText(role.value))} ${powershellText(fromText(user))}`,
       }),
       act: () => call('/v3/auth/user/grant', { user, role: role.value }),
@@ -147,7 +147,7 @@ export async function show(element, parameters, signal) {
     return proposeChange('Revoke a role', {
       what: () => `This revokes the role ${label(fromText(role))} from ${label(fromText(user))}.`,
       lines: () => ({
-        kvctl: kvctl(`user revoke-role ${shellWord(fromText(user))} ${shellWord(fromText(role))}`),
+        kvctl: withArguments('user revoke-role', [fromText(user), fromText(role)]),
         powershell: `Revoke-KvRole ${powershellText(fromText(role))} ${powershellText(fromText(user))}`,
       }),
       act: () => call('/v3/auth/user/revoke', { name: user, role }),
@@ -162,7 +162,7 @@ export async function show(element, parameters, signal) {
     return proposeChange('Add a role', {
       fields: [make('label', { for: 'name' }, 'Name'), name],
       what: () => `This adds the role ${label(named(name))}, which has no permissions until you grant some.`,
-      lines: () => ({ kvctl: kvctl(`role add ${shellWord(named(name))}`), powershell: `New-KvRole ${powershellText(named(name))}` }),
+      lines: () => ({ kvctl: withArguments('role add', [named(name)]), powershell: `New-KvRole ${powershellText(named(name))}` }),
       act: () => call('/v3/auth/role/add', { name: name.value }),
       done: 'Role added.',
       button: 'Add',
@@ -179,7 +179,7 @@ export async function show(element, parameters, signal) {
       fields: [make('label', { for: 'kind' }, 'Access'), kind, make('label', { for: 'key' }, 'Key'), key, make('label', { class: 'check' }, isPrefix, 'and all keys that begin with it')],
       what: () => `This lets users with the role ${label(fromText(role))} ${kinds[kind.value]} ${isPrefix.checked ? 'all keys that begin with ' : ''}“${label(target())}”.`,
       lines: () => ({
-        kvctl: kvctl(`role grant-permission${isPrefix.checked ? ' --prefix' : ''} -- ${shellWord(fromText(role))} ${kind.value.toLowerCase()} ${shellWord(target())}`),
+        kvctl: withArguments(`role grant-permission${isPrefix.checked ? ' --prefix' : ''}`, [fromText(role), kind.value.toLowerCase(), target()]),
         powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${powershellText(target())} ${access()}${isPrefix.checked ? ' -Prefix' : ''}`,
       }),
       act: () => call('/v3/auth/role/grant', {
@@ -192,12 +192,17 @@ export async function show(element, parameters, signal) {
 
   function revokePermission(role, { key = '', range_end: rangeEnd = '' }) {
     const [start, end] = [atob(key), atob(rangeEnd)];
-    const isPrefix = end !== '' && end === after(start);
+    // A single zero byte means that the range has no start or no end.
+    const [flag, words, selection] = end === '' ? ['', [start], powershellText(start)]
+      : start === '\0' && end === '\0' ? [' --prefix', [''], "'' -Prefix"]
+        : end === after(start) ? [' --prefix', [start], `${powershellText(start)} -Prefix`]
+          : end === '\0' ? [' --from-key', [start], `-From ${powershellText(start)}`]
+            : ['', [start, end], `-From ${powershellText(start)} -To ${powershellText(end)}`];
     return proposeChange('Revoke a permission', {
       what: () => ['This revokes access to ', showInterval({ key, range_end: rangeEnd }), ' from the role ', labelled(fromText(role)), '.'],
       lines: () => ({
-        kvctl: kvctl(`role revoke-permission${isPrefix ? ' --prefix' : ''} -- ${shellWord(fromText(role))} ${shellWord(start)}${isPrefix || end === '' ? '' : ` ${shellWord(end)}`}`),
-        powershell: `Revoke-KvPermission ${powershellText(fromText(role))} ${isPrefix || end === '' ? `${powershellText(start)}${isPrefix ? ' -Prefix' : ''}` : `-From ${powershellText(start)} -To ${powershellText(end)}`}`,
+        kvctl: withArguments(`role revoke-permission${flag}`, [fromText(role), ...words]),
+        powershell: `Revoke-KvPermission ${powershellText(fromText(role))} ${selection}`,
       }),
       act: () => call('/v3/auth/role/revoke', { role, key, range_end: rangeEnd }),
       done: 'Permission revoked.',
