@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Text;
@@ -84,19 +83,6 @@ internal sealed class LockNote
 
         string? Field(string name) => pairs[name].FirstOrDefault();
     }
-
-    /// <summary>Returns how many of the oldest keys under a lock's name hold it. Keys share the lock only if
-    /// they state the same limit. Removing a key never takes the lock from another one.</summary>
-    /// <param name="limits">The result of <see cref="LimitIn"/> for each key, oldest first.</param>
-    public static int CountHolders(IReadOnlyList<int?> limits) =>
-        limits.TakeWhile((limit, at) => at == 0 || (limit == limits[0] && at < limit)).Count();
-
-    /// <summary>Returns the limit that a key states for a lock. The key of a nested lock states
-    /// none.</summary>
-    /// <param name="rest">The key without the lock's name and its slash.</param>
-    /// <param name="value">The key's value.</param>
-    public static int? LimitIn(IEnumerable<byte> rest, byte[] value) =>
-        rest.Contains((byte)'/') ? null : Parse(value)?.MaxHolders;
 
     public byte[] ToBytes()
     {
