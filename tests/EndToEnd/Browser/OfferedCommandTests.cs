@@ -126,7 +126,8 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
         await OpenAsync("keys?folder=a%00b/");
         await Details.ChooseAsync("Delete");
         await Expect(_page.GetByText("This deletes all 1 keys")).ToBeVisibleAsync();
-        await Expect(_page.GetByRole(AriaRole.Region, new() { Name = "Command for kvctl" })).ToBeHiddenAsync();
+        await Expect(_page.GetByRole(AriaRole.Region, new() { Name = "Command for kvctl" }))
+            .ToBeHiddenAsync();
         await RunAsync();
         Assert.Equal((null, "kept"), (await GetAsync("a\0b/1"), await GetAsync("ab")));
     });
@@ -383,7 +384,8 @@ public sealed class OfferedCommandTests : IAsyncLifetime, IDisposable
     }
 
     private async Task PutAsync(string key, string value, string lease = "0") =>
-        await CallAsync("kv/put", new { key = JsonClient.Base64(key), value = JsonClient.Base64(value), lease });
+        await CallAsync(
+            "kv/put", new { key = JsonClient.Base64(key), value = JsonClient.Base64(value), lease });
 
     private async Task<string?> GetAsync(string key) =>
         (await CallAsync("kv/range", new { key = JsonClient.Base64(key) }))["kvs"] is { } rows
