@@ -103,7 +103,8 @@ Describe 'A cluster with the certificates of a company' {
             $state['Count'] | Should -BeGreaterThan $before
         }
         finally { $state.Ends = $true }
-        $writer | Receive-Job -Wait -AutoRemoveJob -ErrorAction Stop
+        $writer | Wait-Job | Receive-Job -ErrorAction Stop
+        $writer | Remove-Job
         Get-KvKey load/ -Prefix | Should -HaveCount $state['Count']
         $cluster.Changed | Should -Be a, b, c
         Get-Presented a b c | Should -Be all2, all2, all2
