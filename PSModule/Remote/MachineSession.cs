@@ -29,8 +29,7 @@ internal sealed class MachineSession(PSSession session, TimeSpan timeout, Cancel
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly string _script = string.Concat(
-        Directory.GetFiles(ServiceFiles.PathOf(string.Empty), "steps-*.ps1").Prepend(ServiceFiles.PathOf("machine.ps1")).Select(File.ReadAllText)) + "Invoke-Step";
+    private readonly string _script = ServiceFiles.JoinSteps(ServiceFiles.PathOf(string.Empty));
 
     private Task? _running;
 
