@@ -68,8 +68,10 @@ internal sealed class YamlText
         }
         catch (Exception problem) when (problem is InvalidOperationException or ArgumentException)
         {
-            // The library throws these exceptions for some truncated texts.
-            throw new OptionsException($"{fileName}: not YAML: {problem.Message}");
+            // The library throws these exceptions for some truncated texts, with messages that name no cause.
+            throw new OptionsException(
+                $"{fileName}: not YAML: a bracket or quote is not closed, or a line inside brackets is not "
+                + "indented");
         }
 
         return root switch

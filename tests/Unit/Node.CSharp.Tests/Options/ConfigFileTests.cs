@@ -178,6 +178,9 @@ public sealed class ConfigFileTests : IDisposable
     [InlineData("client-transport-security: yes", "node.yml(1): client-transport-security must contain keys and values")]
     [InlineData("peer-transport-security:\n  cert-flie: /c\n", "node.yml(2): peer-transport-security has no key \"cert-flie\"; did you mean cert-file?")]
     [InlineData("client-transport-security:\n\tauto-tls: false\n", "node.yml(2): not YAML: the line is indented with a tab; use spaces")]
+    [InlineData(
+        "cors: [1\nname: x\n",
+        "node.yml: not YAML: a bracket or quote is not closed, or a line inside brackets is not indented")]
     [InlineData("name: x\nwal-dir:\u00a0/w\n", "node.yml(2): not YAML: the line contains a non-breaking space; use a normal space")]
     [InlineData("a: *b\n", "node.yml(1): undefined anchor &b")]
     [InlineData("? [a]\n: b\n", "node.yml(1): a key must be a string")]
