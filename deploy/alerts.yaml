@@ -76,7 +76,7 @@ groups:
         expr: kv_identity_problems > 0
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "{{ $labels.instance }} has an invalid identity file, or cannot get the keys of an issuer"}
+        annotations: {summary: "{{ $labels.instance }} has an invalid identity file, or cannot read an issuer's keys, its keytab or a domain group"}
       - alert: KvAuxiliaryFailures
         expr: increase(kv_auxiliary_failures_total[5m]) > 0
         for: 15m

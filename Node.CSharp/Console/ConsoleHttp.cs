@@ -108,7 +108,10 @@ internal sealed class ConsoleHttp(
         Version: ProductVersion.Product,
         MaxTxnOps: options.MaxTxnOps,
         Outage: cluster.FindOutage(),
-        HasAuthority: options.ClientTls.ClusterKeyFile.Length > 0 || options.ClientTls.TrustedCaFile.Length > 0);
+        // The cluster key's authority cannot verify a company's certificate.
+        HasAuthority: options.ClientTls is { UsesClusterKey: true, HasCertificate: false }
+            or { TrustedCaFile.Length: > 0 },
+        HasKerberos: gate.HasKerberos);
 
     /// <summary>Serves GET api/cluster?since=SECOND to callers who may request a member's status.</summary>
     private Task ServeClusterAsync(HttpContext context) => ServeAllowedAsync(context, AccessRule.User, () =>

@@ -11,7 +11,10 @@ namespace Kv.Node.Console;
 /// <param name="MaxTxnOps">Maximum number of operations per transaction.</param>
 /// <param name="Outage">See <see cref="ClusterFigures.FindOutage"/>.</param>
 /// <param name="HasAuthority">Whether the cluster has its own certificate authority, which clients must be given.</param>
-internal sealed record ConsoleSettings(bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps, string? Outage, bool HasAuthority);
+/// <param name="HasKerberos">Whether people can sign in with their domain accounts.</param>
+internal sealed record ConsoleSettings(
+    bool MayWrite, bool HasUsers, string Name, string Color, string Version, int MaxTxnOps, string? Outage,
+    bool HasAuthority, bool HasKerberos);
 
 /// <summary>Requests the first error in a YAML text.</summary>
 internal sealed record YamlQuestion(string Text);

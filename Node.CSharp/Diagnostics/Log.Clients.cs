@@ -32,7 +32,9 @@ internal static partial class Log
     [LoggerMessage(505, LogLevel.Information, "loaded the identity rules in {File}")]
     public static partial void IdentityFileLoaded(this ILogger logger, string file);
 
-    [LoggerMessage(506, LogLevel.Error, "logins with identity tokens are disabled until --identity-file is corrected: {Problem}")]
+    [LoggerMessage(506, LogLevel.Error,
+        "logins with identity tokens and domain accounts are disabled until --identity-file is corrected: "
+        + "{Problem}")]
     public static partial void IdentityFileInvalid(this ILogger logger, string problem);
 
     [LoggerMessage(507, LogLevel.Information, "loaded the keys of {Issuer}")]
@@ -47,4 +49,12 @@ internal static partial class Log
     [LoggerMessage(510, LogLevel.Warning,
         "login from {Client} failed: {Reason}; {Suppressed} similar warnings suppressed")]
     public static partial void LoginFailed(this ILogger logger, string client, string reason, int suppressed);
+
+    [LoggerMessage(511, LogLevel.Warning,
+        "domain login from {Client} failed: {Reason}; {Suppressed} similar warnings suppressed")]
+    public static partial void DomainLoginRefused(
+        this ILogger logger, string client, string reason, int suppressed);
+
+    [LoggerMessage(512, LogLevel.Warning, "logins with a domain account may fail: {Problem}")]
+    public static partial void KerberosProblem(this ILogger logger, string problem);
 }

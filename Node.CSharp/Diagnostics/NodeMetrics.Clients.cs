@@ -78,5 +78,7 @@ internal sealed partial class NodeMetrics
         "kv_identity_file_hash", "First four bytes of the SHA-256 of the identity file in use; 0 without one.");
 
     public Gauge IdentityProblems { get; } = factory.CreateGauge(
-        "kv_identity_problems", "Issuers whose keys could not be read at the last attempt, or 1 if the identity file is invalid.");
+        "kv_identity_problems",
+        "Issuers, keytabs and domain groups that could not be read at the last attempt, or 1 if the identity "
+        + "file is invalid.");
 }

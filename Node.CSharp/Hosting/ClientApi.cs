@@ -6,6 +6,7 @@ using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
 using Kv.Node.Api.Http2;
 using Kv.Node.Api.Identity;
+using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Api.Inventories;
 using Kv.Node.Api.Json;
 using Kv.Node.Api.Kv;
@@ -22,6 +23,7 @@ using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Platform.Threads;
+using Kv.Node.Storage;
 using Kv.Node.Storage.Backups;
 using Kv.Node.V2;
 using Microsoft.AspNetCore.Connections;
@@ -43,7 +45,8 @@ internal static class ClientApi
         var options = engine.Context.Options;
         if (options.IdentityFile.Length > 0)
         {
-            services.AddSingleton(services => NewIdentities(engine.Context, services.GetRequiredService<ILogger<IdentityLogins>>()));
+            services.AddSingleton(services =>
+                NewIdentities(engine, services.GetRequiredService<ILogger<IdentityLogins>>()));
         }
 
         return services
@@ -99,6 +102,7 @@ internal static class ClientApi
             .AddSingleton<DebugVarsEndpoint>()
             .AddSingleton<VersionEndpoint>()
             .AddSingleton<RevisionEndpoint>()
+            .AddSingleton<KerberosEndpoint>()
             .AddSingleton(services =>
                 new InventoryEndpoint(engine.Store, services.GetRequiredService<RpcGate>()))
             .AddSingleton(_ => new BackupInventory(
@@ -215,11 +219,16 @@ internal static class ClientApi
         return tokens;
     }
 
-    private static IdentityLogins NewIdentities(NodeContext node, ILogger logger)
+    private static IdentityLogins NewIdentities(NodeEngine engine, ILogger logger)
     {
+        var node = engine.Context;
         var file = new IdentityFile(node.Options.IdentityFile, node.Metrics, TimeProvider.System, logger);
         _ = file.FollowAsync();
-        return new IdentityLogins(file, TimeProvider.System, logger);
+        var replayFile = DataDirectory.ReplayCache(node.Options);
+        var kerberos = new KerberosLogins(file, engine.Store, replayFile, TimeProvider.System, logger);
+        // Runs before the state is published, so that a member that has applied the entry knows the token.
+        engine.Applier.Applying += kerberos.OnApplying;
+        return new IdentityLogins(file, kerberos, TimeProvider.System, logger);
     }
 
     private static WatchHub NewHub(IServiceProvider services)

@@ -22,6 +22,7 @@ internal sealed class ClientHttp(
     MonitoringHttp monitoring,
     VersionEndpoint version,
     RevisionEndpoint revision,
+    KerberosEndpoint kerberos,
     BackupEndpoint backup,
     JoinsEndpoint joins,
     InventoryEndpoint inventory,
@@ -40,7 +41,13 @@ internal sealed class ClientHttp(
     public Task HandleAsync(HttpContext context)
     {
         BodyLimit.Set(context, BodyLimit.Default);
-        // Before CORS, because only the console's own pages may read its responses, regardless of --cors.
+        // Only the console's own pages may read the responses of this route and of the console, regardless
+        // of --cors.
+        if (context.Request.Path.Value == DomainToken.Route)
+        {
+            return kerberos.ServeAsync(context);
+        }
+
         return access.TryRefuse(context) ?? console?.TryServe(context) ?? access.TryAnswer(context) ?? ServeAsync(context);
     }
 

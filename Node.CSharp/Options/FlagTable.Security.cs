@@ -46,7 +46,9 @@ internal static partial class FlagTable
         Text("auth-token", Security, "simple|jwt,...",
             "Type of user tokens: simple, or jwt,sign-method=METHOD,priv-key=FILE,pub-key=FILE,ttl=TIME.",
             (o, v) => o with { AuthToken = JwtOptions.Parse(v) is null ? "simple" : v }, o => o.AuthToken),
-        Text(IdentityFile, Security, "PATH", "Rules by which pipelines and pods log in with their platform's tokens; reloaded when it changes.",
+        Text(IdentityFile, Security, "PATH",
+            "Rules by which domain accounts, pipelines and pods log in without a password; reloaded when the "
+            + "file changes.",
             (o, v) => o with { IdentityFile = v }, o => o.IdentityFile),
         Boolean("open-member-list", Security, "Serve the member list without authentication, as etcd did up to 3.6.8.",
             (o, v) => o with { OpenMemberList = v }, o => o.OpenMemberList),

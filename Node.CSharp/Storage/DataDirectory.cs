@@ -40,6 +40,10 @@ internal static class DataDirectory
 
     public static string Recorder(NodeOptions options) => Path.Combine(options.DataDir, Member, "recorder");
 
+    /// <summary>The file in which the system's Kerberos library remembers recent tokens.</summary>
+    public static string ReplayCache(NodeOptions options) =>
+        Path.Combine(options.DataDir, Member, "kerberos");
+
     public static string Log(NodeOptions options) =>
         options.WalDir.Length > 0 ? options.WalDir : Path.Combine(options.DataDir, Member, "wal");
 

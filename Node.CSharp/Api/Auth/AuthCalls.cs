@@ -4,6 +4,7 @@ using Kv.Core.Auth;
 using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
+using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Platform;
 using Kv.Node.Protocol;
@@ -45,6 +46,13 @@ internal sealed class AuthCalls(
             if (!auth.IsEnabled)
             {
                 throw EtcdErrors.AuthNotEnabled;
+            }
+
+            if (origin.HasTicket || KerberosLogins.IsTicket(request.Password))
+            {
+                var kerberos = identities?.Kerberos ?? throw KerberosLogins.NotConfigured.ForCaller();
+                var text = await kerberos.LogInAsync(request.Name, request.Password, origin, auth, token);
+                return new AuthenticateResponse { Header = headers.Now(), Token = text };
             }
 
             var user = auth.FindUser(request.Name);

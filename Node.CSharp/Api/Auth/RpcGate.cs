@@ -19,7 +19,7 @@ internal sealed class CallerName
 {
     public string Name { get; set; } = "";
 
-    /// <summary>Null unless the caller has an identity token.</summary>
+    /// <summary>Null unless the caller has an identity token or a domain login.</summary>
     public Workload? Workload { get; set; }
 }
 
@@ -41,6 +41,9 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
 
     /// <inheritdoc cref="CallToken.Recipient"/>
     public IRecipient? Recipient { get; init; }
+
+    /// <summary>True if the password of a login comes from a Negotiate header.</summary>
+    public bool HasTicket { get; init; }
 
     /// <summary>True if the call must fail while the cluster has no leader.</summary>
     public bool RequiresLeader =>
@@ -117,6 +120,8 @@ internal sealed class RpcGate(
     public CancellationToken Fence => health.Fence;
 
     public bool IsAuthEnabled => store.State.Auth.IsEnabled;
+
+    public bool HasKerberos => identities?.Kerberos.IsConfigured == true;
 
     /// <inheritdoc cref="ReplicatedStore.HearCallerAsync"/>
     public ValueTask<CallToken> HearCallerAsync(CancellationToken gone) => store.HearCallerAsync(gone);
@@ -216,7 +221,8 @@ internal sealed class RpcGate(
     {
         AccessRule.User => store.DemandAsync(state => state.Auth.CheckUser(caller), token),
         // A newer state than that of the login may have given the user the root role.
-        AccessRule.Root when !caller.IsNobody && IdentityLogins.IsLogin(origin.Token) => throw EtcdErrors.PermissionDenied,
+        AccessRule.Root when !caller.IsNobody && IdentityLogins.IsLogin(origin.Token)
+            && identities?.Kerberos.AllowsRoot(origin.Token!) != true => throw EtcdErrors.PermissionDenied,
         AccessRule.Root => store.DemandAsync(state => state.Auth.CheckRoot(caller), token),
         _ => ValueTask.CompletedTask,
     };

@@ -4,6 +4,7 @@ using System.Text;
 using Kv.Core.Apply;
 using Kv.Core.Auth;
 using Kv.Core.Mvcc;
+using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Engine;
 using Kv.Node.Engine.EtcdInterop;
 using Kv.Node.Engine.Pipeline;
@@ -112,7 +113,9 @@ internal sealed class SimpleTokens : ITokens
     {
         foreach (var outcome in batch.Outcomes)
         {
-            if (outcome.Reply is TokenReply issued && outcome.Index > _store.RecoveredIndex)
+            // The logins of domain accounts have longer digests.
+            if (outcome.Reply is TokenReply { Digest.Length: not IssuedLogins.DigestBytes } issued
+                && outcome.Index > _store.RecoveredIndex)
             {
                 var now = Environment.TickCount64;
                 var token = new IssuedToken(issued.User, issued.PasswordHash, outcome.Index, now);

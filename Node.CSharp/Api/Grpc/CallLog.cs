@@ -211,9 +211,14 @@ internal sealed class CallLog : IDisposable
             CallSubject.WriteText(json, "user", user);
         }
 
-        if (origin.Caller?.Workload is var (issuer, subject, repository, run))
+        if (origin.Caller?.Workload is var (issuer, subject, repository, run, principal))
         {
-            foreach (var (name, text) in (ReadOnlySpan<(string, string?)>)[("issuer", issuer), ("subject", subject), ("repository", repository), ("run", run)])
+            ReadOnlySpan<(string, string?)> fields =
+            [
+                ("issuer", issuer), ("subject", subject), ("repository", repository), ("run", run),
+                ("principal", principal),
+            ];
+            foreach (var (name, text) in fields)
             {
                 if (text is not null)
                 {

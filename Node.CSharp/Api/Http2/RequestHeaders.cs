@@ -110,8 +110,9 @@ internal abstract class RequestHeaders(HeaderField[] fields, ConnectionContext c
 /// <param name="accept">Creates the headers of a valid request.</param>
 internal sealed class HeaderDecoder(Func<HeaderField[], RequestHeaders?> accept)
 {
-    /// <summary>Maximum size of the decoded headers.</summary>
-    public const int SizeMax = 64 * 1024;
+    /// <summary>Maximum size of the decoded headers. A Kerberos ticket with many groups needs 64,000
+    /// bytes.</summary>
+    public const int SizeMax = 72 * 1024;
 
     /// <summary>Maximum number of cached blocks, and their maximum length.</summary>
     private const int KnownMax = 8;

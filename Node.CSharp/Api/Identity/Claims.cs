@@ -2,8 +2,12 @@ using System.Text.Json;
 
 namespace Kv.Node.Api.Identity;
 
-/// <summary>The job or pod behind a login, for the audit log.</summary>
-internal sealed record Workload(string? Issuer, string? Subject, string? Repository, string? Run);
+/// <summary>The job, pod or domain account behind a login, for the audit log.</summary>
+internal sealed record Workload(
+    string? Issuer, string? Subject, string? Repository, string? Run, string? Principal = null)
+{
+    public static Workload OfPrincipal(string principal) => new(null, null, null, null, principal);
+}
 
 /// <summary>The properties of a JSON object, and what the platforms mean by them.</summary>
 internal readonly struct Claims(JsonElement json)

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Diagnostics;
 using Kv.Node.Options;
 
@@ -7,7 +8,7 @@ namespace Kv.Node.Api.Identity;
 
 internal sealed record Issuer(IssuerRules Rules, IssuerKeys Keys);
 
-/// <summary>The issuers of --identity-file, as the file changes.</summary>
+/// <summary>The issuers and the domain of --identity-file, as the file changes.</summary>
 internal sealed class IdentityFile(
     string path, NodeMetrics metrics, TimeProvider clock, ILogger logger) : IDisposable
 {
@@ -19,11 +20,19 @@ internal sealed class IdentityFile(
     private Dictionary<KeySource, IssuerKeys> _keys = [];
 
     private volatile Issuer[]? _issuers;
+    private volatile Domain? _domain;
+
+    /// <summary>Keeps the SIDs of groups while the file is invalid.</summary>
+    private Domain? _lastDomain;
+
     private byte[]? _seen;
     private byte[]? _loaded;
 
     /// <summary>Null while the file is invalid. Each change creates a new object.</summary>
     public IReadOnlyList<Issuer>? Issuers => _issuers;
+
+    /// <summary>Null while the file is invalid, or has no section kerberos.</summary>
+    public Domain? Domain => _domain;
 
     /// <exception cref="OptionsException">The file is unreadable or too large.</exception>
     public static byte[] Read(string path)
@@ -81,9 +90,11 @@ internal sealed class IdentityFile(
         }
 
         _seen = content;
-        metrics.IdentityProblems.Set(_issuers is null ? 1 : _keys.Values.Count(keys => !keys.IsWorking));
+        var groups = _domain?.RefreshAsync() ?? Task.CompletedTask;
+        var problems = _keys.Values.Count(keys => !keys.IsWorking) + (_domain?.Problems ?? 0);
+        metrics.IdentityProblems.Set(_issuers is null ? 1 : problems);
         metrics.IdentityFileHash.Set(BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(_loaded!)));
-        return Task.WhenAll(_keys.Values.Select(keys => keys.RefreshAsync()));
+        return Task.WhenAll(_keys.Values.Select(keys => keys.RefreshAsync()).Append(groups));
     }
 
     public void Dispose() => _timer.Dispose();
@@ -103,6 +114,9 @@ internal sealed class IdentityFile(
             _keys = issuers.Select(issuer => issuer.Source).Distinct().ToDictionary(
                 source => source,
                 source => _keys.GetValueOrDefault(source) ?? new IssuerKeys(source, clock, logger));
+            _domain = _lastDomain = rules.Kerberos is { } kerberos
+                ? new Domain(kerberos, _lastDomain, GroupLookup.FindSid, clock, logger)
+                : null;
             _issuers = Array.ConvertAll(issuers, issuer => new Issuer(issuer, _keys[issuer.Source]));
             logger.IdentityFileLoaded(path);
             foreach (var warning in rules.Warnings)
@@ -113,7 +127,7 @@ internal sealed class IdentityFile(
         // Whatever the cause, a rule that was meant to be revoked must not stay in force.
         catch (Exception problem)
         {
-            _issuers = null;
+            (_issuers, _domain) = (null, null);
             logger.IdentityFileInvalid(problem.Message);
         }
     }

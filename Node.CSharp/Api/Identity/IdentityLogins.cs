@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Authentication;
 using Kv.Core.Auth;
+using Kv.Node.Api.Identity.Kerberos;
 using Kv.Node.Diagnostics;
+using Kv.Node.Net;
 using Kv.Node.Protocol;
 
 namespace Kv.Node.Api.Identity;
@@ -9,7 +11,9 @@ namespace Kv.Node.Api.Identity;
 /// <summary>Logins with the token of a pipeline or pod. The login token consists of the user name and that
 /// token, and each member verifies it independently. So a login writes nothing to the log, survives restarts,
 /// and expires with the platform's token.</summary>
-internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILogger logger) : IDisposable
+/// <param name="kerberos">Verifies the tokens of domain accounts, which share the identity file.</param>
+internal sealed class IdentityLogins(
+    IdentityFile file, KerberosLogins kerberos, TimeProvider clock, ILogger logger) : IDisposable
 {
     private const string Prefix = "oidc:";
 
@@ -29,7 +33,10 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
     private long _cached;
     private long _sweptAt;
 
-    public static bool IsLogin(string? token) => token?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+    public KerberosLogins Kerberos => kerberos;
+
+    public static bool IsLogin(string? token) =>
+        token?.StartsWith(Prefix, StringComparison.Ordinal) == true || DomainToken.IsOne(token);
 
     /// <exception cref="EtcdException">The login failed. The reason is only logged, because it would reveal
     /// the rules.</exception>
@@ -67,7 +74,7 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
 
     /// <summary>Returns null if the login token is not accepted. Clients then know that their call had no
     /// effect, and learn more when they log in again.</summary>
-    public async ValueTask<VerifiedIdentity?> FindAsync(
+    public async ValueTask<IVerifiedLogin?> FindAsync(
         string login, ICallMetadata call, AuthState auth, CancellationToken token)
     {
         if (!call.IsTls)
@@ -75,17 +82,16 @@ internal sealed class IdentityLogins(IdentityFile file, TimeProvider clock, ILog
             return null;
         }
 
-        if (!_verified.TryGetValue(login, out var identity) || !identity.IsCurrent())
-        {
-            identity = await VerifyAsync(login, token);
-        }
-
+        IVerifiedLogin? identity = DomainToken.IsOne(login) ? await kerberos.FindAsync(login, token)
+            : _verified.TryGetValue(login, out var known) && known.IsCurrent() ? known
+            : await VerifyAsync(login, token);
         return identity?.FindObstacle(auth) is null ? identity : null;
     }
 
     public void Dispose()
     {
         file.Dispose();
+        kerberos.Dispose();
         _verifier.Dispose();
     }
 

@@ -11,7 +11,7 @@ internal sealed record IssuerRules(
 
 /// <summary>Parses the file of --identity-file. Anything unknown, empty or repeated is an error, because
 /// ignoring it could widen access.</summary>
-internal sealed class IdentityRules(string path)
+internal sealed partial class IdentityRules(string path)
 {
     /// <summary>The issuers that give a token to anyone, with the claims that no stranger can have. Names do
     /// not count there, because a stranger can register one that its owner has released.</summary>
@@ -32,7 +32,11 @@ internal sealed class IdentityRules(string path)
         var name = Path.GetFileName(path);
         var document = YamlText.Parse(TextFile.Decode(content, name), name, isWhole: true)
             ?? new YamlMap(1, []);
-        return [.. Items(Required(Map(document, "the file", "issuers"), "issuers")).Select(ReadIssuer)];
+        var map = Map(document, "the file", "issuers", "kerberos");
+        Kerberos = map.Find("kerberos") is { } section ? ReadKerberos(section) : null;
+        var issuers = map.Find("issuers");
+        Require(issuers is not null || Kerberos is not null, map, "the file needs issuers or kerberos");
+        return issuers is null ? [] : [.. Items(issuers).Select(ReadIssuer)];
     }
 
     private static IReadOnlyList<YamlValue> Items(YamlValue value) =>

@@ -11,9 +11,8 @@ namespace Kv.Node.Api.Identity;
 /// <summary>A token that matches a user's rule.</summary>
 /// <param name="IsCurrent">False once the token has expired, or the rules or keys have changed.</param>
 internal sealed record VerifiedIdentity(
-    string User, Workload Workload, bool IsOfPullRequest, Func<bool> IsCurrent)
+    string User, Workload Workload, bool IsOfPullRequest, Func<bool> IsCurrent) : IVerifiedLogin
 {
-    /// <summary>Returns why the token cannot act as its user now; null if it can.</summary>
     public string? FindObstacle(AuthState auth) => auth.FindUser(User) switch
     {
         null => "the user does not exist",

@@ -14,9 +14,12 @@ internal static class IdentityCheck
         {
             var rules = new IdentityRules(options.IdentityFile);
             var issuers = rules.Parse(IdentityFile.Read(options.IdentityFile));
+            string[] hosts =
+                [.. options.AdvertiseClientUrls.Where(url => url.IsSecure()).Select(url => url.IdnHost)];
             CheckResult[] results =
             [
                 .. await Task.WhenAll(issuers.Select(CheckAsync)),
+                .. rules.Kerberos is { } kerberos ? await KerberosCheck.RunAsync(kerberos, hosts) : [],
                 .. rules.Warnings.Select(warning => new CheckResult(CheckGrade.Warning, What, warning)),
             ];
             return options.ListenClientUrls.Concat(options.ListenClientHttpUrls).Any(url => url.IsSecure())

@@ -82,7 +82,7 @@ public sealed class IdentityRulesTests
     [InlineData("issuers:", "issuers:\n  - {url: 'https://other.example', audience: kv, users: {a: {aud: kv}}}", "admit every token")]
     [InlineData("issuers:", "<<: base\nissuers:", "unknown key \"<<\"")]
     [InlineData("issuers:", "issuers: []\n---\nissuers:", "(3): only one YAML document")]
-    [InlineData(Valid, "", "issuers is missing")]
+    [InlineData(Valid, "", "the file needs issuers or kerberos")]
     public void A_mistake_is_an_error(string correct, string wrong, string error) => Assert.Contains(
         error, Assert.Throws<OptionsException>(() => new IdentityRules("a.yaml").Parse(Encoding.UTF8.GetBytes(Valid.Replace(correct, wrong)))).Message);
 }

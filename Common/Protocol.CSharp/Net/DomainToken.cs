@@ -1,0 +1,58 @@
+using System;
+using System.Globalization;
+using System.Linq;
+
+namespace Kv.Node.Net;
+
+/// <summary>The token of a login with a domain account. Clients read its names. A member accepts the token
+/// only if the log contains the token's digest, so no field can be changed.</summary>
+internal sealed class DomainToken
+{
+    /// <summary>The scheme in front of a ticket, in a header and in the password of a gRPC login.</summary>
+    public const string Scheme = "Negotiate";
+
+    /// <summary>The route for clients whose HTTP library gets the ticket.</summary>
+    public const string Route = "/kv/kerberos";
+
+    /// <summary>Browsers allow this character in the name of a WebSocket protocol, where the console sends
+    /// its token.</summary>
+    public const char Separator = '+';
+
+    private const string Mark = "kerberos";
+
+    public DomainToken(string user, string principal, string rule, long expiry) =>
+        (User, Principal, Rule, Expiry) = (user, principal, rule, expiry);
+
+    /// <summary>The Kv user.</summary>
+    public string User { get; }
+
+    /// <summary>The domain account, such as anna@CORP.EXAMPLE.</summary>
+    public string Principal { get; }
+
+    /// <summary>The principal or group in the rule that has admitted the account.</summary>
+    public string Rule { get; }
+
+    /// <summary>The end of the login, in seconds since 1970.</summary>
+    public long Expiry { get; }
+
+    public static bool IsOne(string? text) =>
+        text is not null && text.StartsWith(Mark + "+", StringComparison.Ordinal);
+
+    /// <summary>Returns null for any other text. Does not verify the token.</summary>
+    public static DomainToken? Parse(string? text)
+    {
+        var fields = IsOne(text) ? text!.Split(Separator).Select(Uri.UnescapeDataString).ToArray() : [];
+        return fields.Length > 4
+            && long.TryParse(fields[4], NumberStyles.None, CultureInfo.InvariantCulture, out var expiry)
+            ? new(fields[1], fields[2], fields[3], expiry)
+            : null;
+    }
+
+    /// <param name="secret">Random text, which keeps others from guessing the token.</param>
+    public string Format(string secret)
+    {
+        string[] fields =
+            [Mark, User, Principal, Rule, Expiry.ToString(CultureInfo.InvariantCulture), secret];
+        return string.Join($"{Separator}", fields.Select(Uri.EscapeDataString));
+    }
+}
