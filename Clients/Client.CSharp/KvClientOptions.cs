@@ -38,7 +38,8 @@ public sealed class KvClientOptions
     public string? PasswordFile { get; set; }
 
     /// <summary>Where each login gets the token of this pipeline or pod, instead of a password: <c>github</c>, <c>env:NAME</c> or
-    /// <c>file:PATH</c>. It needs TLS, and members with --identity-file.</summary>
+    /// <c>file:PATH</c>. <c>kerberos</c> logs in with the domain account of the process, and makes
+    /// <see cref="User"/> optional. An identity needs TLS, and members with --identity-file.</summary>
     public string? Identity { get; set; }
 
     /// <summary>The audience of the token that is requested from GitHub.</summary>
@@ -101,7 +102,10 @@ public sealed class KvClientOptions
             Endpoints.Count > 0 || profile is not null, "Endpoints is missing; specify Endpoints or Profile");
         Require(Password is null || PasswordFile is null, "Password and PasswordFile cannot be used together");
         Require(Identity is null || (Password ?? PasswordFile) is null, "Identity and a password cannot be used together");
-        Require(string.IsNullOrEmpty(User) == ((Password ?? PasswordFile ?? Identity) is null), "a login needs User, and Password, PasswordFile or Identity");
+        Require(
+            IdentitySource.NamesKerberos(Identity)
+            || string.IsNullOrEmpty(User) == ((Password ?? PasswordFile ?? Identity) is null),
+            "a login needs User, and Password, PasswordFile or Identity");
         Require(KeyFile is null || CertFile is not null, "KeyFile needs CertFile");
         RequireTime(Timeout, nameof(Timeout));
         RequireTime(FailoverTimeout, nameof(FailoverTimeout));

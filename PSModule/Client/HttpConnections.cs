@@ -56,7 +56,9 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
                 Replace();
             }
 
-            client = _isDisposed ? throw new ObjectDisposedException(nameof(HttpConnections)) : _current ??= Create();
+            client = _isDisposed
+                ? throw new ObjectDisposedException(nameof(HttpConnections))
+                : _current ??= Create(sendsTickets: false);
             _requests[client] = _requests.TryGetValue(client, out var count) ? count + 1 : 1;
         }
 
@@ -73,6 +75,10 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
             }
         }
     }
+
+    /// <summary>Returns a separate client that responds to a request for a Kerberos ticket. The caller
+    /// disposes the client.</summary>
+    public HttpPool CreateForTickets() => Create(sendsTickets: true);
 
     /// <summary>Makes later requests open new connections.</summary>
     public void Replace()
@@ -111,7 +117,7 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         }
     }
 
-    private HttpPool Create()
+    private HttpPool Create(bool sendsTickets)
     {
         var handler =
             (options.ClientIdentity is { Issuers.Count: > 0 } chain ? CreateHandlerWithChain(chain) : null)
@@ -123,7 +129,12 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         Set(handler, nameof(HttpClientHandler.Proxy), proxy);
         // Each watch and each wait for a lock has a connection, so any limit would block the other requests.
         Set(handler, nameof(HttpClientHandler.MaxConnectionsPerServer), int.MaxValue);
-        var proof = options is { ClientIdentity: { } own, Credential: null, Token: null }
+        if (sendsTickets)
+        {
+            Set(handler, nameof(HttpClientHandler.Credentials), CredentialCache.DefaultCredentials);
+        }
+
+        var proof = options is { ClientIdentity: { } own, LogsIn: false, Token: null }
             ? CertificateProof.Of(own.Certificate)
             : null;
         var outer = FrameworkHandler.IsNeeded ? new FrameworkHandler(handler, proxy) : handler;

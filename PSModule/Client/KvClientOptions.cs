@@ -62,8 +62,15 @@ internal sealed class KvClientOptions
     /// <summary>The user and password to log in with, or null.</summary>
     public PSCredential? Credential { get; init; }
 
-    /// <summary>Supplies the password of <see cref="Credential"/> for each login, or null.</summary>
+    /// <summary>Supplies the password of <see cref="Credential"/> for each login, or null. A domain account
+    /// needs no credential.</summary>
     public IdentitySource? Identity { get; init; }
+
+    /// <summary>True if the connection gets its own tokens.</summary>
+    public bool LogsIn => Credential is not null || Identity is not null;
+
+    /// <summary>The user of the login; null if there is none, or if it is not known yet.</summary>
+    public string? UserName => Credential?.UserName ?? Identity?.Account?.User;
 
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     public bool AllowsUnencryptedLogin { get; init; }

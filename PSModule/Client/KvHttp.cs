@@ -283,6 +283,27 @@ internal sealed class KvHttp : IDisposable
             using var response = await HttpConnections.RaceAsync(end => SendAsync(client, endpoint, path, body, login, end), resendAfter, token).ConfigureAwait(false);
             return await ReadAsync(response, token).ConfigureAwait(false);
         }).ConfigureAwait(false);
+        return Parse<T>(text, endpoint, path);
+    }
+
+    /// <summary>Posts an empty request, with a Kerberos ticket if the member asks for one.</summary>
+    /// <exception cref="KvException">The server returned an error, or the response is not JSON.</exception>
+    public async Task<T> NegotiateAsync<T>(KvEndpoint endpoint, string path, CancellationToken token)
+        where T : class
+    {
+        using var text = await InClusterAsync(endpoint, async _ =>
+        {
+            using var client = Connections.CreateForTickets();
+            using var response = await SendAsync(client, endpoint, path, [], null, token)
+                .ConfigureAwait(false);
+            return await ReadAsync(response, token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        return Parse<T>(text, endpoint, path);
+    }
+
+    private static T Parse<T>(StreamReader text, KvEndpoint endpoint, string path)
+        where T : class
+    {
         try
         {
             return GatewayJson.Read<T>(text);

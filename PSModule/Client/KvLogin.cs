@@ -30,10 +30,11 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
     {
         if (options.Identity is not null && endpoint.Uri.Scheme != "https")
         {
+            var login = options.Identity.IsKerberos ? "A login with a domain account" : "An identity token";
             throw new KvConnectionException(
                 KvErrorId.LoginNotProtected,
                 ErrorCategory.SecurityError,
-                $"An identity token needs TLS, but {endpoint.Text} does not use it.")
+                $"{login} needs TLS, but {endpoint.Text} does not use it.")
             {
                 EndsCommand = true,
             };
@@ -55,7 +56,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
     }
 
     /// <summary>True if logging in again may resolve a refusal with this message.</summary>
-    public bool MayHaveExpired(string? text) => options.Credential is not null && text is not null
+    public bool MayHaveExpired(string? text) => options.LogsIn && text is not null
         && (ClientRules.NeedsLogin(text) || text.Contains(ServerError.CertificateIsNoLogin));
 
     /// <summary>True if a login was refused because authentication is disabled.</summary>
@@ -83,7 +84,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
     public async Task<T> UseAsync<T>(
         KvEndpoint endpoint, Func<string?, Task<T>> send, Action<string> note, CancellationToken stop)
     {
-        if (options.Credential is not { } credential)
+        if (!options.LogsIn)
         {
             Check(endpoint);
             return await send(options.Token is null ? null : Plain(options.Token)).ConfigureAwait(false);
@@ -91,7 +92,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
 
         for (var logins = 0; ; logins++)
         {
-            var token = await TokenAsync(endpoint, credential, stop).ConfigureAwait(false);
+            var token = await TokenAsync(endpoint, stop).ConfigureAwait(false);
             try
             {
                 return await send(token).ConfigureAwait(false);
@@ -109,7 +110,7 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
         }
     }
 
-    private async Task<string?> TokenAsync(KvEndpoint endpoint, PSCredential user, CancellationToken stop)
+    private async Task<string?> TokenAsync(KvEndpoint endpoint, CancellationToken stop)
     {
         if (_isAuthOff)
         {
@@ -131,15 +132,9 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                 .ConfigureAwait(false);
             if (_token is null && !_isAuthOff)
             {
-                var body = GatewayJson.Write(new UserRequest
-                {
-                    Name = user.UserName,
-                    Password = options.Identity is { } identity
-                        ? await GetTokenAsync(identity, stop).ConfigureAwait(false)
-                        : Plain(user.Password),
-                });
-                _token = (await http.RequestAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop)
-                    .ConfigureAwait(false)).Token;
+                _token = options.Identity is { IsKerberos: true }
+                    ? await KerberosLogin.RunAsync(http, options, endpoint, stop).ConfigureAwait(false)
+                    : await LogInAsync(endpoint, options.Credential!, stop).ConfigureAwait(false);
             }
 
             return _token;
@@ -151,7 +146,8 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
             _isAuthOff = true;
             return null;
         }
-        catch (KvAuthorizationException refusal) when (options.Identity is not null && refusal.Endpoint is not null)
+        catch (KvAuthorizationException refusal)
+            when (options.Identity is { IsKerberos: false } && refusal.Endpoint is not null)
         {
             throw new KvAuthorizationException(
                 refusal.ErrorId, refusal.Category, $"{refusal.Message} ({IdentitySource.Refused})", refusal)
@@ -179,6 +175,19 @@ internal sealed class KvLogin(KvClientOptions options, KvHttp http) : IDisposabl
                 _gate.Release();
             }
         }
+    }
+
+    private async Task<string?> LogInAsync(KvEndpoint endpoint, PSCredential user, CancellationToken stop)
+    {
+        var body = GatewayJson.Write(new UserRequest
+        {
+            Name = user.UserName,
+            Password = options.Identity is { } identity
+                ? await GetTokenAsync(identity, stop).ConfigureAwait(false)
+                : Plain(user.Password),
+        });
+        return (await http.RequestAsync<AuthenticateResponse>(endpoint, Path, body, null, null, stop)
+            .ConfigureAwait(false)).Token;
     }
 
     private static async Task<string> GetTokenAsync(IdentitySource identity, CancellationToken stop)

@@ -31,7 +31,7 @@ internal static class RequestSubject
 
     /// <summary>The user that the server sees: without a password, the name in the client certificate.</summary>
     private static string? UserOf(KvClientOptions options) =>
-        options.Credential?.UserName ?? (options.Token is null
+        options.UserName ?? (options.Token is null
             ? options.ClientIdentity?.Certificate.GetNameInfo(X509NameType.SimpleName, false)
             : null);
 

@@ -51,7 +51,10 @@ public sealed class KvConnection : IDisposable
     public string? ServerVersion { get; }
 
     /// <summary>The user that the connection logs in as, or null.</summary>
-    public string? UserName => _client.Options.Credential?.UserName;
+    public string? UserName => _client.Options.UserName;
+
+    /// <summary>The domain account of the login, such as anna@CORP.EXAMPLE, or null.</summary>
+    public string? Principal => _client.Options.Identity?.Account?.Principal;
 
     /// <summary>The time when the connection was opened.</summary>
     public DateTime ConnectedAt { get; }

@@ -92,11 +92,14 @@ internal sealed class Standby(Connection connection) : IDisposable
 
         var endpoints = connection.Endpoints.OrderBy(endpoint => endpoint != connection.Latest).ToList();
         var (round, index) = Math.DivRem(_attempts++, endpoints.Count);
+        // A domain account's login may have ended, or its domain controller may be down.
+        var reusesLogin = (round + index) % 2 == 0;
         var attempt = new CancellationTokenSource();
         NoteProgress();
         try
         {
-            _threads.Add(Background.RunOnThread(() => Run(endpoints[index], round, attempt.Token)));
+            _threads.Add(
+                Background.RunOnThread(() => Run(endpoints[index], round, reusesLogin, attempt.Token)));
             _attempt = attempt;
         }
         catch (TaskSchedulerException)
@@ -118,7 +121,22 @@ internal sealed class Standby(Connection connection) : IDisposable
         }
     }
 
-    private void Run(Endpoint endpoint, int round, CancellationToken stop)
+    private string LogIn(BlockingChannel channel, Endpoint endpoint)
+    {
+        var settings = connection.Settings;
+        // A login also fails while authentication is disabled.
+        if (settings.LogsIn
+            && channel.Call(
+                Rpc.Authenticate, HeadersOf(""), Login.Request(settings, endpoint)) is [var login])
+        {
+            Login.Remember(settings, login.Token);
+            return login.Token;
+        }
+
+        return settings.Token;
+    }
+
+    private void Run(Endpoint endpoint, int round, bool reusesLogin, CancellationToken stop)
     {
         var settings = connection.Settings;
         using var plain = Connect(endpoint, round, stop);
@@ -126,11 +144,7 @@ internal sealed class Standby(Connection connection) : IDisposable
         tls?.AuthenticateAsClient(new Dialer(settings, endpoint).Tls());
         NoteProgress();
         var channel = new BlockingChannel(tls ?? (Stream)plain, endpoint.Url);
-        // A login also fails while authentication is disabled.
-        var token = settings is { User.Length: > 0, Token.Length: 0 }
-            && channel.Call(Rpc.Authenticate, HeadersOf(""), Login.Request(settings)) is [var login]
-            ? login.Token
-            : settings.Token;
+        var token = (reusesLogin ? settings.Identity?.SharedLogin : null) ?? LogIn(channel, endpoint);
         do
         {
             NoteProgress();

@@ -37,6 +37,11 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     /// <returns>The key, read at a revision at which it is the holder; null if the claim was lost.</returns>
     public async Task<RangeResponse?> AcquireAsync(ByteString value, CancellationToken stop, CancellationToken patience = default)
     {
+        if (connection.Settings.Identity?.Account is { } account)
+        {
+            value = ByteString.CopyFrom(LockNote.WithPrincipal(value.ToByteArray(), account.Principal));
+        }
+
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Ended);
         using var wait = CancellationTokenSource.CreateLinkedTokenSource(end.Token, patience);
         try

@@ -64,7 +64,8 @@ internal sealed record ClientSettings
     /// <summary>Maximum size of a response; null for none.</summary>
     public int? ResponseBytesMax { get; init; }
 
-    /// <summary>The user to log in as; empty for none.</summary>
+    /// <summary>The user to log in as; empty for none, or to let the rules for domain accounts
+    /// choose.</summary>
     public string User { get; init; } = "";
 
     public string Password { get; init; } = "";
@@ -74,6 +75,9 @@ internal sealed record ClientSettings
 
     /// <summary>Supplies the password for each login instead.</summary>
     public IdentitySource? Identity { get; init; }
+
+    /// <summary>True if the client gets its own tokens.</summary>
+    public bool LogsIn => (User.Length > 0 || Identity is not null) && Token.Length == 0;
 
     /// <summary>A token to send instead of logging in; empty for none.</summary>
     public string Token { get; init; } = "";

@@ -40,7 +40,8 @@ internal sealed class Connection : IDisposable
 
         if (settings.Identity is not null && Endpoints.FirstOrDefault(endpoint => !endpoint.IsTls) is { } plain)
         {
-            throw new FormatException($"an identity token needs TLS, but {plain.Text} does not use it");
+            var login = settings.Identity.IsKerberos ? "a login with a domain account" : "an identity token";
+            throw new FormatException($"{login} needs TLS, but {plain.Text} does not use it");
         }
 
         // Report mistakes in the files before connecting.

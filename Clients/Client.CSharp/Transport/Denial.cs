@@ -21,9 +21,7 @@ internal static class Denial
         }
 
         var things = Things(request).Distinct().ToList();
-        var user = UserOf(settings) is { Length: > 0 } name ? $"user '{name}'"
-            : settings.Identity is not null ? "the user of this process's domain account"
-            : null;
+        var user = UserOf(settings) is { Length: > 0 } name ? $"user '{name}'" : null;
         var subject = string.Join(", ", things.Take(ShownMax).Prepend(user).OfType<string>())
             + (things.Count > ShownMax ? $" and {things.Count - ShownMax} more" : null);
         return subject.Length == 0 ? message : $"{message} ({KeyText.Printable(subject)})";
@@ -34,7 +32,7 @@ internal static class Denial
     {
         if (settings.User.Length > 0 || settings.Identity is not null || settings.CertificateFile.Length == 0)
         {
-            return settings.User;
+            return settings.Identity?.Account?.User ?? settings.User;
         }
 
         try

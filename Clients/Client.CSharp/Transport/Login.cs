@@ -30,12 +30,17 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
     private readonly Lock _gate = new();
     private volatile Task<Headers>? _headers;
 
-    public bool CanRenew => settings is { User.Length: > 0, Token.Length: 0 };
+    public bool CanRenew => settings.LogsIn;
 
     /// <summary>Creates the request without the thread pool.</summary>
     /// <exception cref="KvException">The password file cannot be read.</exception>
-    public static AuthenticateRequest Request(ClientSettings settings)
+    public static AuthenticateRequest Request(ClientSettings settings, Endpoint endpoint)
     {
+        if (settings.Identity is { IsKerberos: true } account)
+        {
+            return new() { Name = settings.User, Password = KerberosTicket.Get(account, endpoint.Host) };
+        }
+
         try
         {
             var password = settings.PasswordFile.Length == 0 ? settings.Password : WithoutBlankLines(File.ReadAllText(settings.PasswordFile));
@@ -64,6 +69,15 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
         }
     }
 
+    /// <summary>Keeps the token of a domain account for the other members.</summary>
+    public static void Remember(ClientSettings settings, string token)
+    {
+        if (settings.Identity is { IsKerberos: true } identity)
+        {
+            (identity.Account, identity.SharedLogin) = (DomainToken.Parse(token), token);
+        }
+    }
+
     /// <summary>Returns the headers, after logging in if necessary. Concurrent callers share one login.</summary>
     public Task<Headers> GetAsync()
     {
@@ -83,12 +97,22 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
     /// <param name="refused">The headers to discard, unless another call has already replaced them; null for any.</param>
     public void Forget(Headers? refused = null)
     {
+        ForgetShared(refused);
         lock (_gate)
         {
             if (_headers is { IsCompletedSuccessfully: true } known && (refused is null || known.Result == refused))
             {
                 _headers = null;
             }
+        }
+    }
+
+    private void ForgetShared(Headers? refused)
+    {
+        if (settings.Identity is { SharedLogin: { } shared } identity
+            && shared == refused?.Plain.GetValue("token"))
+        {
+            identity.SharedLogin = null;
         }
     }
 
@@ -99,24 +123,42 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
         if (CanRenew)
         {
             await (check?.BeforeLoginAsync(headers) ?? Task.CompletedTask).ConfigureAwait(false);
-            headers = await AuthenticateAsync(headers).ConfigureAwait(false);
+            headers = settings.Identity?.SharedLogin is { } shared
+                ? Headers.Of(shared, headers.ClusterId)
+                : await AuthenticateAsync(headers).ConfigureAwait(false);
         }
 
-        await (check?.AfterLoginAsync(headers) ?? Task.CompletedTask).ConfigureAwait(false);
-        return headers;
+        try
+        {
+            await (check?.AfterLoginAsync(headers) ?? Task.CompletedTask).ConfigureAwait(false);
+            return headers;
+        }
+        catch (RpcException problem) when (ClientRules.NeedsLogin(problem.Status.Detail))
+        {
+            ForgetShared(headers);
+            throw;
+        }
     }
 
     private async Task<Headers> AuthenticateAsync(Headers anonymous)
     {
-        var token = settings.Identity is { } identity
-            ? await GetTokenAsync(identity, settings.SetupTimeout).ConfigureAwait(false)
-            : null;
-        var request = token is null ? Request(settings) : new() { Name = settings.User, Password = token };
+        var token = settings.Identity switch
+        {
+            null => null,
+            // Half of the time remains for the login, or for reporting a silent domain controller.
+            { IsKerberos: true } account => await KerberosTicket
+                .GetAsync(account, member.Endpoint.Host, settings.SetupTimeout / 2).ConfigureAwait(false),
+            var identity => await GetTokenAsync(identity, settings.SetupTimeout).ConfigureAwait(false),
+        };
+        var request = token is null
+            ? Request(settings, member.Endpoint)
+            : new() { Name = settings.User, Password = token };
         var headers = settings.IsCommand ? anonymous.Plain : anonymous.WithLeader;
         var options = new CallOptions(headers, DateTime.UtcNow + settings.SetupTimeout, member.Left);
         try
         {
             var response = await member.CallAsync(Rpc.Authenticate, request, options).ConfigureAwait(false);
+            Remember(settings, response.Token);
             return Headers.Of(response.Token, anonymous.ClusterId);
         }
         catch (RpcException problem) when (problem.Status.Detail.Contains("authentication is not enabled", StringComparison.Ordinal))
@@ -124,9 +166,12 @@ internal sealed class Login(ClientSettings settings, MemberChannel member)
             // Clients get their users before authentication is enabled.
             return anonymous;
         }
-        catch (RpcException problem) when (settings.Identity is not null && problem.Status.Detail.Contains("authentication failed", StringComparison.Ordinal))
+        catch (RpcException problem) when (settings.Identity is not null
+            && problem.Status.Detail.Contains("invalid user ID or password", StringComparison.Ordinal))
         {
-            throw new KvException($"{problem.Status.Detail} ({IdentitySource.Refused})", problem.StatusCode, problem);
+            // A member that knows Kerberos gives its own reason.
+            var hint = settings.Identity.IsKerberos ? KerberosAdvice.OldServer : IdentitySource.Refused;
+            throw new KvException($"{problem.Status.Detail} ({hint})", problem.StatusCode, problem);
         }
     }
 }

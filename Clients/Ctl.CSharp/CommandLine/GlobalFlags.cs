@@ -22,7 +22,10 @@ internal sealed class GlobalFlags
     private readonly Flag<bool> _unchecked = Flag.Switch("insecure-skip-tls-verify", "Accept any server certificate. Anyone on the network could then read and change the data.");
     private readonly Flag<string> _user = Flag.Text("user", "User as name or name:password. Without a password, it is read from the terminal.");
     private readonly Flag<string> _password = Flag.Text("password", "Password of the user, if --user has only the name.");
-    private readonly Flag<string> _identity = Flag.Text("identity", "Token of this pipeline or pod, instead of a password: github, env:NAME or file:PATH.");
+    private readonly Flag<string> _identity = Flag.Text(
+        "identity",
+        "Login instead of a password: kerberos for the domain account, or github, env:NAME or file:PATH for "
+        + "the token of this pipeline or pod.");
     private readonly Flag<string> _audience = Flag.Text("audience", "Audience of the token for --identity github.");
     private readonly Flag<string> _token = Flag.Text("auth-jwt-token", "Token to use instead of a user and password.");
     private readonly Flag<TimeSpan> _dialTimeout = Flag.Duration("dial-timeout", "Time limit for connecting; 0 for that of the command.", TimeSpan.FromSeconds(2));
@@ -101,7 +104,8 @@ internal sealed class GlobalFlags
         var (user, password) = identity is not null ? (Value(parsed, _user).Split(':')[0], "")
             : IsCertificateLogin(parsed) ? ("", "")
             : Login(Value(parsed, _user), Value(parsed, _password), "Password: ", isInputTaken);
-        Invocation.Require(identity is null || user.Length > 0, "--identity needs --user");
+        Invocation.Require(
+            identity is null or { IsKerberos: true } || user.Length > 0, "--identity needs --user");
         return new ClientSettings
         {
             Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],

@@ -14,6 +14,8 @@ internal sealed class IdentityCommand() : CtlCommand("identity", "Prints the cla
     public override async Task RunAsync(Invocation run)
     {
         var source = run.Global.Identity(run.Parsed) ?? throw new CtlException(ExitCode.BadArguments, "specify --identity github, env:NAME or file:PATH");
+        Invocation.Require(
+            !source.IsKerberos, "a domain account has no token to print; klist shows its tickets");
         var token = await Login.GetTokenAsync(source, run.Global.CommandTimeout(run.Parsed));
         var text = new ArrayBufferWriter<byte>();
         try

@@ -18,7 +18,7 @@ internal static class Connector
         }));
         try
         {
-            if (settings is { User.Length: > 0, Token.Length: 0 })
+            if (settings.LogsIn)
             {
                 await connection.ConnectAsync();
             }

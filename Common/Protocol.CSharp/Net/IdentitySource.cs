@@ -7,11 +7,14 @@ using System.Threading.Tasks;
 
 namespace Kv.Node.Net;
 
-/// <summary>Gets the identity token of a pipeline or pod for all clients. No message contains a token.</summary>
+/// <summary>Gets the identity token of a pipeline or pod for all clients, or stands for the domain account of
+/// the process. No message contains a token.</summary>
 internal sealed class IdentitySource
 {
     /// <summary>The addition to the error of a login.</summary>
     public const string Refused = "the identity token was refused; members with --identity-file log the reason";
+
+    public const string Kerberos = "kerberos";
 
     private const string FilePrefix = "file:";
     private const string VariablePrefix = "env:";
@@ -27,10 +30,12 @@ internal sealed class IdentitySource
     {
         _source = source;
         // All tokens start with these letters, so one that was passed by mistake is never shown as a name.
-        if (!Regex.IsMatch(source, @"^((?i:github)\z|(?i:env|file):(?!eyJ).)")
+        if (!Regex.IsMatch(source, @"^((?i:github|kerberos)\z|(?i:env|file):(?!eyJ).)")
             || (IsGitHub && string.IsNullOrEmpty(audience)))
         {
-            throw new FormatException(IsGitHub ? "the identity github needs an audience" : "the identity must be github, env:NAME or file:PATH");
+            throw new FormatException(IsGitHub
+                ? "the identity github needs an audience"
+                : "the identity must be kerberos, github, env:NAME or file:PATH");
         }
 
         _gitHub = IsGitHub ? new GitHubTokens(audience!) : null;
@@ -39,8 +44,27 @@ internal sealed class IdentitySource
 
     public bool IsGitHub => _source.Equals(GitHub, StringComparison.OrdinalIgnoreCase);
 
-    /// <inheritdoc cref="GitHubTokens.Problem"/>
-    public string? Problem => _gitHub?.Problem;
+    /// <summary>True for a domain account. Each client gets the tickets in its own way, so this class has no
+    /// token to return.</summary>
+    public bool IsKerberos => NamesKerberos(_source);
+
+    /// <summary>The user and the principal of the latest login with a domain account, or null.</summary>
+    public DomainToken? Account { get; set; }
+
+    /// <summary>The token of that login, until a member refuses it. All members accept the token, so a
+    /// failover needs no domain controller.</summary>
+    public string? SharedLogin { get; set; }
+
+    /// <summary>Why the latest request for a Kerberos ticket has failed; null if it has succeeded.</summary>
+    public string? TicketProblem { get; set; }
+
+    /// <summary>Why there is no token or ticket now, or null. Clients report this instead of a
+    /// timeout.</summary>
+    public string? Problem => _gitHub?.Problem ?? TicketProblem;
+
+    /// <summary>True if the source needs no user, because the cluster's rules can choose one.</summary>
+    public static bool NamesKerberos(string? source) =>
+        Kerberos.Equals(source, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>True if a certificate is the login, although ETCDCTL_IDENTITY is set. Together with a user,
     /// it may only be there to open the port.</summary>

@@ -57,6 +57,19 @@ internal sealed class LockNote
             Environment.GetEnvironmentVariable(VariablePrefix + name) is { Length: > 0 } text ? text : null;
     }
 
+    /// <summary>Names a domain account instead of the system's user. A client learns its principal at its
+    /// first login, which may come after it has made the note. Any other value stays unchanged.</summary>
+    public static byte[] WithPrincipal(byte[] value, string? principal)
+    {
+        if (principal is null || Parse(value) is not { } note || note.User != Environment.UserName)
+        {
+            return value;
+        }
+
+        note.User = principal;
+        return note.ToBytes();
+    }
+
     /// <summary>Returns null for any other value. Ignores unknown fields.</summary>
     public static LockNote? Parse(byte[] value)
     {

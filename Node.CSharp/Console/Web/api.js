@@ -6,6 +6,7 @@ const root = new URL('..', import.meta.url);
 
 const tokenKey = 'kv-token';
 const userKey = 'kv-user';
+const principalKey = 'kv-principal';
 
 /** gRPC codes: the user must sign in (again), or lacks permission. */
 export const unauthenticated = 16;
@@ -49,7 +50,22 @@ export async function signIn(name, password) {
   sessionStorage.setItem(userKey, name);
 }
 
+/** Signs in with Kerberos. The browser sends a ticket when the node asks for one, if its policy allows that. */
+export async function signInWithDomain(name) {
+  signOut();
+  const login = await send(name ? `kv/kerberos?user=${encodeURIComponent(name)}` : 'kv/kerberos', { method: 'POST' }, patienceMs, false);
+  sessionStorage.setItem(tokenKey, login.token);
+  sessionStorage.setItem(userKey, login.user);
+  sessionStorage.setItem(principalKey, login.principal);
+}
+
+/** The domain account of the signed-in user, or null. */
+export function principal() {
+  return sessionStorage.getItem(principalKey);
+}
+
 export function signOut() {
+  sessionStorage.removeItem(principalKey);
   sessionStorage.removeItem(tokenKey);
   sessionStorage.removeItem(userKey);
 }
@@ -103,7 +119,7 @@ export function stream(path, requests, onMessage, signal) {
   });
 }
 
-async function send(path, request, patience = patienceMs) {
+async function send(path, request, patience = patienceMs, mayEndSession = true) {
   const token = sessionStorage.getItem(tokenKey);
   const headers = { ...request.headers, ...(token === null ? {} : { Authorization: token }) };
   const limit = AbortSignal.timeout(patience);
@@ -129,7 +145,7 @@ async function send(path, request, patience = patienceMs) {
   }
 
   if (!response.ok) {
-    throw refusal(answer, token);
+    throw mayEndSession ? refusal(answer, token) : new ApiError(answer.code, answer.message);
   }
 
   return answer;
@@ -141,9 +157,9 @@ function refusal({ code, grpc_code: grpcCode, message, error }, token) {
   // responses to requests from before the user signed in again.
   if ((refused.code === unauthenticated || refused.message === 'etcdserver: user name is empty')
     && token === sessionStorage.getItem(tokenKey)) {
-    const name = user();
+    const detail = { name: user(), hadDomainLogin: principal() !== null };
     signOut();
-    dispatchEvent(new CustomEvent('signedout', { detail: name }));
+    dispatchEvent(new CustomEvent('signedout', { detail }));
   }
 
   return refused;

@@ -1,6 +1,9 @@
 // The frame around all pages: selects the page for the URL, shows the state of the cluster, and handles sign-in.
 
-import { ApiError, loadSettings, mayWrite, permissionDenied, settings, signIn, signOut, unavailable, user } from './api.js';
+import {
+  ApiError, loadSettings, mayWrite, permissionDenied, principal, settings, signIn, signInWithDomain, signOut, unauthenticated,
+  unavailable, user,
+} from './api.js';
 import { cluster, isSlow, otherConsoles, ownName, watchCluster } from './cluster.js';
 import { fill, hasUnsaved, make, mayDiscard, openDialog } from './dom.js';
 import { health, outage } from './health.js';
@@ -115,9 +118,11 @@ function showFrame() {
   brand.className = `cluster ${settings.color ?? ''}`;
   redraw(state, [text, grade, view && ownName(view)], () => [
     make('b', { title: view && ownName(view) }, view ? ownName(view) : location.host), make('i', { class: `light ${grade}` }), make('span', { class: 'muted' }, text)]);
-  redraw(account, [user(), mayWrite()], () => [
+  redraw(account, [user(), principal(), mayWrite()], () => [
     !mayWrite() && (!settings.hasUsers || user() !== null) && make('span', { class: 'badge' }, 'Read-only'),
-    user() !== null && [make('span', { class: 'muted' }, user()), make('button', { onclick: leave }, 'Sign out')],
+    user() !== null && [
+      make('span', { class: 'muted', title: principal() }, user()), make('button', { onclick: leave }, 'Sign out'),
+    ],
   ]);
   showSilence();
 }
@@ -191,10 +196,26 @@ function signInForm(name, onend) {
   const password = make('input', { id: 'user-password', type: 'password', autocomplete: 'current-password' });
   const fault = make('p', { class: 'fault', role: 'alert' });
   const button = make('button', { class: 'primary' }, 'Sign in');
+  const domainButton = make('button', { type: 'button', class: 'domain', onclick: useDomain }, 'Sign in with your domain account');
   return make('form', { onsubmit: submit, oninput: event => event.stopPropagation() },
+    settings.hasKerberos && domainButton,
     make('label', { for: 'user-name' }, 'User'), nameField,
     make('label', { for: 'user-password' }, 'Password'), password,
     fault, button);
+
+  async function useDomain() {
+    domainButton.disabled = true;
+    try {
+      fill(fault);
+      // The field may still show the user of an earlier session, whose rules need not admit this account.
+      await signInWithDomain(nameField.value === name ? '' : nameField.value.trim());
+      onend();
+    } catch (error) {
+      const advice = error.code === unauthenticated ? '. Also check that your browser may send Kerberos tickets to this site.' : '';
+      fill(fault, error.message + advice);
+      domainButton.disabled = false;
+    }
+  }
 
   async function submit(event) {
     event.preventDefault();
@@ -234,7 +255,7 @@ function showSignIn() {
 
 /** Lets the user sign in again without closing an open form. The page below it is renewed afterwards. */
 function signInOverForm() {
-  const form = [...document.querySelectorAll('dialog[open]')].at(-1);
+  const form = topDialog();
   const dialog = openDialog('Sign in again', [
     make('p', null, 'Your session has ended. The text that you have typed is kept.'),
     signInForm(lastUser, () => {
@@ -245,6 +266,24 @@ function signInOverForm() {
   dialog.classList.add('sign-in');
   dialog.querySelector('#user-password').focus();
   form.addEventListener('close', () => route());
+}
+
+function topDialog() {
+  return [...document.querySelectorAll('dialog[open]')].at(-1);
+}
+
+/** A login that ends sooner than this after its renewal is not renewed again, so that a refusal cannot cause a loop. */
+const renewalPauseMs = 3_000;
+let renewedAt = -Infinity;
+
+/** A login with a domain account lasts an hour at most. Returns true if the browser has got a new one. */
+async function renewDomainLogin(name) {
+  if (performance.now() - renewedAt < renewalPauseMs) {
+    return false;
+  }
+
+  renewedAt = performance.now();
+  return signInWithDomain(name).then(() => true, () => false);
 }
 
 /** The user of the last session, to fill in the form. */
@@ -279,10 +318,13 @@ document.querySelector('.skip').addEventListener('click', event => {
   content.focus();
 });
 addEventListener('signedout', async ({ detail }) => {
-  lastUser = detail ?? lastUser;
+  lastUser = detail.name ?? lastUser;
+  const isRenewed = detail.hadDomainLogin && await renewDomainLogin(detail.name);
   await loadSettings().catch(() => {});
   if (!hasUnsaved()) {
     route();
+  } else if (isRenewed) {
+    topDialog()?.addEventListener('close', () => route());
   } else if (settings.hasUsers && !document.querySelector('dialog.sign-in')) {
     signInOverForm();
   }

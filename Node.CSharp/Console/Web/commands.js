@@ -1,15 +1,16 @@
 // Creates commands for kvctl in a Unix shell and for PowerShell with the module Kv. Quoting preserves all bytes of
 // keys and values.
 
-import { settings, user } from './api.js';
+import { principal, settings, user } from './api.js';
 import { characters, fromText, isOdd, utf8 } from './bytes.js';
 
 /** Larger values are read from a file. */
 const lineBytesMax = 4_000;
 
-/** Starts a kvctl command for this node and the signed-in user, whose password kvctl asks for. */
+/** Starts a kvctl command for this node and the signed-in user. Without a domain account, kvctl asks for the password. */
 export function kvctl(command, endpoint = location.origin) {
-  return `kvctl --endpoints=${shellWord(fromText(endpoint))}${authority(endpoint, ' --cacert=')}${user() === null ? '' : ` --user=${shellWord(fromText(user()))}`} ${command}`;
+  const login = user() === null ? '' : `${principal() === null ? '' : ' --identity=kerberos'} --user=${shellWord(fromText(user()))}`;
+  return `kvctl --endpoints=${shellWord(fromText(endpoint))}${authority(endpoint, ' --cacert=')}${login} ${command}`;
 }
 
 /** Adds names or keys to a kvctl command. Returns null for a zero byte, at which the shell would cut the argument. */
@@ -19,7 +20,9 @@ export function withArguments(command, words, end = '') {
 
 /** Connects to this node in PowerShell before a command. */
 export function connected(command) {
-  return `Connect-KvCluster ${powershellText(fromText(location.origin))}${authority(location.origin, ' -CACertificateFile ')}${user() === null ? '' : ` -Credential ${powershellText(fromText(user()))}`}; ${command}`;
+  const login = user() === null ? ''
+    : ` ${principal() === null ? '-Credential' : '-UseDefaultCredentials -User'} ${powershellText(fromText(user()))}`;
+  return `Connect-KvCluster ${powershellText(fromText(location.origin))}${authority(location.origin, ' -CACertificateFile ')}${login}; ${command}`;
 }
 
 function authority(endpoint, flag) {

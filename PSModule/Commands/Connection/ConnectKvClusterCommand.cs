@@ -156,12 +156,19 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     [ValidateNotNull]
     public SecureString? Token { get; set; }
 
-    /// <summary>The user to log in as with -Identity. By default, ETCDCTL_USER.</summary>
+    /// <summary>Logs in with the domain account that runs PowerShell, through Kerberos. The cluster's rules
+    /// map the account to a user.</summary>
+    [Parameter]
+    public SwitchParameter UseDefaultCredentials { get; set; }
+
+    /// <summary>The user to log in as with -Identity, for which the default is ETCDCTL_USER. With
+    /// -UseDefaultCredentials, the default is the user of the first rule that matches.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string? User { get; set; }
 
-    /// <summary>Where each login gets the token of this pipeline or pod, instead of a password: github, env:NAME or file:PATH. By default,
+    /// <summary>Where each login gets the token of this pipeline or pod, instead of a password: github,
+    /// env:NAME or file:PATH. The value kerberos logs in like -UseDefaultCredentials. By default,
     /// ETCDCTL_IDENTITY.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
@@ -311,6 +318,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             User = User,
             Identity = Identity,
             Audience = Audience,
+            UseDefaultCredentials = UseDefaultCredentials,
             HasCertificate = (Certificate, CertificateFile, CertificateThumbprint) is not (null, null, null),
         };
         var login = LoginChoice.Select(given, Environment.GetEnvironmentVariable);

@@ -22,6 +22,8 @@ internal sealed record LoginArguments
 
     public string? Audience { get; init; }
 
+    public bool UseDefaultCredentials { get; init; }
+
     public bool HasCertificate { get; init; }
 }
 
@@ -46,6 +48,16 @@ internal sealed record LoginChoice(
             throw Conflict("-Credential and -Token cannot be used together.");
         }
 
+        if (given.UseDefaultCredentials)
+        {
+            // A user in the variables belongs to another login.
+            return (given.Credential, given.Token, given.Identity, given.Audience) is (null, null, null, null)
+                ? new(WithoutPassword(given.User), null, IdentitySource.Kerberos)
+                : throw Conflict(
+                    "-UseDefaultCredentials cannot be used with -Credential, -Token, -Identity or "
+                    + "-Audience.");
+        }
+
         if (given.Identity is not null && (given.Credential, given.Token) is not (null, null))
         {
             throw Conflict("-Identity cannot be used with -Credential or -Token.");
@@ -65,14 +77,16 @@ internal sealed record LoginChoice(
         {
             var name = given.User ?? user?.Split(':')[0];
             var audience = given.Audience ?? Variable("ETCDCTL_AUDIENCE");
-            return string.IsNullOrEmpty(name)
+            return string.IsNullOrEmpty(name) && !IdentitySource.NamesKerberos(identity)
                 ? throw Conflict("-Identity needs -User.")
-                : new(new(name, new SecureString()), null, identity, audience);
+                : new(WithoutPassword(name), null, identity, audience);
         }
 
         if ((given.User ?? given.Audience) is not null)
         {
-            throw Conflict("-User and -Audience need -Identity. For a password, use -Credential.");
+            throw Conflict(
+                "-User and -Audience need -Identity. For a password, use -Credential. For a domain account, "
+                + "add -UseDefaultCredentials.");
         }
 
         return given.Token is not null ? new(null, given.Token)
@@ -85,6 +99,9 @@ internal sealed record LoginChoice(
 
     public static KvConnectionException Conflict(string message) =>
         new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
+
+    private static PSCredential? WithoutPassword(string? user) =>
+        string.IsNullOrEmpty(user) ? null : new(user, new SecureString());
 
     /// <summary>Reads ETCDCTL_USER as name:password, or as a name with ETCDCTL_PASSWORD.</summary>
     private static PSCredential? PasswordOf(Func<string, string?> environment)

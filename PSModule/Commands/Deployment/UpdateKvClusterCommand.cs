@@ -28,8 +28,9 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
     [Parameter]
     public SwitchParameter Restart { get; set; }
 
-    /// <summary>The file on this computer with the rules by which pipelines and pods log in, followed by any files that it names without a
-    /// folder. Only the first use restarts the members.</summary>
+    /// <summary>The file on this computer with the rules by which domain accounts, pipelines and pods log
+    /// in, followed by any files that it names without a folder, such as a keytab. Only the first use
+    /// restarts the members.</summary>
     [Parameter]
     [ValidateNotNullOrEmpty]
     public string[]? IdentityFile { get; set; }

@@ -30,6 +30,7 @@ public abstract class LockCommandBase : QueueCommandBase
     {
         var note = LockNote.OfProcess(Reason);
         (note.MaxHolders, note.Owner) = (MaxHolders, owner);
-        return new KvLock(Name, Acquire(Name, note.ToBytes(), MaxHolders, lease));
+        var value = LockNote.WithPrincipal(note.ToBytes(), Used.Principal);
+        return new KvLock(Name, Acquire(Name, value, MaxHolders, lease));
     }
 }

@@ -223,8 +223,8 @@ internal sealed class Rollout(Fleet fleet)
             .Select(machine => $"{machine}: its member has not loaded the identity rules. See Get-KvLog."));
         if (All.Where((_, i) => IdentityFiles.HasProblem(metrics[i])).Names() is { Length: > 0 } failing)
         {
-            _console.Warn($"{failing}: the rules are in use, but the keys of an issuer cannot be read. "
-                + "Get-KvLog shows the reason.");
+            _console.Warn($"{failing}: the rules are in use, but an issuer's keys, the keytab or a "
+                + "domain group cannot be read. Get-KvLog shows the reason.");
         }
     }
 

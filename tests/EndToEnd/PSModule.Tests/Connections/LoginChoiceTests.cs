@@ -34,6 +34,10 @@ public sealed class LoginChoiceTests
     [InlineData("Certificate=c", "USER=anna:secret", "anna secret")]
     [InlineData("", "CERT=c IDENTITY=env:B", "none")]
     [InlineData("", "CERT=c USER=ci IDENTITY=env:B", "ci env:B")]
+    [InlineData("UseDefaultCredentials=true RootCredential=root", "USER=anna:secret", "kerberos")]
+    [InlineData("UseDefaultCredentials=true User=ops", "IDENTITY=env:B", "ops kerberos")]
+    [InlineData("", "IDENTITY=kerberos", "kerberos")]
+    [InlineData("Credential=bob", "IDENTITY=kerberos", "bob given")]
     public void Arguments_and_variables_select_one_login(string arguments, string variables, string expected)
     {
         var login = Select(arguments, variables);
@@ -56,6 +60,7 @@ public sealed class LoginChoiceTests
     [InlineData("User=ci", "PASSWORD=secret", "-User and -Audience need -Identity")]
     [InlineData("Audience=kv", "", "-User and -Audience need -Identity")]
     [InlineData("User=ci Credential=bob", "IDENTITY=env:B", "-User and -Audience need -Identity")]
+    [InlineData("UseDefaultCredentials=true Credential=bob", "", "-UseDefaultCredentials cannot")]
     public void A_contradictory_or_incomplete_login_fails(string arguments, string variables, string message)
     {
         var failure = Assert.Throws<KvConnectionException>(() => Select(arguments, variables));
@@ -73,6 +78,7 @@ public sealed class LoginChoiceTests
             User = Find(arguments, "User"),
             Identity = Find(arguments, "Identity"),
             Audience = Find(arguments, "Audience"),
+            UseDefaultCredentials = Find(arguments, "UseDefaultCredentials") is not null,
             HasCertificate = Find(arguments, "Certificate") is not null,
         };
         return LoginChoice.Select(given, name => Find(variables, name["ETCDCTL_".Length..]));
