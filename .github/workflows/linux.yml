@@ -56,7 +56,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: [standard, extended, faults, interop, system, long, shells, remoting, releases, chart, packages, native, windows, mutants]
+        tier: [standard, extended, faults, interop, system, long, shells, domain, remoting, releases, chart, packages, native, windows, mutants]
     env:
       TEST_SEED: ${{ github.run_number }}
     steps:

@@ -6,6 +6,7 @@
 #   clients     etcd clients in other languages, shells, proxies, gdb and Chromium; as root or with sudo
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
+#   domain      a small Debian with Samba's domain controller, SSSD and MIT Kerberos, in artifacts/domain; as root or with sudo
 #   previous    Kv 0.3.0, 0.4.0 and 0.5.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
 #   image       skopeo and umoci, which build container images; as root or with sudo
@@ -188,6 +189,22 @@ install_machines() {
   packages debian-archive-keyring iproute2 mount nftables openssh-client openssl sudo systemd util-linux
   [ -x artifacts/sshd/usr/sbin/sshd ] || unpack artifacts/sshd bookworm openssh-server libwrap0 libnsl2
 }
+
+# Installing these packages would start their servers on this machine. So they get a root directory of their own.
+install_domain() (
+  packages debian-archive-keyring iproute2 libgssapi-krb5-2 mount nftables util-linux
+  [ ! -e artifacts/domain/installed ] || return 0
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  echo "deb [signed-by=$keyring] $(debian_mirror Debian debian) bookworm main" >"$work/sources.list"
+  apt_in "$work" update && apt_in "$work" install -y --download-only --no-install-recommends base-files coreutils dash krb5-admin-server \
+    krb5-kdc krb5-user libsasl2-modules-gssapi-mit libsss-nss-idmap0 samba samba-ad-provision samba-dsdb-modules \
+    samba-vfs-modules sssd-ad winbind >/dev/null ||
+    fail "cannot download Samba from Debian bookworm"
+  mkdir -p artifacts/domain
+  for package in "$work"/cache/archives/*.deb; do dpkg-deb -x "$package" artifacts/domain; done
+  touch artifacts/domain/installed
+)
 
 install_previous() {
   local release folder sources part

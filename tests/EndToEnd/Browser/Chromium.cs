@@ -11,11 +11,12 @@ internal static class Chromium
 
     public const int Wide = 1_600;
 
-    /// <summary>Prevents Chromium from contacting update servers.</summary>
+    /// <summary>Prevents Chromium from contacting update servers, and lets it send tickets to the tests' own
+    /// domain.</summary>
     private static readonly string[] Arguments =
     [
         "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
-        "--disable-sync",
+        "--disable-sync", "--auth-server-allowlist=*.corp.example",
     ];
 
     private static readonly Lazy<Task<IBrowser>> Started = new(StartAsync);

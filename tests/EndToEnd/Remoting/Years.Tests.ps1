@@ -153,6 +153,18 @@ Describe 'A cluster that runs for years' {
         Get-Start a b c | Should -Be $starts
     }
 
+    It 'gets a keytab that only its service can read, and refuses rules whose keytab is missing' {
+        Add-Content "$TestDrive/rules.yaml" 'kerberos: {keytab: kv.keytab, users: {job: {principal: job@CORP}}}'
+        Get-Failure KvMachineUnfit { Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml" } | Should -BeLike 'a: *cannot read kv.keytab*'
+        # For each machine, an entry HTTP/NAME@CORP with an AES key of zeros.
+        $entries = '61', '62', '63' | ForEach-Object { "0000002E 0002 0004434F5250 000448545450 0001$_ 00000001 00000000 01 0011 0010 $('00' * 16)" }
+        [IO.File]::WriteAllBytes("$TestDrive/kv.keytab", [Convert]::FromHexString("0502 $entries" -replace ' '))
+        $null = Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml", "$TestDrive/kv.keytab" -WarningAction Stop
+        (Get-FileHash "$TestDrive/kv.keytab", "$env:MACHINES/[abc]/etc/kvnode/identity/kv.keytab").Hash | Select-Object -Unique | Should -HaveCount 1
+        (Get-Item "$env:MACHINES/[abc]/etc/kvnode/identity/kv.keytab").UnixMode | Should -Be (, '-rw-r-----' * 3)
+        (Invoke-WebRequest https://b:2379/kv/kerberos -Method Post -SkipCertificateCheck -SkipHttpErrorCheck).Headers['WWW-Authenticate'] | Should -Be Negotiate
+    }
+
     It 'rotates its key, although the rotation is killed at each step' {
         $old = New-KvClientCertificate years (Get-Machine a) root -Path "$TestDrive/old.crt"
         (Get-KvKey greeting -Connection ($old | Connect-KvCluster years -NoDefault)).Value | Should -Be hello

@@ -48,7 +48,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ["Engine", "Values", "DriveSafety", "DriveSafety", "LockSafety", "Recipes", "Libraries"];
 
     /// <summary>The tiers whose end-to-end suites run again with the native build.</summary>
-    private static readonly string[] NativeTiers = ["standard", "extended", "faults", "interop", "system"];
+    private static readonly string[] NativeTiers =
+        ["standard", "extended", "faults", "interop", "system", "domain"];
 
     private static Dictionary<string, string> NativeNode =>
         new() { ["KVNODE"] = Path.GetFullPath("artifacts/kvnode-native/kvnode") };
@@ -123,6 +124,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("faults interop packages", Alone, Xunit("tests/EndToEnd/Client.Tests", "-alone", $"{Of("faults interop packages")}&Runs=alone", Threads(2))),
         ("interop", Alone, Xunit("tests/EndToEnd/PSModule.Tests", "-interop", Of("interop"))),
         ("releases", Alone, Xunit("tests/EndToEnd/Client.Tests", "-releases", Of("releases"))),
+        ("domain", Alone, InDomain("Client.Tests")),
+        ("browser-domain", Alone, InDomain("Browser")),
         ("chart", Alone, InPods(Xunit("tests/EndToEnd/Torture", "-chart", Of("chart")))),
     ];
 
@@ -177,6 +180,14 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
 
     private static string Threads(int minimum) => $"xUnit.MaxParallelThreads={Math.Max(minimum, Environment.ProcessorCount)}";
 
+    /// <summary>The tests run one after another, because they share the file with the tickets.</summary>
+    private Job InDomain(string project)
+    {
+        var job = Xunit(
+            $"tests/EndToEnd/{project}", "-domain", Of("domain"), "xUnit.ParallelizeTestCollections=false");
+        return job with { Command = ["tests/EndToEnd/Domain/run.sh", .. job.Command], IsRoot = true };
+    }
+
     private (string, Phase, Job) Computed(string tiers, string project) =>
         (tiers, Computing, Xunit($"tests/{project}", "", Of(tiers)));
 
@@ -193,6 +204,8 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         "solution" => chosen.Any(tier => tier.Name is not ("standard" or "shells" or "mutants")),
         "strict" => Has("standard") && Environment.GetEnvironmentVariable("STRICT_BUILD") == "1",
         "native-build" => Has("native") || (Has("chart") && !HasGivenNode),
+        // The main cases of --ci have no browser.
+        "browser-domain" => chosen.Contains(Tier.Named("domain")[0]),
         "on-windows" => Has("extended") && OperatingSystem.IsWindows(),
         _ => chosen.Any(tier => tier.Name == name),
     };

@@ -9,7 +9,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     /// <summary>The filter of a plain dotnet test: the tiers standard and extended.</summary>
     public const string Plain = $"Runs!=alone&Tier!=faults&Tier!=long&{SdkOnly}";
 
-    private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages&Tier!=releases";
+    private const string SdkOnly = "Tier!=interop&Tier!=system&Tier!=packages&Tier!=releases&Tier!=domain";
     private const int BuildMinutes = 3;
     private const int CiMinutes = 23;
 
@@ -20,9 +20,11 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         new("faults", 10, "tests that mostly wait for failures, restarts and expiries",
             Filter: $"(Tier=faults|Runs=alone)&{SdkOnly}"),
         new("interop", 20, "tests with etcd, other clients, Chromium and S3",
-            "conda etcd compiler clients", "Tier=interop&Tier!=system"),
+            "conda etcd compiler clients", "Tier=interop&Tier!=system&Tier!=domain"),
         new("system", 15, "tests that need root: networks, disks and services",
             "etcd compiler system machines", "Tier=system&Tier!=chart"),
+        new("domain", 8, "logins with domain accounts, against Samba's domain controller",
+            "clients domain", "Tier=domain"),
         new("long", 3, "long variants, and the properties with a random seed", Filter: "Tier=long"),
         new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
         new("remoting", 35, "clusters that the module installs over SSH",
@@ -32,7 +34,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
             "compiler image kubernetes old-chart", "Tier=chart"),
         new("packages", 15, "the release for this machine", "etcd system release signing", "Tier=packages"),
         new("native", 35, "all end-to-end suites with the native build",
-            "conda etcd compiler clients system machines"),
+            "conda etcd compiler clients system machines domain"),
         new("windows", 15, "tests of the Windows build under Wine", "wine"),
         new("mutants", 10, "planted bugs, which the simulators must find"),
     ];
@@ -44,7 +46,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
     /// <summary>The list for --help.</summary>
     public static string Usage =>
         string.Concat(All.Select(tier => $"  --{tier.Name,-10}{tier.Purpose}\n"))
-        + "  --ci        extended, and the main cases of faults, interop, system and shells\n"
+        + "  --ci        extended, and the main cases of faults, interop, system, domain and shells\n"
         + "  --all       all tiers";
 
     /// <summary>Returns the tiers that an argument stands for; none if it is unknown.</summary>
@@ -55,7 +57,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
         "ci" =>
         [
             .. Named("extended"), MainCasesOf("faults"), MainCasesOf("interop"), MainCasesOf("system"),
-            OldestShell,
+            MainCasesOf("domain"), OldestShell,
         ],
         _ => Array.FindAll(All, tier => tier.Name == name),
     };

@@ -44,14 +44,22 @@ internal sealed class ModuleDriver(Access access) : Driver("module")
         return RunAsync(_watcher, $"try {{ Watch-KvKey {prefix} -Prefix -FromRevision {from} | ForEach-Object {{ $seen.Enqueue($_.Key) }} }} catch {{ \"$_\" }}");
     }
 
-    internal static PowerShell Connect(Access access, bool waits = true)
+    internal static PowerShell Open()
     {
         // PowerShell cannot open its first sessions concurrently.
         lock (Opening)
         {
             var state = InitialSessionState.CreateDefault2();
             state.ImportPSModule(Path.Combine(DocsPage.Repository, "artifacts/Kv/Kv.psd1"));
-            var shell = PowerShell.Create(state);
+            return PowerShell.Create(state);
+        }
+    }
+
+    internal static PowerShell Connect(Access access, bool waits = true)
+    {
+        lock (Opening)
+        {
+            var shell = Open();
             var tls = access.Identity is var (certificate, key, _) ? $" -CACertificateFile '{access.Authority}' -CertificateFile '{certificate}' -KeyFile '{key}'" : "";
             var login = access.Source is null ? "-Credential $args[1]" : $"-User deploy -Identity {access.Source} -Audience {TestIssuer.Audience} -CACertificateFile '{access.Authority}'";
             shell.AddScript($"$ErrorActionPreference = 'Stop'; Connect-KvCluster $args[0] {login} {(waits ? "-WaitSec" : "-OperationTimeoutSeconds")} 120{tls}")
