@@ -47,8 +47,7 @@ internal static partial class FlagTable
             "Type of user tokens: simple, or jwt,sign-method=METHOD,priv-key=FILE,pub-key=FILE,ttl=TIME.",
             (o, v) => o with { AuthToken = JwtOptions.Parse(v) is null ? "simple" : v }, o => o.AuthToken),
         Text(IdentityFile, Security, "PATH",
-            "Rules by which domain accounts, pipelines and pods log in without a password; reloaded when the "
-            + "file changes.",
+            "Rules for the logins of domain accounts, pipelines and pods; reloaded when the file changes.",
             (o, v) => o with { IdentityFile = v }, o => o.IdentityFile),
         Boolean("open-member-list", Security, "Serve the member list without authentication, as etcd did up to 3.6.8.",
             (o, v) => o with { OpenMemberList = v }, o => o.OpenMemberList),
