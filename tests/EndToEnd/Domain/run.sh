@@ -19,10 +19,11 @@ lab=$KV_DOMAIN root=$KV_DOMAIN/root
 exec 3>&2
 trap '{ echo "run.sh: cannot set up the domain"; tail -n 20 "$lab"/*.log; } >&3' ERR
 
-# Changes to a folder end with the test run.
+# Changes to a folder end with the test run. They stay in memory, because not every file system can store a layer.
 layer() { # folder, mount point
   local work
   work=$(mktemp -d "$lab/layer-XXXXXX")
+  mount -t tmpfs tmpfs "$work"
   mkdir -p "$work/upper" "$work/work" "$2"
   mount -t overlay overlay -o "lowerdir=$1,upperdir=$work/upper,workdir=$work/work" "$2"
 }
@@ -80,11 +81,12 @@ make_root() {
   cp -L "$root"/usr/lib/*/libwbclient.so.0 "$root"/usr/lib/*/samba/libreplace-*.so.0 "$lab/lib/winbind"
 }
 
-on_controller() { nsenter --net="$lab/net" "$lab/tool" "$@"; }
+# Clients give up on a domain controller that a busy machine delays for a few seconds.
+on_controller() { nice -n -15 nsenter --net="$lab/net" "$lab/tool" "$@"; }
 
 start_samba() {
   on_controller python3 - "$lab" <tests/EndToEnd/Domain/provision.py
-  on_controller samba --foreground --model=single --debug-stdout &
+  on_controller samba --foreground --debug-stdout --option='prefork children=1' &
 }
 
 start_other_realm() {

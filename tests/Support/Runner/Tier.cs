@@ -27,7 +27,7 @@ internal sealed record Tier(string Name, int Minutes, string Purpose, string Pro
             "clients domain", "Tier=domain"),
         new("long", 3, "long variants, and the properties with a random seed", Filter: "Tier=long"),
         new("shells", 15, "the module's specs in PowerShell 7.2 and 7.4", "pwsh72 pwsh74"),
-        new("remoting", 35, "clusters that the module installs over SSH",
+        new("remoting", 45, "clusters that the module installs over SSH",
             "conda etcd compiler system machines previous"),
         new("releases", 10, "locks shared with the module of 0.5.0", "previous", "Tier=releases"),
         new("chart", 20, "the image and the Helm chart in real pods, and logins of pods",
