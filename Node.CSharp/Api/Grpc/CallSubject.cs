@@ -17,6 +17,8 @@ internal static class CallSubject
     /// <summary>Maximum number of bytes logged per key.</summary>
     private const int KeyBytesMax = 1_024;
 
+    private const int TextLengthMax = 1_024;
+
     /// <summary>Maximum number of operations logged per transaction.</summary>
     private const int OperationsMax = 100;
 
@@ -120,7 +122,11 @@ internal static class CallSubject
 
     /// <summary>Writes text that may contain unpaired surrogates, which the JSON writer would reject.</summary>
     public static void WriteText(Utf8JsonWriter json, string name, string text) =>
-        json.WriteString(name, Encoding.UTF8.GetBytes(text));
+        json.WriteString(name, Shorten(text));
+
+    /// <summary>Without a limit, a few refused requests would fill all files of the audit log.</summary>
+    private static byte[] Shorten(string text) =>
+        Encoding.UTF8.GetBytes(text.Length > TextLengthMax ? $"{text[..TextLengthMax]}..." : text);
 
     private static void WriteAdministration(Utf8JsonWriter json, IMessage? request, IMessage? response)
     {
@@ -298,9 +304,9 @@ internal static class CallSubject
     private static void WriteUrls(Utf8JsonWriter json, RepeatedField<string> urls)
     {
         json.WriteStartArray("peer_urls");
-        foreach (var url in urls)
+        foreach (var url in urls.Take(OperationsMax))
         {
-            json.WriteStringValue(Encoding.UTF8.GetBytes(url));
+            json.WriteStringValue(Shorten(url));
         }
 
         json.WriteEndArray();

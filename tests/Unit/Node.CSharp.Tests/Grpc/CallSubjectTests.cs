@@ -40,6 +40,20 @@ public sealed class CallSubjectTests
     }
 
     [Fact]
+    public void No_text_of_a_request_makes_a_line_much_longer()
+    {
+        var text = new string('x', 100_000);
+        IMessage[] requests =
+        [
+            new AuthenticateRequest { Name = text },
+            new AuthUserGrantRoleRequest { User = text, Role = text },
+            new MemberAddRequest { PeerURLs = { text } },
+            new MemberAddRequest { PeerURLs = { Enumerable.Repeat("http://a", 10_000) } },
+        ];
+        Assert.All(requests, request => Assert.InRange(Describe(request).Length, 1_000, 2_200));
+    }
+
+    [Fact]
     public void Of_many_operations_some_are_shown_and_the_others_counted()
     {
         var inner = new TxnRequest();
