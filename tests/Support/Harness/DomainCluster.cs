@@ -54,7 +54,7 @@ internal sealed class DomainCluster(int count, params string[] flags) : IDisposa
               users:
                 ops: {group: {{Group("Kv-Admins")}}, allow-root: true}
                 deploy: {group: {{Group("Web-Servers")}}}
-                reader: {principal: ANNA@corp.example}
+                reader: [{principal: ANNA@corp.example}, {principal: WEB1@CORP.EXAMPLE}]
                 admin: {principal: anna@CORP.EXAMPLE}
             """;
 

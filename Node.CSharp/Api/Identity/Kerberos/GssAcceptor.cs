@@ -27,7 +27,7 @@ internal static unsafe class GssAcceptor
                 // The client needs no reply, because TLS has authenticated this member.
                 Gss.Take(reply);
                 return major == Gss.Complete
-                    ? new(NameOf(client), GroupsOf(client), TimeSpan.FromSeconds(seconds))
+                    ? AccountOf(client, TimeSpan.FromSeconds(seconds))
                     : throw Refusal(major, minor);
             }
         }
@@ -75,9 +75,36 @@ internal static unsafe class GssAcceptor
         return major == Gss.Complete ? Encoding.UTF8.GetString(Gss.Take(text)) : throw Refusal(major, minor);
     }
 
-    private static HashSet<string>? GroupsOf(nint client)
+    /// <summary>Active Directory puts the name that the client has asked for into a ticket. For example, the
+    /// computer admin$ may ask for the name admin. Only the signed data (PAC) has the account's own
+    /// name.</summary>
+    private static DomainAccount AccountOf(nint client, TimeSpan life)
     {
-        var attribute = "urn:mspac:logon-info"u8;
+        var asked = NameOf(client);
+        if (ReadSigned(client, "urn:mspac:logon-info"u8) is not { } data)
+        {
+            // Other KDCs sign no account. But a client of Active Directory can ask for no signed data at all.
+            return ReadSigned(client, "urn:mspac:"u8) is not null
+                ? new(asked, Groups: null, life)
+                : throw new KerberosException(
+                    "the ticket lacks the signed data about its account (PAC)", Claims.Quote(asked));
+        }
+
+        try
+        {
+            var (name, groups) = LogonInfo.Read(data);
+            return new($"{name}@{asked[(asked.LastIndexOf('@') + 1)..]}", groups, life);
+        }
+        catch (InvalidDataException problem)
+        {
+            throw KerberosException.Unavailable("the ticket's account cannot be read", problem.Message);
+        }
+    }
+
+    /// <summary>Returns null unless the KDC has signed the attribute. A client can add data of its own to a
+    /// ticket.</summary>
+    private static byte[]? ReadSigned(nint client, ReadOnlySpan<byte> attribute)
+    {
         fixed (byte* start = attribute)
         {
             var more = -1;
@@ -85,15 +112,7 @@ internal static unsafe class GssAcceptor
                 out _, client, new(start, attribute.Length), out var isAuthenticated, out _, out var value, 0,
                 ref more);
             var data = major == Gss.Complete ? Gss.Take(value) : null;
-            try
-            {
-                // A client can add data of its own to a ticket. Only the domain controller can sign the data.
-                return data is not null && isAuthenticated != 0 ? LogonInfo.ReadGroups(data) : null;
-            }
-            catch (InvalidDataException)
-            {
-                return null;
-            }
+            return isAuthenticated != 0 ? data : null;
         }
     }
 

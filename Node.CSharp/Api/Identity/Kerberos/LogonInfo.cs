@@ -1,9 +1,11 @@
 using System.Buffers.Binary;
+using System.Text;
 
 namespace Kv.Node.Api.Identity.Kerberos;
 
-/// <summary>Reads the groups from the data that Active Directory adds to a ticket: the structure
-/// KERB_VALIDATION_INFO of [MS-PAC], section 2.5. The caller has had its signature verified.</summary>
+/// <summary>Reads the account's name and groups from the data that Active Directory adds to a ticket: the
+/// structure KERB_VALIDATION_INFO of [MS-PAC], section 2.5. The caller has had its signature
+/// verified.</summary>
 /// <remarks>The encoding is NDR: first come all fields of the structure, and then the target of each pointer
 /// that is not null, in the order of the pointers.</remarks>
 internal sealed class LogonInfo
@@ -12,7 +14,6 @@ internal sealed class LogonInfo
     private const int HeaderBytes = 20;
 
     private const int TimeBytes = 8;
-    private const int AccountNames = 6;
     private const uint Enabled = 0x04;
     private const uint DenyOnly = 0x10;
 
@@ -21,9 +22,9 @@ internal sealed class LogonInfo
 
     private LogonInfo(byte[] data) => _data = data;
 
-    /// <summary>Returns the SIDs of the groups.</summary>
+    /// <summary>Returns the logon name without the realm, and the SIDs of the groups.</summary>
     /// <exception cref="InvalidDataException">The data is malformed.</exception>
-    public static HashSet<string> ReadGroups(byte[] data) => new LogonInfo(data).ReadGroups();
+    public static (string Name, HashSet<string> Groups) Read(byte[] data) => new LogonInfo(data).Read();
 
     /// <summary>Formats a binary SID of [MS-DTYP], section 2.4.2.2.</summary>
     public static string FormatSid(ReadOnlySpan<byte> sid)
@@ -40,10 +41,12 @@ internal sealed class LogonInfo
 
     private static bool Counts(uint attributes) => (attributes & (Enabled | DenyOnly)) == Enabled;
 
-    private HashSet<string> ReadGroups()
+    private (string Name, HashSet<string> Groups) Read()
     {
         Take(6 * TimeBytes);
-        var accountNames = CountTexts(AccountNames);
+        var hasName = CountTexts(1) == 1;
+        // The full name, and four paths.
+        var accountTexts = CountTexts(5);
         // Two counters and the account's own id.
         Take(8);
         var primaryGroup = Number();
@@ -58,7 +61,8 @@ internal sealed class LogonInfo
         var hasResourceDomain = HasPointer();
         var hasResourceGroups = HasArray();
 
-        SkipTexts(accountNames);
+        var name = hasName ? ReadText() : throw new InvalidDataException("the account has no name");
+        SkipTexts(accountTexts);
         List<uint> ids = hasGroups ? [primaryGroup, .. ReadIds()] : [primaryGroup];
         SkipTexts(domainNames);
         var groups = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
@@ -78,7 +82,7 @@ internal sealed class LogonInfo
             AddGroups(ReadSid(), ReadIds());
         }
 
-        return groups;
+        return (name, groups);
 
         void AddGroups(string domain, List<uint> ids) => groups.UnionWith(ids.Select(id => $"{domain}-{id}"));
     }
@@ -148,10 +152,16 @@ internal sealed class LogonInfo
     {
         for (; count > 0; count--)
         {
-            // The capacity and an offset. The characters are padded to a multiple of four bytes.
-            Take(8);
-            Take((Number() + 1L) / 2 * 4);
+            ReadText();
         }
+    }
+
+    private string ReadText()
+    {
+        // The capacity and an offset. The characters are padded to a multiple of four bytes.
+        Take(8);
+        var length = Number();
+        return Encoding.Unicode.GetString(Take((length + 1L) / 2 * 4)[..(2 * (int)length)]);
     }
 
     /// <summary>Skips the length of an array, which its target repeats.</summary>
@@ -169,7 +179,7 @@ internal sealed class LogonInfo
     {
         if (count > _data.Length - _position)
         {
-            throw new InvalidDataException("the group data ends too early");
+            throw new InvalidDataException("the data ends too early");
         }
 
         _position += (int)count;

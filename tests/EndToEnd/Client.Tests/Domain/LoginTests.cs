@@ -52,6 +52,23 @@ public sealed class LoginTests(SharedDomain domain) : IClassFixture<SharedDomain
             await domain.WriteWithAllAsync(Url, "app/refused", user), text => Assert.Contains(error, text));
     }
 
+    /// <summary>The domain has no user WEB1, so it gives a ticket with that name to the computer
+    /// WEB1$.</summary>
+    [Theory]
+    [InlineData("--request-pac")]
+    [InlineData("--no-request-pac")]
+    public async Task A_computer_does_not_match_the_rule_of_a_missing_user_with_its_name(string flag)
+    {
+        var kinit = await Command.TryWithInputAsync(
+            $"{DomainCluster.Lab}/tool", "Only-for-tests-1\n", "kinit", flag, "WEB1");
+        Assert.Equal(0, kinit.ExitCode);
+
+        var (status, text) = await PostAsync(
+            Url, NewHeader(), request => request.RequestUri = new($"{request.RequestUri}?user=reader"));
+        Assert.Equal(HttpStatusCode.BadRequest, status);
+        Assert.Matches(@"no rule .* admits ""WEB1\$@CORP.EXAMPLE""|lacks the signed data", text);
+    }
+
     [Fact]
     public async Task A_ticket_without_groups_is_neither_admitted_nor_refused_by_the_rule_of_a_group()
     {

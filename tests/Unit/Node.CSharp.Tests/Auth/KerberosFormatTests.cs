@@ -29,12 +29,15 @@ public sealed class KerberosFormatTests
     public void The_groups_of_a_ticket_come_from_all_three_lists_and_must_be_enabled() => Assert.Equal(
         ["S-1-18-1", "S-1-5-21-1-2-3-1101", "S-1-5-21-1-2-3-513", "S-1-5-21-4-5-6-2001",
             "S-1-5-21-7-8-9-4000000000"],
-        LogonInfo.ReadGroups(Logon).Order(StringComparer.Ordinal));
+        LogonInfo.Read(Logon).Groups.Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void The_signed_data_has_the_logon_name() => Assert.Equal("anna", LogonInfo.Read(Logon).Name);
 
     [Fact]
     public void Truncated_group_data_is_an_error() => Assert.All(
         Enumerable.Range(0, Logon.Length),
-        length => Assert.Throws<InvalidDataException>(() => LogonInfo.ReadGroups(Logon[..length])));
+        length => Assert.Throws<InvalidDataException>(() => LogonInfo.Read(Logon[..length])));
 
     [Fact]
     public void A_token_has_the_same_fingerprint_however_it_is_wrapped()
@@ -69,7 +72,7 @@ public sealed class KerberosFormatTests
         {
             Expect<KerberosException>(
                 Spnego(Request("secret", 0)), bytes => NegotiateToken.Parse(Header(bytes)));
-            Expect<InvalidDataException>(Logon, bytes => LogonInfo.ReadGroups(bytes));
+            Expect<InvalidDataException>(Logon, bytes => LogonInfo.Read(bytes));
             Expect<OptionsException>(KeytabOf("HTTP/a@B"), bytes => Keytab.Parse(bytes, "kv.keytab"));
         }
 
