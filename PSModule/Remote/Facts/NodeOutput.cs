@@ -41,7 +41,10 @@ internal sealed record CheckReport
     };
 }
 
-internal sealed record Finding(string Grade, string Topic, string What, string Text);
+internal sealed record Finding(string Grade, string Topic, string What, string Text)
+{
+    public bool IsAboutIdentities => Topic is "identities" or "kerberos";
+}
 
 /// <summary>Reads the results of kvnode's commands. Releases before 0.5.0 print only text, which no other
 /// class interprets.</summary>

@@ -51,9 +51,10 @@ internal sealed record SetupRequest(
     public bool IsIgnoredBy(MachineFacts machine) =>
         ChangesFor(machine).Any(change => machine.Settings?[change.Key] != change.Value);
 
-    /// <summary>Returns a note if the user has specified certificates for installed machines.</summary>
+    /// <summary>Returns a note if the user has specified certificates for installed machines. A machine
+    /// without data may have got its certificate earlier in the same command.</summary>
     public IEnumerable<string> KeptCertificates(ClusterFacts facts) =>
-        facts.Current.Where(m => m.IsInstalled && Certificates?.For(m) is not null).Names()
+        facts.Current.Where(m => m.IsInstalled && m.HasData && Certificates?.For(m) is not null).Names()
             is { Length: > 0 } names
             ? [$"{names}: installed machines keep their certificates. Update-KvCluster replaces them."]
             : [];

@@ -35,7 +35,8 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         foreach (var (next, report) in all.Zip(reports, (next, report) => (next, report)))
         {
             // A running member would notice a wrong file only at its next refresh.
-            foreach (var check in report.Checks.Where(c => c is { Grade: "warning", Topic: "identities" }))
+            foreach (
+                var check in report.Checks.Where(c => c is { Grade: "warning", IsAboutIdentities: true }))
             {
                 fleet.Console.Warn($"{next}: {check.Text}");
             }
@@ -106,7 +107,7 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         string[] expected = next.Machine.HasService ? ["initial", "listen"] : ["initial"];
         foreach (var check in report.Checks.Where(c => c.Grade == "failed" && !expected.Contains(c.Topic)))
         {
-            var remedy = check.Topic == "identities"
+            var remedy = check.IsAboutIdentities
                 ? "Pass valid rules, and the files that they name, to Update-KvCluster -IdentityFile"
                 : "Correct it with -Setting";
             var text = check.Text.Replace("check.yaml", "kvnode.yaml").TrimEnd('.');

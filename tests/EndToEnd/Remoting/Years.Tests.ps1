@@ -155,11 +155,12 @@ Describe 'A cluster that runs for years' {
 
     It 'gets a keytab that only its service can read, and refuses rules whose keytab is missing' {
         Add-Content "$TestDrive/rules.yaml" 'kerberos: {keytab: kv.keytab, users: {job: {principal: job@CORP}}}'
-        Get-Failure KvMachineUnfit { Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml" } | Should -BeLike 'a: *cannot read kv.keytab*'
-        # For each machine, an entry HTTP/NAME@CORP with an AES key of zeros.
-        $entries = '61', '62', '63' | ForEach-Object { "0000002E 0002 0004434F5250 000448545450 0001$_ 00000001 00000000 01 0011 0010 $('00' * 16)" }
+        Get-Failure KvMachineUnfit { Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml" } | Should -BeLike 'a: *cannot read kv.keytab*-IdentityFile*'
+        # The entries HTTP/a@CORP and HTTP/b@CORP, with AES keys of zeros.
+        $entries = '61', '62' | ForEach-Object { "0000002E 0002 0004434F5250 000448545450 0001$_ 00000001 00000000 01 0011 0010 $('00' * 16)" }
         [IO.File]::WriteAllBytes("$TestDrive/kv.keytab", [Convert]::FromHexString("0502 $entries" -replace ' '))
-        $null = Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml", "$TestDrive/kv.keytab" -WarningAction Stop
+        $null = Update-KvCluster years (Get-Machine a b c) -IdentityFile "$TestDrive/rules.yaml", "$TestDrive/kv.keytab" -WarningVariable warned 3>$null
+        "$warned" | Should -BeLike 'c: *but not for HTTP/c*'
         (Get-FileHash "$TestDrive/kv.keytab", "$env:MACHINES/[abc]/etc/kvnode/identity/kv.keytab").Hash | Select-Object -Unique | Should -HaveCount 1
         (Get-Item "$env:MACHINES/[abc]/etc/kvnode/identity/kv.keytab").UnixMode | Should -Be (, '-rw-r-----' * 3)
         (Invoke-WebRequest https://b:2379/kv/kerberos -Method Post -SkipCertificateCheck -SkipHttpErrorCheck).Headers['WWW-Authenticate'] | Should -Be Negotiate
