@@ -58,7 +58,7 @@ internal static class KerberosLogin
     /// <summary>Another member may have a valid service name, and a domain controller may return. So this is
     /// a failure of the endpoint, which locks and watches outlast.</summary>
     private static KvConnectionException Unavailable(string why, KvEndpoint endpoint, Exception cause) =>
-        new(KvErrorId.EndpointUnavailable, ErrorCategory.AuthenticationError, $"Cannot log in: {why}.", cause)
+        new(KvErrorId.EndpointUnavailable, ErrorCategory.AuthenticationError, $"cannot log in: {why}", cause)
         {
             Code = KvStatusCode.Unavailable,
             Endpoint = endpoint.Text,

@@ -35,7 +35,7 @@ internal sealed class IdentitySource
         {
             throw new FormatException(IsGitHub
                 ? "the identity github needs an audience"
-                : "the identity must be kerberos, github, env:NAME or file:PATH");
+                : "the identity must be github, env:NAME, file:PATH or kerberos");
         }
 
         _gitHub = IsGitHub ? new GitHubTokens(audience!) : null;

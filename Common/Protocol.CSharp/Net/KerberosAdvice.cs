@@ -20,6 +20,7 @@ internal static class KerberosAdvice
         Uri.CheckHostName(host) is UriHostNameType.IPv4 or UriHostNameType.IPv6
             ? $"cannot get a Kerberos ticket for the IP address {host}. Use the member's host name instead"
             : $"cannot get a Kerberos ticket for HTTP/{host}. Check that klist shows a valid ticket, that "
-                + $"the domain has the service name HTTP/{host} (setspn -Q), that a domain controller "
-                + "responds, and that this machine's clock is correct";
+                + $"the domain has the service name HTTP/{host} (setspn -Q) and that of the name's "
+                + "target if it is a DNS alias, that a domain controller responds, and that this machine's "
+                + "clock is correct";
 }

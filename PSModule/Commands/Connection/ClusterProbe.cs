@@ -133,6 +133,18 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
             return KvLogin.WithoutToken(identityProblem);
         }
 
+        // The advice for a missing ticket is long, and the same for all members.
+        if (failures.TrueForAll(static f => f.Category == ErrorCategory.AuthenticationError))
+        {
+            var first = failures[0];
+            return new KvConnectionException(
+                first.ErrorId, first.Category, $"{first.Endpoint}: {first.Message}.", first)
+            {
+                Code = first.Code,
+                EndsCommand = true,
+            };
+        }
+
         if (failures.Exists(ClusterMismatch.Is))
         {
             return ClusterMismatch.Everywhere(client.Cluster.Id, failures);
