@@ -16,6 +16,8 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     /// <summary>With several holders, a waiter that has died does not wake the next one.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
 
+    private int _limit = 1;
+
     public ByteString Name => name;
 
     public ByteString Key { get; } = Ranges.Append(name, $"/{lease.Id:x}");
@@ -62,6 +64,31 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
         }
     }
 
+    /// <summary>Updates <see cref="LastWait"/> after a wait has ended, because a waiter does not notice when
+    /// the holder changes farther ahead. Keeps the old state if the cluster does not respond in
+    /// time.</summary>
+    public async Task RefreshWaitAsync(TimeSpan time)
+    {
+        if (LastWait is not { } old)
+        {
+            return;
+        }
+
+        using var limit = new CancellationTokenSource(time);
+        try
+        {
+            var oldest = old.Blockers.Count > 0 ? LockNote.HoldersMax : _limit;
+            var read = await ReadAheadAsync(oldest + 1, limit.Token).ConfigureAwait(false);
+            var state = LockQueue.StateOf(name, RowsOf(read));
+            LastWait = state.StepOf(Key.ToByteArray(), Created).Previous is null ? old : state;
+        }
+        catch (Exception problem) when (problem is OperationCanceledException or KvException
+            or ObjectDisposedException)
+        {
+            // The state is needed only for a message.
+        }
+    }
+
     /// <summary>Waits until the key is deleted or the lease may have expired.</summary>
     /// <exception cref="KvException">The server denies access to the key, so a loss would go unnoticed.</exception>
     public async Task WhenLostAsync(CancellationToken stop)
@@ -101,7 +128,7 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
         ByteString value, CancellationToken stop, CancellationToken patience)
     {
         var stated = LockNote.Parse(value.ToByteArray())?.MaxHolders;
-        var limit = stated ?? 1;
+        var limit = _limit = stated ?? 1;
         var read = await JoinAsync(value, stop).ConfigureAwait(false);
         var state = LockQueue.StateOf(name, RowsOf(read));
         LockQueue.RequireLimit(name, state, stated);

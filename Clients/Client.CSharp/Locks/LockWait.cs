@@ -116,9 +116,10 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
         }
         finally
         {
-            _lastWait = claim.LastWait ?? _lastWait;
             if (lease.Held is null)
             {
+                await claim.RefreshWaitAsync(connection.Settings.FailoverTimeout / 2).ConfigureAwait(false);
+                _lastWait = claim.LastWait ?? _lastWait;
                 // Usually long enough that a program that exits now leaves no key in the queue.
                 await lease.ReleaseAsync(connection.Settings.FailoverTimeout / 2).ConfigureAwait(false);
             }

@@ -73,6 +73,24 @@ public sealed class SharedLockTests(SharedServer server)
     }
 
     [Fact]
+    public async Task A_wait_that_ends_names_the_current_holder_and_not_an_earlier_one()
+    {
+        using var kv = new KvClient($"{server.ConnectionString};FailoverTimeout=60");
+        using var stop = new CancellationTokenSource();
+        var first = await kv.AcquireLockAsync("passed", new() { Holder = new() { Reason = "first" } });
+        var second = kv.AcquireLockAsync("passed", new() { Holder = new() { Reason = "second" } });
+        await WhenWaitingAsync("passed", 1);
+        var third = kv.AcquireLockAsync("passed", new(), stop.Token);
+        await WhenWaitingAsync("passed", 2);
+        await first.DisposeAsync();
+        await using var held = await second;
+
+        await stop.CancelAsync();
+        var ended = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => third);
+        Assert.Contains(": second", ended.Message);
+    }
+
+    [Fact]
     public async Task An_owners_lock_outlives_its_client_and_keeps_its_token()
     {
         KvOwnedLock taken;
