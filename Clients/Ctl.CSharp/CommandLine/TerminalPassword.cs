@@ -1,29 +1,67 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 
 namespace Kv.Ctl.CommandLine;
 
 /// <summary>Reads a password from the terminal while standard input is a pipe or a file. The class Console
 /// cannot do that.</summary>
-internal static partial class TerminalPassword
+internal static unsafe partial class TerminalPassword
 {
-    /// <returns>Null if the process has no terminal, or if the user cancels.</returns>
+    private const int ControlC = 3;
+    private const int ControlD = 4;
+    private const int Delete = 0x7F;
+
+    /// <summary>Larger than the structure termios on every system. Only libc reads its fields.</summary>
+    private const int ModeBytes = 256;
+
+    /// <returns>Null if the process has no terminal.</returns>
+    /// <exception cref="CtlException">The user has canceled.</exception>
     public static string? Read(string prompt) =>
         OperatingSystem.IsWindows() ? ReadOnWindows(prompt) : ReadOnUnix(prompt);
 
     private static string? ReadOnUnix(string prompt)
     {
+        using var terminal = OpenTerminal();
+        var normal = stackalloc byte[ModeBytes];
+        var raw = stackalloc byte[ModeBytes];
+        if (terminal is null
+            || GetMode(terminal.SafeFileHandle, normal) != 0
+            || GetMode(terminal.SafeFileHandle, raw) != 0)
+        {
+            return null;
+        }
+
+        // In raw mode, Ctrl+C is a character and not a signal, so the mode is always restored.
+        MakeRaw(raw);
+        if (SetMode(terminal.SafeFileHandle, 0, raw) != 0)
+        {
+            return null;
+        }
+
         try
         {
-            // Without a terminal, getpass would read standard input.
-            File.OpenHandle("/dev/tty", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+            terminal.Write(Encoding.UTF8.GetBytes(prompt));
+            using var keys = new StreamReader(terminal, new UTF8Encoding(false), false, leaveOpen: true);
+            return ReadLine(keys.Read);
+        }
+        finally
+        {
+            _ = SetMode(terminal.SafeFileHandle, 0, normal);
+            terminal.Write("\n"u8);
+        }
+    }
+
+    private static FileStream? OpenTerminal()
+    {
+        try
+        {
+            return new("/dev/tty", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             return null;
         }
-
-        return Marshal.PtrToStringUTF8(GetPassword(prompt));
     }
 
     private static string? ReadOnWindows(string prompt)
@@ -34,29 +72,50 @@ internal static partial class TerminalPassword
             return null;
         }
 
-        const char controlC = '\u0003';
-        const char noConsole = '\uffff';
+        const ushort noConsole = 0xFFFF;
         Console.Error.Write(prompt);
-        var typed = new StringBuilder();
-        char key;
-        while ((key = (char)GetKey()) is not ('\r' or controlC or noConsole))
+        try
         {
-            if (key == '\b')
-            {
-                typed.Length = Math.Max(0, typed.Length - 1);
-            }
-            else if (!char.IsControl(key))
-            {
-                typed.Append(key);
-            }
+            return ReadLine(() => GetKey() is var key and not noConsole ? key : -1);
         }
-
-        Console.Error.WriteLine();
-        return key == '\r' ? typed.ToString() : null;
+        finally
+        {
+            Console.Error.WriteLine();
+        }
     }
 
-    [LibraryImport("libc", EntryPoint = "getpass", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial nint GetPassword(string prompt);
+    /// <param name="readKey">Returns the next character, or -1 if the terminal is gone.</param>
+    private static string? ReadLine(Func<int> readKey)
+    {
+        var typed = new StringBuilder();
+        while (true)
+        {
+            switch (readKey())
+            {
+                case < 0:
+                    return null;
+                case '\r' or '\n':
+                    return typed.ToString();
+                case ControlC or ControlD:
+                    throw new CtlException(ExitCode.Interrupted, "canceled");
+                case '\b' or Delete:
+                    typed.Length = Math.Max(0, typed.Length - 1);
+                    break;
+                case var key when !char.IsControl((char)key):
+                    typed.Append((char)key);
+                    break;
+            }
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "tcgetattr")]
+    private static partial int GetMode(SafeFileHandle terminal, byte* mode);
+
+    [LibraryImport("libc", EntryPoint = "tcsetattr")]
+    private static partial int SetMode(SafeFileHandle terminal, int when, byte* mode);
+
+    [LibraryImport("libc", EntryPoint = "cfmakeraw")]
+    private static partial void MakeRaw(byte* mode);
 
     [LibraryImport("ucrtbase", EntryPoint = "_getwch")]
     private static partial ushort GetKey();

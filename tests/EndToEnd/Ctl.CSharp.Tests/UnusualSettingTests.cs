@@ -48,6 +48,22 @@ public sealed class UnusualSettingTests(TwoStores servers)
         Assert.Contains(expected, output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Tier", "interop")]
+    public async Task Control_C_cancels_the_prompt_of_a_command_whose_input_is_a_pipe()
+    {
+        var command = $"echo | {KvCtl.InShell} --endpoints={servers.KvUrl} --user=root txn";
+        using var terminal = Command.Begin(
+            "script", new Dictionary<string, string>(), ["-qec", command, "/dev/null"]);
+        var prompt = new char["Password: ".Length];
+        await terminal.StandardOutput.ReadBlockAsync(prompt);
+        Assert.Equal("Password: ", new string(prompt));
+
+        await terminal.StandardInput.WriteAsync("pw\u0003");
+        await terminal.WaitForExitAsync().WaitAsync(Eventually.Patience);
+        Assert.Equal(5, terminal.ExitCode);
+    }
+
     [Theory]
     [Trait("Needs", "linux")]
     [InlineData("txn")]
