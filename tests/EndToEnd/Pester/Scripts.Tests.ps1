@@ -14,7 +14,7 @@ Describe 'Shell scripts for macOS' {
         @{ Example = 'sed -i s/a/b/'; Pattern = '\b(sed -\w*[iz]|readlink -[efm]|stat -c|date (-u )?-d|grep -\w*P|(cp|mv|ln) -\w*[tT]|install -D|base64 -w|head -n -)| -printf |%N' }
     ) {
         $Example | Should -MatchExactly $Pattern
-        $forLinux = 'install.sh', 'install-service.sh', 'publish-release.sh', 'release.sh', 'torture.sh'
+        $forLinux = 'install.sh', 'install-service.sh', 'publish-release.sh', 'release.sh', 'sign-release.sh', 'torture.sh'
         $files = Get-ChildItem $scripts -Recurse -Filter *.sh | Where-Object Name -NotIn $forLinux
         $files.Name | Should -Contain build.sh
         # A line may use a feature after checking for it.
