@@ -9,10 +9,15 @@ namespace Kv.PowerShell.Client;
 
 internal static class LeaseCalls
 {
-    /// <summary>Grants a lease. The time to live is rounded up to whole seconds; with id 0, the server chooses an id.</summary>
-    public static Task<LeaseResponse> LeaseGrantAsync(this KvClient client, TimeSpan timeToLive, long id, KvCall call) =>
-        client.SendAsync<LeaseResponse>(
-            "/v3/lease/grant", new LeaseGrantRequest { Ttl = (long)Math.Ceiling(timeToLive.TotalSeconds), Id = id }, false, call);
+    /// <summary>Grants a lease. The time to live is rounded up to whole seconds; with id 0, the server
+    /// chooses an id. If the grant is repeatable, a failure may leave a second, unused lease until that one
+    /// expires.</summary>
+    public static Task<LeaseResponse> LeaseGrantAsync(
+        this KvClient client, TimeSpan timeToLive, long id, KvCall call, bool isRepeatable = false)
+    {
+        var request = new LeaseGrantRequest { Ttl = (long)Math.Ceiling(timeToLive.TotalSeconds), Id = id };
+        return client.SendAsync<LeaseResponse>("/v3/lease/grant", request, isRepeatable, call);
+    }
 
     public static Task<PlainResponse> LeaseRevokeAsync(this KvClient client, long id, KvCall call) =>
         client.SendAsync<PlainResponse>("/v3/lease/revoke", new LeaseRequest { Id = id }, false, call);

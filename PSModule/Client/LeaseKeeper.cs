@@ -47,7 +47,8 @@ internal sealed class LeaseKeeper : IDisposable
     public static async Task<LeaseKeeper> GrantAsync(KvClient client, TimeSpan life, KvCall call, long id = 0)
     {
         var sinceGrant = Stopwatch.StartNew();
-        return new(client, await client.LeaseGrantAsync(life, id, call).ConfigureAwait(false), sinceGrant);
+        var lease = await client.LeaseGrantAsync(life, id, call, isRepeatable: id == 0).ConfigureAwait(false);
+        return new(client, lease, sinceGrant);
     }
 
     /// <summary>Returns whether the lease is still valid, including a revocation since the last renewal.</summary>

@@ -37,6 +37,25 @@ public sealed class LeaseCommandTests
     }
 
     [Fact]
+    public async Task The_lease_of_a_lock_is_requested_again_if_a_member_fails_during_the_grant()
+    {
+        var grants = 0;
+        await using var first = new FakeGateway(Reply);
+        await using var second = new FakeGateway(Reply);
+        using var client = new KvClient(
+            new KvClientOptions { Endpoints = [KvEndpoint.Parse(first.Url), KvEndpoint.Parse(second.Url)] });
+        var call = new KvCall(TimeSpan.FromMinutes(2), CancellationToken.None);
+
+        using var keeper = await LeaseKeeper.GrantAsync(client, TimeSpan.FromHours(1), call);
+        Assert.Equal(7, keeper.Lease.Id);
+
+        FakeReply Reply(FakeRequest request) =>
+            request.Path != "/v3/lease/grant" ? FakeGateway.Healthy(request)
+            : Interlocked.Increment(ref grants) == 1 ? FakeReply.Error(503, 14, "etcdserver: leader changed")
+            : FakeReply.Json($"{{{FakeGateway.Header},\"ID\":\"7\",\"TTL\":\"3600\"}}");
+    }
+
+    [Fact]
     public async Task A_lease_lives_from_when_it_was_asked_for()
     {
         await using var gateway = new FakeGateway(static request =>
