@@ -81,7 +81,8 @@ public abstract class MajorityTests(FaultyCluster cluster) : IAsyncLifetime
         async Task<List<long>> WaitersAsync(int count)
         {
             await Eventually.Holds(
-                async () => (await kv.GetLockAsync("places")).Waiters.Count == count, $"{count} clients wait");
+                async () => (await kv.GetLockAsync("places")).Waiters.Count == count,
+                $"{count} clients wait");
             return [.. (await kv.GetLockAsync("places")).Waiters.Select(claim => claim.FencingToken)];
         }
     }

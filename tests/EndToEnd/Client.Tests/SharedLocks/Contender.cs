@@ -6,7 +6,8 @@ namespace Kv.Client.Tests.SharedLocks;
 /// key in the queue.</summary>
 internal abstract class Contender : IDisposable
 {
-    /// <summary>Returns the key as soon as the client holds the lock; null if the client has failed.</summary>
+    /// <summary>Returns the key as soon as the client holds the lock; null if the client has
+    /// failed.</summary>
     public abstract Task<string?> Held { get; }
 
     /// <param name="client">The kind of client.</param>

@@ -48,7 +48,8 @@ public sealed class LockHistoryTests(ITestOutputHelper output) : IAsyncLifetime
                 await WhenAsync(client, holds => holds.Any(hold => hold.IsKilled), "was killed");
             }
 
-            await Eventually.Holds(async () => (await _admin.GetLockAsync("job")).Waiters.Count > 0, "a wait");
+            await Eventually.Holds(
+                async () => (await _admin.GetLockAsync("job")).Waiters.Count > 0, "a wait");
             (await _cluster.LeaderAsync()).Kill();
             _failover = Tick();
             foreach (var client in Clients)

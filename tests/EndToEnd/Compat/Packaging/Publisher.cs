@@ -36,7 +36,8 @@ public sealed class Publisher : IDisposable
         return issued.CopyWithPrivateKey(key);
     }
 
-    /// <summary>Returns a PEM file that has the intermediate authority, the certificate and its key.</summary>
+    /// <summary>Returns a PEM file that has the intermediate authority, the certificate and its
+    /// key.</summary>
     public string PemOf(X509Certificate2 certificate) => string.Join(
         '\n',
         Intermediate.ExportCertificatePem(),

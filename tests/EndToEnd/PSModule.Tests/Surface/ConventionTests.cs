@@ -98,7 +98,8 @@ public sealed class ConventionTests
     public void Parameters_are_pascal_case_singular_and_no_plain_booleans(string name)
     {
         string[] notPlural =
-            ["Seconds", "Status", "Previous", "Access", "Exists", "Tls", "Loss", "MaxHolders", "DefaultCredentials"];
+            ["Seconds", "Status", "Previous", "Access", "Exists", "Tls", "Loss", "MaxHolders",
+                "DefaultCredentials"];
         foreach (var parameter in Own(name))
         {
             Assert.True(char.IsUpper(parameter.Name[0]), parameter.Name);

@@ -174,7 +174,9 @@ public sealed class LockStateTests
     }));
 
     private static LockEntry Claim(long id, int? limit) =>
-        new(Bytes($"job/{id:x}"), limit is null ? [] : Bytes($"kv-lock; user=u{id}; max={limit}"), id, id, id);
+        new(
+            Bytes($"job/{id:x}"), limit is null ? [] : Bytes($"kv-lock; user=u{id}; max={limit}"),
+            id, id, id);
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
 }
