@@ -44,6 +44,23 @@ internal static class KerberosCheck
                 + "belongs to an account whose key is in the keytab");
     }
 
+    /// <summary>A private folder protects a file, as the temporary folder of Update-KvCluster does.</summary>
+    private static bool IsOpenToAll(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return false;
+        }
+
+        var isOpen = File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead);
+        for (var folder = new FileInfo(path).Directory; folder is not null; folder = folder.Parent)
+        {
+            isOpen &= folder.UnixFileMode.HasFlag(UnixFileMode.OtherExecute);
+        }
+
+        return isOpen;
+    }
+
     private static bool IsName(string host) => Uri.CheckHostName(host) == UriHostNameType.Dns;
 
     private static string ServiceNames(string[] hosts) =>
@@ -60,7 +77,7 @@ internal static class KerberosCheck
         {
             List<CheckResult> results = [CheckServiceNames(Keytab.ReadPrincipals(path), hosts)];
             GssAcceptor.Check(path);
-            if (!OperatingSystem.IsWindows() && File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherRead))
+            if (IsOpenToAll(path))
             {
                 results.Add(new(
                     CheckGrade.Warning, What,
