@@ -32,6 +32,19 @@ public abstract class NameCompleterBase : IArgumentCompleter
     /// <summary>Gets the existing names; the result may be limited to those with this beginning.</summary>
     private protected abstract Task<string[]> NamesAsync(KvClient client, string start, KvCall call);
 
+    private protected static RangeRequest KeysStartingWith(string start, int limit)
+    {
+        var range = KeyRange.Prefix(start);
+        return new()
+        {
+            Key = range.Start,
+            RangeEnd = range.End,
+            KeysOnly = true,
+            Limit = limit,
+            Serializable = true,
+        };
+    }
+
     private static bool TakesWildcards(string command, string parameter) =>
         typeof(NameCompleterBase).Assembly.GetType($"{typeof(NameCompleterBase).Namespace}.{command.Replace("-", string.Empty)}Command", false, true)
             ?.GetProperty(parameter)?.IsDefined(typeof(SupportsWildcardsAttribute), true) == true;
@@ -44,15 +57,7 @@ public sealed class KvKeyCompleter : NameCompleterBase
 
     private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call)
     {
-        var range = KeyRange.Prefix(start);
-        var request = new RangeRequest
-        {
-            Key = range.Start,
-            RangeEnd = range.End,
-            KeysOnly = true,
-            Limit = KeysMax,
-            Serializable = true,
-        };
+        var request = KeysStartingWith(start, KeysMax);
         var response = await client.RangeAsync(request, call).ConfigureAwait(false);
         return [.. response.Kvs.Select(static row => KvText.Decode(row.Key))];
     }
@@ -66,15 +71,7 @@ public sealed class KvLockCompleter : NameCompleterBase
 
     private protected override async Task<string[]> NamesAsync(KvClient client, string start, KvCall call)
     {
-        var range = KeyRange.Prefix(start);
-        var request = new RangeRequest
-        {
-            Key = range.Start,
-            RangeEnd = range.End,
-            KeysOnly = true,
-            Limit = KeysPerPage,
-            Serializable = true,
-        };
+        var request = KeysStartingWith(start, KeysPerPage);
         List<KeyValue> rows = [];
         for (var page = 0; page < PagesMax; page++)
         {
