@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Hosting;
 
-/// <summary>Settings from a view. Each reload replaces all of them, and the next one waits until the listeners have run, so that
-/// options are bound from one revision.</summary>
+/// <summary>Settings from a view. Each reload replaces all of them, and the next one waits until the
+/// listeners have run, so that options are bound from one revision.</summary>
 internal sealed class SettingsLoader(
     KvClientOptions options, SettingsLayout layout, bool isOptional, TimeSpan? startupTimeout, ILogger logger)
     : IDisposable
@@ -29,7 +29,8 @@ internal sealed class SettingsLoader(
     private TimeSpan StartupTimeout => startupTimeout ?? TimeSpan.FromSeconds(isOptional ? 5 : 30);
 
     private string NotLoaded =>
-        $"cannot load the settings under {layout.Name}: {_invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time"}";
+        $"cannot load the settings under {layout.Name}: "
+        + (_invalid?.Message ?? _failure?.Message ?? "the cluster did not respond in time");
 
     /// <param name="publish">Called with all settings of a revision, and runs the listeners.</param>
     public void Load(Action<IDictionary<string, string?>> publish)
@@ -63,9 +64,11 @@ internal sealed class SettingsLoader(
         }
     }
 
-    public HealthCheckResult CheckHealth() => _invalid is null && _view is { Age: var age, Current.Revision: var revision }
+    public HealthCheckResult CheckHealth() =>
+        _invalid is null && _view is { Age: var age, Current.Revision: var revision }
         ? new HealthCheckResult(
-            age > AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy, $"the settings were up to date {age.TotalSeconds:0} s ago",
+            age > AgeMax ? HealthStatus.Degraded : HealthStatus.Healthy,
+            $"the settings were up to date {age.TotalSeconds:0} s ago",
             data: new Dictionary<string, object> { ["age"] = age, ["revision"] = revision })
         : HealthCheckResult.Degraded(NotLoaded);
 
@@ -85,7 +88,8 @@ internal sealed class SettingsLoader(
         try
         {
             var view = await OpenAsync().ConfigureAwait(false);
-            for (var snapshot = view.Current; ; snapshot = await view.WaitForChangeAsync(snapshot).ConfigureAwait(false))
+            for (var snapshot = view.Current; ;
+                snapshot = await view.WaitForChangeAsync(snapshot).ConfigureAwait(false))
             {
                 Apply(snapshot, publish);
                 _view = view;
@@ -121,7 +125,8 @@ internal sealed class SettingsLoader(
         }
     }
 
-    /// <summary>Returns null if the settings are invalid. Logs each warning once for as long as it applies.</summary>
+    /// <summary>Returns null if the settings are invalid. Logs each warning once for as long as it
+    /// applies.</summary>
     private IDictionary<string, string?>? Read(KvSnapshot snapshot)
     {
         try

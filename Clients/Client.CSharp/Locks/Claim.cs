@@ -7,8 +7,8 @@ namespace Kv.Client;
 
 /// <summary>A key in the queue of a lock or election. <see cref="LockState"/> decides when it
 /// holds the lock.</summary>
-/// <remarks>The server's Lock and Campaign calls use the same keys, but cannot be resumed after a lost connection: the abandoned call
-/// may still delete the key.</remarks>
+/// <remarks>The server's Lock and Campaign calls use the same keys, but cannot be resumed after a lost
+/// connection: the abandoned call may still delete the key.</remarks>
 internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString name)
 {
     public const string Deleted = "the key of its lock was deleted";
@@ -27,17 +27,19 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     /// <summary>The queue when the claim last had to wait; null if it has not waited.</summary>
     public LockState? LastWait { get; private set; }
 
-    /// <summary>Whether somebody deleted the key while the claim waited and its lease was alive.</summary>
+    /// <summary>Whether the key was deleted while the claim waited and its lease was alive.</summary>
     public bool WasReleased { get; private set; }
 
-    /// <summary>Returns whether a read of the key shows this claim. A key that was created again has another place in the
-    /// queue.</summary>
+    /// <summary>Returns whether a read of the key shows this claim. A key that was created again has another
+    /// place in the queue.</summary>
     public bool IsIn(RangeResponse read) => read.Kvs is [var row] && row.CreateRevision == Created;
 
     /// <summary>Joins the queue, and waits until the claim holds the lock.</summary>
-    /// <param name="patience">Cancels only the wait for other claims, so a free lock is acquired in any case.</param>
+    /// <param name="patience">Cancels only the wait for other claims, so a free lock is acquired in any
+    /// case.</param>
     /// <returns>The key, read at a revision at which it is the holder; null if the claim was lost.</returns>
-    public async Task<RangeResponse?> AcquireAsync(ByteString value, CancellationToken stop, CancellationToken patience = default)
+    public async Task<RangeResponse?> AcquireAsync(
+        ByteString value, CancellationToken stop, CancellationToken patience = default)
     {
         if (connection.Settings.Identity?.Account is { } account)
         {
@@ -53,7 +55,8 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
             WasReleased = held is null && isAlive;
             return isAlive ? held : null;
         }
-        catch (Exception problem) when (problem is OperationCanceledException or KvException { StatusCode: StatusCode.NotFound })
+        catch (Exception problem)
+            when (problem is OperationCanceledException or KvException { StatusCode: StatusCode.NotFound })
         {
             stop.ThrowIfCancellationRequested();
             return null;
@@ -90,7 +93,8 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     }
 
     /// <summary>Waits until the key is deleted or the lease may have expired.</summary>
-    /// <exception cref="KvException">The server denies access to the key, so a loss would go unnoticed.</exception>
+    /// <exception cref="KvException">The server denies access to the key, so a loss would go
+    /// unnoticed.</exception>
     public async Task WhenLostAsync(CancellationToken stop)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, lease.Ended);
@@ -220,8 +224,11 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
         connection.PersistAsync(() => connection.ReadAsync(Rpc.Txn, request, stop: stop), stop);
 
     /// <summary>Returns null if the key was deleted.</summary>
-    private async Task<RangeResponse?> ReadOwnAsync(CancellationToken stop) =>
-        await ReadAsync(new RangeRequest { Key = Key }, stop).ConfigureAwait(false) is var own && IsIn(own) ? own : null;
+    private async Task<RangeResponse?> ReadOwnAsync(CancellationToken stop)
+    {
+        var own = await ReadAsync(new RangeRequest { Key = Key }, stop).ConfigureAwait(false);
+        return IsIn(own) ? own : null;
+    }
 
     private Task<RangeResponse> ReadAsync(RangeRequest request, CancellationToken stop) =>
         connection.PersistAsync(() => connection.ReadAsync(Rpc.Range, request, stop: stop), stop);
