@@ -26,7 +26,12 @@ internal sealed class LeaseKeeper : IDisposable
     private readonly ConcurrentQueue<string> _notes = new();
     private volatile Stopwatch _sinceRenewal;
     private volatile bool _hasEnded;
+    private volatile bool _wasRevoked;
     private bool _hasFailed;
+
+    /// <summary>The time of the last renewal on the wall clock, which also advances while the machine
+    /// sleeps.</summary>
+    private DateTime _renewedAt = DateTime.UtcNow;
 
     private LeaseKeeper(KvClient client, LeaseResponse lease, Stopwatch sinceGrant)
     {
@@ -43,6 +48,9 @@ internal sealed class LeaseKeeper : IDisposable
     /// <summary>True if the lease has ended or may have ended. The time counts from sending the last successful renewal, since
     /// its response may have been slow.</summary>
     public bool IsLost => _hasEnded || _sinceRenewal.Elapsed >= ClientRules.SafeLife(_life);
+
+    /// <summary>True if the server reported the end of the lease before the lease could expire.</summary>
+    public bool WasRevoked => _wasRevoked;
 
     public static async Task<LeaseKeeper> GrantAsync(KvClient client, TimeSpan life, KvCall call, long id = 0)
     {
@@ -63,7 +71,7 @@ internal sealed class LeaseKeeper : IDisposable
         {
             if (failure is KvNotFoundException)
             {
-                _hasEnded = true;
+                NoteEnd();
             }
 
             return !IsLost;
@@ -154,6 +162,7 @@ internal sealed class LeaseKeeper : IDisposable
         {
             var call = new KvCall(Interval, _stop.Token);
             await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
+            _renewedAt = DateTime.UtcNow;
             while (call.TryTakeNote(out var note))
             {
                 if (note.Kind == KvNoteKind.Warning)
@@ -172,7 +181,7 @@ internal sealed class LeaseKeeper : IDisposable
         }
         catch (KvNotFoundException)
         {
-            _hasEnded = true;
+            NoteEnd();
             Note($"The lease {Lease.Id:x16} has ended.");
             return false;
         }
@@ -182,6 +191,16 @@ internal sealed class LeaseKeeper : IDisposable
             Note($"The lease {Lease.Id:x16} could not be renewed: {failure.Message}");
             return false;
         }
+    }
+
+    private void NoteEnd()
+    {
+        if (!IsLost && DateTime.UtcNow - _renewedAt < ClientRules.SafeLife(_life))
+        {
+            _wasRevoked = true;
+        }
+
+        _hasEnded = true;
     }
 
     private void Note(FormattableString text)

@@ -20,6 +20,7 @@ internal sealed class LockTurn(
     KvClient client, string name, byte[] value, int? limit, long lease, LeaseKeeper? keeper)
 {
     private static readonly TimeSpan LeaveLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly byte[] _key = KvText.Encode($"{name}/{lease:x}");
     private LockEntry? _own;
@@ -36,10 +37,9 @@ internal sealed class LockTurn(
     /// <exception cref="KvException">The place is lost, or a request has failed.</exception>
     public async Task<Claim?> AdvanceAsync(bool waits, KvCall call)
     {
-        var joins = _own is null;
+        var (joins, before) = (_own is null, _revision);
         var read = await (joins ? JoinAsync(waits, call) : ReadAsync(call)).ConfigureAwait(false);
-        var rows = read.Responses.SelectMany(static response => response.Range?.Kvs ?? []);
-        (Queue, _revision) = (QueueCalls.StateOf(name, rows), read.Header?.Revision ?? 0);
+        (Queue, _revision) = (StateOf(read), read.Header?.Revision ?? 0);
         _own ??= Queue.Entries.FirstOrDefault(entry => entry.Key.SequenceEqual(_key));
         _next = Queue.StepOf(_key, _own?.CreateRevision ?? 0);
         _hasWaited |= _next.Previous is not null;
@@ -49,20 +49,22 @@ internal sealed class LockTurn(
         }
 
         var isHeld = _next.Step == LockStep.Hold && await AnnounceAsync(call).ConfigureAwait(false);
-        if (keeper is { IsLost: true })
-        {
-            throw new KvTimeoutException("The lease could not be renewed in time.");
-        }
-
-        if (isHeld || _own is null || _next.Previous is not null)
+        if ((isHeld || _own is null || _next.Previous is not null) && keeper is not { IsLost: true })
         {
             return isHeld ? new Claim(client, _own!, _revision, keeper) : null;
         }
 
-        if (keeper is not null)
+        if (keeper is { IsLost: false })
         {
-            // This fails if the lease has ended, and the caller then joins the queue again.
-            await client.LeaseKeepAliveAsync(lease, call).ConfigureAwait(false);
+            // The renewal shows whether the lease has ended together with the key.
+            await keeper.IsKeptAsync(call).ConfigureAwait(false);
+        }
+
+        // A client that revokes the lease means to end the wait. After other causes, the caller joins again.
+        if (keeper is { IsLost: true }
+            && !(keeper.WasRevoked && await WasQueuedAsync(before, call).ConfigureAwait(false)))
+        {
+            throw new KvTimeoutException("The lease has expired, or the cluster was restored without it.");
         }
 
         throw new KvValueException(
@@ -80,15 +82,30 @@ internal sealed class LockTurn(
             : new() { Key = _next.Previous!.Key };
         request.StartRevision = _revision + 1;
         using var end = new KvDeadline(call.Timeout, call.Stop).Slice(1);
+        var source = new WatchSource(client, request, reconnectLimit: null);
+        var watching = source.RunAsync(new Waker(end, call), end.Token);
         try
         {
-            var source = new WatchSource(client, request, reconnectLimit: null);
-            await source.RunAsync(new Waker(end, call), end.Token).ConfigureAwait(false);
+            while (await Task.WhenAny(watching, Task.Delay(PollInterval)).ConfigureAwait(false) != watching)
+            {
+                // Behind a proxy that buffers responses, a watch never opens.
+                if (client.IsClosed || keeper is { IsLost: true }
+                    || (!source.WasOpen && !await IsWaitingAsync(end.Token).ConfigureAwait(false)))
+                {
+                    end.Cancel();
+                }
+            }
+
+            await watching.ConfigureAwait(false);
         }
         catch (Exception problem) when (!call.Stop.IsCancellationRequested
             && problem is OperationCanceledException or KvRevisionException)
         {
             // The next read shows what has changed, also after a compaction or a restore.
+        }
+        finally
+        {
+            end.Cancel();
         }
     }
 
@@ -126,6 +143,29 @@ internal sealed class LockTurn(
         newest.SortOrder = "DESCEND";
         oldest.MaxCreateRevision = newest.MaxCreateRevision = _own!.CreateRevision;
         return client.ReadTxnAsync([new() { Range = oldest }, new() { Range = newest }], call);
+    }
+
+    private LockState StateOf(TxnResponse read) =>
+        QueueCalls.StateOf(name, read.Responses.SelectMany(static response => response.Range?.Kvs ?? []));
+
+    private async Task<bool> IsWaitingAsync(CancellationToken stop)
+    {
+        var read = await ReadAsync(new KvCall(client.Options.OperationTimeout, stop)).ConfigureAwait(false);
+        return StateOf(read).StepOf(_key, _own!.CreateRevision).Previous is not null;
+    }
+
+    /// <summary>Returns false if the cluster's history lacks the key, as after a restore.</summary>
+    private async Task<bool> WasQueuedAsync(long revision, KvCall call)
+    {
+        try
+        {
+            var past = new RangeRequest { Key = _key, Revision = revision, CountOnly = true };
+            return (await client.RangeAsync(past, call).ConfigureAwait(false)).Count > 0;
+        }
+        catch (KvRevisionException)
+        {
+            return false;
+        }
     }
 
     /// <summary>With several holders, writing the key again wakes the next waiter. Returns false if the key

@@ -42,12 +42,15 @@ internal sealed class WatchSource(
     private readonly Stopwatch _inOtherCluster = new();
     private readonly WatchHistory _history = origin ?? new();
     private bool _reportsProgress;
-    private bool _wasOpen;
+    private volatile bool _wasOpen;
     private bool _isResumed;
     private ulong? _member;
     private (long Revision, long? Keys) _counted;
     private int _refusals;
     private long _next = request.StartRevision;
+
+    /// <summary>Whether a member has confirmed the watch.</summary>
+    public bool WasOpen => _wasOpen;
 
     /// <summary>Makes the next run start after a new read.</summary>
     public void ContinueAt(long revision) =>

@@ -51,7 +51,7 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     }
 
     /// <summary>Waits until this client holds a lock or leads an election. It keeps its place through
-    /// failures, and joins the queue again only if its own lease has ended.</summary>
+    /// failures, and joins the queue again only if an outage or a restore has ended its lease.</summary>
     /// <param name="name">The name of the lock or election.</param>
     /// <param name="value">The value of this client's key.</param>
     /// <param name="limit">The maximum number of holders; null for an election.</param>

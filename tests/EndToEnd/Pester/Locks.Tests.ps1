@@ -80,13 +80,14 @@ Describe 'A lock' {
             Should -Be 'web1 deploy', 'web2 deploy'
     }
 
-    It 'fails a waiter whose place is released, and queues one again whose lease ends' -Tag Extended {
+    It 'fails a waiter when another client <Action>' -Tag Extended -ForEach @(
+        @{ Action = 'releases its place'; End = { param($claim) $claim | Unlock-KvResource -Force } }
+        @{ Action = 'revokes its lease'; End = { param($claim) Remove-KvLease $claim.LeaseId -Confirm:$false } }
+    ) {
         $held = Lock-KvResource places
         $waiter = Start-SpecJob { try { Lock-KvResource places -Connection $using:other } catch { $_.FullyQualifiedErrorId } }
         Wait-Queue places 2
-        Remove-KvLease (Get-KvLock places)[1].LeaseId -Confirm:$false
-        Wait-Queue places 2
-        (Get-KvLock places)[1] | Unlock-KvResource -Force
+        & $End (Get-KvLock places)[1]
         $held | Unlock-KvResource
         Receive-SpecJob $waiter | Should -BeLike 'KvLeaseLost,*'
     }
