@@ -159,7 +159,7 @@ internal sealed class GlobalFlags
 
         return user.Split(':', 2) is [var name, var given]
             ? (name, given)
-            : (user, isInputTaken ? Secret.ReadFromTerminal(prompt) : Secret.Read(prompt));
+            : (user, isInputTaken ? Secret.ReadBeforeData(prompt) : Secret.Read(prompt));
     }
 
     private static ClusterProfile ReadProfile(string name)

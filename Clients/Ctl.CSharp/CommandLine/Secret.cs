@@ -9,10 +9,12 @@ internal static class Secret
     /// <summary>Reads a password from the terminal, or a line of standard input if that is not a terminal.</summary>
     public static string Read(string prompt) => Console.IsInputRedirected ? ReadLine() : HiddenInput.Read(prompt);
 
-    /// <summary>Reads a password for a command whose standard input has other data.</summary>
-    /// <exception cref="CtlException">There is no terminal.</exception>
-    public static string ReadFromTerminal(string prompt) => !Console.IsInputRedirected
+    /// <summary>Reads a password for a command whose standard input has other data. Scripts for etcdctl put
+    /// the password before that data.</summary>
+    /// <exception cref="CtlException">The password must be typed, and there is no terminal.</exception>
+    public static string ReadBeforeData(string prompt) => !Console.IsInputRedirected
         ? HiddenInput.Read(prompt)
+        : ProgramName.IsEtcdctl ? ReadLineUnbuffered()
         : TerminalPassword.Read(prompt) ?? throw new CtlException(
             ExitCode.BadArguments,
             "cannot read the password from a terminal, and standard input has the command's data; "
@@ -22,6 +24,19 @@ internal static class Secret
     {
         using var input = new StreamReader(StandardStreams.OpenInput(), new UTF8Encoding(false));
         return input.ReadLine() ?? "";
+    }
+
+    /// <summary>Leaves the rest of standard input to the command.</summary>
+    private static string ReadLineUnbuffered()
+    {
+        using var input = StandardStreams.OpenInput();
+        List<byte> line = [];
+        while (input.ReadByte() is var next and not (-1 or '\n'))
+        {
+            line.Add((byte)next);
+        }
+
+        return Encoding.UTF8.GetString([.. line]).TrimStart('\uFEFF').TrimEnd('\r');
     }
 
     /// <summary>Reads a new password, which must be typed twice on a terminal.</summary>

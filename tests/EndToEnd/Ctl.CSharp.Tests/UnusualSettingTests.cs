@@ -84,6 +84,26 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Theory]
+    [Trait("Needs", "linux")]
+    [InlineData("pw\n")]
+    [InlineData("\uFEFFpw\r\n")]
+    public async Task Under_the_name_etcdctl_the_first_line_of_a_transaction_is_the_password(string line)
+    {
+        using var cluster = await TestCluster.StartAsync(1, "--bcrypt-cost=4");
+        var ctl = new Cli(cluster.Endpoints);
+        await ctl.RunAsync("user", "add", "root:pw");
+        await ctl.RunAsync("auth", "enable");
+
+        var result = await Command.TryWithInputAsync(
+            Path.Combine(Path.GetDirectoryName(Tools.KvCtl)!, "etcdctl"),
+            $"{line}\nput a 1\n\n\n",
+            [.. KvCtl.WithLimits($"--endpoints={cluster.Endpoints}", "--user=root", "txn")]);
+
+        Assert.Equal((0, "SUCCESS\n\nOK\n", ""), (result.ExitCode, result.Output, result.Error));
+        Assert.Equal("a\n1\n", await ctl.RunAsync("--user=root:pw", "get", "a"));
+    }
+
+    [Theory]
     [InlineData("--dial-timeout=0")]
     [InlineData("--keepalive-timeout=500ms")]
     [InlineData("--keepalive-time=9999h")]
