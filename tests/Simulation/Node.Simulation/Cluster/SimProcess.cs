@@ -42,6 +42,9 @@ internal sealed class SimProcess : IThreads
     /// <summary>Maximum duration of a sync while the disk is slow; 0 otherwise. The minimum is half of it.</summary>
     public long SlowSync { get; set; }
 
+    /// <summary>Ends the occasional slow syncs, which continue after the other faults have ended.</summary>
+    public bool HasSteadyDisk { get; set; }
+
     /// <summary>Blocks a thread for some time, as a hung disk does. All other threads keep running.</summary>
     public void Hang(string thread, long time) => _works.Find(served => served.Name == thread && !served.IsHung)?.Hang(time);
 
@@ -202,7 +205,7 @@ internal sealed class SimProcess : IThreads
         served.Work == Recorder ? 0
         : !served.IsLog ? _chance.Between(0, _swarm.ThreadDelayMax)
         : SlowSync > 0 ? _chance.Between(SlowSync / 2, SlowSync)
-        : _chance.Permille(_swarm.SlowSyncPermille) ? _chance.Between(0, _swarm.SlowSyncMax)
+        : !HasSteadyDisk && _chance.Permille(_swarm.SlowSyncPermille) ? _chance.Between(0, _swarm.SlowSyncMax)
         : _chance.Between(0, _swarm.SyncMax);
 
     /// <summary>Work that has its own thread in a real process.</summary>

@@ -21,6 +21,7 @@ internal sealed class PriorityCheck(World world)
     public void Run()
     {
         var (end, isAtOnce) = (world.Events.Now + Limit, IsPreferredLeading());
+        EndSlowSyncs();
         while (world.Observers.Broken is null && !IsPreferredLeading())
         {
             if (world.Events.Now >= end)
@@ -42,6 +43,17 @@ internal sealed class PriorityCheck(World world)
         {
             CheckWarning(leader!);
         }
+    }
+
+    /// <summary>A leader whose disk stalls must hand over, even to a voter with a lower priority.</summary>
+    private void EndSlowSyncs()
+    {
+        foreach (var member in world.Running)
+        {
+            member.Process!.HasSteadyDisk = true;
+        }
+
+        Simulator.RunFor(world, world.Swarm.SlowSyncMax);
     }
 
     private void CheckWarning(SimMember leader)
