@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using Grpc.Core;
 using Kv.Client.Tests.Faults;
@@ -90,18 +89,10 @@ public sealed class KeyTests(SharedServer server)
     [Fact]
     public async Task A_refusal_is_definite_and_traced()
     {
-        var spans = new ConcurrentQueue<Activity>();
-        using var parent = new Activity("test").Start();
-        using var listener = new ActivityListener
-        {
-            ShouldListenTo = source => source.Name == KvClient.ActivitySourceName,
-            Sample = (ref _) => ActivitySamplingResult.AllData,
-            ActivityStopped = spans.Enqueue,
-        };
-        ActivitySource.AddActivityListener(listener);
+        using var trace = new TestTrace();
         var refusal = await Assert.ThrowsAsync<KvException>(() => _kv.Transaction().Put("twice", "").Put("twice", "").CommitAsync());
         Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
-        var span = Assert.Single(spans, span => span.Parent == parent);
+        var span = Assert.Single(trace.Spans);
         Assert.Equal(("Txn", ActivityStatusCode.Error), (span.OperationName, span.Status));
     }
 

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using Grpc.Core;
 using Kv.Client.Tests.Faults;
 
@@ -62,20 +60,12 @@ public sealed class PermissionTests(PermissionTests.Users users) : IClassFixture
     [Fact]
     public async Task A_denial_names_the_user_and_the_keys_except_in_a_trace_and_in_kvctl()
     {
-        var spans = new ConcurrentQueue<Activity>();
-        using var parent = new Activity("test").Start();
-        using var listener = new ActivityListener
-        {
-            ShouldListenTo = source => source.Name == KvClient.ActivitySourceName,
-            Sample = (ref _) => ActivitySamplingResult.AllData,
-            ActivityStopped = spans.Enqueue,
-        };
-        ActivitySource.AddActivityListener(listener);
+        using var trace = new TestTrace();
         using var kv = Patient.Client(users.Of("reader"));
         Assert.Equal(
             @"etcdserver: permission denied (user 'reader', key 'a\x0ab')",
             await DeniedAsync(() => kv.PutAsync("a\nb", "secret")));
-        var traced = Assert.Single(spans, span => span.Parent == parent);
+        var traced = Assert.Single(trace.Spans);
         Assert.Equal("PermissionDenied", traced.StatusDescription);
         Assert.EndsWith("(user 'reader', all keys)", await DeniedAsync(() => kv.GetAllAsync("")));
         Assert.EndsWith("(user 'reader', prefix 'a/')", await DeniedAsync(() => kv.DeletePrefixAsync("a/")));
