@@ -159,6 +159,12 @@ internal sealed class CallLog : IDisposable
 
     private static string Subject(in CallReport call)
     {
+        // The name of a failed login is often a mistyped password, so only the audit log contains the name.
+        if (call is { Request: AuthenticateRequest, Error: not null })
+        {
+            return "{}";
+        }
+
         var json = Begin();
         CallSubject.Write(json, call.Request, call.Response);
         json.WriteEndObject();

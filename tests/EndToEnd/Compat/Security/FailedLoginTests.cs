@@ -10,7 +10,9 @@ public sealed class FailedLoginTests
     [Fact]
     public async Task Failed_logins_through_every_API_are_counted_and_logged_and_lock_nobody_out()
     {
-        using var cluster = await TestCluster.StartAsync(1, "--bcrypt-cost=4", "--enable-v2");
+        // The debug lines describe each call as the warning about a slow call does.
+        using var cluster =
+            await TestCluster.StartAsync(1, "--bcrypt-cost=4", "--enable-v2", "--log-level=debug");
         var node = cluster.Nodes[0].Process!;
         string[] endpoints = ["--endpoints", cluster.Endpoints];
         await KvCtl.RunAsync([.. endpoints, "user", "add", "root:correct"]);
@@ -34,6 +36,7 @@ public sealed class FailedLoginTests
         var metrics = await http.GetStringAsync(new Uri("/metrics", UriKind.Relative));
         Assert.Contains("\nkv_login_failures_total 6\n", metrics, StringComparison.Ordinal);
         Assert.Contains("login from 127.0.0.1:", node.Log, StringComparison.Ordinal);
+        await node.WhenLoggedAsync("etcdserverpb.KV/Put");
         Assert.DoesNotMatch("misplaced-secret|guess", node.Log);
     }
 }
