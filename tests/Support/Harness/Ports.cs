@@ -13,7 +13,8 @@ namespace Harness
     /// exits, so no other suite gets the same ones.</summary>
     public static class Ports
     {
-        private const int First = 10000;
+        // Browsers refuse to connect to port 10080.
+        private const int First = 10100;
         private const int End = 21000;
         private const int BlockSize = 100;
 
