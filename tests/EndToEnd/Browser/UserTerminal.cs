@@ -12,10 +12,20 @@ internal static partial class UserTerminal
 
     private const string CursorRequest = "\e[6n";
 
+    /// <summary>Repeats a membership change that the cluster refuses because a member is too new.</summary>
     /// <param name="tool">kvctl or PowerShell.</param>
     /// <param name="folder">The working directory.</param>
-    /// <returns>The terminal's content.</returns>
-    public static async Task<string> RunAsync(string tool, string command, string folder)
+    public static Task RunAsync(string tool, string command, string folder) => Eventually.Holds(
+        async () =>
+        {
+            var (exitCode, shown) = await TryAsync(tool, command, folder);
+            Assert.True(exitCode == 0 || shown.Contains("unhealthy cluster"), $"{command} failed: {shown}");
+            return exitCode == 0;
+        },
+        $"the cluster accepts {command}");
+
+    private static async Task<(int ExitCode, string Shown)> TryAsync(
+        string tool, string command, string folder)
     {
         string[] words = tool == "kvctl"
             ? ["bash", "-ec", $"cd '{folder}'; kvctl() {{ {KvCtl.InShell} \"$@\"; }}; {command}"]
@@ -45,8 +55,7 @@ internal static partial class UserTerminal
         }
 
         await terminal.WaitForExitAsync();
-        Assert.True(terminal.ExitCode == 0, $"{command} failed: {shown}");
-        return shown;
+        return (terminal.ExitCode, shown);
     }
 
     [GeneratedRegex(@"(?:[Pp]assword[^\n]*|(\(default is ""Y""\))): ?$")]
