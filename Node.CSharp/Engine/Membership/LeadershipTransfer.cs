@@ -14,8 +14,13 @@ internal sealed class LeadershipTransfer(
     NodeContext node, ReplicatedStore store, Leadership leadership, RaftLoop loop, Mailbox mailbox,
     LeaseKeeper leases, IPeerNetwork network)
 {
+    private int _moves;
+
     /// <summary>Set while the engine is being created.</summary>
     public ILeaderPriorities Priorities { get; set; } = null!;
+
+    /// <summary>True while this member carries out an operator's request.</summary>
+    public bool IsMoving => Volatile.Read(ref _moves) > 0;
 
     /// <summary>Transfers leadership to the voter that an operator has chosen, and waits until it is the
     /// leader. Priorities do not undo the choice for <see cref="LeaderPreference.ChoiceMs"/>.</summary>
@@ -35,37 +40,14 @@ internal sealed class LeadershipTransfer(
             throw EtcdErrors.BadLeaderTransferee;
         }
 
-        using (var limit = new CancellationTokenSource(node.Options.ElectionTimeout, node.Clock))
+        Interlocked.Increment(ref _moves);
+        try
         {
-            await Priorities.AnnounceAsync(target, limit.Token);
+            await MoveAsync(target, token);
         }
-
-        if (target != node.MemberId)
+        finally
         {
-            await StoreLeasesAsync();
-        }
-
-        var started = node.Clock.GetTimestamp();
-        while (leadership.Leader != target)
-        {
-            if (store.IsStopped)
-            {
-                throw EtcdErrors.Stopped;
-            }
-
-            if (node.Clock.GetElapsedTime(started) >= node.RequestTimeout)
-            {
-                throw EtcdErrors.TimeoutLeaderTransfer;
-            }
-
-            if (leadership.IsHere)
-            {
-                // Raft abandons a transfer after an election timeout. Repeating the request has no effect while a
-                // transfer is in progress.
-                mailbox.Post(Input.NewTransferRequested(target));
-            }
-
-            await node.PauseAsync(token);
+            Interlocked.Decrement(ref _moves);
         }
     }
 
@@ -119,6 +101,42 @@ internal sealed class LeadershipTransfer(
         if (leadership.IsHere)
         {
             node.Logger.HandoverFailed($"{successor:x}");
+        }
+    }
+
+    private async Task MoveAsync(ulong target, CancellationToken token)
+    {
+        using (var limit = new CancellationTokenSource(node.Options.ElectionTimeout, node.Clock))
+        {
+            await Priorities.AnnounceAsync(target, limit.Token);
+        }
+
+        if (target != node.MemberId)
+        {
+            await StoreLeasesAsync();
+        }
+
+        var started = node.Clock.GetTimestamp();
+        while (leadership.Leader != target)
+        {
+            if (store.IsStopped)
+            {
+                throw EtcdErrors.Stopped;
+            }
+
+            if (node.Clock.GetElapsedTime(started) >= node.RequestTimeout)
+            {
+                throw EtcdErrors.TimeoutLeaderTransfer;
+            }
+
+            if (leadership.IsHere)
+            {
+                // Raft abandons a transfer after an election timeout. Repeating the request has no effect while a
+                // transfer is in progress.
+                mailbox.Post(Input.NewTransferRequested(target));
+            }
+
+            await node.PauseAsync(token);
         }
     }
 

@@ -49,7 +49,11 @@ internal sealed class PrioritySubsystem
 
         Members.Refresh();
         var nowMs = (long)_node.Clock.GetElapsedTime(_startedAt).TotalMilliseconds;
-        var chosen = Members.Chosen.Current?.Member ?? 0;
+
+        // A handover to another voter would make an operator's move fail, so priorities wait for its end.
+        var chosen = _transfer.IsMoving
+            ? _replication.Leadership.Leader
+            : Members.Chosen.Current?.Member ?? 0;
         (_preference, var successor) =
             _preference.Step(_replication.Raft.State, Members.ReadCurrent(), chosen, nowMs);
         if (successor == _node.MemberId)
