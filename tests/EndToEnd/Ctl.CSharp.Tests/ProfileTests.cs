@@ -58,6 +58,7 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
 
     [Fact]
     [Trait("Tier", "extended")]
+    [Trait("Needs", "linux")]
     public async Task Commands_follow_a_successor()
     {
         var id = await SaveAsync(servers.KvUrl, servers.KvUrl);

@@ -52,7 +52,8 @@ fi
 # The specs expect a built repository. The space in its path exposes missing quotes.
 copy="$WINEPREFIX/drive_c/kv sources"
 mkdir -p "$copy/artifacts"
-cp -r --parents README.md PSModule/Remote/Steps deploy docs scripts tests/{EndToEnd/{Pester,Windows},Support/Harness/{Ports.cs,patience.ps1},testdata} "$copy"
+cp -r --parents README.md PSModule/{Kv.Extension,Remote/Steps,*.ps*} deploy docs scripts \
+  tests/{EndToEnd/{Pester,Windows},Support/Harness/{Ports.cs,patience.ps1},testdata} "$copy"
 cp -rL artifacts/windows/{kvnode,Kv,Pester} "$copy/artifacts"
 echo 'exit 0' >"$copy/scripts/build.ps1"
 cd "$copy"
