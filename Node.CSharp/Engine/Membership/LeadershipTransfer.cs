@@ -131,8 +131,8 @@ internal sealed class LeadershipTransfer(
 
             if (leadership.IsHere)
             {
-                // Raft abandons a transfer after an election timeout. Repeating the request has no effect while a
-                // transfer is in progress.
+                // Raft abandons a transfer after an election timeout. Repeating the request has no effect
+                // while a transfer is in progress.
                 mailbox.Post(Input.NewTransferRequested(target));
             }
 
