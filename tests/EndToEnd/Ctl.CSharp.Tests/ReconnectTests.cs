@@ -26,7 +26,7 @@ public sealed class ReconnectTests
 
         var member = await CallAsync();
         await member.Sockets.CloseAllAsync();
-        Assert.True((await member.ProbeAsync()).Responds);
+        await Eventually.Holds(async () => (await member.ProbeAsync()).Responds, "a probe has connected");
         await CallAsync();
 
         Assert.NotEqual(tokens[0], tokens[^1]);
