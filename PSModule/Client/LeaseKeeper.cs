@@ -64,17 +64,27 @@ internal sealed class LeaseKeeper : IDisposable
     {
         try
         {
-            await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
-            return true;
+            return await ExistsAsync(call).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is KvException or ObjectDisposedException)
         {
-            if (failure is KvNotFoundException)
-            {
-                NoteEnd();
-            }
-
             return !IsLost;
+        }
+    }
+
+    /// <summary>Asks the cluster whether the lease still exists, by renewing the lease.</summary>
+    /// <exception cref="KvException">The request has failed.</exception>
+    public async Task<bool> ExistsAsync(KvCall call)
+    {
+        try
+        {
+            await _client.LeaseKeepAliveAsync(Lease.Id, call).ConfigureAwait(false);
+            return true;
+        }
+        catch (KvNotFoundException)
+        {
+            NoteEnd();
+            return false;
         }
     }
 

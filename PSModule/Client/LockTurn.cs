@@ -57,7 +57,7 @@ internal sealed class LockTurn(
         if (keeper is { IsLost: false })
         {
             // The renewal shows whether the lease has ended together with the key.
-            await keeper.IsKeptAsync(call).ConfigureAwait(false);
+            await keeper.ExistsAsync(call).ConfigureAwait(false);
         }
 
         // A client that revokes the lease means to end the wait. After other causes, the caller joins again.

@@ -12,10 +12,14 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
     private const string Holder = """{"key":"YS8x","lease":"1","create_revision":"3","mod_revision":"3"}""";
     private const string Waiter = """{"key":"YS8y","lease":"2","create_revision":"4","mod_revision":"4"}""";
 
+    private static readonly FakeReply LeaseNotFound =
+        FakeReply.Json($$$"""{"result":{{{{FakeGateway.Header}}},"ID":"2"}}""");
+
     private readonly FakeGateway _gateway;
     private readonly KvClient _client;
     private volatile string _queue = $"{Holder},{Waiter}";
     private volatile FakeReply _watch = FakeReply.Silence();
+    private volatile FakeReply _renewal = LeaseNotFound;
     private volatile FakeReply _past = Reply("\"count\":\"1\"");
 
     public LockTurnTests()
@@ -28,7 +32,7 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
                 "succeeded":true,"responses":[{"response_range":{"kvs":[{{{_queue}}}]}}]
                 """),
             "/v3/lease/grant" => Reply("\"ID\":\"2\",\"TTL\":\"3600\""),
-            "/v3/lease/keepalive" => FakeReply.Json($$$"""{"result":{{{{FakeGateway.Header}}},"ID":"2"}}"""),
+            "/v3/lease/keepalive" => _renewal,
             _ => FakeGateway.Healthy(request),
         });
         _client = new(new()
@@ -95,6 +99,20 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
         _past = refusal is null ? Reply("\"count\":\"0\"") : FakeReply.Error(400, 11, refusal);
 
         await Assert.ThrowsAsync<KvTimeoutException>(() => turn.AdvanceAsync(true, Endless));
+    }
+
+    [Fact]
+    public async Task A_renewal_that_times_out_after_a_restore_is_a_transient_failure()
+    {
+        var turn = await JoinAsync();
+        (_queue, _past, _renewal) = (Holder, Reply("\"count\":\"0\""), FakeReply.Silence());
+        var brief = new KvCall(TimeSpan.FromSeconds(1), CancellationToken.None);
+        await Assert.ThrowsAsync<KvTimeoutException>(() => turn.AdvanceAsync(true, brief));
+
+        _renewal = LeaseNotFound;
+
+        await Assert.ThrowsAsync<KvTimeoutException>(() => turn.AdvanceAsync(true, Endless));
+        Assert.True(turn.Keeper!.IsLost);
     }
 
     private static FakeReply Reply(string fields) => FakeReply.Json($"{{{FakeGateway.Header},{fields}}}");
