@@ -6,6 +6,9 @@ namespace Kv.Ctl.CommandLine;
 
 internal static class Secret
 {
+    /// <summary>Leaves room for the token of a pipeline or pod, which serves as a password.</summary>
+    private const int LineBytesMax = 64 * 1024;
+
     /// <summary>Reads a password from the terminal, or a line of standard input if that is not a terminal.</summary>
     public static string Read(string prompt) => Console.IsInputRedirected ? ReadLine() : HiddenInput.Read(prompt);
 
@@ -14,7 +17,7 @@ internal static class Secret
     /// <exception cref="CtlException">The password must be typed, and there is no terminal.</exception>
     public static string ReadBeforeData(string prompt) => !Console.IsInputRedirected
         ? HiddenInput.Read(prompt)
-        : ProgramName.IsEtcdctl ? ReadLineUnbuffered()
+        : ProgramName.IsEtcdctl && ReadLineUnbuffered() is { } piped ? piped
         : TerminalPassword.Read(prompt) ?? throw new CtlException(
             ExitCode.BadArguments,
             "cannot read the password from a terminal, and standard input has the command's data; "
@@ -27,12 +30,22 @@ internal static class Secret
     }
 
     /// <summary>Leaves the rest of standard input to the command.</summary>
-    private static string ReadLineUnbuffered()
+    /// <returns>Null at the end of the input, as after put has read its value.</returns>
+    private static string? ReadLineUnbuffered()
     {
         using var input = StandardStreams.OpenInput();
         List<byte> line = [];
-        while (input.ReadByte() is var next and not (-1 or '\n'))
+        var next = input.ReadByte();
+        if (next < 0)
         {
+            return null;
+        }
+
+        for (; next is not (-1 or '\n'); next = input.ReadByte())
+        {
+            Invocation.Require(
+                line.Count < LineBytesMax,
+                "the first line of standard input must be the password, but is longer than 64 KiB");
             line.Add((byte)next);
         }
 

@@ -104,6 +104,24 @@ public sealed class UnusualSettingTests(TwoStores servers)
     }
 
     [Theory]
+    [Trait("Needs", "linux")]
+    [InlineData("cat /dev/zero", "txn", "is longer than 64 KiB")]
+    [InlineData("cat /dev/zero", "watch -i", "is longer than 64 KiB")]
+    [InlineData("echo value", "put key", "standard input has the command's data")]
+    public async Task Under_the_name_etcdctl_input_without_a_password_is_refused(
+        string source, string command, string expected)
+    {
+        var program = Path.Combine(Path.GetDirectoryName(Tools.KvCtl)!, "etcdctl");
+
+        var result = await Command.TryAsync(
+            "sh", "-c", $"{source} | setsid --wait \"$@\" {command}", "sh", program,
+            $"--endpoints={servers.KvUrl}", "--user=root");
+
+        Assert.NotEqual(0, result.ExitCode);
+        Assert.Contains(expected, result.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("--dial-timeout=0")]
     [InlineData("--keepalive-timeout=500ms")]
     [InlineData("--keepalive-time=9999h")]
