@@ -64,7 +64,7 @@ public static class KvErrorId
     /// <summary>The election has no leader.</summary>
     public const string ElectionNotFound = "KvElectionNotFound";
 
-    /// <summary>A lease that should have been renewed has ended.</summary>
+    /// <summary>A lock, a leadership or a lease that should have lasted has ended.</summary>
     public const string LeaseLost = "KvLeaseLost";
 
     /// <summary>The member does not exist.</summary>
@@ -102,6 +102,12 @@ public static class KvErrorId
 
     /// <summary>Two parameters cannot be used together.</summary>
     public const string ParameterConflict = "KvParameterConflict";
+
+    /// <summary>An argument is empty or invalid, for example because a variable is not set.</summary>
+    public const string ArgumentInvalid = "KvArgumentInvalid";
+
+    /// <summary>A prefix such as app also selects keys outside the folder app/.</summary>
+    public const string PrefixAmbiguous = "KvPrefixAmbiguous";
 
     /// <summary>The file cannot be read as keys: it is damaged, ambiguous, or in another format.</summary>
     public const string ExportInvalid = "KvExportInvalid";

@@ -50,6 +50,14 @@ public abstract class KvException : Exception
     /// <summary>True if the time ran out while a large response was arriving, so that a smaller one may succeed.</summary>
     internal bool IsSlow { get; init; }
 
+    /// <summary>True if the cluster was not reached or could not serve the request. The failure then says
+    /// nothing about the keys, unlike a missing key or a missing permission.</summary>
+    internal bool IsUnanswered =>
+        this is KvConnectionException or KvTimeoutException or KvProtocolException or KvLimitException
+        || ErrorId is KvErrorId.AuthFailed
+        || Code is KvStatusCode.Unknown or KvStatusCode.Canceled or KvStatusCode.Internal
+            or KvStatusCode.Unavailable or KvStatusCode.DataLoss;
+
     internal ErrorRecord ToErrorRecord(object? target)
     {
         var record = new ErrorRecord(this, ErrorId, Category, target);

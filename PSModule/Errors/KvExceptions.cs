@@ -115,4 +115,8 @@ public sealed class KvValueException : KvException
         : base(errorId, category, message, inner)
     {
     }
+
+    /// <summary>Creates the error for an argument that the cmdlet checks itself.</summary>
+    internal static KvValueException InvalidArgument(string message) =>
+        new(KvErrorId.ArgumentInvalid, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
 }

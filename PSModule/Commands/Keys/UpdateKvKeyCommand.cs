@@ -21,8 +21,6 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
     /// <summary>Windows PowerShell would seed it with the time, which rivals share.</summary>
     private readonly Random _random = new(Guid.NewGuid().GetHashCode());
 
-    private bool _isJoinWarned;
-
     /// <summary>The key. No wildcards.</summary>
     [Parameter(
         Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
@@ -120,6 +118,10 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
     {
         var stored = current?.Value ?? (Default is null ? null : KvValue.Write(Default, AsJson, Depth));
         var value = stored is null ? null : KvValue.Read(stored, Form, Key);
+        if (!AsJson && value is string text)
+        {
+            value = new TextArithmetic(ScriptBlock!, GetVariableValue).Convert(text, Key);
+        }
 
         // A script that continued after an error would return a wrong value.
         List<PSVariable> variables = [new("_", value), new("ErrorActionPreference", ActionPreference.Stop)];
@@ -138,21 +140,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
                 + $"{output.Count(item => item is not null)}. Nothing was written.");
         }
 
-        WarnOfJoinedNumber(value, output[0].BaseObject);
         return KvValue.Write(output[0], AsJson, Depth);
-    }
-
-    private void WarnOfJoinedNumber(object? old, object result)
-    {
-        if (!_isJoinWarned
-            && (old, result) is (string before, string after)
-            && TextArithmetic.HasJoined(ScriptBlock!, before, after, GetVariableValue))
-        {
-            _isJoinWarned = true;
-            WriteWarning(
-                $"The script turns '{before}' into '{after}', because the value of '{Key}' is text. "
-                + "To calculate, convert the value first: { [int] $_ + 1 }.");
-        }
     }
 
     /// <summary>PowerShell returns a list as its items, so only the old value tells whether one item is the
