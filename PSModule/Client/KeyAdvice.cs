@@ -20,8 +20,19 @@ internal static class KeyAdvice
     /// <summary>Returns a warning if the value for a single key looks like a prefix or a pattern, otherwise null.</summary>
     public static string? ForOne(string key) =>
         IsFolder(key) ? $"'{key}' is used as a single key. To select all keys that begin with it, add -Prefix."
-        : WildcardPattern.ContainsWildcardCharacters(key) ? $"'{key}' is used as a single key, not as a pattern."
+        : key.IndexOfAny(['*', '?']) >= 0 ? $"'{key}' is used as a single key, not as a pattern."
         : null;
+
+    /// <summary>The error for a prefix that ends in a letter or a digit, and reaches beyond its
+    /// folder.</summary>
+    /// <param name="name">The prefix.</param>
+    /// <param name="separator">The text after the name of a folder.</param>
+    /// <param name="outsider">A key outside the folder.</param>
+    public static KvValueException BeyondFolder(string name, string separator, string outsider) => new(
+        KvErrorId.PrefixAmbiguous,
+        ErrorCategory.InvalidArgument,
+        $"The prefix '{name}' also selects keys such as '{outsider}'. Nothing was changed. Write "
+        + $"'{name}{separator}' for the folder, or '{name}*' for every key that begins with '{name}'.");
 
     private static bool IsFolder(string key) => key.EndsWith("/", System.StringComparison.Ordinal);
 }

@@ -1,7 +1,9 @@
 // A selection of keys: one key or a range, as the server supports it, and an optional client-side wildcard filter.
 
+using System;
+using System.Linq;
 using System.Management.Automation;
-using System.Text;
+using System.Text.RegularExpressions;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -9,6 +11,10 @@ namespace Kv.PowerShell.Client;
 internal sealed class KeyRange
 {
     private static readonly byte[] Zero = [0];
+
+    /// <summary>One character of a pattern with the backtick that escapes it, or a range such as
+    /// [0-9].</summary>
+    private static readonly Regex PatternPart = new(@"`[*?\[\]`]|\[(\w-\w)+\]|.", RegexOptions.Singleline);
 
     private KeyRange(byte[] start, byte[]? end, WildcardPattern? filter, string description)
     {
@@ -29,10 +35,14 @@ internal sealed class KeyRange
     /// <summary>For prompts and messages, for example "prefix 'job/'".</summary>
     public string Description { get; }
 
-    /// <summary>The pattern, if it contains brackets: it does not match a key with exactly this name.</summary>
-    public string? Brackets { get; private init; }
+    /// <summary>A user's prefix that ends in a letter or a digit, such as app. The user probably means the
+    /// folder app/, but the range also contains app-billing/. Null for other ranges.</summary>
+    public string? FolderName { get; private init; }
 
     public bool IsSingle => End is null;
+
+    /// <summary>The key, or the prefix of a range that has one. It is empty for all keys.</summary>
+    public byte[] Beginning => Start == Zero ? [] : Start;
 
     /// <summary>Applies the wildcard filter to a key of the range.</summary>
     public bool Matches(byte[] key) => Filter is null || Filter.IsMatch(KvText.Decode(key));
@@ -46,6 +56,39 @@ internal sealed class KeyRange
     public static KeyRange Prefix(byte[] prefix) => prefix.Length == 0
         ? new KeyRange(Zero, Zero, null, "all keys")
         : new KeyRange(prefix, AfterPrefix(prefix), null, $"prefix '{KvText.Decode(prefix)}'");
+
+    /// <summary>Selects the keys with a prefix from an argument. A typed prefix may end in *, as in app* or
+    /// *, to state that it means every key with this beginning. A piped prefix is exact.</summary>
+    /// <exception cref="KvValueException">The prefix is empty.</exception>
+    public static KeyRange UserPrefix(string? prefix, bool isTyped = true)
+    {
+        if (prefix is not { Length: > 0 })
+        {
+            throw KvValueException.InvalidArgument("The prefix is empty. To select all keys, use *.");
+        }
+
+        if (isTyped && EndsInStar(prefix))
+        {
+            return Prefix(prefix.Substring(0, prefix.Length - 1));
+        }
+
+        var bytes = KvText.Encode(isTyped ? WithoutEscape(prefix) : prefix);
+        return new(bytes, AfterPrefix(bytes), null, Prefix(bytes).Description)
+        {
+            FolderName = IsFolderName(prefix) ? prefix : null,
+        };
+    }
+
+    /// <summary>True if the text ends in a * that has no backtick before it.</summary>
+    public static bool EndsInStar(string text) =>
+        text.EndsWith("*", StringComparison.Ordinal) && !text.EndsWith("`*", StringComparison.Ordinal);
+
+    /// <summary>Removes the backtick before a * at the end.</summary>
+    public static string WithoutEscape(string text) =>
+        text.EndsWith("`*", StringComparison.Ordinal) ? text.Remove(text.Length - 2, 1) : text;
+
+    public static bool IsFolderName(string prefix) =>
+        prefix.Length > 0 && char.IsLetterOrDigit(prefix[prefix.Length - 1]);
 
     /// <summary>Creates a range from the server's start and end keys, and describes it as a prefix if it is one.</summary>
     public static KeyRange Between(byte[] start, byte[]? end)
@@ -70,50 +113,32 @@ internal sealed class KeyRange
         null,
         $"keys from '{from}' to '{to}'");
 
-    /// <summary>Selects keys by a case-sensitive wildcard pattern, or a single key if there are no wildcards.</summary>
+    /// <summary>Selects keys by a case-sensitive pattern with * or ?, or otherwise a single key. Brackets are
+    /// ordinary characters, because keys such as users[0] and [::1]:80 are common. Only in a pattern do they
+    /// enclose ranges such as [0-9].</summary>
     public static KeyRange Pattern(string pattern)
     {
-        var literal = LiteralStart(pattern, out var rest);
-        if (rest.Length == 0)
+        string[] parts = [.. PatternPart.Matches(pattern).Cast<Match>().Select(static part => part.Value)];
+        if (!parts.Any(static part => part is "*" or "?"))
         {
-            return Single(literal);
+            return Single(string.Concat(parts.Select(Unescaped)));
         }
 
+        var literalParts = parts.TakeWhile(static part => part is not ("*" or "?") && part.Length <= 2).ToList();
+        var literal = string.Concat(literalParts.Select(Unescaped));
         var interval = Prefix(literal);
-        var isPrefix = rest == "*";
-        return new KeyRange(
-            interval.Start,
-            interval.End,
-            isPrefix ? null : new WildcardPattern(pattern, WildcardOptions.CultureInvariant),
-            literal.Length == 0 && isPrefix ? interval.Description : $"keys like '{pattern}'")
+        var description = pattern == "*" ? interval.Description : $"keys like '{pattern}'";
+        if (parts.Skip(literalParts.Count).SequenceEqual(["*"]))
         {
-            Brackets = pattern.Contains("[") ? pattern : null,
-        };
-    }
-
-    private static string LiteralStart(string pattern, out string rest)
-    {
-        var literal = new StringBuilder(pattern.Length);
-        for (var i = 0; i < pattern.Length; i++)
-        {
-            var c = pattern[i];
-            if (c is '*' or '?' or '[')
-            {
-                rest = pattern.Substring(i);
-                return literal.ToString();
-            }
-
-            if (c == '`' && i + 1 < pattern.Length)
-            {
-                i++;
-            }
-
-            literal.Append(pattern[i]);
+            return new KeyRange(interval.Start, interval.End, null, description);
         }
 
-        rest = string.Empty;
-        return literal.ToString();
+        var escaped = string.Concat(parts.Select(static part => part is "[" or "]" or "`" ? "`" + part : part));
+        var filter = new WildcardPattern(escaped, WildcardOptions.CultureInvariant);
+        return new KeyRange(interval.Start, interval.End, filter, description);
     }
+
+    private static string Unescaped(string part) => part.Length == 2 ? part.Substring(1) : part;
 
     private static byte[] AfterPrefix(byte[] prefix)
     {
@@ -129,7 +154,7 @@ internal sealed class KeyRange
         }
 
         var end = new byte[length];
-        System.Array.Copy(prefix, end, length);
+        Array.Copy(prefix, end, length);
         end[length - 1]++;
         return end;
     }

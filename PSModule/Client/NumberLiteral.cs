@@ -1,19 +1,15 @@
-// PowerShell parses unquoted arguments such as 1.10, 007, 30s, 7d and 1234e56 as numbers. If the number would print differently,
+// PowerShell parses unquoted arguments such as 1.10, 007, 30s, 512mb and 1234e56 as numbers. If the number would print differently,
 // it arrives in a PSObject that keeps the original text.
 
 using System.Globalization;
+using System.Linq;
 using System.Management.Automation;
 using System.Numerics;
-using System.Text.RegularExpressions;
 
 namespace Kv.PowerShell.Client;
 
 internal static class NumberLiteral
 {
-    /// <summary>Excludes 0x10 and 512mb, which people type for their numeric value.</summary>
-    private static readonly Regex Verbatim = new(
-        @"^[+-]?(?!0x)[0-9.][0-9a-z.+-]*(?<![kmgtp]b)\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);
-
     /// <summary>The text of an argument that PowerShell parsed as a number; null for all other values.</summary>
     public static string? Typed(object? value)
     {
@@ -24,6 +20,6 @@ internal static class NumberLiteral
 
         // ToString is the only public access to the text. It ignores the format if it has one, and otherwise returns a percentage.
         var text = number.ToString("P", CultureInfo.InvariantCulture);
-        return Verbatim.IsMatch(text) ? text : null;
+        return char.IsDigit(text.TrimStart('+', '-', '.').FirstOrDefault()) && !text.Contains("%") ? text : null;
     }
 }

@@ -17,10 +17,8 @@ namespace Kv.PowerShell.Client;
 /// <param name="call">The context of the requests; each request has the full time limit.</param>
 /// <param name="rowsMax">The maximum number of keys in a transaction.</param>
 /// <param name="patience">How long to wait for a full transaction; by default, only while a request is in progress.</param>
-/// <param name="mayDropLeases">Whether to write keys without their lease if it no longer exists.</param>
 /// <param name="stopsAtFailure">Whether to stop writing after a failure until it is taken.</param>
-internal sealed class PutQueue(
-    KvClient client, KvCall call, int rowsMax, TimeSpan patience, bool mayDropLeases, bool stopsAtFailure)
+internal sealed class PutQueue(KvClient client, KvCall call, int rowsMax, TimeSpan patience, bool stopsAtFailure)
 {
     /// <summary>The maximum number of operations in a transaction with etcd's default settings.</summary>
     public const int RowsDefault = 128;
@@ -31,7 +29,6 @@ internal sealed class PutQueue(
     private readonly object _gate = new();
     private readonly Stack<PutRequest[]> _parts = new();
     private readonly Queue<(PutRequest[] Puts, KvException Failure)> _failures = new();
-    private readonly HashSet<long> _goneLeases = [];
     private PutBatch _next = new(rowsMax);
     private TaskCompletionSource<bool> _due = NewSignal();
     private bool _isSending;
@@ -141,7 +138,7 @@ internal sealed class PutQueue(
 
             _isSending = _parts.Count > 0 && !_isHalted && !call.Stop.IsCancellationRequested;
             Monitor.PulseAll(_gate);
-            return _isSending ? WithoutGoneLeases(_parts.Pop()) : null;
+            return _isSending ? _parts.Pop() : null;
         }
     }
 
@@ -157,29 +154,12 @@ internal sealed class PutQueue(
 
     private static TaskCompletionSource<bool> NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private PutRequest[] WithoutGoneLeases(PutRequest[] part)
-    {
-        foreach (var put in part)
-        {
-            put.Lease = _goneLeases.Contains(put.Lease) ? 0 : put.Lease;
-        }
-
-        return part;
-    }
-
     /// <summary>Handles writes that failed together: splits them, retries them, or reports the failure.</summary>
     private void Handle(PutRequest[] part, KvException failure)
     {
         lock (_gate)
         {
-            long[] leases = [.. part.Select(static p => p.Lease).Where(static l => l != 0).Distinct()];
-            if (mayDropLeases && failure.ErrorId == KvErrorId.LeaseNotFound && leases.Length == 1)
-            {
-                _goneLeases.Add(leases[0]);
-                call.Warn(GoneLease(leases[0]));
-                _parts.Push(part);
-            }
-            else if (part.Length > 1 && IsRefusal(failure))
+            if (part.Length > 1 && IsRefusal(failure))
             {
                 var half = part.Length / 2;
                 rowsMax = IsTooMany(failure) ? Math.Min(rowsMax, half) : rowsMax;
@@ -193,10 +173,6 @@ internal sealed class PutQueue(
             }
         }
     }
-
-    /// <summary>The warning for keys that are written without their lease.</summary>
-    public static string GoneLease(long lease) =>
-        FormattableString.Invariant($"The lease {lease:x16} does not exist; its keys are written without a lease.");
 
     /// <summary>True if the server only accepts smaller transactions.</summary>
     public static bool IsTooMany(KvException failure) => failure.Message.Contains("too many operations");

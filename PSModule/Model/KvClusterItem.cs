@@ -21,8 +21,8 @@ public abstract class KvClusterItem
     /// <summary>The connection through which the object was read.</summary>
     internal KvConnection? Origin { get; private set; }
 
-    /// <summary>For an item of a drive, returns its path, which is also its text.</summary>
-    internal Func<string>? DrivePath { get; set; }
+    /// <summary>Replaces the text of a key or a folder, for example by its path on a drive.</summary>
+    internal Func<string>? Text { get; set; }
 
     /// <summary>The objects in this one's properties.</summary>
     private protected virtual IEnumerable<KvClusterItem?> Parts => [];
@@ -69,11 +69,11 @@ public abstract class KvClusterItem
         return instance;
     }
 
-    /// <summary>Returns a copy whose text is the key instead of the path on a drive.</summary>
-    internal KvClusterItem WithoutPath()
+    /// <summary>Returns a copy that PowerShell converts to this name.</summary>
+    internal KvClusterItem Named(string name)
     {
         var copy = (KvClusterItem)MemberwiseClone();
-        copy.DrivePath = null;
+        copy.Text = () => AsName(name);
         return copy;
     }
 

@@ -19,5 +19,5 @@ public sealed class KvFolder : KvClusterItem
     public string KeyPrefix { get; }
 
     /// <summary>The path of the folder, which ends in a slash.</summary>
-    public override string ToString() => DrivePath?.Invoke() ?? AsName(KeyPrefix);
+    public override string ToString() => Text?.Invoke() ?? AsName(KeyPrefix);
 }

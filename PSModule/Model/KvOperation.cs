@@ -9,7 +9,7 @@ public sealed class KvOperation : KvClusterItem
     internal KvOperation(KvOperationType type, KeyRange keys, byte[]? value, long lease)
     {
         Type = type;
-        Keys = keys.Description;
+        (Range, Keys) = (keys, keys.Description);
         ValueSize = value?.Length;
         Message = type switch
         {
@@ -30,6 +30,8 @@ public sealed class KvOperation : KvClusterItem
 
     /// <summary>The size of the value in bytes; null if the operation writes no value.</summary>
     public int? ValueSize { get; }
+
+    internal KeyRange Range { get; }
 
     internal RequestOp Message { get; }
 

@@ -59,6 +59,12 @@ public abstract class KvRow : KvClusterItem
 
     internal byte[] RawKey => _key;
 
+    /// <summary>A path that means this key from any location.</summary>
+    internal string KeyPath => ItemPath.OfKey(Origin, _key).Qualified;
+
+    internal bool IsClaim => LeaseId != 0 && LockKeys.IsClaim(
+        new() { Key = _key, Value = _value, Lease = LeaseId, CreateRevision = CreateRevision, ModRevision = ModRevision });
+
     private bool HasValue { get; }
 
     /// <summary>The value from this character on, formatted for tables.</summary>
@@ -75,6 +81,7 @@ public abstract class KvRow : KvClusterItem
     /// <summary>The exact bytes of the value.</summary>
     public byte[] GetValueBytes() => (byte[])_value.Clone();
 
-    /// <summary>The key. For an item of a drive, its path.</summary>
-    public override string ToString() => DrivePath?.Invoke() ?? AsName(Key);
+    /// <summary>A path of the key, so that a command such as Remove-Item never takes the key for a
+    /// file.</summary>
+    public override string ToString() => Text?.Invoke() ?? KeyPath;
 }

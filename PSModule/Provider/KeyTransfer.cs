@@ -1,5 +1,5 @@
 // Copies and moves keys in one transaction. It succeeds only if the sources have not changed since they were read and, without
-// overwriting, the destinations do not exist.
+// overwriting, the destinations do not exist. Claims on locks and elections stay where they are.
 
 using System.Collections.Generic;
 using System.Linq;
@@ -18,19 +18,22 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
 
     private const int AttemptsMax = 5;
 
-    private KeyValue[] _sources = [];
+    private (KeyValue Row, byte[] To)[]? _sources;
 
     public static KvConflictException Exists(KeyValue row, string? reason = null) => new(
         $"The key '{KvText.Decode(row.Key)}' already exists. "
         + (reason ?? "Nothing was written. Use -Force to overwrite it."),
         new KvKey(row, ValueForm.Text));
 
+    /// <summary>Reads the sources, and returns false if all of them are claims.</summary>
     /// <exception cref="KvNotFoundException">A source does not exist.</exception>
-    public async Task ReadAsync(KvCall call)
+    public async Task<bool> ReadAsync(KvCall call)
     {
         var answer = await client.ReadTxnAsync([.. pairs.Select(static p => Read(p.From))], call).ConfigureAwait(false);
-        _sources = [.. answer.Responses.Select((r, i) => r.Range?.Kvs.FirstOrDefault()
-            ?? throw KeyAdvice.NotFound(pairs[i].From))];
+        _sources = [.. answer.Responses
+            .Zip(pairs, static (read, pair) => (Row: read.Range?.Kvs.FirstOrDefault() ?? throw KeyAdvice.NotFound(pair.From), pair.To))
+            .Where(static source => !LockKeys.IsClaim(source.Row))];
+        return _sources.Length > 0;
     }
 
     /// <summary>Writes the keys, which it reads unless they were read before, and returns the keys at the
@@ -41,19 +44,20 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
     {
         for (var attempt = 0; attempt < AttemptsMax; attempt++)
         {
-            if (_sources.Length == 0)
+            if (_sources is null)
             {
                 await ReadAsync(call).ConfigureAwait(false);
             }
 
-            if (await TryAsync(call).ConfigureAwait(false) is not { } answer)
+            if (_sources is not { Length: > 0 } sources)
             {
-                continue;
+                return [];
             }
 
+            var answer = await client.TxnAsync(Request(sources), call).ConfigureAwait(false);
             if (answer.Succeeded)
             {
-                return [.. answer.Responses.Skip(answer.Responses.Length - pairs.Count).Select(static r => r.Range!.Kvs[0])];
+                return [.. answer.Responses.Skip(answer.Responses.Length - sources.Length).Select(static r => r.Range!.Kvs[0])];
             }
 
             if (!mayReplace && answer.Responses.Select(static r => r.Range?.Kvs.FirstOrDefault()).FirstOrDefault(static r => r is not null) is { } there)
@@ -61,46 +65,24 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
                 throw Exists(there);
             }
 
-            _sources = [];
+            _sources = null;
         }
 
         throw new KvConflictException($"The key '{KvText.Decode(pairs[0].From)}' kept changing while it was being copied. Nothing was written.", null);
     }
 
-    /// <summary>Returns null if a lease no longer exists; it is then removed from the sources.</summary>
-    private async Task<TxnResponse?> TryAsync(KvCall call)
-    {
-        try
-        {
-            return await client.TxnAsync(Request(), call).ConfigureAwait(false);
-        }
-        catch (KvNotFoundException failure) when (failure.ErrorId == KvErrorId.LeaseNotFound)
-        {
-            foreach (var rows in _sources.Where(static row => row.Lease != 0).GroupBy(static row => row.Lease).ToList())
-            {
-                if (!await client.LeaseExistsAsync(rows.Key, call).ConfigureAwait(false))
-                {
-                    call.Warn(PutQueue.GoneLease(rows.Key));
-                    rows.ToList().ForEach(static row => row.Lease = 0);
-                }
-            }
-
-            return null;
-        }
-    }
-
     private static RequestOp Read(byte[] key) => new() { Range = new RangeRequest { Key = key } };
 
-    private TxnRequest Request()
+    private TxnRequest Request((KeyValue Row, byte[] To)[] sources)
     {
-        var unchanged = _sources.Select(static row => new Compare { Target = "MOD", Key = row.Key, ModRevision = row.ModRevision });
-        var free = pairs.Select(static p => new Compare { Target = "CREATE", Key = p.To, CreateRevision = 0 });
-        var puts = _sources.Select((row, i) => new RequestOp
+        var unchanged = sources.Select(static s => new Compare { Target = "MOD", Key = s.Row.Key, ModRevision = s.Row.ModRevision });
+        var free = sources.Select(static s => new Compare { Target = "CREATE", Key = s.To, CreateRevision = 0 });
+        var puts = sources.Select(static s => new RequestOp
         {
-            Put = new PutRequest { Key = pairs[i].To, Value = row.Value, Lease = row.Lease },
+            Put = new PutRequest { Key = s.To, Value = s.Row.Value, Lease = s.Row.Lease },
         });
-        var deletes = _sources.Select(static row => new RequestOp { DeleteRange = new DeleteRangeRequest { Key = row.Key } });
-        var reads = pairs.Select(static p => Read(p.To)).ToArray();
+        var deletes = sources.Select(static s => new RequestOp { DeleteRange = new DeleteRangeRequest { Key = s.Row.Key } });
+        var reads = sources.Select(static s => Read(s.To)).ToArray();
         return new TxnRequest
         {
             Compare = mayReplace ? [.. unchanged] : [.. unchanged, .. free],

@@ -27,10 +27,6 @@ public sealed class KvDrive : PSDriveInfo
 
     internal bool IsRemoved { get; set; }
 
-    /// <summary>True once the drive has found an item that is named like the prefix. Otherwise, removing that
-    /// item would turn its path into a path for the whole drive.</summary>
-    internal bool HadNamesake { get; set; }
-
     /// <summary>Creates a global drive, or replaces the drive of this name.</summary>
     /// <exception cref="SessionStateException">Another provider has a drive of this name.</exception>
     internal static void Mount(SessionState session, string name, string prefix, KvConnection connection)
@@ -55,7 +51,7 @@ public sealed class KvDrive : PSDriveInfo
         // The location stays even if its folder does not exist, so that * does not suddenly mean all keys.
         if (earlier?.Root == made.Root)
         {
-            (made.CurrentLocation, made.HadNamesake) = (earlier.CurrentLocation, earlier.HadNamesake);
+            made.CurrentLocation = earlier.CurrentLocation;
             session.PSVariable.Set("global:PWD", session.Path.CurrentLocation);
         }
     }

@@ -5,6 +5,7 @@ using System.Management.Automation;
 using System.Management.Automation.Provider;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
 
@@ -14,7 +15,7 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     public IContentReader? GetContentReader(string path)
     {
-        var item = Locate(path);
+        var item = ItemPath.Parse(path);
         var (isSelected, row) = (Filters.Selects(item.Name), Row(item));
 
         // Without parameters, the caller is the variable ${kv:/path}, which is null if there is no key.
@@ -34,7 +35,7 @@ public sealed partial class KvStoreProvider
     /// <inheritdoc/>
     public IContentWriter? GetContentWriter(string path)
     {
-        var item = Locate(path);
+        var item = ItemPath.Parse(path);
         return Filters.Selects(item.Name) && ShouldProcess(item, "Set content")
             ? new KvContentWriter(
                 DynamicParameters as ContentWriterParameters,

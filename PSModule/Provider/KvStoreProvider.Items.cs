@@ -6,6 +6,7 @@ using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
 

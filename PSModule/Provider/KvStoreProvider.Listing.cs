@@ -6,7 +6,7 @@ using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
-using Entry = (Kv.PowerShell.Provider.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
+using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
 
 namespace Kv.PowerShell.Provider;
 
@@ -29,19 +29,35 @@ public sealed partial class KvStoreProvider
     {
         try
         {
-            return IsExpanding || DynamicParameters == ListsChildren || Exists(Locate(path));
+            return IsExpanding || DynamicParameters == ListsChildren || Exists(ItemPath.Parse(path));
         }
-        catch (ProviderInvocationException failure)
+        catch (RuntimeException failure) when (failure is ProviderInvocationException or ActionPreferenceStopException)
         {
             // Test-Path has no next step. For a piped path, it has the parameters of the current location.
-            var isTest = DynamicParameters == TestsPath
-                || DynamicParameters is Microsoft.PowerShell.Commands.FileSystemItemProviderDynamicParameters;
-            if (isTest)
+            if (DynamicParameters == TestsPath
+                || DynamicParameters is Microsoft.PowerShell.Commands.FileSystemItemProviderDynamicParameters)
             {
-                WriteError(failure.ErrorRecord);
+                StopTest(failure.ErrorRecord);
             }
 
-            return !isTest;
+            return true;
+        }
+    }
+
+    /// <summary>PowerShell discards every exception of ItemExists. So only an error that Test-Path itself
+    /// treats as with -ErrorAction Stop can end the script.</summary>
+    private void StopTest(ErrorRecord error)
+    {
+        const string Preference = "ErrorActionPreference";
+        var before = SessionState.PSVariable.GetValue(Preference);
+        SessionState.PSVariable.Set(Preference, ActionPreference.Stop);
+        try
+        {
+            WriteError(error);
+        }
+        finally
+        {
+            SessionState.PSVariable.Set(Preference, before);
         }
     }
 
@@ -54,10 +70,10 @@ public sealed partial class KvStoreProvider
 
     /// <summary>A trailing slash also makes a new destination a folder for Copy-Item.</summary>
     protected override bool IsItemContainer(string path) => path == _firstListed
-        || (KvPath.EndsWithSlash(path) && DynamicParameters != ListsChildren) || IsFolder(Locate(path));
+        || (KvPath.EndsWithSlash(path) && DynamicParameters != ListsChildren) || IsFolder(ItemPath.Parse(path));
 
     /// <inheritdoc/>
-    protected override bool HasChildItems(string path) => IsExpanding || IsFolder(Locate(path));
+    protected override bool HasChildItems(string path) => IsExpanding || IsFolder(ItemPath.Parse(path));
 
     /// <inheritdoc/>
     protected override void GetItem(string path) => With(path, item =>
@@ -115,14 +131,10 @@ public sealed partial class KvStoreProvider
             var isMatch = filters.Matches(item.Name) && !(row is null && writes);
             if ((isOnTheWay || isMatch) && names.Add(item.Name))
             {
-                WriteItemObject(item.Name, Exact(item).ToString(), row is null);
+                WriteItemObject(item.Name, item.ToString(), row is null);
             }
         }
     }
-
-    /// <summary>Returns a path that cannot be taken for a whole key, because it has no prefix.</summary>
-    private static ItemPath Exact(ItemPath item) =>
-        item.RepeatsPrefix ? item with { PrefixLength = 0 } : item;
 
     /// <summary>Lists the children that a name in a path matches, or without a pattern all children. Like a
     /// file, a key is its own only child. A plain name is case-sensitive, unlike in PowerShell.</summary>
@@ -135,7 +147,7 @@ public sealed partial class KvStoreProvider
 
         if (!WildcardPattern.ContainsWildcardCharacters(pattern))
         {
-            var item = Locate(folder.Child(pattern).ToString());
+            var item = ItemPath.Parse(folder.Child(pattern).ToString());
             return Exists(item) ? [(folder.Child(pattern), Row(item))] : [];
         }
 
@@ -150,15 +162,15 @@ public sealed partial class KvStoreProvider
     private void Emit(ItemPath item, KeyValue? row)
     {
         var drive = DriveOf(item);
-        drive?.HadNamesake |= item.RepeatsPrefix;
         KvClusterItem found = row is null ? new KvFolder(item.Folder) : new KvKey(row, ValueForm.Text);
-        found.SetOrigin(ConnectionToken.Resolve(item.Token));
-        found.DrivePath = () => Text(item with { IsFolderOnly = row is null }, drive);
+        found.SetOrigin(PathConnection.Resolve(item.Token));
+        found.Text = () => Text(item with { IsFolderOnly = row is null }, drive);
 
         var shown = new PSObject(found);
         shown.TypeNames.Insert(0, "Kv.PowerShell.Model.Item");
         shown.Properties.Add(new PSNoteProperty("Name", item.Names.Length > 0 ? item.Name : ""), true);
+        shown.Properties.Add(new PSNoteProperty("FullName", KvText.Decode(row?.Key ?? item.Folder)), true);
         shown.Properties.Add(new PSNoteProperty("PSPath", null), true);
-        WriteItemObject(shown, Exact(item).ToString(), row is null);
+        WriteItemObject(shown, item.ToString(), row is null);
     }
 }

@@ -4,6 +4,7 @@
 using System;
 using System.Linq;
 using System.Text.RegularExpressions;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Provider;
 

@@ -2,10 +2,12 @@
 
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
-using Entry = (Kv.PowerShell.Provider.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
+using Kv.PowerShell.Model;
+using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
 
 namespace Kv.PowerShell.Provider;
 
@@ -33,7 +35,7 @@ public sealed partial class KvStoreProvider
         try
         {
             var request = inFolder ? Range(item.Folder, true, 1) : new RangeRequest { Key = item.Key };
-            return Send(item, (client, call) => client.RangeAsync(request, call)).Kvs.FirstOrDefault();
+            return Read(item, (client, call) => client.RangeAsync(request, call)).Kvs.FirstOrDefault();
         }
         catch (KvException failure) when (canMeanBoth && failure.ErrorId == KvErrorId.PermissionDenied)
         {
@@ -55,7 +57,7 @@ public sealed partial class KvStoreProvider
         var (request, prefix) = (Range([.. folder.Folder, .. start], keysOnly, PageRows), folder.Folder);
         for (var hasMore = true; hasMore;)
         {
-            var page = Send(folder, (client, call) => client.RangeAsync(request, call));
+            var page = Read(folder, (client, call) => client.RangeAsync(request, call));
             request.Revision = request.Revision > 0 ? request.Revision : page.Header?.Revision ?? 0;
             hasMore = page.More && page.Kvs.Length > 0;
             foreach (var row in page.Kvs.Where(row => ByteOrder.Compare(row.Key, request.Key) >= 0))
@@ -91,9 +93,9 @@ public sealed partial class KvStoreProvider
 
     private IEnumerable<KeyValue> Scan(ItemPath folder, bool keysOnly)
     {
-        var client = ConnectionToken.Resolve(folder.Token).Client;
+        var client = Read(folder, static (client, _) => Task.FromResult(client));
         var pager = new RangePager(client, Range(folder.Folder, keysOnly), 0);
-        while (Send(folder, (_, call) => pager.NextAsync(call)) is { } page)
+        while (Read(folder, (_, call) => pager.NextAsync(call)) is { } page)
         {
             foreach (var row in page)
             {

@@ -45,12 +45,12 @@ public sealed partial class KvStoreProvider
             WriteWarning(Printable.Text($"'{item.Text}' is a folder. To copy its contents, add -Recurse."));
         }
 
-        Transfer(item, Target(item, Locate(copyPath)), recurse, false);
+        Transfer(item, Target(item, ItemPath.Parse(copyPath)), recurse, false);
     });
 
     /// <inheritdoc/>
     protected override void MoveItem(string path, string destination) =>
-        With(path, item => Transfer(item, Target(item, Locate(destination)), true, true));
+        With(path, item => Transfer(item, Target(item, ItemPath.Parse(destination)), true, true));
 
     /// <summary>Accepts a new name or, as with files, a path in the same folder.</summary>
     protected override void RenameItem(string path, string newName) => With(path, item =>
@@ -62,7 +62,7 @@ public sealed partial class KvStoreProvider
 
         var folder = item with { Names = KvPath.Parent(item.Names) };
         var target = KvPath.Resolve(KvPath.Names(newName)) is { Length: 1 } name ? folder.Child(name)
-            : newName.Contains(":") ? Locate(SessionState.Path.GetUnresolvedProviderPathFromPSPath(newName))
+            : newName.Contains(":") ? ItemPath.Parse(SessionState.Path.GetUnresolvedProviderPathFromPSPath(newName))
             : null;
         if (target?.Token != item.Token || target.IsRoot
             || !KvPath.Parent(target.Names).SequenceEqual(folder.Names))
@@ -92,7 +92,7 @@ public sealed partial class KvStoreProvider
     /// <summary>An item goes into a destination that is a folder or ends with a slash.</summary>
     private ItemPath Target(ItemPath item, ItemPath destination)
     {
-        if (!ConnectionToken.Resolve(destination.Token).HasSameCluster(ConnectionToken.Resolve(item.Token)))
+        if (!PathConnection.Resolve(destination.Token).HasSameCluster(PathConnection.Resolve(item.Token)))
         {
             throw new KvConnectionException(
                 KvErrorId.ClusterMismatch,
@@ -135,7 +135,7 @@ public sealed partial class KvStoreProvider
         {
             var written = Send(
                 item, (client, call) => new KeyTransfer(client, [.. batch], isMove, Force).WriteAsync(call));
-            revisions.Add(written[0].ModRevision);
+            revisions.UnionWith(written.Select(static row => row.ModRevision));
             Array.ForEach(written, row => Emit(target.ForKey(row.Key), row));
         }
     }

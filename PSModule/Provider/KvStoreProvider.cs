@@ -19,20 +19,14 @@ namespace Kv.PowerShell.Provider;
 public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContentCmdletProvider, IDisposable
 {
     /// <summary>The provider's name for New-PSDrive.</summary>
-    public const string ProviderName = "KvStore";
+    public const string ProviderName = ItemPath.ProviderName;
 
     private readonly CancellationTokenSource _stop = new();
 
     private NameFilter Filters => new(Filter, Include, Exclude);
 
-    /// <summary>Returns the PSPath of an object from Get-KvKey or Watch-KvKey. Item cmdlets would otherwise
-    /// take the text of a piped key for the path of a file.</summary>
-    public static string GetKeyPath(PSObject row)
-    {
-        var key = (KvRow)row.BaseObject;
-        var token = key.Origin is { } origin ? ConnectionToken.Of(origin) : ConnectionToken.Start;
-        return Text(new ItemPath(token, 0, KvPath.FromKey(key.RawKey), IsKeyOnly: true), null);
-    }
+    /// <summary>Returns the PSPath of an object from Get-KvKey or Watch-KvKey.</summary>
+    public static string GetKeyPath(PSObject row) => ((KvRow)row.BaseObject).KeyPath;
 
     /// <inheritdoc/>
     public void Dispose() => _stop.Cancel();
@@ -53,9 +47,9 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         KvDrive? made = null;
         Try(drive, () =>
         {
-            var folder = ItemPath.IsToken(drive.Root) ? Locate(drive.Root) : null;
+            var folder = ItemPath.IsToken(drive.Root) ? ItemPath.Parse(drive.Root) : null;
             var connection = (DynamicParameters as NewDriveParameters)?.Connection
-                ?? ConnectionToken.Resolve(folder?.Token ?? string.Empty);
+                ?? PathConnection.Resolve(folder?.Token ?? string.Empty);
             made = new KvDrive(drive, folder?.Names ?? KvPath.FromPrefix(drive.Root), connection);
         });
         return made;
@@ -74,21 +68,7 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
     /// <summary>Returns a path that means its item from any location.</summary>
     private static string Text(ItemPath path, KvDrive? drive) => drive is { IsRemoved: false }
         ? $"{drive.Name}:/{(path with { IsKeyOnly = false }).ToString().Substring(drive.RootPath.Length)}"
-        : $@"Kv\{ProviderName}::{Exact(path)}";
-
-    /// <summary>Returns the item that a path means. On a drive with the prefix app/, the path kv:/app/x is
-    /// the whole key app/x, until the drive finds an item app, the namesake of its prefix.</summary>
-    private ItemPath Locate(string path)
-    {
-        var item = ItemPath.Parse(path);
-        if (!item.RepeatsPrefix || DriveOf(item) is not { HadNamesake: false } drive)
-        {
-            return item;
-        }
-
-        drive.HadNamesake = Exists(item.Root.Child(item.Root.Names));
-        return drive.HadNamesake ? item : item with { Names = [.. item.Names.Skip(item.PrefixLength)] };
-    }
+        : path.Qualified;
 
     /// <summary>PSDriveInfo is null for a piped item, and can be the drive of another argument.</summary>
     private KvDrive? DriveOf(ItemPath item)
@@ -102,11 +82,11 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
 
     /// <summary>Asks for confirmation, and names the whole key and the cluster.</summary>
     private bool ShouldProcess(ItemPath item, string action) => ShouldProcess(
-        Printable.Text($"{item.Text} in {ConnectionToken.Resolve(item.Token)}"), Printable.Text(action));
+        Printable.Text($"{item.Text} in {PathConnection.Resolve(item.Token)}"), Printable.Text(action));
 
     private T Send<T>(ItemPath item, Func<KvClient, KvCall, Task<T>> request)
     {
-        var connection = ConnectionToken.Resolve(item.Token);
+        var connection = PathConnection.Resolve(item.Token);
         KvSession.Current?.FlushWrites();
         var call = new KvCall(connection.OperationTimeout, _stop.Token);
         try
@@ -126,9 +106,28 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         }
     }
 
+    /// <summary>Sends a read. Without a response, it ends the script, because the missing output would look
+    /// like a missing key.</summary>
+    private T Read<T>(ItemPath item, Func<KvClient, KvCall, Task<T>> request)
+    {
+        try
+        {
+            return Send(item, request);
+        }
+        catch (KvException failure) when (failure.IsUnanswered)
+        {
+            EndScript(failure.ToErrorRecord(item.Text));
+            throw;
+        }
+    }
+
+    /// <summary>A provider's own errors end at most the statement.</summary>
+    private void EndScript(ErrorRecord error) => InvokeCommand.InvokeScript(
+        @"Microsoft.PowerShell.Utility\Write-Error -ErrorRecord $args[0] -ErrorAction Stop", error);
+
     private void With(string path, Action<ItemPath> act)
     {
-        var item = Locate(path);
+        var item = ItemPath.Parse(path);
         Try(item.Text, () => act(item));
     }
 

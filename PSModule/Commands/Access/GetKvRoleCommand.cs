@@ -20,6 +20,8 @@ public sealed class GetKvRoleCommand : KvReadCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = ["*"];
 
+    private protected override bool IsLookup => true;
+
     private protected override void Read() =>
         ForEach(Name, name => ForEach(IsPiped(nameof(Name)) && !IsPipedPattern(name, () => All().Contains(name)) ? [name] : NamePatterns.Expand(name, All), Read));
 

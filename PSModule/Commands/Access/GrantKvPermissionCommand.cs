@@ -17,6 +17,12 @@ public sealed class GrantKvPermissionCommand : PermissionCommandBase
 
     private protected override void Change(string role, KeyRange keys)
     {
+        if (keys.FolderName is { } name)
+        {
+            // A permission also covers the keys that others create later.
+            throw KeyAdvice.BeyondFolder(name, "/", $"{name}-other");
+        }
+
         if (!ShouldProcess($"role '{role}'", $"Grant {Access} on {keys.Description}"))
         {
             return;

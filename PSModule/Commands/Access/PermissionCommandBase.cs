@@ -14,15 +14,16 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     [NameTransformation]
     public string[] Role { get; set; } = [];
 
-    /// <summary>The key, or with -Prefix the prefix of the keys. No wildcards.</summary>
+    /// <summary>The key, or with -Prefix the prefix of the keys. A * at the end also means a prefix, and * alone
+    /// means all keys.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Key")]
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Prefix")]
-    [AllowEmptyString]
+    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Key { get; set; } = string.Empty;
 
-    /// <summary>Selects all keys that begin with -Key. An empty -Key selects all keys.</summary>
+    /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Prefix")]
     public SwitchParameter Prefix { get; set; }
 
@@ -33,7 +34,7 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = "Range")]
-    [AllowNull]
+    [ValidateNotNullOrEmpty]
     [KeyTransformation]
     public string? To { get; set; }
 
@@ -42,9 +43,7 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        var keys = Prefix ? KeyRange.Prefix(Key)
-            : ParameterSetName == "Range" ? KeyRange.Interval(From, To)
-            : KeyRange.Single(Key);
+        var keys = Keys();
         if (keys.IsSingle && KeyAdvice.ForOne(Key) is { } advice)
         {
             WriteWarning(advice);
@@ -54,4 +53,15 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     }
 
     private protected abstract void Change(string role, KeyRange keys);
+
+    private KeyRange Keys()
+    {
+        if (ParameterSetName == "Range")
+        {
+            return KeyRange.Interval(From, To);
+        }
+
+        var isPrefix = Prefix || KeyRange.EndsInStar(Key);
+        return isPrefix ? KeyRange.UserPrefix(Key) : KeyRange.Single(KeyRange.WithoutEscape(Key));
+    }
 }

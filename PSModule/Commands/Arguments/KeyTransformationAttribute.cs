@@ -4,17 +4,14 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Model;
-using Kv.PowerShell.Provider;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>For keys and prefixes. An item of a drive, its PSPath and the output of Convert-Path stand for
-/// their whole key, although their text is a path.</summary>
+/// <summary>For keys and prefixes. A key, an item of a drive, its PSPath and the output of Convert-Path stand
+/// for their whole key, although their text is a path.</summary>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
 public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
 {
-    private const string Qualifier = $@"Kv\{KvStoreProvider.ProviderName}::";
-
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
         WithoutPaths(inputData);
@@ -24,19 +21,22 @@ public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
             ? items.Cast<object?>().Select(static item => AsKey(item) ?? item).ToArray()
             : AsKey(argument) ?? argument;
 
-    /// <summary>Returns null for an argument that is not a path. An item stays an object, so that PowerShell
-    /// binds it to the same parameter as an object from Get-KvKey.</summary>
+    /// <summary>Returns null for an argument that is not a path. An object stays an object, so that
+    /// PowerShell can still bind it to a parameter of its type.</summary>
     private static object? AsKey(object? argument) => KvValue.Plain(argument) switch
     {
-        KvClusterItem { DrivePath: not null } item => item.WithoutPath(),
-        string path when path.StartsWith(Qualifier, StringComparison.Ordinal) =>
-            AsKey(path.Substring(Qualifier.Length)),
-        string path when ItemPath.IsToken(path) && ConnectionToken.Find(path.Split('.')[0]) is { } origin =>
-            AsKey(ItemPath.Parse(path), origin),
+        KvKey key => key.Named(key.Key),
+        KvFolder folder => folder.Named(folder.KeyPrefix),
+        PSObject copy when copy.TypeNames.Contains($"Deserialized.{typeof(KvKey).FullName}") =>
+            copy.Properties[nameof(KvKey.Key)]?.Value,
+        string path when path.StartsWith(ItemPath.Qualifier, StringComparison.Ordinal) =>
+            AsKey(ItemPath.Parse(path.Substring(ItemPath.Qualifier.Length))),
+        string path when ItemPath.IsToken(path) && ConnectionToken.Find(path.Split('.')[0]) is not null =>
+            AsKey(ItemPath.Parse(path)),
         _ => null,
     };
 
     /// <summary>Keeps a trailing slash, without which a prefix would select more keys.</summary>
-    private static string AsKey(ItemPath path, KvConnection origin) =>
-        KvClusterItem.NameIn(origin, KvText.Decode(path.IsFolderOnly ? path.Folder : path.Key));
+    private static string AsKey(ItemPath path) => KvClusterItem.NameIn(
+        ConnectionToken.Find(path.Token), KvText.Decode(path.IsFolderOnly ? path.Folder : path.Key));
 }

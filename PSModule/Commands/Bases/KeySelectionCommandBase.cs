@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -16,7 +16,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     internal const string ByRange = "Range";
     internal const string ByRow = "InputObject";
 
-    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
+    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
@@ -38,12 +38,14 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>The first key of the range. By default, the first key of the store.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? From { get; set; }
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? To { get; set; }
@@ -59,28 +61,47 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     private protected string Selection => ParameterSetName == ByPrefix && !Prefix ? ByKey : ParameterSetName;
 
     /// <summary>True if the current pipeline item is an empty line, as at the end of files. It does not name a key.</summary>
-    private protected bool IsBlankLine => MyInvocation.ExpectingInput && Key is { Length: 1 } keys && keys[0].Length == 0;
+    private bool IsBlankLine => IsPiped(nameof(Key)) && Key is { Length: 1 } keys && keys[0] is "";
 
-    /// <summary>Warns if a pattern without a match is itself the name of a key, such as users[0].</summary>
-    private protected void AdviseLiteral(KeyRange range)
+    /// <summary>The selections of the current pipeline item. An invalid one ends the command before it acts
+    /// on any of them.</summary>
+    private protected List<KeyRange> Ranges()
     {
-        if (range.Brackets is { } name
-            && Send((client, call) => client.RangeAsync(new RangeRequest { Key = KvText.Encode(name), CountOnly = true }, call)).Count > 0)
+        try
         {
-            WriteWarning($"No key matches the pattern '{name}', but a key with this exact name exists: use -LiteralKey.");
+            return [.. Select()];
+        }
+        catch (KvException failure)
+        {
+            End(failure, Key);
+            throw;
         }
     }
 
-    /// <summary>The selections of the current pipeline item.</summary>
-    private protected IEnumerable<KeyRange> Ranges() => Selection switch
+    private IEnumerable<KeyRange> Select()
     {
-        ByLiteral => LiteralKey!.Select(KeyRange.Single),
-        ByPrefix => Key!.Select(KeyRange.Prefix),
-        ByKey when IsBlankLine => [],
-        ByKey when IsPiped(nameof(Key)) => Key!.Select(KeyRange.Single),
-        ByRange => [KeyRange.Interval(From, To)],
-        ByRow => InputObject!.Select(static row => KeyRange.Single(row.RawKey)),
-        _ when Prefix => (Key ?? [string.Empty]).Select(KeyRange.Prefix),
-        _ => (Key ?? ["*"]).Select(KeyRange.Pattern),
-    };
+        var isKeyGiven = MyInvocation.BoundParameters.ContainsKey(nameof(Key));
+        if (isKeyGiven && Key?.Contains(null) != false)
+        {
+            throw KvValueException.InvalidArgument("The key is null. To select all keys, use *.");
+        }
+
+        if (Prefix && IsBlankLine)
+        {
+            WriteWarning("Ignored an empty line from the pipeline: as a prefix it would select all keys. "
+                + "To select all keys, use *.");
+        }
+
+        var isTyped = !IsPiped(nameof(Key));
+        return Selection switch
+        {
+            ByLiteral => LiteralKey!.Select(KeyRange.Single),
+            ByRange => [KeyRange.Interval(From, To)],
+            ByRow => InputObject!.Select(static row => KeyRange.Single(row.RawKey)),
+            _ when IsBlankLine => [],
+            _ when Prefix => (Key ?? [string.Empty]).Select(prefix => KeyRange.UserPrefix(prefix, isTyped)),
+            _ when isTyped => (Key ?? ["*"]).Select(KeyRange.Pattern),
+            _ => Key!.Select(KeyRange.Single),
+        };
+    }
 }

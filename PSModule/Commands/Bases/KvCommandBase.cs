@@ -32,6 +32,10 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>True if the statements after this command are unsafe unless it succeeds.</summary>
     private protected virtual bool IsPrecondition => false;
 
+    /// <summary>True if the cmdlet reads things that may not exist. Scripts take its missing output for a
+    /// missing thing.</summary>
+    private protected virtual bool IsLookup => false;
+
     /// <summary>True if the caller has chosen to continue after an error, with -ErrorAction for this command
     /// or for the function around it.</summary>
     private protected bool ToleratesErrors =>
@@ -192,7 +196,7 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
     /// <summary>Writes the error of one item. Ends the command if no other item can succeed.</summary>
     internal void Report(KvException failure, object? target)
     {
-        if (failure.EndsCommand)
+        if (failure.EndsCommand || EndsScript(failure))
         {
             End(failure, target);
         }
@@ -200,23 +204,38 @@ public abstract class KvCommandBase : PSCmdlet, IDisposable
         WriteError(failure.ToErrorRecord(target));
     }
 
+    /// <summary>True if the failure ends the script whatever -ErrorAction says. Scripts pass -ErrorAction to
+    /// a lookup because they expect a missing key, not an outage.</summary>
+    private protected virtual bool EndsScript(KvException failure) => IsLookup && failure.IsUnanswered;
+
     [DoesNotReturn]
     private protected void End(KvException failure, object? target)
     {
+        if (EndsScript(failure))
+        {
+            EndScript(failure.ToErrorRecord(target));
+        }
+
         End(failure.ToErrorRecord(target));
         throw failure;
     }
 
-    /// <summary>Ends the command. A terminating error ends only its statement, so a failed precondition is
-    /// reported as with -ErrorAction Stop, which also ends the script unless it catches the error.</summary>
+    /// <summary>Ends the command, and after a failed precondition also the script.</summary>
     private protected void End(ErrorRecord error)
     {
         if (IsPrecondition && !ToleratesErrors)
         {
-            Engine.StopAtErrors(this);
-            WriteError(error);
+            EndScript(error);
         }
 
         ThrowTerminatingError(error);
+    }
+
+    /// <summary>A terminating error ends only its statement. This reports the error as with -ErrorAction
+    /// Stop, which also ends the script unless it catches the error.</summary>
+    private void EndScript(ErrorRecord error)
+    {
+        Engine.StopAtErrors(this);
+        WriteError(error);
     }
 }

@@ -32,7 +32,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     [Parameter]
     [DurationTransformation]
     [ValidateRange(1, Duration.WaitSecondsMax)]
-    public int TimeoutSec { get; set; }
+    public virtual int TimeoutSec { get; set; }
 
     /// <summary>The connection for the current pipeline item.</summary>
     private protected KvConnection Used
@@ -212,6 +212,18 @@ public abstract class KvConnectedCommandBase : KvCommandBase
         finally
         {
             WriteNotes(call);
+        }
+    }
+
+    /// <summary>Checks a prefix before a command changes or exports its keys.</summary>
+    /// <exception cref="KvValueException">The prefix looks like the name of a folder, but also selects other
+    /// keys.</exception>
+    private protected void RequireFolder(KeyRange range, string separator = "/", long revision = 0)
+    {
+        if (range.FolderName is { } name
+            && Send((client, call) => client.FindOutsiderAsync(name, separator, revision, call)) is { } outsider)
+        {
+            throw KeyAdvice.BeyondFolder(name, separator, outsider);
         }
     }
 

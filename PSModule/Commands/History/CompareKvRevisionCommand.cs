@@ -30,11 +30,13 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
-    public string Prefix { get; set; } = string.Empty;
+    public string Prefix { get; set; } = "*";
 
     /// <summary>Returns values as byte arrays.</summary>
     [Parameter]
     public SwitchParameter AsByteStream { get; set; }
+
+    private protected override bool IsLookup => true;
 
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Revision, Compare);
@@ -53,7 +55,7 @@ public sealed class CompareKvRevisionCommand : KvConnectedCommandBase
 
     private IEnumerable<KeyValue> Rows(long revision)
     {
-        var range = KeyRange.Prefix(Prefix);
+        var range = KeyRange.UserPrefix(Prefix);
         return Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = revision });
     }
 }

@@ -26,6 +26,8 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter AsJson { get; set; }
 
+    private protected override bool IsLookup => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Key, key =>
     {

@@ -83,7 +83,8 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => Try(Key, () =>
     {
-        var range = Prefix || Key.EndsWith("/", StringComparison.Ordinal) ? KeyRange.Prefix(Key) : KeyRange.Single(Key);
+        var isPrefix = Prefix || Key.EndsWith("/", StringComparison.Ordinal);
+        var range = isPrefix ? KeyRange.UserPrefix(Key, !IsPiped(nameof(Key))) : KeyRange.Single(Key);
         var wanted = From is null ? ReadHistory(range) : ReadBackup(range, BackupAddress(From));
         if (wanted.Length == 0)
         {
@@ -95,6 +96,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
         var differences = RowPairs.Of(Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End }), wanted).Where(IsDifferent).ToList();
         RemoveTemporary(differences);
+        RequireFolder(range, differences);
         if (_point?.EndsWith("incomplete", StringComparison.Ordinal) is true && differences.RemoveAll(static d => d.After is null) is > 0 and var kept)
         {
             WriteWarning(FormattableString.Invariant($"{Target}: keys not removed because the backup may have lost them: {kept}."));
@@ -109,6 +111,18 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
     private static bool IsDifferent((KeyValue? Before, KeyValue? After) pair) =>
         pair.Before is null || pair.After is null || pair.Before.Lease != pair.After.Lease || !pair.Before.Value.SequenceEqual(pair.After.Value);
+
+    /// <summary>Checks the differences, because a key outside the folder may exist only in the earlier
+    /// state.</summary>
+    private static void RequireFolder(KeyRange range, List<(KeyValue? Before, KeyValue? After)> differences)
+    {
+        var keys = differences.Select(static d => KvText.Decode((d.After ?? d.Before)!.Key));
+        if (range.FolderName is { } name
+            && keys.FirstOrDefault(key => key != name && key[name.Length] != '/') is { } outsider)
+        {
+            throw KeyAdvice.BeyondFolder(name, "/", outsider);
+        }
+    }
 
     /// <summary>Keys with a lease exist only as long as a client renews it. So a key whose lease has ended must not come back, and a
     /// key that a client has created since then must stay.</summary>
@@ -190,7 +204,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
             NodeProgram.Find(this, NodePath),
             $"Reading {address}",
             KvErrorId.RestoreFailed,
-            ["backup", "keys", address, "--prefix=" + KvText.Decode(range.Start), .. point.Flags()]);
+            ["backup", "keys", address, "--prefix=" + KvText.Decode(range.Beginning), .. point.Flags()]);
         _point = output.Point;
         var rows = GatewayJson.Read<RangeResponse>(new StringReader(output.Text)).Kvs;
         return range.IsSingle ? [.. rows.Where(row => ByteOrder.Compare(row.Key, range.Start) == 0)] : rows;

@@ -17,7 +17,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     private long _revision;
     private KvConnection? _resolvedFor;
 
-    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
+    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = nameof(GivenConnection), Position = 0)]
@@ -83,6 +83,8 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     [ValidateNotNull]
     [ConnectionTransformation]
     public KvConnection? GivenConnection { get; set; }
+
+    private protected override bool IsLookup => true;
 
     private protected override bool AwaitsConnection => MyInvocation.ExpectingInput || GivenConnection is not null;
 
@@ -164,11 +166,6 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
                 written++;
                 WriteRow(row);
             }
-        }
-
-        if (written == 0)
-        {
-            AdviseLiteral(range);
         }
     }
 

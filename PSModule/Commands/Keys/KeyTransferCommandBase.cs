@@ -4,6 +4,7 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Provider;
 
@@ -21,7 +22,7 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
         _isMove = isMove;
     }
 
-    /// <summary>The key, or with -Prefix the prefix of the keys. No wildcards.</summary>
+    /// <summary>The exact key, or with -Prefix the prefix of the keys.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
@@ -50,17 +51,25 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
     private protected override bool FollowsInput => true;
 
     /// <inheritdoc/>
-    protected override void ProcessRecord()
+    protected override void ProcessRecord() => Try(Key, () =>
     {
-        if (!Prefix)
+        if (Prefix)
         {
-            ForEach([Key], key => Transfer(KvText.Encode(key), KvText.Encode(Destination)));
-            return;
+            TransferAll(KeyRange.UserPrefix(Key, !IsPiped(nameof(Key))));
         }
+        else if (!Transfer(KvText.Encode(Key), KvText.Encode(Destination)))
+        {
+            throw KvValueException.InvalidArgument(
+                $"The key '{Key}' is a claim on a lock or election, which only its client may write.");
+        }
+    });
 
-        var start = KvText.Encode(Key);
-        var end = KvText.Encode(Destination);
-        var sources = Sources();
+    private void TransferAll(KeyRange range)
+    {
+        RequireFolder(range);
+        var start = range.Beginning;
+        var end = KvText.Encode(NewPrefix(range));
+        var sources = Sources(range);
         IEnumerable<byte[]> keys = sources;
         var common = Math.Min(start.Length, end.Length);
         if (start.Take(common).SequenceEqual(end.Take(common)))
@@ -77,34 +86,49 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
         });
     }
 
-    /// <summary>Reads all keys before the first write, so that copies are not copied again.</summary>
-    private byte[][] Sources()
+    /// <summary>Returns the text that replaces the prefix. A folder stays a folder, with one slash after its
+    /// name, whichever of the two arguments has the slash.</summary>
+    private string NewPrefix(KeyRange range)
     {
-        var range = KeyRange.Prefix(Key);
-        var keys = new List<byte[]>();
-        Try(Key, () => keys.AddRange(
-            Rows(new RangeRequest { Key = range.Start, RangeEnd = range.End, KeysOnly = true }).Select(static row => row.Key)));
-        return [.. keys];
+        if (!IsPiped(nameof(Destination)) && KeyRange.EndsInStar(Destination))
+        {
+            return Destination.Substring(0, Destination.Length - 1);
+        }
+
+        var isSourceFolder = Key.EndsWith("/", StringComparison.Ordinal) || Key.EndsWith("/*", StringComparison.Ordinal);
+        if (isSourceFolder && KeyRange.IsFolderName(Destination))
+        {
+            return Destination + "/";
+        }
+
+        var hasExtraSlash = range.FolderName is not null && Destination.EndsWith("/", StringComparison.Ordinal);
+        return hasExtraSlash ? Destination.Substring(0, Destination.Length - 1) : Destination;
     }
 
-    private void Transfer(byte[] from, byte[] to)
+    /// <summary>Reads all keys before the first write, so that copies are not copied again.</summary>
+    private byte[][] Sources(KeyRange range)
+    {
+        var request = new RangeRequest { Key = range.Start, RangeEnd = range.End, KeysOnly = true };
+        return [.. Rows(request).Select(static row => row.Key)];
+    }
+
+    /// <summary>Returns false if the key was skipped because it is a claim.</summary>
+    private bool Transfer(byte[] from, byte[] to)
     {
         var transfer = new KeyTransfer(Used.Client, [(from, to)], _isMove, Force);
-        Send(async (_, call) =>
+        if (!Send((_, call) => transfer.ReadAsync(call)))
         {
-            await transfer.ReadAsync(call).ConfigureAwait(false);
-            return true;
-        });
-        if (ByteOrder.Compare(from, to) == 0
-            || !ShouldProcess($"key '{KvText.Decode(from)}'", $"{_action} to '{KvText.Decode(to)}'"))
-        {
-            return;
+            WriteVerbose($"Skipped the claim '{Printable.Line(KvText.Decode(from))}'.");
+            return false;
         }
 
-        var row = Send((_, call) => transfer.WriteAsync(call))[0];
-        if (PassThru)
+        if (ByteOrder.Compare(from, to) != 0
+            && ShouldProcess($"key '{KvText.Decode(from)}'", $"{_action} to '{KvText.Decode(to)}'"))
         {
-            WriteObject(new KvKey(row, ValueForm.Text));
+            var written = Send((_, call) => transfer.WriteAsync(call));
+            Array.ForEach(PassThru ? written : [], row => WriteObject(new KvKey(row, ValueForm.Text)));
         }
+
+        return true;
     }
 }

@@ -38,12 +38,6 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
             End(NothingNamed(), null);
         }
 
-        if (Selection == ByPrefix && IsBlankLine)
-        {
-            WriteWarning("Ignored an empty line from the pipeline: as a prefix it would select all keys. To remove all keys, use Remove-KvKey *.");
-            return;
-        }
-
         foreach (var range in Ranges())
         {
             try
@@ -83,6 +77,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
 
     private void RemoveInterval(KeyRange range)
     {
+        RequireFolder(range);
         var counting = new RangeRequest { Key = range.Start, RangeEnd = range.End, CountOnly = true };
         var count = Send((client, call) => client.RangeAsync(counting, call)).Count;
         if (count > 0 && MayRemoveMany(range, count))
@@ -94,13 +89,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
     private void RemoveMatching(KeyRange range)
     {
         var keys = MatchingKeys(range);
-        if (keys.Count == 0)
-        {
-            AdviseLiteral(range);
-            return;
-        }
-
-        if (!MayRemoveMany(range, keys.Count))
+        if (keys.Count == 0 || !MayRemoveMany(range, keys.Count))
         {
             return;
         }

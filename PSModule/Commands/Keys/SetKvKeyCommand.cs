@@ -24,8 +24,11 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     private bool _isKeyPiped;
     private bool _isValuePiped;
     private bool _isLeasePiped;
-    private bool _isDropWarned;
-    private int _replaced;
+
+    /// <summary>A piped value for a typed key. It waits for the end of the input, because a second value would
+    /// replace it.</summary>
+    private PutRequest? _onlyPut;
+    private int _valueCount;
     private ValueForm _form;
 
     /// <summary>The key. No wildcards.</summary>
@@ -86,6 +89,9 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter PassThru { get; set; }
 
+    /// <summary>True if the command names one key and receives its value.</summary>
+    private bool HasOneTarget => _isValuePiped && IsTyped(nameof(Key));
+
     private bool IsGuarded => IfAbsent || ParameterSetName == "IfModRevision";
 
     /// <summary>Set if Import-Csv read the piped object from a file of Export-KvKey.</summary>
@@ -127,7 +133,6 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
                 _call,
                 Batch > 0 ? Batch : PutQueue.RowsDefault,
                 Batch > 0 ? PutQueue.Patience : System.TimeSpan.Zero,
-                _isLeasePiped,
                 StopsAtError());
             _session = Session;
             _session.FlushWrites();
@@ -136,46 +141,51 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord()
+    protected override void ProcessRecord() => TryWrite(() =>
     {
-        try
+        if (_isValuePiped && PipedItem is KvRow { IsClaim: true } claim)
         {
-            RefuseNamesake();
-            var value = GivenValue();
-            _form = AsJson ? ValueForm.Json : KvValue.Plain(value) is byte[]? ValueForm.Bytes : ValueForm.Text;
-            var put = new PutRequest
-            {
-                Key = KvText.Encode(_isKeyPiped ? FormulaEscape.RemoveFromKey(Key!, EscapeMark) : Key!),
-                Value = KvValue.Write(value, AsJson, Depth),
-                Lease = LeaseId,
-            };
-            if (!ShouldProcess($"key '{Key}'", "Set"))
-            {
-                return;
-            }
+            WriteVerbose($"Skipped the claim '{claim.KeyText}'.");
+            return;
+        }
 
-            if (TimeToLive is { } life)
-            {
-                put.Lease = _ownLease = _ownLease != 0
-                    ? _ownLease
-                    : Send((client, call) => client.LeaseGrantAsync(life, 0, call)).Id;
-            }
+        RefuseNamesake();
 
+        // The changes of a watch are meant to replace each other.
+        var isOnlyValue = HasOneTarget && PipedItem is not KvChange;
+        if (isOnlyValue && ++_valueCount > 1)
+        {
+            throw KvValueException.InvalidArgument(
+                $"Several values were piped to the key '{Key}', so nothing was written. To store a file, use "
+                + "Get-Content -Raw. To store a list, pass it as -Value with -AsJson.");
+        }
+
+        var value = GivenValue();
+        _form = AsJson ? ValueForm.Json : KvValue.Plain(value) is byte[]? ValueForm.Bytes : ValueForm.Text;
+        var put = new PutRequest
+        {
+            Key = KvText.Encode(_isKeyPiped ? FormulaEscape.RemoveFromKey(Key!, EscapeMark) : Key!),
+            Value = KvValue.Write(value, AsJson, Depth),
+            Lease = LeaseId,
+        };
+        if (isOnlyValue)
+        {
+            _onlyPut = put;
+        }
+        else
+        {
             Write(put);
         }
-        catch (KvConflictException conflict)
-        {
-            Report(conflict, (object?)conflict.Current ?? Key);
-        }
-        catch (KvException failure)
-        {
-            Report(failure, Key);
-        }
-    }
+    });
 
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
+        if (_onlyPut is not null)
+        {
+            TryWrite(() => Write(_onlyPut));
+        }
+
         do
         {
             _queue?.Flush();
@@ -198,6 +208,34 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
         }
 
         base.Dispose(disposing);
+    }
+
+    private void TryWrite(System.Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (KvConflictException conflict)
+        {
+            Report(conflict, (object?)conflict.Current ?? Key);
+        }
+        catch (KvException failure)
+        {
+            Report(WithAdvice(failure), Key);
+        }
+    }
+
+    /// <summary>The lease of a piped key may have expired, or may belong to another cluster.</summary>
+    private KvException WithAdvice(KvException failure)
+    {
+        if (_isLeasePiped && failure.ErrorId == KvErrorId.LeaseNotFound)
+        {
+            failure.Advice = "The piped key expires with this lease, so it was not written. "
+                + "To copy it, add -TimeToLive, or -LeaseId 0 for a permanent key.";
+        }
+
+        return failure;
     }
 
     /// <summary>A key that is piped with its value is a copy. With another value, the caller may mean either
@@ -224,7 +262,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
 
         if (Value.BaseObject is not string && Value.Properties["Value"] is { } member)
         {
-            WarnOfDroppedProperties(Value);
+            RefuseDroppedProperties(Value);
             return member.Value is string text ? FormulaEscape.RemoveFromValue(text, EscapeMark) : member.Value;
         }
 
@@ -233,18 +271,13 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
             throw new KvValueException(KvErrorId.ValueNotText, ErrorCategory.InvalidArgument, "The piped object has no property Value.");
         }
 
-        if (IsTyped(nameof(Key)) && ++_replaced == 2)
-        {
-            WriteWarning($"Several values were piped to the key '{Key}', and each replaces the previous one. To read a file as one value, use Get-Content -Raw.");
-        }
-
         return Value;
     }
 
     /// <summary>With -Key and -AsJson, the caller may expect the whole object to be stored, unless it is another key.</summary>
-    private void WarnOfDroppedProperties(PSObject piped)
+    private void RefuseDroppedProperties(PSObject piped)
     {
-        if (!AsJson || _isKeyPiped || _isDropWarned || piped.BaseObject is KvRow)
+        if (!AsJson || _isKeyPiped || piped.BaseObject is KvRow)
         {
             return;
         }
@@ -252,8 +285,11 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
         var others = piped.Properties.Select(static p => p.Name).Except([nameof(Value)], System.StringComparer.OrdinalIgnoreCase).ToList();
         if (others.Count > 0)
         {
-            _isDropWarned = true;
-            WriteWarning($"Only the property Value of the piped object is stored in '{Key}', without {string.Join(", ", others)}. To store the whole object, pass it as -Value.");
+            throw new KvValueException(
+                KvErrorId.ValueNotText,
+                ErrorCategory.InvalidArgument,
+                $"The object for '{Key}' has the property Value, and also {string.Join(", ", others)}. "
+                + "Add -Value { $_ } to store the whole object, or -Value { $_.Value } for that property.");
         }
     }
 
@@ -267,32 +303,27 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
 
     private void Write(PutRequest put)
     {
-        if (_queue is not null)
+        if (!ShouldProcess($"key '{Key}'", "Set"))
         {
-            ReportFailures();
-            while (!_queue.TryAdd(put))
-            {
-                ReportFailures();
-            }
-
             return;
         }
 
-        try
+        if (TimeToLive is { } life)
         {
-            WriteAlone(put);
+            put.Lease = _ownLease = _ownLease != 0
+                ? _ownLease
+                : Send((client, call) => client.LeaseGrantAsync(life, 0, call)).Id;
         }
-        catch (KvNotFoundException failure) when (failure.ErrorId == KvErrorId.LeaseNotFound && _isLeasePiped && put.Lease == LeaseId)
-        {
-            WriteWarning(PutQueue.GoneLease(put.Lease));
-            put.Lease = 0;
-            WriteAlone(put);
-        }
-    }
 
-    private void WriteAlone(PutRequest put)
-    {
-        if (IsGuarded || PassThru)
+        if (_queue is not null)
+        {
+            do
+            {
+                ReportFailures();
+            }
+            while (!_queue.TryAdd(put));
+        }
+        else if (IsGuarded || PassThru)
         {
             WriteInTransaction(put);
         }
@@ -316,7 +347,7 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
             isAny = true;
             foreach (var put in puts)
             {
-                Report(failure!, KvText.Decode(put.Key));
+                Report(WithAdvice(failure!), KvText.Decode(put.Key));
             }
         }
 

@@ -2,6 +2,7 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
@@ -21,7 +22,11 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
     public SwitchParameter Serializable { get; set; }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => ForEach(Ranges(), range => WriteObject(Exists(ExpandPiped(range, Revision, Serializable))));
+    protected override void ProcessRecord() =>
+        ForEach(Ranges(), range => WriteObject(Exists(ExpandPiped(range, Revision, Serializable))));
+
+    /// <summary>A test without a result would count as false.</summary>
+    private protected override bool EndsScript(KvException failure) => true;
 
     private bool Exists(KeyRange range)
     {

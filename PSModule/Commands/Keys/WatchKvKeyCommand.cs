@@ -26,7 +26,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     private ChangeBurst? _burst;
     private int _emitted;
 
-    /// <summary>The keys, with wildcards unless -Prefix is given. Case-sensitive. For piped keys, see about_Kv.</summary>
+    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]
@@ -48,13 +48,14 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     /// <summary>The first key of the range.</summary>
     [Parameter(ParameterSetName = ByRange, Mandatory = true, ValueFromPipelineByPropertyName = true)]
-    [AllowEmptyString]
+    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? From { get; set; }
 
     /// <summary>The first key after the range. By default, the range has no end.</summary>
     [Parameter(ParameterSetName = ByRange, ValueFromPipelineByPropertyName = true)]
+    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string? To { get; set; }
@@ -106,7 +107,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         List<KeyRange> ranges = [.. ParameterSetName switch
         {
             ByLiteral => LiteralKey!.Select(KeyRange.Single),
-            ByPrefix when Prefix => Key!.Select(KeyRange.Prefix),
+            ByPrefix when Prefix => Key!.Select(prefix => KeyRange.UserPrefix(prefix, !IsPiped(nameof(Key)))),
             ByRange => [KeyRange.Interval(From, To)],
             _ when IsPiped(nameof(Key)) => Key!.Select(key => ExpandPiped(KeyRange.Single(key))),
             _ => Key!.Select(KeyRange.Pattern),

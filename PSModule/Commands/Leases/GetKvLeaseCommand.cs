@@ -15,12 +15,15 @@ public sealed class GetKvLeaseCommand : KvReadCommandBase
     [Parameter(ParameterSetName = ByConnection, Position = 0)]
     [Parameter(ParameterSetName = ByName, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [IdTransformation(IdTransformationAttribute.OfLease, IsList = true)]
+    [ValidateNotNull]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long[]? LeaseId { get; set; }
 
     /// <summary>Includes the keys attached to each lease.</summary>
     [Parameter]
     public SwitchParameter IncludeKey { get; set; }
+
+    private protected override bool IsLookup => true;
 
     private protected override bool FollowsInput => GivenConnection is null;
 

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -15,7 +16,8 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
 {
     private readonly List<KvOperation> _then = [];
 
-    /// <summary>The comparisons, from New-KvCompare. Without any, the operations of -Then run.</summary>
+    /// <summary>The comparisons, from New-KvCompare. Without this parameter, the operations of -Then always
+    /// run. An empty list is an error.</summary>
     [Parameter(ParameterSetName = "Parts")]
     [ValidateNotNull]
     public KvCompare[] If { get; set; } = [];
@@ -72,6 +74,15 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
             return;
         }
 
+        if (If.Length == 0 && MyInvocation.BoundParameters.ContainsKey(nameof(If)))
+        {
+            End(
+                KvValueException.InvalidArgument(
+                    "-If has no comparison, so nothing was changed. To require that a key does not exist, use "
+                    + "New-KvCompare -Absent. To run the operations without a condition, omit -If."),
+                null);
+        }
+
         Try(null, () => Invoke(If, [.. _then], Else));
     }
 
@@ -83,6 +94,11 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
     private void Invoke(KvCompare[] guards, KvOperation[] then, KvOperation[] otherwise)
     {
         UseOriginOf([then, otherwise]);
+        foreach (var removal in then.Concat(otherwise).Where(static o => o.Type == KvOperationType.Remove))
+        {
+            RequireFolder(removal.Range);
+        }
+
         var isWriting = then.Concat(otherwise).Any(static o => o.Type != KvOperationType.Get);
         if (isWriting && !ShouldProcess(Used.ToString(), Description(guards, then, otherwise)))
         {

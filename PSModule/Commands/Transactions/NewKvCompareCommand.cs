@@ -78,7 +78,7 @@ public sealed class NewKvCompareCommand : KvCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        var keys = Unchanged is not null ? KeyRange.Single(Unchanged.RawKey) : Prefix ? KeyRange.Prefix(Key) : KeyRange.Single(Key);
+        var keys = Keys();
         Try(Key, () =>
         {
             WriteObject(ParameterSetName switch
@@ -101,5 +101,15 @@ public sealed class NewKvCompareCommand : KvCommandBase
                 _ => new KvCompare(keys, "Value", Operator, KvValue.Write(Value, AsJson, KvValue.DepthDefault)),
             });
         });
+    }
+
+    private KeyRange Keys()
+    {
+        if (Unchanged is not null)
+        {
+            return KeyRange.Single(Unchanged.RawKey);
+        }
+
+        return Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key);
     }
 }

@@ -58,7 +58,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
 
             var operation = new KvOperation(
                 Type,
-                Prefix ? KeyRange.Prefix(Key) : KeyRange.Single(Key),
+                Prefix ? KeyRange.UserPrefix(Key, !MyInvocation.ExpectingInput) : KeyRange.Single(Key),
                 isPut ? KvValue.Write(Value, AsJson, KvValue.DepthDefault) : null,
                 LeaseId);
             if (Type != KvOperationType.Get)

@@ -59,6 +59,11 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [Parameter]
     public SwitchParameter NoFormulaEscape { get; set; }
 
+    /// <summary>Also exports keys that expire. A file has no leases, so their imported copies are
+    /// permanent.</summary>
+    [Parameter]
+    public SwitchParameter IncludeLeased { get; set; }
+
     /// <summary>Exports the keys at this revision.</summary>
     [Parameter]
     [RevisionTransformation]
@@ -85,24 +90,30 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         Use();
         _hasWarned = false;
         var path = FullPath(Path);
-        var range = ParameterSetName == "Prefix" ? KeyRange.Prefix(Prefix) : KeyRange.Pattern(Key);
+        var range = ParameterSetName == "Prefix" ? KeyRange.UserPrefix(Prefix) : KeyRange.Pattern(Key);
         if (!ShouldProcess(path, $"Export {range.Description} of {Used}"))
         {
             return;
         }
 
         var format = Format ?? (Directory.Exists(path) ? KvFileFormat.Folder : KeyFile.FormatOf(path));
-        Try(path, () => WriteObject(format switch
+        Try(path, () =>
         {
-            not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray => throw new KvValueException(
-                KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-AsArray needs the format Json, Yaml or Toml, not {format}."),
-            not KvFileFormat.Csv when NoFormulaEscape => throw new KvValueException(
-                KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-NoFormulaEscape needs the format Csv, not {format}."),
-            KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
-            KvFileFormat.Folder => WriteFolder(range, path),
-            _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
-        }));
+            RequireFolder(range, Separator, Revision);
+            WriteObject(Write(range, path, format));
+        });
     }
+
+    private KvExport Write(KeyRange range, string path, KvFileFormat format) => format switch
+    {
+        not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray => throw new KvValueException(
+            KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-AsArray needs the format Json, Yaml or Toml, not {format}."),
+        not KvFileFormat.Csv when NoFormulaEscape => throw new KvValueException(
+            KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-NoFormulaEscape needs the format Csv, not {format}."),
+        KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
+        KvFileFormat.Folder => WriteFolder(range, path),
+        _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
+    };
 
     private KvExport WriteExact(KeyRange range, string path, string part)
     {
@@ -119,7 +130,6 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         }
 
         file.WriteLine(ExportFile.Footer(count));
-        KeepIfEmpty(range, path, count);
         return new KvExport(path, count, RevisionOf(pager));
     }
 
@@ -137,32 +147,19 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             throw new KvValueException(KvErrorId.FormatUnfit, ErrorCategory.InvalidData, $"{path}: {exception.Message}.", exception);
         }
 
-        KeepIfEmpty(range, path, count);
         return new KvExport(path, count, RevisionOf(first!));
 
-        // A format may read the keys twice. Both passes use one revision, and each key is counted and warned about once.
+        // A format may read the keys twice. Both passes use one revision, and each key is counted once.
         IEnumerable<(string Key, byte[] Value)> Pass()
         {
             var pager = Pager(range, first is null ? Revision : RevisionOf(first));
             first ??= pager;
             long read = 0;
-            foreach (var row in PlainRows(range, path, pager, isNew: () => read == count))
+            foreach (var row in PlainRows(range, path, pager))
             {
                 count = Math.Max(count, ++read);
                 yield return row;
             }
-        }
-    }
-
-    /// <summary>Prevents an empty export from overwriting a file, which may be the last backup of the keys.</summary>
-    private static void KeepIfEmpty(KeyRange range, string path, long count)
-    {
-        if (count == 0 && File.Exists(path))
-        {
-            throw new KvValueException(KvErrorId.KeyNotFound, ErrorCategory.ObjectNotFound, $"There is nothing to export: {range.Description}. {path} was not changed.")
-            {
-                RecommendedAction = "To write an empty file, remove the existing one first.",
-            };
         }
     }
 
@@ -171,7 +168,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var pager = Pager(range, Revision);
         try
         {
-            return new KvExport(path, KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager, isNew: static () => true), WriteWarning), RevisionOf(pager));
+            return new KvExport(path, KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager), WriteWarning), RevisionOf(pager));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -189,49 +186,57 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var total = Send((client, call) => client.RangeAsync(
             new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = Revision, CountOnly = true }, call)).Count;
         using var progress = new ProgressBar(this, $"Exporting to {path}", total);
-        long locks = 0;
-        long leased = 0;
+        long exported = 0;
+        long expiring = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
-            foreach (var row in page.Where(row => range.Matches(row.Key)))
+            foreach (var row in page.Where(row => range.Matches(row.Key) && !LockKeys.IsClaim(row)))
             {
-                if (LockKeys.IsOne(row))
+                if (row.Lease != 0 && !IncludeLeased)
                 {
-                    locks++;
+                    expiring++;
                     continue;
                 }
 
-                leased += row.Lease == 0 ? 0 : 1;
+                exported++;
                 yield return row;
             }
 
             progress.Add(page.Length);
         }
 
-        Report(locks, "keys skipped because they belong to locks");
-        Report(leased, "keys exported without their leases, so imported copies never expire");
-        if (total == 0 && range.IsSingle && !_hasWarned)
+        if (expiring > 0 && !_hasWarned)
         {
-            WriteWarning(
-                $"{path}: nothing is exported, because the {range.Description} does not exist. "
-                + $"To export the keys that begin with it, use -Prefix '{KvText.Decode(range.Start)}'.");
+            _hasWarned = true;
+            WriteWarning(FormattableString.Invariant(
+                $"{path}: keys skipped because they expire: {expiring}. To export them, add -IncludeLeased."));
         }
 
-        _hasWarned = true;
-
-        void Report(long count, string keys)
+        if (exported == 0)
         {
-            if (count > 0 && !_hasWarned)
-            {
-                WriteWarning(FormattableString.Invariant($"{path}: {keys}: {count}."));
-            }
+            throw NothingToExport(range, path);
         }
     }
 
-    /// <summary>Removes -Prefix from the keys, so that they can be imported under the same or another prefix.</summary>
-    private IEnumerable<(string Key, byte[] Value)> PlainRows(KeyRange range, string path, RangePager pager, Func<bool> isNew)
+    /// <summary>An empty file would hide a mistyped prefix, and could replace the last backup of the
+    /// keys.</summary>
+    private static KvValueException NothingToExport(KeyRange range, string path)
     {
-        var prefix = new KeyPrefix(Prefix, Separator);
+        var message = $"There is nothing to export: {range.Description}. {path} was not written.";
+        if (range.IsSingle)
+        {
+            message += $" To export a folder, use -Prefix '{KvText.Decode(range.Start)}'.";
+        }
+
+        return new(KvErrorId.KeyNotFound, ErrorCategory.ObjectNotFound, message);
+    }
+
+    /// <summary>Removes -Prefix from the keys, so that they can be imported under the same or another prefix.
+    /// A prefix such as app* selects several folders, so their keys stay whole.</summary>
+    private IEnumerable<(string Key, byte[] Value)> PlainRows(KeyRange range, string path, RangePager pager)
+    {
+        var keepsKeys = Prefix.Length == 0 || KeyRange.EndsInStar(Prefix);
+        var removed = keepsKeys ? 0 : KvText.Decode(range.Start).Length;
         foreach (var row in Rows(range, path, pager))
         {
             var key = KvText.Decode(row.Key);
@@ -241,13 +246,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
                     KvErrorId.FormatUnfit, ErrorCategory.InvalidData, $"The key '{key}' is not text. Only the format Exact supports such keys.");
             }
 
-            var name = key.Substring(Prefix.Length);
-            if (isNew() && !prefix.KeyOf(KvText.Encode(name)).SequenceEqual(row.Key))
-            {
-                WriteWarning($"{path}: '{key}' does not begin with '{Prefix}{Separator}', so Import-KvKey -Prefix {Prefix} will not restore it. Use -Key '{Prefix}*' to export full keys.");
-            }
-
-            yield return (name, row.Value);
+            yield return (key.Substring(removed), row.Value);
         }
     }
 }

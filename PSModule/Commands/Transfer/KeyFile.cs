@@ -58,11 +58,11 @@ internal sealed class KeyFile
         var hasWarned = false;
         foreach (var row in ReadFormat(warn))
         {
-            if (!hasWarned && LockKeys.LooksLikeOne(row))
+            if (!hasWarned && LockKeys.LooksLikeClaim(row))
             {
                 hasWarned = true;
                 warn($"{_path}: '{Printable.Line(KvText.Decode(row.Key))}' looks like the key of a lock. "
-                    + "Without a lease, such keys block their locks until you remove them.");
+                    + "Kv's clients ignore such keys, but etcd's clients wait until you remove them.");
             }
 
             yield return row;

@@ -8,7 +8,7 @@ namespace Kv.PowerShell.Commands;
 
 internal sealed class KeyPrefix(string prefix, string separator)
 {
-    private readonly bool _isFolder = prefix.Length > 0 && char.IsLetterOrDigit(prefix[prefix.Length - 1]);
+    private readonly bool _isFolder = KeyRange.IsFolderName(prefix);
     private readonly byte[] _prefix = KvText.Encode(prefix);
     private readonly byte[] _folder = KvText.Encode(prefix + separator);
     private readonly byte[] _separator = KvText.Encode(separator);

@@ -22,8 +22,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     /// <summary>The prefix to add to each key. Other keys are never changed.</summary>
     [Parameter(Position = 1)]
-    [ValidateNotNull]
-    [AllowEmptyString]
+    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;

@@ -69,10 +69,11 @@ Describe 'A pipeline into Set-KvKey' -Tag Extended {
         & { 1; (Receive-SpecJob $job).Key | Should -Be batch/1 } | ConvertTo-Row | Set-KvKey
     }
 
-    It 'drops missing leases of piped keys, with one warning for each lease' {
-        1..20 | ForEach-Object { [pscustomobject]@{ Key = "batch/$_"; Value = 1; LeaseId = 12345 + $_ % 2 } } |
-            Set-KvKey 3>&1 | Should -HaveCount 2
-        (Get-KvKey batch/ -Prefix).LeaseId | Should -Be (@(0) * 20)
+    It 'writes no key whose lease is missing, and names each of them' {
+        1..20 | ForEach-Object { [pscustomobject]@{ Key = "batch/$_"; Value = 1; LeaseId = 12345 * ($_ % 2) } } |
+            Set-KvKey -ErrorAction SilentlyContinue -ErrorVariable failed
+        $failed.TargetObject | Should -HaveCount 10
+        Get-KvKey batch/ -Prefix -CountOnly | Should -Be 10
         { 1 | ConvertTo-Row | Set-KvKey -LeaseId 12345 } | Should-FailOnce KvLeaseNotFound
     }
 }

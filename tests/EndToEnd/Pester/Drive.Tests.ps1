@@ -302,10 +302,7 @@ Describe 'A new drive' -Tag Extended {
             }
         }
 
-        It 'accepts a whole key as a path if no item is named like the prefix' {
-            Set-Location kv:/c
-            Get-Content "kv:/${Prefix}x" | Should -BeExactly x
-
+        It 'accepts items and relative paths' {
             Set-Location kv:/
             if ($PSVersionTable.PSVersion -ge '7.4') {
                 Resolve-Path kv:/c/x -Relative -RelativeBasePath kv:/ | Should -BeExactly ./c/x
@@ -341,7 +338,7 @@ Describe 'A new drive' -Tag Extended {
             Get-Count | Should -Be ($Folders.Count + 2)
         }
 
-        It 'is emptied by kv:/<Prefix><_>, unless a folder is named like the prefix' -ForEach '', '.', '*' {
+        It 'is not emptied by kv:/<Prefix><_>' -ForEach '', '.', '*' {
             $path = "kv:/$Prefix$_"
             Set-KvKey "$Prefix${Prefix}x" twin
             Remove-Item $path -Recurse
@@ -351,8 +348,8 @@ Describe 'A new drive' -Tag Extended {
 
             # The drive of a new connection has never had such a folder.
             $null = Connect-KvCluster $endpoints -Drive fresh -Prefix $Prefix
-            Remove-Item "fresh:/$Prefix$_" -Recurse
-            Get-Count | Should -Be 0
+            Remove-Item "fresh:/$Prefix$_" -Recurse -ErrorAction Ignore
+            Get-Count | Should -Be ($Folders.Count + 1)
         }
 
         It 'stays in a folder named like the prefix after emptying it: <_>' -ForEach @(

@@ -28,9 +28,19 @@ Describe 'An object as a path' {
         Test-Path $TestDrive/app/logs/today | Should -BeTrue
     }
 
-    It 'converts to its path if it is an item of a drive, and otherwise to its key' {
+    It 'converts to its path if it is an item of a drive' {
         Get-ChildItem kv:/logs | ForEach-Object { "$_" } | Should -BeExactly kv:/logs/old/, kv:/logs/today
-        "$(Get-Item kv:/)", "$(Get-KvKey app/logs/today)" | Should -BeExactly kv:/, app/logs/today
+        "$(Get-Item kv:/)" | Should -BeExactly kv:/
+    }
+
+    It 'means its key and no file if it comes from Get-KvKey: <_>' -ForEach @(
+        { Remove-Item $key }, { Remove-Item "$key" }, { Remove-Item -LiteralPath $key }, { Remove-KvKey $key }, { Remove-KvKey "$key" }
+        { Remove-KvKey -LiteralKey $key }
+        { [Management.Automation.PSSerializer]::Deserialize([Management.Automation.PSSerializer]::Serialize($key)) | Remove-KvKey }
+    ) {
+        $key = Get-KvKey app/logs/today
+        & $_
+        Get-State | Should -BeExactly 'logs/old/1=logs/old/1'
     }
 
     It 'means the same key from the location <_>' -ForEach '.', 'kv:/', 'kv:/logs', 'Env:' {

@@ -20,12 +20,34 @@ Describe 'Keys with a lease' {
 
     BeforeEach { Remove-KvKey prod/ -Prefix -Force }
 
-    It 'are exported to <_> without locks, and with a warning' -ForEach 'a.jsonl', 'a.json', 'a.csv', 'folder/' {
-        (Export-KvKey $TestDrive/$_ -Prefix dev/ -WarningVariable warned 3> $null).Count | Should -Be 3
-        $warned | Should -HaveCount 2
-        "$warned" | Should -BeLike '*locks: 1.*never expire: 2.'
+    It 'are left out of an export to <_>' -ForEach 'a.jsonl', 'a.json', 'a.csv', 'folder/' {
+        (Export-KvKey $TestDrive/$_ -Prefix dev/ -WarningVariable warned 3> $null).Count | Should -Be 1
+        "$warned" | Should -BeLike '*skipped because they expire: 1.*-IncludeLeased.'
         $null = Import-KvKey $TestDrive/$_ -Prefix prod/ -WarningAction Stop
-        (Get-KvKey prod/ -Prefix).Value | Should -Be blue, host, anna
+        (Get-KvKey prod/ -Prefix).Value | Should -Be blue
+    }
+
+    It 'are exported with -IncludeLeased, except for claims' {
+        $null = Export-KvKey $TestDrive/all.csv -Prefix dev/ -IncludeLeased -WarningAction Stop
+        (Import-Csv $TestDrive/all.csv).Key | Should -Be color, session
+    }
+
+    It 'keep their lease in a copy, which has no claims: <_>' -ForEach @(
+        { Copy-KvKey dev/ prod/ -Prefix }
+        { Get-KvKey dev/ -Prefix | Set-KvKey -Key { $_.Key -replace '^dev', 'prod' } }
+        { $null = New-PSDrive leased KvStore ''; Copy-Item leased:/dev leased:/prod -Recurse }
+    ) {
+        & $_
+        $copies = Get-KvKey prod/ -Prefix
+        $copies.Key | Should -Be prod/color, prod/session
+        $copies.LeaseId | Should -Be 0, $lock.LeaseId
+    }
+
+    It 'stay in their queue if they are claims and their folder is renamed' {
+        Rename-KvKey dev/ prod/ -Prefix
+        $lock.IsHeld, $leader.IsLeader | Should -Be $true, $true
+        Rename-KvKey prod/ dev/ -Prefix
+        { Copy-KvKey $lock.LockKey prod/claim } | Should-FailOnce KvArgumentInvalid
     }
 
     It 'cause a warning when <_> finds a lock in an old file' -ForEach 'Import-KvKey', 'Sync-KvKey' {

@@ -162,8 +162,6 @@ more = { a.b = 1.10, c = [1, 2] }
         Set-Content $TestDrive/below.yaml 'host: a'
         foreach ($prefix in 'below', 'below/', 'below-') { $null = Import-KvKey $TestDrive/below.yaml -Prefix $prefix }
         (Get-KvKey below -Prefix).Key | Should -Be 'below-host', 'below/host'
-        $null = Export-KvKey $TestDrive/below.json -Prefix below -WarningVariable warnings -WarningAction SilentlyContinue
-        $warnings | Should -BeLike "*'below-host' does not begin with 'below/'*"
     }
 
     It 'a file with any extension and -Format, and an export with any name' {
@@ -284,8 +282,6 @@ Describe 'A file from Export-KvKey' -Tag Extended {
         Set-KvKey two-a -1
         $null = Export-KvKey $TestDrive/two.csv -Key two-*
         Get-Content $TestDrive/two.csv | Should -Be 'Key,Value', 'two-a,-1'
-        $null = Export-KvKey $TestDrive/two.csv -Prefix two -Force -WarningVariable warnings 3> $null
-        $warnings | Should -HaveCount 1
     }
 
     It 'has arrays with -AsArray: <format>' -ForEach @(

@@ -152,22 +152,15 @@ Describe 'Get-KvKey' {
         "$warned" | Should -BeLike '*-Prefix*'
     }
 
-    It 'suggests -LiteralKey for a key with brackets' {
-        Get-KvKey 'n/[x]' -WarningVariable warned -WarningAction SilentlyContinue | Should -BeNullOrEmpty
-        "$warned" | Should -BeLike '*-LiteralKey*'
-        Get-KvKey 'n/[y]' -WarningVariable warned | Should -BeNullOrEmpty
-        $warned | Should -BeNullOrEmpty
-    }
-
     It 'can be piped to other cmdlets' {
         Get-KvKey n/1 | Copy-KvKey -Destination copied
         (Get-KvKey copied).Value | Should -Be 'value of n/1'
     }
 
-    It 'supports sets, escapes, counts and limits with wildcards' {
+    It 'supports ranges, escapes, counts and limits with wildcards' {
         'a1', 'a2', 'A3', 'b1', 'a[1]' | ForEach-Object { Set-KvKey "w/$_" x }
         (Get-KvKey w/a?).Key | Should -BeExactly w/a1, w/a2
-        (Get-KvKey w/[ab]1).Key | Should -BeExactly w/a1, w/b1
+        (Get-KvKey w/[a-b]1*).Key | Should -BeExactly w/a1, w/b1
         (Get-KvKey 'w/a`[1`]').Key | Should -BeExactly 'w/a[1]'
         (Get-KvKey w/a* | Where-Object Key -Like '*`[*' | Get-KvKey).Key | Should -BeExactly 'w/a[1]'
         Get-KvKey w/a*1* -CountOnly | Should -Be 2
@@ -295,9 +288,9 @@ Describe 'Copy-, Rename- and Remove-KvKey' {
     It 'lose no key if old and new names overlap, with -Force:<_>' -ForEach $false, $true {
         $names = 'a', 'aa', 'aab', 'aaba'
         $names | ForEach-Object { Set-KvKey over/$_ $_ }
-        Rename-KvKey over/a over/aa -Prefix -Force:$_
+        Rename-KvKey over/a* over/aa -Prefix -Force:$_
         (Get-KvKey over/aa, over/aaa, over/aaab, over/aaaba).Value | Should -BeExactly $names
-        Rename-KvKey over/aa over/a -Prefix -Force:$_
+        Rename-KvKey over/aa* over/a* -Prefix -Force:$_
         (Get-KvKey over/ -Prefix).Value | Should -BeExactly $names
     }
 }

@@ -95,12 +95,12 @@ Describe 'A lease' -Tag Extended {
         { Get-KvLease $lease.HexId } | Should -Throw -ErrorId 'KvLeaseNotFound*'
     }
 
-    It 'does not prevent writing its keys again after it has expired' {
+    It 'that has expired lets its keys be written again only with another lease, or explicitly without one' {
         $rows = Set-KvKey l/again 1 -LeaseId ($lease = New-KvLease 600).LeaseId -PassThru
         $lease | Remove-KvLease -Confirm:$false
-        $rows | Set-KvKey -WarningAction SilentlyContinue -WarningVariable warned
-        (Get-KvKey l/again).LeaseId | Should -Be 0
-        $warned.Count | Should -Be 1
+        { $rows | Set-KvKey } | Should -Throw '*-LeaseId 0*' -ErrorId 'KvLeaseNotFound*'
+        Test-KvKey l/again | Should -BeFalse
+        ($rows | Set-KvKey -LeaseId 0 -PassThru).LeaseId | Should -Be 0
         { Set-KvKey l/again 2 -LeaseId $lease.LeaseId } | Should -Throw -ErrorId 'KvLeaseNotFound*'
     }
 

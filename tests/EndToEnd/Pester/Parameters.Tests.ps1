@@ -1,4 +1,4 @@
-# Tests switches that are off, script blocks as arguments, and the warnings about likely mistakes. PSModule.Tests/Surface covers
+# Tests switches that are off, script blocks as arguments, and the errors for likely mistakes. PSModule.Tests/Surface covers
 # the first two for every parameter of every cmdlet.
 
 BeforeAll {
@@ -72,49 +72,20 @@ Describe 'Parameters' {
         }
     }
 
-    Context 'Update-KvKey' {
-        It 'warns that {<Change>} turns 5 into <After>' -ForEach @(
-            @{ Change = { $_ + 1 }; After = '51' }
-            @{ Change = { $_ * 2 }; After = '55' }
-            @{ Change = { $_ += 1; $_ }; After = '51' }
-            @{ Change = { $_ + $step }; After = '510' }
-            @{ Change = { param($old) $old + 0.5 }; After = '50.5' }
-        ) {
-            $step = 10
-            Set-KvKey n 5
-            "$(Update-KvKey n $Change 3>&1)" | Should -BeLike "*turns '5' into '$After'*"
-            (Get-KvKey n).Value | Should -BeExactly $After
-        }
-
-        It 'does not warn about {<_>}' -ForEach @(
-            { [int] $_ + 1 }, { 1 + $_ }, { $_ - 1 }, { [int] $_ * 10 + 1 }, { "$([int] $_ * 10 + 1)" }, { $_ + '1' }, { "${_}1" }
-            { $_ + $digit }, { $_ + ',6' }, { param([int] $old) $old + 46 }, { '51' }
-        ) {
-            $digit = '1'
-            Set-KvKey n 5
-            Update-KvKey n $_ 3>&1 | Should -BeNullOrEmpty
-        }
-
-        It 'does not warn about a number in JSON' {
-            Set-KvKey n 5
-            Update-KvKey n { $_ + 1 } -AsJson 3>&1 | Should -BeNullOrEmpty
-            Get-Pair | Should -Be 'n=6'
-        }
-    }
-
     Context 'Export-KvKey' {
-        It 'warns once that a/ is not a prefix: <_>' -ForEach 'o.json', 'o.yaml', 'o.jsonl', 'folder/' {
+        It 'suggests -Prefix for a/, and writes nothing: <_>' -ForEach 'o.json', 'o.yaml', 'o.jsonl', 'folder/' {
             Set-KvKey a/b 1
-            $null = Export-KvKey "$TestDrive/$_" a/ -WarningVariable warnings 3> $null
-            $warnings | Should -HaveCount 1
-            "$warnings" | Should -BeLike "*use -Prefix 'a/'*"
+            $path = "$TestDrive/$_"
+            { Export-KvKey $path a/ } | Should -Throw "*use -Prefix 'a/'*" -ErrorId 'KvKeyNotFound,*'
+            Test-Path $path | Should -BeFalse
         }
 
-        It 'does not warn about an existing key, or about a pattern or prefix without keys' {
+        It 'fails for a pattern or prefix without keys' {
             Set-KvKey a/b 1
-            $null = Export-KvKey $TestDrive/key.json a/b -WarningAction Stop
-            $null = Export-KvKey $TestDrive/pattern.json none/* -WarningAction Stop
-            (Export-KvKey $TestDrive/prefix.json -Prefix none/ -WarningAction Stop).Count | Should -Be 0
+            (Export-KvKey $TestDrive/key.json a/b -WarningAction Stop).Count | Should -Be 1
+            { Export-KvKey $TestDrive/pattern.json none/* } | Should-FailOnce KvKeyNotFound
+            { Export-KvKey $TestDrive/prefix.json -Prefix none/ } | Should-FailOnce KvKeyNotFound
+            (Get-ChildItem $TestDrive).Name | Should -Be key.json
         }
     }
 }

@@ -18,7 +18,7 @@ Describe 'A piped key' {
             ($item | Remove-KvKey -Force -PassThru).Key | Should -Be $key
             $item | Test-KvKey | Should -Be ($item -is [string] -and $key -eq 'a*')
         }
-        (Get-KvKey 'a[0]').Value | Should -Be kept
+        (Get-KvKey a0).Value | Should -Be kept
     }
 
     It 'is a pattern for reading if it is a string with * that names no key' {

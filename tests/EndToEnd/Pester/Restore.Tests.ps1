@@ -19,15 +19,15 @@ Describe 'Restore-KvKey' {
     }
 
     It 'shows the differences, and changes nothing' {
-        $before = Get-Text ''
+        $before = Get-Text *
         $review = Restore-KvKey app/ -Revision $revision -WhatIf
         $review | ForEach-Object { "$_ $($_.Before.Value) $($_.After.Value)" } | Should -Be 'Removed app/added new ', 'Changed app/color new old', 'Added app/gone  old'
-        Get-Text '' | Should -Be $before
+        Get-Text * | Should -Be $before
     }
 
     It 'restores a folder in one transaction' {
         Restore-KvKey app/ -Revision $revision -Confirm:$false 6>&1 | Should -BeLike "app/ at revision $revision`: 1 added, 1 changed, 1 removed."
-        Get-Text '' | Should -Be 'app/color=old', 'app/gone=old', 'app/same=old', 'apple=new'
+        Get-Text * | Should -Be 'app/color=old', 'app/gone=old', 'app/same=old', 'apple=new'
         $rows = Get-KvKey app/color, app/gone
         $rows[0].ModRevision | Should -Be $rows[1].ModRevision
         Restore-KvKey app/ -Revision $revision 6>&1 | Should -BeLike 'There is nothing to do: all 3 keys*'
@@ -43,8 +43,9 @@ Describe 'Restore-KvKey' {
     It 'restores single keys, which can be piped' {
         Compare-KvRevision $revision | Where-Object Key -Like '*o*' | Restore-KvKey -Revision $revision -PassThru -Confirm:$false 6> $null | ForEach-Object { "$_" } |
             Should -Be 'Changed app/color', 'Added app/gone'
-        Restore-KvKey app -Prefix -Revision $revision -Confirm:$false 6> $null
-        Get-Text '' | Should -Be 'app/color=old', 'app/gone=old', 'app/same=old', 'apple=old'
+        { Restore-KvKey app -Prefix -Revision $revision -Confirm:$false } | Should-FailOnce KvPrefixAmbiguous
+        Restore-KvKey app* -Prefix -Revision $revision -Confirm:$false 6> $null
+        Get-Text * | Should -Be 'app/color=old', 'app/gone=old', 'app/same=old', 'apple=old'
     }
 
     It 'removes nothing if there were no keys' {

@@ -19,13 +19,13 @@ Describe 'Sync-KvKey' {
         Remove-KvKey -From "`0" -Force
         'app/same=1', 'app/db/host=old', 'app/gone=1', 'apple=1' | ForEach-Object { $key, $value = $_ -split '='; Set-KvKey $key $value }
         $config = New-Config @{ same = '1'; 'db/host' = 'new'; more = "2`n" }
-        $before = Get-Text ''
+        $before = Get-Text *
     }
 
     It 'shows the differences, and changes nothing' {
         Sync-KvKey $config app/ -WhatIf | ForEach-Object { "$_ $($_.Before.Value) $($_.After.Value)" } | Should -Be 'Changed app/db/host old new', 'Added app/more  2'
         Sync-KvKey $config app/ -WhatIf -Delete | ForEach-Object { "$_" } | Should -Be 'Changed app/db/host', 'Removed app/gone', 'Added app/more'
-        Get-Text '' | Should -Be $before
+        Get-Text * | Should -Be $before
     }
 
     It 'spares keys with a lease unless they are included' {
@@ -85,7 +85,7 @@ Describe 'Sync-KvKey' {
         if ($null -ne $text) { Set-Content $TestDrive/$file $text }
         elseif ($file -like '*/') { $null = New-Item -ItemType Directory $TestDrive/$file }
         { Sync-KvKey $TestDrive/$file $prefix -Delete } | Should -Throw -ErrorId 'Kv*'
-        Get-Text '' | Should -Be $before
+        Get-Text * | Should -Be $before
     }
 
     It 'uses as few transactions as the server allows' {

@@ -6,6 +6,12 @@ BeforeAll {
 }
 
 Describe 'Invoke-KvTransaction' {
+    It 'refuses an empty list of conditions' {
+        $unchanged = @(Get-KvKey missing -ErrorAction Ignore | New-KvCompare)
+        { Invoke-KvTransaction -If $unchanged -Then (New-KvOperation Put unguarded 1) } | Should-FailOnce KvArgumentInvalid
+        Test-KvKey unguarded | Should -BeFalse
+    }
+
     BeforeEach { Set-KvKey t/state open }
 
     It 'runs -Then at one revision if the conditions are met' {

@@ -62,15 +62,32 @@ Describe 'A value' {
         Test-KvKey refused | Should -BeFalse
     }
 
-    It 'is the property Value of a piped object, with a warning if -AsJson omits others' {
+    It 'is the property Value of a piped object, unless -AsJson could mean the whole object' {
         $object = [pscustomobject]@{ Name = 't'; Value = 30 }
-        $object | Set-KvKey piped -AsJson -WarningVariable warnings 3> $null
-        $warnings | Should -BeLike '*without Name.*pass it as -Value.'
-        (Get-KvKey piped).Value | Should -BeExactly '30'
+        { $object | Set-KvKey piped -AsJson } | Should-FailOnce KvValueNotText
+        Test-KvKey piped | Should -BeFalse
+        ($object | Set-KvKey piped -AsJson -Value { $_.Value } -PassThru).Value | Should -Be 30
+        ($object | Set-KvKey piped -AsJson -Value { $_ } -PassThru).Value.Name | Should -Be t
         $object | Set-KvKey -AsJson -WarningAction Stop
         Set-KvKey piped $object -AsJson -WarningAction Stop
         Get-KvKey piped -AsJson | Set-KvKey copied -AsJson -WarningAction Stop
         (Get-KvKey copied).Value | Should -BeExactly '{"Name":"t","Value":30}'
+    }
+
+    It 'is not the last of several piped ones: <_>' -ForEach @(
+        { 'first', 'last' | Set-KvKey lines }, { 'first', 'last' | Set-KvKey lines -PassThru }, { 1, 2 | Set-KvKey lines -AsJson }
+        { 1, 2 | ForEach-Object { [pscustomobject]@{ Value = $_ } } | Set-KvKey lines }
+    ) {
+        Set-KvKey lines kept
+        $_ | Should-FailOnce KvArgumentInvalid
+        (Get-KvKey lines).Value | Should -Be kept
+    }
+
+    It 'follows the changes of a watch' {
+        $first = Set-KvKey watched 1 -PassThru
+        Set-KvKey watched 2
+        Watch-KvKey watched -FromRevision $first.ModRevision -First 2 | Set-KvKey mirror
+        (Get-KvKeyHistory mirror).Value | Should -Be 1, 2
     }
 
     It 'preserves dates exactly' {

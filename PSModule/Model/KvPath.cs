@@ -8,7 +8,7 @@ using System.Linq;
 using System.Text.RegularExpressions;
 using Kv.PowerShell.Client;
 
-namespace Kv.PowerShell.Provider;
+namespace Kv.PowerShell.Model;
 
 internal static class KvPath
 {

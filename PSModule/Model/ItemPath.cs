@@ -3,7 +3,7 @@ using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Provider;
+namespace Kv.PowerShell.Model;
 
 /// <summary>A path of the provider, which identifies its item without a drive. The path
 /// %kv3-cdf818194e3a8c32.1/app/jobs/7 has a <see cref="ConnectionToken"/>, the number of names that belong to
@@ -12,6 +12,9 @@ namespace Kv.PowerShell.Provider;
 internal sealed record ItemPath(
     string Token, int PrefixLength, string[] Names, bool IsFolderOnly = false, bool IsKeyOnly = false)
 {
+    public const string ProviderName = "KvStore";
+    public const string Qualifier = $@"Kv\{ProviderName}::";
+
     public bool IsRoot => Names.Length == PrefixLength;
 
     public string Name => KvPath.FromKey(Key).Last();
@@ -28,9 +31,15 @@ internal sealed record ItemPath(
 
     public ItemPath Root => new(Token, PrefixLength, [.. Names.Take(PrefixLength)], IsFolderOnly: true);
 
-    /// <summary>True for a path such as kv:/app/x on a drive with the prefix app/.</summary>
-    public bool RepeatsPrefix =>
-        PrefixLength > 0 && Names.Skip(PrefixLength).Take(PrefixLength).SequenceEqual(Root.Names);
+    /// <summary>This path with the name of the provider, which needs no drive.</summary>
+    public string Qualified => Qualifier + this;
+
+    /// <summary>Returns the path of exactly one key.</summary>
+    public static ItemPath OfKey(KvConnection? origin, byte[] key)
+    {
+        var token = origin is null ? ConnectionToken.Start : ConnectionToken.Of(origin);
+        return new(token, 0, KvPath.FromKey(key), IsKeyOnly: true);
+    }
 
     public static bool IsToken(string name) =>
         name.StartsWith(ConnectionToken.Start, StringComparison.Ordinal);

@@ -1,0 +1,35 @@
+# Tests that a read without a response never looks like a missing key.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $null = Connect-SpecCluster
+
+    # The member stops after the script has connected to it. The other two members keep the cluster available.
+    function Invoke-InOutage([string] $Script) {
+        try { Invoke-Script "`$null = Get-KvNode spec-n3 | Connect-KvCluster -Drive kv; Stop-KvNode spec-n3; $Script" }
+        finally { Start-KvNode spec-n3 }
+    }
+}
+
+Describe 'A read without a response' -Tag Extended {
+    It 'ends the script: <_>' -ForEach @(
+        'if (-not (Test-KvKey cfg)) { "default" }'
+        '$row = Get-KvKey cfg -ErrorAction Ignore'
+        '$ErrorActionPreference = "SilentlyContinue"; $exists = Test-KvKey cfg'
+        'if (-not (Test-Path kv:/cfg)) { "default" }'
+        '$value = Get-Content kv:/cfg -ErrorAction SilentlyContinue'
+    ) {
+        Invoke-InOutage "$_; 'continued'" | Select-Object -Unique | Should -Be KvEndpointUnavailable
+    }
+
+    It 'reaches catch in every cmdlet that looks for something, despite -ErrorAction' {
+        $reads = 'Get-KvKey cfg', 'Get-KvKeyHistory cfg', 'Compare-KvRevision 1', 'Get-KvLock cfg', 'Get-KvElection cfg', 'Get-KvLease 1',
+            'Get-KvUser anna', 'Get-KvRole app', 'Get-Item kv:/cfg', 'Get-ChildItem kv:/', 'Get-ChildItem kv:/ -Recurse'
+        $script = $reads | ForEach-Object { "try { $_ -ErrorAction Ignore; '$_' } catch { 'caught' }" }
+        Invoke-InOutage ($script -join '; ') | Should -Be (@('caught') * $reads.Count)
+    }
+
+    It 'is not false for Test-Path with -ErrorAction' {
+        Invoke-InOutage 'Test-Path kv:/cfg -ErrorAction Ignore' | Should -Be $true
+    }
+}
