@@ -57,19 +57,26 @@ internal sealed class Claim(KvClient client, LockEntry entry, long revision, Lea
         try
         {
             var request = new RangeRequest { Key = entry.Key, KeysOnly = true };
-            var found = await client.RangeAsync(request, call).ConfigureAwait(false);
-            if (!found.Kvs.Any(row => row.CreateRevision == entry.CreateRevision))
-            {
-                _isLost = true;
-            }
-
-            return !HasEnded;
+            return Observe(await client.RangeAsync(request, call).ConfigureAwait(false)) && !HasEnded;
         }
         catch (Exception failure) when (failure is KvException or ObjectDisposedException)
         {
             // A claim outlasts an outage for as long as its last renewal is valid.
             return failure is KvConnectionException or KvTimeoutException && keeper is not null && !HasEnded;
         }
+    }
+
+    /// <summary>Records the result of a read of the key, and returns whether the key still has its
+    /// place.</summary>
+    public bool Observe(RangeResponse found)
+    {
+        var exists = found.Kvs.Any(row => row.CreateRevision == entry.CreateRevision);
+        if (!exists)
+        {
+            _isLost = true;
+        }
+
+        return exists;
     }
 
     /// <summary>Returns whether the claim has ended without being released.</summary>

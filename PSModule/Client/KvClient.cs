@@ -51,14 +51,38 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     public async Task<long> RevisionAsync(KvCall call) =>
         (await RangeAsync(new RangeRequest { Key = [0], CountOnly = true }, call).ConfigureAwait(false)).Header?.Revision ?? 0;
 
-    public Task<PutResponse> PutAsync(PutRequest request, KvCall call) =>
-        SendAsync<PutResponse>("/v3/kv/put", request, false, call);
+    public async Task<PutResponse> PutAsync(PutRequest request, KvCall call)
+    {
+        if (LockGuard.For(this).Length == 0)
+        {
+            return await SendAsync<PutResponse>("/v3/kv/put", request, false, call).ConfigureAwait(false);
+        }
 
-    public Task<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, KvCall call) =>
-        SendAsync<DeleteRangeResponse>("/v3/kv/deleterange", request, false, call);
+        var guarded = await TxnAsync(new() { Success = [new() { Put = request }] }, call).ConfigureAwait(false);
+        return new() { Header = guarded.Header };
+    }
 
-    public Task<TxnResponse> TxnAsync(TxnRequest request, KvCall call) =>
-        SendAsync<TxnResponse>("/v3/kv/txn", request, false, call);
+    public async Task<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, KvCall call)
+    {
+        if (LockGuard.For(this).Length == 0)
+        {
+            return await SendAsync<DeleteRangeResponse>("/v3/kv/deleterange", request, false, call)
+                .ConfigureAwait(false);
+        }
+
+        var guarded = await TxnAsync(new() { Success = [new() { DeleteRange = request }] }, call)
+            .ConfigureAwait(false);
+        return guarded.Responses[0].DeleteRange!;
+    }
+
+    public Task<TxnResponse> TxnAsync(TxnRequest request, KvCall call)
+    {
+        var writes = RequestOp.AnyWrites(request.Success) || RequestOp.AnyWrites(request.Failure);
+        var guards = writes ? LockGuard.For(this) : [];
+        return guards.Length == 0 ? SendOnceAsync(request) : LockGuard.RunAsync(guards, request, SendOnceAsync);
+
+        Task<TxnResponse> SendOnceAsync(TxnRequest sent) => SendAsync<TxnResponse>("/v3/kv/txn", sent, false, call);
+    }
 
     /// <summary>Runs a read-only transaction.</summary>
     public Task<TxnResponse> ReadTxnAsync(RequestOp[] reads, KvCall call) =>

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
@@ -11,6 +12,7 @@ namespace Kv.PowerShell.Model;
 /// <summary>A connection to a cluster. It has no permanent socket; disconnecting only prevents further use.</summary>
 public sealed class KvConnection : IDisposable
 {
+    private static readonly ConditionalWeakTable<KvClient, WeakReference<KvConnection>> ByClient = new();
     private static int _lastId;
     private readonly KvClient _client;
     private volatile bool _isClosed;
@@ -23,6 +25,7 @@ public sealed class KvConnection : IDisposable
         FirstHexClusterId = HexClusterId;
         ServerVersion = serverVersion;
         ConnectedAt = DateTime.Now;
+        ByClient.Add(client, new(this));
     }
 
     /// <summary>A number that is unique in this process.</summary>
@@ -93,6 +96,12 @@ public sealed class KvConnection : IDisposable
     internal bool HasSameCluster(KvConnection other) =>
         other == this
         || (HasSameId(other) && (Overlap(Urls, other.Urls) || Lists(other) || other.Lists(this)));
+
+    /// <summary>True if the client belongs to a connection to this cluster.</summary>
+    internal bool HasSameCluster(KvClient client) =>
+        ByClient.TryGetValue(client, out var reference)
+        && reference.TryGetTarget(out var other)
+        && HasSameCluster(other);
 
     /// <summary>True if the ids are equal, or differ only because one connection has not noticed a
     /// restore.</summary>

@@ -180,6 +180,12 @@ internal sealed class RequestOp
 
     [JsonProperty("request_delete_range")]
     public DeleteRangeRequest? DeleteRange { get; set; }
+
+    [JsonProperty("request_txn")]
+    public TxnRequest? Txn { get; set; }
+
+    public static bool AnyWrites(RequestOp[]? operations) =>
+        operations is not null && System.Array.Exists(operations, static one => one.Range is null);
 }
 
 /// <summary>The response of one operation of a transaction.</summary>
@@ -193,4 +199,7 @@ internal sealed class ResponseOp
 
     [JsonProperty("response_delete_range")]
     public DeleteRangeResponse? DeleteRange { get; set; }
+
+    [JsonProperty("response_txn")]
+    public TxnResponse? Txn { get; set; }
 }

@@ -9,10 +9,12 @@ public sealed class ValidateTimeToLiveAttribute : ValidateArgumentsAttribute
 {
     private const double SecondsMax = 9_000_000_000;
 
+    internal static bool IsValid(TimeSpan time) => time > TimeSpan.Zero && time.TotalSeconds <= SecondsMax;
+
     /// <inheritdoc/>
     protected override void Validate(object arguments, EngineIntrinsics engineIntrinsics)
     {
-        if (arguments is TimeSpan time && time > TimeSpan.Zero && time.TotalSeconds <= SecondsMax)
+        if (arguments is TimeSpan time && IsValid(time))
         {
             return;
         }

@@ -3,6 +3,7 @@ using System.Management.Automation;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
@@ -19,18 +20,57 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span, text like 5m, or
     /// seconds.</summary>
     [Parameter]
-    [SecondsTransformation]
-    [ValidateTimeToLive]
+    [CheckedByCmdlet(typeof(TimeSpan))]
     public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Fails with KvBusyException instead of waiting for another client.</summary>
     [Parameter]
     public SwitchParameter NoWait { get; set; }
 
+    /// <summary>The connection to use, or the name of its cluster. By default, that of the
+    /// runspace.</summary>
+    [Parameter]
+    [CheckedByCmdlet(typeof(KvConnection))]
+    public override KvConnection? Connection { get; set; }
+
+    /// <summary>How long to wait for other clients and for the cluster, in seconds. By default, there is no
+    /// limit.</summary>
+    [Parameter]
+    [CheckedByCmdlet(typeof(int), IsDuration = true)]
+    public override int TimeoutSec { get; set; }
+
     private protected override bool IsPrecondition => true;
 
     /// <summary>The time to live of the lease that this session renews.</summary>
     private protected virtual TimeSpan SessionLife => TimeToLive;
+
+    /// <inheritdoc/>
+    protected override void BeginProcessing()
+    {
+        CheckArgument(
+            nameof(Connection),
+            Connection is not null,
+            "an open connection, or the name of exactly one connected cluster");
+        CheckArgument(
+            nameof(TimeoutSec),
+            TimeoutSec is > 0 and <= Duration.WaitSecondsMax,
+            "a time from one second to 24 days, such as 30 or 5m");
+        CheckArgument(
+            nameof(TimeToLive),
+            ValidateTimeToLiveAttribute.IsValid(TimeToLive),
+            "a time above 0 and up to 9,000,000,000 seconds, such as 60 or 30m");
+        base.BeginProcessing();
+    }
+
+    /// <summary>Ends the command and the script if an argument was given and is invalid.</summary>
+    private protected void CheckArgument(string parameter, bool isValid, string expected)
+    {
+        if (!isValid && MyInvocation.BoundParameters.ContainsKey(parameter))
+        {
+            var message = $"The argument of -{parameter} is empty or invalid. It must be {expected}.";
+            End(KvValueException.InvalidArgument(message), null);
+        }
+    }
 
     /// <summary>Runs an acquisition. Its failure ends the command, unless -ErrorAction says
     /// otherwise.</summary>

@@ -24,10 +24,10 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 
-    /// <summary>Stops the script and its programs as soon as the lease is lost. Its finally blocks
-    /// run.</summary>
+    /// <summary>On by default: stops the script and its programs as soon as the lease is lost. With
+    /// -StopOnLoss:$false, the script keeps running, and you get a warning.</summary>
     [Parameter]
-    public SwitchParameter StopOnLoss { get; set; }
+    public SwitchParameter StopOnLoss { get; set; } = true;
 
     private protected override bool IsPrecondition => StopOnLoss;
 

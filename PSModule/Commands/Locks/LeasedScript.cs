@@ -22,6 +22,11 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
+    private readonly object _gate = new();
+
+    /// <summary>Returns false if it must be called again. Null unless the script is running.</summary>
+    private Func<bool>? _handleLoss;
+
     /// <summary>Call this before taking the lock or lease for a script that must be stoppable.</summary>
     /// <exception cref="KvValueException">This PowerShell lacks a member that stopping needs.</exception>
     public static void RequireStoppable() => _ = new Engine.PipelineStack();
@@ -38,7 +43,7 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             return;
         }
 
-        var warning = $"{subject} was lost, but the script is still running. Use -StopOnLoss to stop it.";
+        var warning = $"{subject} was lost. The script keeps running because of -StopOnLoss:$false.";
         var preference = owner.MyInvocation.BoundParameters.TryGetValue("WarningAction", out var given)
             ? given
             : owner.GetVariableValue("WarningPreference");
@@ -51,6 +56,18 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
             console?.WriteWarningLine(Printable.Text(warning));
             return true;
         });
+    }
+
+    /// <summary>Stops the script or warns, from any thread. Does nothing after the script has ended.</summary>
+    public void HandleLoss()
+    {
+        lock (_gate)
+        {
+            if (_handleLoss?.Invoke() == true)
+            {
+                _handleLoss = null;
+            }
+        }
     }
 
     private void RunUntilLost(ScriptBlock script, object argument)
@@ -94,9 +111,11 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
     {
         using var pipeline = Compose(commands);
         using var ended = new ManualResetEventSlim();
+        _handleLoss = handleLoss;
+
         // The script may block the thread pool.
         var monitor = Task.Factory.StartNew(
-            () => Monitor(ended, handleLoss),
+            () => Monitor(ended),
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
@@ -108,22 +127,26 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         }
         finally
         {
+            lock (_gate)
+            {
+                _handleLoss = null;
+            }
+
             ended.Set();
             monitor.GetAwaiter().GetResult();
         }
     }
 
-    private void Monitor(ManualResetEventSlim ended, Func<bool> handleLoss)
+    private void Monitor(ManualResetEventSlim ended)
     {
         var (checking, sinceCheck) = (Task.CompletedTask, Stopwatch.StartNew());
         while (!ended.Wait(PollInterval) && !owner.Stop.IsCancellationRequested)
         {
-            if (isLost() && handleLoss())
+            if (isLost())
             {
-                return;
+                HandleLoss();
             }
-
-            if (checking.IsCompleted && sinceCheck.Elapsed >= CheckInterval)
+            else if (checking.IsCompleted && sinceCheck.Elapsed >= CheckInterval)
             {
                 checking = Task.Run(check);
                 sinceCheck.Restart();

@@ -9,7 +9,8 @@ public abstract class LockCommandBase : QueueCommandBase
     /// <summary>The name of the lock.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("N")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull]
+    [AllowEmptyString]
     [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string Name { get; set; } = string.Empty;
@@ -17,13 +18,22 @@ public abstract class LockCommandBase : QueueCommandBase
     /// <summary>How many clients may hold the lock at the same time. All of them must specify the same
     /// number.</summary>
     [Parameter]
-    [ValidateRange(1, LockNote.HoldersMax)]
+    [CheckedByCmdlet(typeof(int))]
     public int MaxHolders { get; set; } = 1;
 
     /// <summary>Why you need the lock. Get-KvLock and waiting clients show up to 200 characters of
     /// it.</summary>
     [Parameter]
     public string? Reason { get; set; }
+
+    private protected virtual void CheckArguments()
+    {
+        CheckArgument(nameof(Name), !string.IsNullOrEmpty(Name), "the name of a lock");
+        CheckArgument(
+            nameof(MaxHolders),
+            MaxHolders is >= 1 and <= LockNote.HoldersMax,
+            $"a number from 1 to {LockNote.HoldersMax}");
+    }
 
     /// <summary>Acquires the lock with the given lease, or with a new one if that is 0.</summary>
     private protected KvLock Take(long lease, string? owner = null)

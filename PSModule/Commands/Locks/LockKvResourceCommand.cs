@@ -20,15 +20,13 @@ public sealed class LockKvResourceCommand : LockCommandBase
     /// <summary>An existing lease for the lock, which this cmdlet does not renew. By default, a new lease that is renewed until
     /// the lock is released.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [IdTransformation(IdTransformationAttribute.OfLease)]
+    [CheckedByCmdlet(typeof(long))]
     [ArgumentCompleter(typeof(KvLeaseCompleter))]
     public long LeaseId { get; set; }
 
     /// <summary>Keeps the lock for -TimeToLive, even if this process ends. Any process can extend or release
     /// it with this name, such as that of a pipeline run or a machine.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
-    [ValidateLength(1, LockNote.LengthMax)]
     public string? Owner { get; set; }
 
     /// <summary>Fails with KvLeaseLost if -Owner no longer holds the lock, instead of acquiring it
@@ -42,6 +40,7 @@ public sealed class LockKvResourceCommand : LockCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        CheckArguments();
         if (!ShouldProcess($"lock '{Name}'", "Take"))
         {
             return;
@@ -53,6 +52,16 @@ public sealed class LockKvResourceCommand : LockCommandBase
             ClaimOwner.Monitor(held.Claim);
             WriteObject(held);
         });
+    }
+
+    private protected override void CheckArguments()
+    {
+        base.CheckArguments();
+        CheckArgument(nameof(LeaseId), LeaseId != long.MinValue, "a lease, or its id");
+        CheckArgument(
+            nameof(Owner),
+            Owner is { Length: > 0 and <= LockNote.LengthMax },
+            $"a name of 1 to {LockNote.LengthMax} characters");
     }
 
     private KvLock TakeForOwner()
@@ -111,6 +120,12 @@ public sealed class LockKvResourceCommand : LockCommandBase
         var moved = Send((client, call) => client.IfQueuedAsync(own, put, call));
         var revision = moved.Header?.Revision ?? 0;
         var entry = new LockEntry(own.Key, put.Put.Value, lease, own.CreateRevision, revision);
-        return moved.Succeeded ? new KvLock(Name, new Claim(Used.Client, entry, revision, null)) : null;
+        if (!moved.Succeeded)
+        {
+            return null;
+        }
+
+        Send((client, call) => client.RenewReceiptAsync(Name, Owner!, TimeToLive, call));
+        return new KvLock(Name, new Claim(Used.Client, entry, revision, null));
     }
 }

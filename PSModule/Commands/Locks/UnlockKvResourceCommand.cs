@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Management.Automation;
 using Kv.PowerShell.Client;
+using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -12,10 +13,12 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(void))]
 public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
 {
-    /// <summary>Locks from Lock-KvResource.</summary>
+    /// <summary>Locks from Lock-KvResource. Null is ignored, for a cleanup step that never had the
+    /// lock.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = "InputObject", ValueFromPipeline = true)]
-    [ValidateNotNull]
-    public KvLock[] InputObject { get; set; } = [];
+    [AllowNull]
+    [AllowEmptyCollection]
+    public KvLock?[]? InputObject { get; set; } = [];
 
     /// <summary>The keys of locks, which may belong to other sessions.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "LockKey", ValueFromPipelineByPropertyName = true)]
@@ -51,29 +54,63 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
-        ForEach(InputObject, held =>
-        {
-            UseHolderOf(held);
-            if (ShouldProcess($"lock '{held.Name}'", "Release"))
-            {
-                if (!Release(held.Claim))
-                {
-                    WriteWarning($"The lock '{held.Name}' was lost before it was released.");
-                }
-            }
-        });
-        ForEach(LockKey, key =>
-        {
-            if (ShouldProcess($"lock '{key}'", "Release"))
-            {
-                Send((client, call) => client.UnlockAsync(KvText.Encode(key), call));
-            }
-        });
+        ForEach(InputObject?.OfType<KvLock>() ?? [], ReleaseHeld);
+        ForEach(LockKey, ReleaseKey);
         ForEach(Claim, ReleaseClaim);
         if (Owner is not null && ShouldProcess($"lock '{Name}' of '{Owner}'", "Release"))
         {
             Try(Name, ReleaseOwned);
         }
+    }
+
+    private static KvConnectionException Lost(string message) =>
+        new(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message);
+
+    private void ReleaseHeld(KvLock held)
+    {
+        UseHolderOf(held);
+        if (!ShouldProcess($"lock '{held.Name}'", "Release"))
+        {
+            return;
+        }
+
+        var wasHeld = Release(held.Claim);
+        if (held.Claim.Entry.Note?.Owner is { } owner)
+        {
+            // A later acquisition by the same owner needs its receipt.
+            var queue = Send((client, call) => client.ReadQueueAsync(held.Name, call));
+            if (!queue.OwnedBy(owner).Any())
+            {
+                Send((client, call) => client.TakeReceiptAsync(held.Name, owner, call));
+            }
+        }
+
+        if (!wasHeld)
+        {
+            throw Lost($"The lock '{held.Name}' was lost before it was released.");
+        }
+    }
+
+    private void ReleaseKey(string key)
+    {
+        if (!ShouldProcess($"lock '{key}'", "Release"))
+        {
+            return;
+        }
+
+        var read = new RangeRequest { Key = KvText.Encode(key) };
+        if (Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault() is not { Lease: not 0 } row)
+        {
+            throw Lost($"No client has a claim with the key '{key}'. The lock was lost or already released.");
+        }
+
+        var entry = QueueCalls.EntryOf(row);
+        if (entry.Note?.Owner is { } owner)
+        {
+            Send((client, call) => client.TakeReceiptAsync(KvText.Decode(entry.Name), owner, call));
+        }
+
+        Send((client, call) => client.LeaveQueueAsync(entry, call));
     }
 
     private void ReleaseClaim(KvLockClaim claim)
@@ -95,15 +132,19 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
 
     private void ReleaseOwned()
     {
-        var owned = Send((client, call) => client.ReadQueueAsync(Name!, call)).OwnedBy(Owner!).ToList();
-        if (owned.Count == 0)
-        {
-            WriteWarning($"'{Owner}' does not hold the lock '{Name}'. It may have expired.");
-        }
-
+        var queue = Send((client, call) => client.ReadQueueAsync(Name!, call));
+        var owned = queue.OwnedBy(Owner!).ToList();
+        var hadLock = Send((client, call) => client.TakeReceiptAsync(Name!, Owner!, call));
         foreach (var row in owned)
         {
             Send((client, call) => client.LeaveQueueAsync(row, call));
+        }
+
+        if (hadLock && !owned.Intersect(queue.Holders).Any())
+        {
+            throw Lost(
+                $"'{Owner}' lost the lock '{Name}' before this release. "
+                + "The lock expired, or another client removed it.");
         }
     }
 }

@@ -16,16 +16,17 @@ public sealed class UseKvLockCommand : LockCommandBase
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 
-    /// <summary>Stops the script and its programs as soon as the lock is lost. Its finally blocks
-    /// run.</summary>
+    /// <summary>On by default: stops the script and its programs as soon as the lock is lost. With
+    /// -StopOnLoss:$false, the script keeps running, but still cannot write keys.</summary>
     [Parameter]
-    public SwitchParameter StopOnLoss { get; set; }
+    public SwitchParameter StopOnLoss { get; set; } = true;
 
     private protected override bool IsPrecondition => StopOnLoss;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        CheckArguments();
         if (!ShouldProcess($"lock '{Name}'", "Take, and run the script block"))
         {
             return;
@@ -49,10 +50,7 @@ public sealed class UseKvLockCommand : LockCommandBase
         var wasHeld = false;
         try
         {
-            var (claim, timeout) = (held.Claim, Used.OperationTimeout);
-            new LeasedScript(this, () => claim.HasEnded, () => claim.IsHeldAsync(new KvCall(timeout, Stop)))
-                .Run(ScriptBlock!, held, StopOnLoss, $"The lock '{Name}'");
-            wasHeld = Send((_, call) => held.Claim.IsHeldAsync(call));
+            wasHeld = RunGuarded(held);
         }
         finally
         {
@@ -66,9 +64,28 @@ public sealed class UseKvLockCommand : LockCommandBase
                     KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, $"The lock '{Name}' was lost while the script was running.")
                 {
                     EndsCommand = StopOnLoss && !ToleratesErrors,
-                    RecommendedAction = "Guard the script's writes with the lock's key (New-KvCompare -Exists), so that they fail if the lock is lost.",
                 },
                 held);
         }
+    }
+
+    /// <summary>Runs the script, and returns whether the lock is still held.</summary>
+    private bool RunGuarded(KvLock held)
+    {
+        var (claim, holder) = (held.Claim, Used);
+        var script = new LeasedScript(
+            this, () => claim.HasEnded, () => claim.IsHeldAsync(new KvCall(holder.OperationTimeout, Stop)));
+        using var guard = new LockGuard(claim, holder.HasSameCluster, script.HandleLoss);
+        try
+        {
+            script.Run(ScriptBlock!, held, StopOnLoss, $"The lock '{Name}'");
+        }
+        finally
+        {
+            // A later command of the pipeline may have queued writes that carry the guard.
+            Session.FlushWrites();
+        }
+
+        return Send((_, call) => claim.IsHeldAsync(call));
     }
 }

@@ -20,7 +20,7 @@ internal static class Engine
     private static readonly Member ErrorAction = new("MshCommandRuntime", "ErrorAction");
     private static readonly Member CurrentPipeline = new("Runspaces.Runspace", "GetCurrentlyRunningPipeline");
 
-    // Only -StopOnLoss needs the following members.
+    // Only Use-KvLock and Use-KvLease need the following members, to stop their script.
     private static readonly Member Stopper = new("Runspaces.LocalPipeline", "Stopper");
     private static readonly Member StackLock = new("Runspaces.PipelineStopper", "_syncRoot");
     private static readonly Member Stack = new("Runspaces.PipelineStopper", "_stack");

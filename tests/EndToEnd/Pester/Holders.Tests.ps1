@@ -106,7 +106,7 @@ Describe 'A lock with an owner' {
         $waiter = Start-Waiter owned '-Owner b -TimeToLive 2h'
         (Get-KvLock owned | Get-KvLease).TimeToLive.TotalSeconds | Should -Be 3600, 60
         $null = Lock-KvResource owned -Owner A -TimeToLive 1 -Resume
-        Unlock-KvResource owned -Owner a -WarningAction Ignore
+        Unlock-KvResource owned -Owner a -ErrorAction Ignore
         Wait-Spec { $waiter.InvocationStateInfo.State -eq 'Completed' }
         $waiter.Dispose()
         (Get-KvLock owned | Get-KvLease).TimeToLive.TotalSeconds | Should -Be 7200

@@ -32,10 +32,13 @@ Describe 'A lock that another client holds' {
         Invoke-Script { $null = Connect-KvCluster spec; Lock-KvResource busy -NoWait; 'deployed' } | Should -Be KvTimeout
     }
 
-    It 'treats an invalid argument as every other cmdlet does' {
-        Invoke-Script { Lock-KvResource busy -Connection unknown; 'next' } | Should -Be next, ParameterArgumentTransformationError
-        Invoke-Script { $ErrorActionPreference = 'Stop'; Lock-KvResource busy -Connection unknown; 'next' } |
-            Should -Be ParameterArgumentTransformationError
+    It 'ends a script after an invalid argument: <_>' -ForEach @(
+        'Lock-KvResource busy -Owner $env:UNSET -TimeToLive 30m', 'Lock-KvResource $env:UNSET', 'Lock-KvResource "$env:UNSET"'
+        'Lock-KvResource busy -Owner a -TimeToLive $env:UNSET', 'Lock-KvResource busy -TimeToLive soon', 'Lock-KvResource busy -MaxHolders $unset'
+        'Lock-KvResource busy -TimeoutSec $unset', 'Lock-KvResource busy -LeaseId $unset', 'Lock-KvResource busy -Connection $unset'
+        'Lock-KvResource busy -Connection unknown', 'Enter-KvElection $env:UNSET', 'Use-KvLock $env:UNSET { }'
+    ) {
+        Invoke-Script "`$null = Connect-KvCluster spec; $_ -NoWait; 'deployed'" | Should -Be KvArgumentInvalid
     }
 
     It 'returns nothing to a function that is called with -ErrorAction' {
@@ -48,13 +51,13 @@ Describe 'A lock that another client holds' {
     }
 }
 
-Describe 'With -StopOnLoss, a script block' -Tag Extended {
+Describe 'A script block with a lock' -Tag Extended {
     It 'has the variables, streams and errors of any other' {
         $outer = 'visible'
-        Use-KvLock same { $outer; $null; , (1, 2); Write-Warning $_.Name } -StopOnLoss 3>&1 | ForEach-Object { "$_" } |
+        Use-KvLock same { $outer; $null; , (1, 2); Write-Warning $_.Name } 3>&1 | ForEach-Object { "$_" } |
             Should -Be visible, '', '1 2', same
-        Use-KvLock same { 1; 2 } -StopOnLoss | Select-Object -First 1 | Should -Be 1
-        { Use-KvLock same { throw 'broken' } -StopOnLoss } | Should -Throw broken
+        Use-KvLock same { 1; 2 } | Select-Object -First 1 | Should -Be 1
+        { Use-KvLock same { throw 'broken' } } | Should -Throw broken
         Test-KvKey same/* | Should -BeFalse
     }
 
@@ -62,14 +65,14 @@ Describe 'With -StopOnLoss, a script block' -Tag Extended {
         { Start-Sleep 600 }
         { while ($true) { } }
         { while ($true) { 'output' } }
-        { Use-KvLock inner { Wait-KvKey never } -StopOnLoss }
+        { Use-KvLock inner { Wait-KvKey never } }
     ) {
         $work, $steps = $_, [Collections.Generic.List[string]]::new()
         {
-            Use-KvLock lost -StopOnLoss {
+            Use-KvLock lost {
                 try { Remove-KvKey $_.LockKey; & $work; $steps.Add('continued') }
                 catch { $steps.Add('caught') }
-                finally { 'output'; $steps.Add((Set-KvKey cleaned up -PassThru).Key) }
+                finally { 'output'; $steps.Add((Write-Output cleaned)) }
             } | ForEach-Object { Start-Sleep -Milliseconds 5 }
         } | Should -Throw -ErrorId 'KvLeaseLost,*'
         $steps | Should -Be cleaned
@@ -78,7 +81,7 @@ Describe 'With -StopOnLoss, a script block' -Tag Extended {
     It 'completes a finally block that is running, and stops after it' {
         $steps = [Collections.Generic.List[string]]::new()
         {
-            Use-KvLock late -StopOnLoss {
+            Use-KvLock late {
                 try { }
                 finally {
                     Remove-KvKey $_.LockKey
@@ -96,7 +99,7 @@ Describe 'With -StopOnLoss, a script block' -Tag Extended {
     It 'ends its program and the children of that' -Tag Linux {
         $ids = [Collections.Generic.List[int]]::new()
         {
-            Use-KvLock program -StopOnLoss { sh -c 'sleep 600 & echo $$ $!; wait' } |
+            Use-KvLock program { sh -c 'sleep 600 & echo $$ $!; wait' } |
                 ForEach-Object { $ids.AddRange([int[]] -split $_); Remove-KvKey program/* -Force }
         } | Should -Throw -ErrorId 'KvLeaseLost,*'
         $ids | Should -HaveCount 2
@@ -104,7 +107,7 @@ Describe 'With -StopOnLoss, a script block' -Tag Extended {
     }
 
     It 'also stops with a lease' {
-        { Use-KvLease 600 { $_ | Remove-KvLease; Start-Sleep 600 } -StopOnLoss } | Should -Throw -ErrorId 'KvLeaseLost,*'
+        { Use-KvLease 600 { $_ | Remove-KvLease; Start-Sleep 600 } } | Should -Throw -ErrorId 'KvLeaseLost,*'
     }
 }
 
@@ -116,8 +119,8 @@ Describe 'The lock of a job' -Tag Extended {
         }
     }
 
-    It 'causes a warning while the block still runs, if it is lost' {
-        $job = Start-LockJob { Use-KvLock warned { Remove-KvKey $_.LockKey; Wait-KvKey never } }
+    It 'causes a warning at its loss with -StopOnLoss:$false, while the block still runs' {
+        $job = Start-LockJob { Use-KvLock warned { Remove-KvKey $_.LockKey; Wait-KvKey never } -StopOnLoss:$false }
         try { Wait-Spec { $job.Warning.Count -gt 0 } } finally { $job | Stop-Job }
         $job.Warning[0].Message | Should -BeLike "The lock 'warned' was lost*"
         $job | Remove-Job

@@ -111,7 +111,7 @@ Describe 'A lock' {
         Remove-KvKey $lock.LockKey
         Set-KvKey $lock.LockKey '' -LeaseId $lock.LeaseId
         $lock.IsHeld | Should -BeFalse
-        $lock | Unlock-KvResource 3>&1 | Should -BeLike '*was lost*'
+        { $lock | Unlock-KvResource } | Should-FailOnce KvLeaseLost
     }
 
     It 'is lost with a lease that the user renews' {
