@@ -24,6 +24,9 @@ public sealed class KvBackup
     /// every limit.</summary>
     public TimeSpan? Age { get; }
 
+    /// <summary>The age as text, or "no restore point".</summary>
+    public string AgeText => LatestRestorePoint is null ? "no restore point" : $"{Age}";
+
     /// <summary>The directory or URL of the backup; empty for users other than root.</summary>
     public string Destination { get; }
 

@@ -15,8 +15,8 @@ public class KvDifference : KvClusterItem
     internal KvDifference(KeyValue? before, KeyValue? after, ValueForm form)
     {
         Key = KvText.Decode((after ?? before)!.Key);
-        Before = before is null ? null : new KvKey(before, form);
-        After = after is null ? null : new KvKey(after, form);
+        Before = StateOf(before, form);
+        After = StateOf(after, form);
         Change = before is null ? KvDifferenceType.Added : after is null ? KvDifferenceType.Removed : KvDifferenceType.Changed;
     }
 
@@ -26,10 +26,10 @@ public class KvDifference : KvClusterItem
     /// <summary>Added, Removed or Changed.</summary>
     public KvDifferenceType Change { get; }
 
-    /// <summary>The key at the first revision; null if it did not exist.</summary>
+    /// <summary>The key at the first revision, which converts to text as its value; null if it did not exist.</summary>
     public KvKey? Before { get; }
 
-    /// <summary>The key at the second revision; null if it did not exist.</summary>
+    /// <summary>The key at the second revision, which converts to text as its value; null if it did not exist.</summary>
     public KvKey? After { get; }
 
     /// <summary>The key on one line without control characters, for tables.</summary>
@@ -45,6 +45,9 @@ public class KvDifference : KvClusterItem
 
     /// <summary>The change and the key.</summary>
     public override string ToString() => $"{Change} {Key}";
+
+    private static KvKey? StateOf(KeyValue? row, ValueForm form) =>
+        row is null ? null : new KvKey(row, form) { Text = () => KvText.Decode(row.Value) };
 
     private string Shown(KvKey? row) => row is null ? string.Empty
         : row.Value is string && CommonLength() is var common and > CommonMax ? row.Excerpt(common - CommonShown)

@@ -15,5 +15,5 @@ public sealed class KvFileDifference : KvDifference
     public string? Source { get; }
 
     /// <summary>The name of the file without its folder, for tables.</summary>
-    public string SourceText => Printable.Line(Path.GetFileName(Source?.TrimEnd('/', '\\')) ?? string.Empty);
+    public string File => Printable.Line(Path.GetFileName(Source?.TrimEnd('/', '\\')) ?? string.Empty);
 }

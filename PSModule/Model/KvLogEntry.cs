@@ -1,4 +1,5 @@
 using System;
+using System.Globalization;
 
 namespace Kv.PowerShell.Model;
 
@@ -10,6 +11,9 @@ public sealed class KvLogEntry
 
     /// <summary>The time by the machine's clock, in this computer's time zone.</summary>
     public DateTime Time { get; }
+
+    /// <summary>The time as text, without the year and with milliseconds.</summary>
+    public string Timestamp => Time.ToString("MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
 
     /// <summary>The machine.</summary>
     public string ComputerName { get; }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using Kv.PowerShell.Client.Json;
 
@@ -90,6 +91,10 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
         _ => JoinStage,
     };
 
+    /// <summary>What else a table shows: the id of a member without a name, the version of an etcd member,
+    /// the progress of a join, and the problems.</summary>
+    public string Detail => string.Join("; ", Details());
+
     /// <summary>Leader, Follower, Learner, or empty if unknown.</summary>
     public string Role => IsLeader ? "Leader" : IsLearner ? "Learner"
         : Status is KvMemberStatus.Online ? "Follower" : string.Empty;
@@ -112,6 +117,29 @@ public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
 
     /// <summary>The name, or the id if there is no name.</summary>
     public override string ToString() => AsName(Name.Length > 0 ? Name : HexId);
+
+    private IEnumerable<string> Details()
+    {
+        if (Name.Length == 0)
+        {
+            yield return $"id {HexId}";
+        }
+
+        if (KvVersion is null && ServerVersion is not null)
+        {
+            yield return $"etcd {ServerVersion}";
+        }
+
+        if (JoinProgress is { } progress)
+        {
+            yield return progress;
+        }
+
+        if (Problem.Length > 0)
+        {
+            yield return $"Unhealthy: {string.Join(", ", Problem)}";
+        }
+    }
 }
 
 /// <summary>The availability of a member.</summary>

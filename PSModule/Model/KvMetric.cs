@@ -32,7 +32,7 @@ public sealed class KvMetric
     public string LabelText => string.Join(", ", Label.Select(static l => $"{l.Key}={l.Value}"));
 
     /// <summary>The name with the labels in Prometheus format.</summary>
-    public string NameText => Label.Count == 0
+    public string Series => Label.Count == 0
         ? Name
         : $"{Name}{{{Printable.Line(string.Join(", ", Label.Select(static l => $"{l.Key}=\"{l.Value}\"")))}}}";
 

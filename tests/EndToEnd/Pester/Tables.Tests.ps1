@@ -70,6 +70,42 @@ Describe 'The table <Type>' -ForEach @(
     }
 }
 
+Describe 'A selected column' {
+    BeforeAll {
+        $null = New-PSDrive columns KvStore columns/
+        $null = 'one', 'two' | ForEach-Object { New-KvRole $_; Grant-KvPermission one $_ Read }
+        $null = New-KvUser columns -NoPassword
+        Grant-KvRole -Role one, two -User columns
+        $lease = New-KvLease 600
+        'columns/a', 'columns/folder/b' | ForEach-Object { Set-KvKey $_ leased -LeaseId $lease }
+        $revision = (Set-KvKey columns/db old -PassThru).ModRevision
+        Set-KvKey columns/db current
+        Set-Content $TestDrive/columns.json '{"db":"new","added":"1"}'
+    }
+
+    AfterAll { Remove-PSDrive columns }
+
+    It 'has the text of the default table in a CSV file: <_>' -ForEach @(
+        'Sync-KvKey $TestDrive/columns.json columns/ -WhatIf', 'Compare-KvRevision $revision', 'Get-ChildItem columns:/', 'Get-KvKey columns/*'
+        'Get-KvKeyHistory columns/db', 'Get-KvMember', 'Get-KvClusterStatus', 'Get-KvNode spec*', 'Get-KvConnection', 'Get-KvUser', 'Get-KvRole'
+        'Get-KvLease $lease -IncludeKey', 'Get-KvMetric etcd_server_version', 'Export-KvKey $TestDrive/columns.csv columns/db'
+        'Invoke-KvTransaction -Then (New-KvOperation Get columns/a), (New-KvOperation Get columns/db)', 'New-KvDiscoveryToken 3 | Get-KvDiscovery'
+    ) {
+        $items = @(Invoke-Expression $_ 6> $null)
+        $items | Should -Not -BeNullOrEmpty
+        foreach ($item in $items) {
+            $lines = Get-Table 2000 { $item | Format-Table }
+            $selected = $item | Select-Object (-split $lines[0]) | ConvertTo-Csv | ConvertFrom-Csv
+            "$(-split ($selected.psobject.Properties.Value -join ' '))" | Should -BeExactly "$(-split $lines[2])"
+        }
+    }
+
+    It 'is still a key if it belongs to a difference' {
+        $difference = Compare-KvRevision $revision
+        $difference.Before.Value, (Get-KvKey $difference.Before).Value | Should -Be old, current
+    }
+}
+
 Describe 'Control characters' {
     BeforeAll {
         $escape = [char] 0x1b
