@@ -7,11 +7,11 @@
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
 #   domain      a small Debian with Samba's domain controller, SSSD and MIT Kerberos, in artifacts/domain; as root or with sudo
-#   previous    Kv 0.3.0, 0.4.0 and 0.5.0, in artifacts/previous
+#   previous    Kv 0.3.0 to 0.6.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
 #   image       skopeo and umoci, which build container images; as root or with sudo
 #   kubernetes  Helm, Kubernetes, CoreDNS and containerd, in artifacts/kubernetes; needs micromamba or conda, and root or sudo
-#   old-chart   the chart and the self-contained kvnode of Kv 0.5.0, in artifacts/old-chart
+#   old-chart   the chart and the self-contained kvnode of Kv 0.6.0, in artifacts/old-chart
 #   release     a C compiler, the tools for images, and Helm, Syft and glibc 2.28 in artifacts/release-tools; needs micromamba or conda
 #   signing     osslsigncode 2.8 or later, OpenSSL and zip; as root or with sudo
 #   arm64       a cross compiler, and glibc 2.28 in artifacts/arm64; needs micromamba or conda
@@ -208,7 +208,7 @@ install_domain() (
 
 install_previous() {
   local release folder sources part
-  for release in 0.3.0:ef593c1f 0.4.0:9119c55a 0.5.0:a9c44684; do
+  for release in 0.3.0:ef593c1f 0.4.0:9119c55a 0.5.0:a9c44684 0.6.0:1599b147; do
     folder=artifacts/previous/${release%:*}
     [ ! -e "$folder/Kv/Kv.psd1" ] || continue
     echo "building Kv ${release%:*}, whose clusters must stay manageable"
@@ -224,10 +224,11 @@ install_previous() {
 # An image has no .NET, so it cannot run the builds of install_previous.
 install_old-chart() {
   local folder=artifacts/old-chart sources
-  [ ! -e $folder/deploy ] || return 0
-  echo "building Kv 0.5.0, whose pods must be upgradable"
+  ! grep -qsx 'version: 0.6.0' $folder/deploy/helm/kv/Chart.yaml || return 0
+  rm -rf $folder
+  echo "building Kv 0.6.0, whose pods must be upgradable"
   sources=$(mktemp -d)
-  git archive a9c44684 | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
+  git archive 1599b147 | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
   dotnet publish "$sources/Node.CSharp" -c Release -o $folder/kvnode -v quiet --nologo --self-contained \
     -p:PublishReadyToRun=false -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   mv "$sources/deploy" $folder

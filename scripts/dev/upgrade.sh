@@ -3,7 +3,7 @@
 # usage: upgrade.sh [COMMIT...]     (default: all releases)
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-[ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a ef593c1f 9119c55a a9c44684
+[ $# -gt 0 ] || set -- 20de083 1f6cdf0 3026d32a ef593c1f 9119c55a a9c44684 1599b147
 scripts/dev/install.sh etcd
 for commit in "$@"; do
   release=$PWD/artifacts/releases/$(git rev-parse --short "$commit")

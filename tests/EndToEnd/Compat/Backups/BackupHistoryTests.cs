@@ -172,13 +172,14 @@ public sealed class BackupHistoryTests : BackupTestBase
         Assert.StartsWith("ok: ", await KvNodeAsync(["backup", "verify", Backup, .. both]), StringComparison.Ordinal);
     }
 
-    /// <summary>Kv 0.3.0 to 0.5.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and
+    /// <summary>Kv 0.3.0 to 0.6.0 wrote the archives: k1 and k2 with the first key, k3 with the second, and
     /// k4 without a backup.</summary>
     [Theory]
     [InlineData("layout-2")]
     [InlineData("layout-3")]
     [InlineData("0.4.0")]
     [InlineData("0.5.0")]
+    [InlineData("0.6.0")]
     [Trait("Tier", "ci")]
     public async Task A_backup_with_shared_parts_restores_and_continues_with_two_copies(string archive)
     {
@@ -205,13 +206,16 @@ public sealed class BackupHistoryTests : BackupTestBase
         Assert.Equal(("2", "4"), (await CountAsync(early), await CountAsync(keys)));
     }
 
-    /// <summary>Kv 0.5.0 wrote k4 twice while the backup's destination was unavailable. So only the index of
-    /// times in the data directory shows which value k4 had at a time between the two writes.</summary>
-    [Fact]
+    /// <summary>The release wrote k4 twice while the backup's destination was unavailable. So only the index
+    /// of times in the data directory shows which value k4 had at a time between the two writes.</summary>
+    [Theory]
+    [InlineData("0.5.0")]
+    [InlineData("0.6.0")]
     [Trait("Tier", "ci")]
-    public async Task Writes_that_an_older_release_did_not_upload_can_be_restored_by_time_after_an_upgrade()
+    public async Task Writes_that_an_older_release_did_not_upload_can_be_restored_by_time_after_an_upgrade(
+        string release)
     {
-        var archive = Path.Combine(DocsPage.Repository, "tests/testdata/backups/0.5.0.tar.gz");
+        var archive = Path.Combine(DocsPage.Repository, $"tests/testdata/backups/{release}.tar.gz");
         await Command.RunAsync("/usr/bin/tar", "-xzf", archive, "-C", Folder);
         var time = (await File.ReadAllTextAsync(Path.Combine(Folder, "between-k4"))).Trim();
         string[] keys = ["--backup-key-file", Path.Combine(Folder, "both.key")];
