@@ -10,7 +10,7 @@ public static class KvErrorId
     /// <summary>No endpoint could be reached.</summary>
     public const string EndpointUnavailable = "KvEndpointUnavailable";
 
-    /// <summary>An endpoint is not a valid URL.</summary>
+    /// <summary>An endpoint is missing, or is not a valid URL.</summary>
     public const string EndpointInvalid = "KvEndpointInvalid";
 
     /// <summary>The endpoints belong to different clusters, or none leads to the profile's cluster.</summary>
@@ -100,7 +100,7 @@ public static class KvErrorId
     /// <summary>The new name of an item is a path, or a folder would move into itself.</summary>
     public const string NameInvalid = "KvNameInvalid";
 
-    /// <summary>Two parameters cannot be used together.</summary>
+    /// <summary>Two parameters cannot be used together, or an argument is empty or invalid.</summary>
     public const string ParameterConflict = "KvParameterConflict";
 
     /// <summary>The file cannot be read as keys: it is damaged, ambiguous, or in another format.</summary>

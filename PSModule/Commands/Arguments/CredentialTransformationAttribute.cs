@@ -14,7 +14,12 @@ public sealed class CredentialTransformationAttribute : ArgumentTransformationAt
 
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
-        KvValue.Plain(inputData) is null or string or PSCredential
-            ? Asking.Transform(engineIntrinsics, inputData)
-            : throw new ArgumentTransformationMetadataException("Expected a PSCredential.", new PSInvalidCastException());
+        KvValue.Plain(inputData) switch
+        {
+            // The cmdlet refuses an unset variable, which must not cause a prompt.
+            null or "" => null,
+            string or PSCredential => Asking.Transform(engineIntrinsics, inputData),
+            _ => throw new ArgumentTransformationMetadataException(
+                "Expected a PSCredential.", new PSInvalidCastException()),
+        };
 }

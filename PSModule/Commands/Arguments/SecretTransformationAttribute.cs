@@ -12,7 +12,11 @@ public sealed class SecretTransformationAttribute : ArgumentTransformationAttrib
 {
     /// <inheritdoc/>
     public override object? Transform(EngineIntrinsics engineIntrinsics, object? inputData) =>
-        KvValue.Plain(inputData) is null or SecureString
-            ? inputData
-            : throw new ArgumentTransformationMetadataException("Expected a SecureString, for example from Read-Host -AsSecureString or Get-Secret.");
+        KvValue.Plain(inputData) switch
+        {
+            null or "" => null,
+            SecureString => inputData,
+            _ => throw new ArgumentTransformationMetadataException(
+                "Expected a SecureString, for example from Read-Host -AsSecureString or Get-Secret."),
+        };
 }

@@ -3,12 +3,10 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
-using System.Net;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
-using Kv.PowerShell.Local;
 
 namespace Kv.PowerShell.Commands;
 
@@ -21,18 +19,11 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
     private const int BalancerProbes = 5;
 
     /// <summary>Gets the status of all endpoints in parallel, and makes the client prefer a healthy one.
-    /// Returns the status of that endpoint, or null if the bare hosts serve plain HTTP instead of
-    /// TLS.</summary>
-    /// <param name="client">The new client.</param>
-    /// <param name="bare">The hosts for which TLS is only a guess.</param>
-    public StatusResponse? Ask(KvClient client, string[] bare)
+    /// Returns the status of that endpoint.</summary>
+    public StatusResponse Ask(KvClient client)
     {
         var order = client.Endpoints.InOrder();
-        if (AskUntilOneResponds(client, order, bare) is not { } results)
-        {
-            return null;
-        }
-
+        var results = AskUntilOneResponds(client, order);
         var responding = order.Zip(results, static (endpoint, result) => (Endpoint: endpoint, result.Answer))
             .Where(static one => one.Answer is not null)
             .OrderBy(static one => one.Answer is { Leader: 0 } or { IsLearner: true })
@@ -58,7 +49,7 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
             endpoint.NeedsCheck = !responding.Exists(one => one.Endpoint == endpoint);
         }
 
-        return responding[0].Answer;
+        return responding[0].Answer!;
     }
 
     /// <summary>Finds out which endpoints are URLs of members, so that the connection can follow later
@@ -83,40 +74,6 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
 
         client.Cluster.TakeChange();
         client.NoteMembers(members);
-    }
-
-    /// <summary>True if the command waits, and the name is that of a host outside the known cluster. A host
-    /// that is still booting cannot show that it serves plain HTTP.</summary>
-    public bool IsAwaitedHost(string name, ClusterTarget known)
-    {
-        var isMember = known.Endpoints.Select(static url => $"{KvEndpoint.Parse(url).Uri.Host}.")
-            .Any(host => host.StartsWith($"{name}.", StringComparison.OrdinalIgnoreCase));
-        if ((command.WaitSec == 0 && command.MaximumRetryCount == 0) || isMember)
-        {
-            return false;
-        }
-
-        var lookup = Dns.GetHostAddressesAsync(name);
-        var limit = TimeSpan.FromSeconds(Math.Max(command.WaitSec, command.OperationTimeoutSeconds));
-        return command.Wait(Task.WhenAny(lookup, Task.Delay(limit, command.Stop))) == lookup
-            ? lookup.Exception is null && lookup.Result.Length > 0
-            : throw new KvTimeoutException(
-                $"DNS did not report in time whether '{name}' is a host. "
-                + "For the cluster of that name, use -Name.");
-    }
-
-    /// <summary>Scripts for earlier releases rely on a bare host meaning http. The request has no
-    /// secret.</summary>
-    public bool ServesPlainHttp(string[] hosts)
-    {
-        using var client = new KvClient(new KvClientOptions
-        {
-            Proxy = command.Proxy,
-            ConnectTimeout = TimeSpan.FromSeconds(command.ConnectionTimeoutSeconds),
-        });
-        var call = new KvCall(TimeSpan.FromSeconds(command.OperationTimeoutSeconds), command.Stop);
-        return command.Wait(client.SurveyAsync([.. hosts.Select(KvEndpoint.Parse)], call))
-            .Any(static r => HasResponded(r.Failure));
     }
 
     private static bool HasResponded(KvException? failure) => failure is null or KvAuthorizationException;
@@ -212,34 +169,27 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         }
     }
 
-    private (StatusResponse? Answer, KvException? Failure)[]? AskUntilOneResponds(
-        KvClient client, KvEndpoint[] order, string[] bare)
+    private (StatusResponse? Answer, KvException? Failure)[] AskUntilOneResponds(
+        KvClient client, KvEndpoint[] order)
     {
         using var progress = new ProgressBar(command, "Waiting for the cluster", 0);
-        var elapsed = Stopwatch.StartNew();
+        var (elapsed, options) = (Stopwatch.StartNew(), client.Options);
         for (var retry = 0; ; retry++)
         {
-            var call = new KvCall(client.Options.OperationTimeout, command.Stop);
+            var call = new KvCall(options.OperationTimeout, command.Stop);
             var results = command.Wait(SurveyAsync(client, order, call));
             while (call.TryTakeNote(out var note))
             {
                 command.WriteVerbose(note.Text);
             }
 
-            if (bare.Length > 0
-                && results.Count(static r => !HasResponded(r.Failure)) >= bare.Length
-                && ServesPlainHttp(bare))
-            {
-                return null;
-            }
-
             // Waiting cannot fix a wrong cluster, password, scheme or certificate. Only the last two errors
             // of an unavailable endpoint recommend an action.
             var isFinal = results.Any(static r => HasResponded(r.Failure))
-                || (client.Options.Identity?.Problem is null && results.All(static r =>
+                || (options.Identity?.Problem is null && results.All(static r =>
                     ClusterMismatch.Is(r.Failure)
                     || r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
-            var retryTime = retry < command.MaximumRetryCount ? command.OperationTimeoutSeconds : 0;
+            var retryTime = retry < options.RetryCount ? options.OperationTimeout.TotalSeconds : 0;
             var left = Math.Max(command.WaitSec, retryTime) - elapsed.Elapsed.TotalSeconds;
             if (isFinal || left <= 0)
             {
@@ -247,7 +197,7 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
             }
 
             progress.Show(results[0].Failure!.Message);
-            command.Pause(TimeSpan.FromSeconds(Math.Min(left, command.RetryIntervalSec)));
+            command.Pause(TimeSpan.FromSeconds(Math.Min(left, options.RetryInterval.TotalSeconds)));
         }
     }
 }

@@ -1,8 +1,8 @@
 using System;
+using System.Collections;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
-using System.Net.Sockets;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
@@ -23,7 +23,9 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvConnection))]
 public sealed class ConnectKvClusterCommand : KvCommandBase
 {
-    private const string EndpointDefault = "http://127.0.0.1:2379";
+    private const string EndpointDefault = "127.0.0.1:2379";
+    private const int RetryCountMax = 10000;
+    private const int OutOfRange = -1;
 
     /// <summary>User name and password in a URL. They are not used, and must not appear in messages.</summary>
     private static readonly Regex UserInfo = new("(?<=//)[^/]*@", RegexOptions.CultureInvariant);
@@ -35,164 +37,157 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     private string? _pipedName;
     private Func<ulong?>? _pipedId;
     private ulong? _clusterId;
+    private LocalAccess? _startedBefore;
+    private bool _hasInput;
 
-    /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, the local cluster most recently started in this session, otherwise
-    /// ETCDCTL_PROFILE, otherwise ETCDCTL_ENDPOINTS, otherwise http://127.0.0.1:2379, otherwise the local
-    /// cluster most recently started in another session.</summary>
+    /// <summary>Hosts, host:port pairs or URLs; or a value for -Name. By default, ETCDCTL_PROFILE, otherwise
+    /// ETCDCTL_ENDPOINTS, otherwise the local cluster most recently started in this session, otherwise
+    /// 127.0.0.1:2379.</summary>
     [Parameter(Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("Endpoints", "ClientUrl")]
-    [ValidateNotNull]
-    [AllowEmptyString]
     [ArgumentCompleter(typeof(KvClusterCompleter))]
     public string[]? Endpoint { get; set; }
 
     /// <summary>The name of an installed, imported or local cluster, or a file from Export-KvProfile. It is never taken for a host.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvClusterCompleter))]
     public string? Name { get; set; }
 
     /// <summary>Adds the client URLs of all members to the endpoints.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter DiscoverMember { get; set; }
 
     /// <summary>Keeps the current default connection.</summary>
     [Parameter]
     [Alias("N")]
+    [UnsetTransformation(false)]
     public SwitchParameter NoDefault { get; set; }
 
     /// <summary>The time limit in seconds for one attempt to reach an endpoint.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [UnsetTransformation(OutOfRange)]
     public int ConnectionTimeoutSeconds { get; set; } = 3;
 
     /// <summary>The time limit in seconds for one operation; -TimeoutSec of a cmdlet overrides it.</summary>
     [Parameter]
     [Alias("TimeoutSec")]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [UnsetTransformation(OutOfRange)]
     public int OperationTimeoutSeconds { get; set; } = 10;
 
     /// <summary>The seconds to keep trying while no endpoint responds, for example because the hosts are still booting.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(0, Duration.WaitSecondsMax)]
+    [UnsetTransformation(OutOfRange)]
     public int WaitSec { get; set; }
 
     /// <summary>The number of retries, within the time limit of the operation, for a request that reached no endpoint. This
     /// includes the first contact.</summary>
     [Parameter]
-    [ValidateRange(0, 10000)]
+    [UnsetTransformation(OutOfRange)]
     public int MaximumRetryCount { get; set; }
 
     /// <summary>The seconds to wait before a retry.</summary>
     [Parameter]
     [DurationTransformation]
-    [ValidateRange(1, Duration.WaitSecondsMax)]
+    [UnsetTransformation(OutOfRange)]
     public int RetryIntervalSec { get; set; } = 1;
 
     /// <summary>The proxy to use. By default, none.</summary>
     [Parameter]
-    [ValidateNotNull]
     public Uri? Proxy { get; set; }
 
     /// <summary>The allowed TLS versions. By default, those of the system.</summary>
     [Parameter]
+    [UnsetTransformation(SslProtocols.None)]
     public SslProtocols SslProtocol { get; set; } = SslProtocols.None;
 
     /// <summary>The thumbprint of the client certificate in the store My of the user or the machine. Replaces
     /// -Certificate.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
     public string? CertificateThumbprint { get; set; }
 
     /// <summary>The client certificate with its private key, for servers that request one.</summary>
     [Parameter]
-    [ValidateNotNull]
+    [UnsetTransformation(null)]
     public X509Certificate2? Certificate { get; set; }
 
     /// <summary>The file of the client certificate, PEM or PFX. Replaces -Certificate. By default, ETCDCTL_CERT.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
     public string? CertificateFile { get; set; }
 
     /// <summary>The private key file of -CertificateFile, if the key is not in the same file. By default, ETCDCTL_KEY.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [ValidateNotNullOrEmpty]
     public string? KeyFile { get; set; }
 
     /// <summary>The file with the certificate authorities to trust, PEM or DER. Replaces -CACertificate. By default, that of the
-    /// profile or local cluster, otherwise ETCDCTL_CACERT. An empty value means none; piped nodes without TLS have
-    /// this value.</summary>
+    /// profile or local cluster, otherwise ETCDCTL_CACERT.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
-    [AllowEmptyString]
     public string? CACertificateFile { get; set; }
 
     /// <summary>The certificate authorities to trust, instead of the system's.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
+    [UnsetTransformation(null)]
     public X509Certificate2[]? CACertificate { get; set; }
 
     /// <summary>Accepts any server certificate. ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true has the same effect.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter SkipCertificateCheck { get; set; }
 
     /// <summary>The user and password to log in with. By default, ETCDCTL_USER as name:password, or as a name with
     /// ETCDCTL_PASSWORD.</summary>
     [Parameter]
     [CredentialTransformation]
-    [ValidateNotNull]
     public PSCredential? Credential { get; set; }
 
     /// <summary>The login of a cluster that is piped from Install-KvCluster. -Credential and -Token take precedence.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
+    [UnsetTransformation(null)]
     public PSCredential? RootCredential { get; set; }
 
     /// <summary>A token from the cluster, or one signed for it (--auth-token jwt), instead of -Credential. It is not
     /// renewed.</summary>
     [Parameter]
     [SecretTransformation]
-    [ValidateNotNull]
     public SecureString? Token { get; set; }
 
     /// <summary>Logs in with the domain account that runs PowerShell, through Kerberos. The cluster's rules
     /// map the account to a user.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter UseDefaultCredentials { get; set; }
 
     /// <summary>The user to log in as with -Identity, for which the default is ETCDCTL_USER. With
     /// -UseDefaultCredentials, the default is the user of the first rule that matches.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
     public string? User { get; set; }
 
     /// <summary>Where each login gets the token of this pipeline or pod, instead of a password: github,
     /// env:NAME or file:PATH. The value kerberos logs in like -UseDefaultCredentials. By default,
     /// ETCDCTL_IDENTITY.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
     public string? Identity { get; set; }
 
     /// <summary>The audience of the token for -Identity github. By default, ETCDCTL_AUDIENCE.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
     public string? Audience { get; set; }
 
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     [Parameter]
     [Alias("A")]
+    [UnsetTransformation(false)]
     public SwitchParameter AllowUnencryptedAuthentication { get; set; }
 
     /// <summary>Creates a drive with this name, such as kv, that shows the keys as items. An existing drive switches to this
     /// connection.</summary>
     [Parameter]
-    [ValidatePattern("^[^:;~/\\\\.]+$")]
     public string? Drive { get; set; }
 
     /// <summary>The prefix of the keys on the drive, such as app/ or /registry. By default, the drive shows all keys.</summary>
     [Parameter]
-    [ValidateNotNullOrEmpty]
     [KeyTransformation]
     public string? Prefix { get; set; }
 
@@ -200,9 +195,25 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     /// variable.</summary>
     private protected override bool IsPrecondition => KvSession.Current?.Connections().Length > 0;
 
+    /// <summary>Checks the arguments. Validation attributes cannot do that, because their errors end only the
+    /// statement, and the script would continue with the earlier connection.</summary>
+    protected override void BeginProcessing()
+    {
+        _startedBefore = Session.LastStarted;
+        RequireValues(MyInvocation.BoundParameters.Keys.Except(CommonParameters));
+        RequireRange(nameof(ConnectionTimeoutSeconds), ConnectionTimeoutSeconds, 1, Duration.WaitSecondsMax);
+        RequireRange(nameof(OperationTimeoutSeconds), OperationTimeoutSeconds, 1, Duration.WaitSecondsMax);
+        RequireRange(nameof(RetryIntervalSec), RetryIntervalSec, 1, Duration.WaitSecondsMax);
+        RequireRange(nameof(WaitSec), WaitSec, 0, Duration.WaitSecondsMax);
+        RequireRange(nameof(MaximumRetryCount), MaximumRetryCount, 0, RetryCountMax);
+    }
+
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        _hasInput = true;
+        RequireValues([nameof(CertificateFile), nameof(KeyFile)]);
+
         // The description of an object is not a host. The text of a key or a leader may be one.
         if (PipedItem is { } item and not (KvRow or KvLeader) && item.GetType().Namespace == typeof(KvNode).Namespace && Endpoint?.FirstOrDefault() == item.ToString())
         {
@@ -221,37 +232,32 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             _ => null,
         };
         _pipedId = _given.Count == 0 ? FindPipedId() : null;
-        _given.AddRange(Endpoint ?? []);
+        if (MyInvocation.BoundParameters.ContainsKey(nameof(Endpoint)))
+        {
+            // A piped item may lack endpoints, like a member that has not started. It selects no default.
+            _given.AddRange((Endpoint ?? []).DefaultIfEmpty().Select(static text => text ?? string.Empty));
+        }
     }
 
     /// <inheritdoc/>
     protected override void EndProcessing()
     {
+        if (!_hasInput)
+        {
+            _given.AddRange(Endpoint ?? []);
+        }
+
         KvClient? client = null;
         try
         {
             _target = new(Name is null ? _given : [Name], null);
             CheckParameters();
             _login = SelectLogin();
-            var probe = new ClusterProbe(this);
-            _target = FindTarget(probe);
+            _target = FindTarget();
             var profileId = _clusterId = _target.Profile?.ClusterId ?? _pipedId?.Invoke();
-            var usesTls = _target.RequiresTls || CACertificate is not null || AuthorityFile() is not null;
-            client = Open(usesTls ? "https" : "http");
-            // Only a host that was given without a scheme and outside a profile may turn out to lack TLS.
-            string[] bare = usesTls && _target.Profile is null
-                ? [.. Wanted().Where(static text => !text.Contains("://"))]
-                : [];
-            if (probe.Ask(client, bare) is not { } status)
-            {
-                WriteWarning(
-                    $"{string.Join(", ", bare)}: the server does not use TLS, so the certificate authority "
-                    + "has no effect. Add https:// to require TLS, or http:// to accept this.");
-                client.Dispose();
-                client = Open("http");
-                status = probe.Ask(client, [])!;
-            }
-
+            client = Open(UsesTls() ? "https" : "http");
+            var probe = new ClusterProbe(this);
+            var status = probe.Ask(client);
             if (DiscoverMember)
             {
                 _clusterId = profileId is null ? null : client.Cluster.Id;
@@ -296,15 +302,60 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         static ulong? IdOf(KvConnection source) => source.Client.Cluster.HasProfile ? source.ClusterId : null;
     }
 
+    private static bool IsEmpty(object? argument) => KvValue.Plain(argument) switch
+    {
+        null => true,
+        string text => string.IsNullOrWhiteSpace(text),
+        SecureString secret => secret.Length == 0,
+        IList items => items.Count == 0 || items.Cast<object?>().Any(IsEmpty),
+        _ => false,
+    };
+
+    private void RequireValues(IEnumerable<string> parameters)
+    {
+        foreach (var name in parameters)
+        {
+            if (MyInvocation.BoundParameters.TryGetValue(name, out var value) && IsEmpty(value))
+            {
+                var namesCluster = name is nameof(Endpoint) or nameof(Name);
+                End(
+                    new KvConnectionException(
+                        namesCluster ? KvErrorId.EndpointInvalid : KvErrorId.ParameterConflict,
+                        ErrorCategory.InvalidArgument,
+                        $"-{name} has an empty value. Check that its variable is set, or omit it."),
+                    name);
+            }
+        }
+    }
+
+    private void RequireRange(string name, int value, int minimum, int maximum)
+    {
+        if (value < minimum || value > maximum)
+        {
+            End(LoginChoice.Conflict($"-{name} must be between {minimum} and {maximum}."), value);
+        }
+    }
+
     private void CheckParameters()
     {
-        var conflict = Name is not null && _given.Count > 0 ? "-Name and -Endpoint cannot be used together."
-            : Prefix is not null && Drive is null ? "-Prefix needs -Drive."
-            : Proxy is { IsAbsoluteUri: false } ? "-Proxy needs a URL such as http://proxy.example:3128."
-            : null;
-        if (conflict is not null)
+        if (Name is not null && _given.Count > 0)
         {
-            throw LoginChoice.Conflict(conflict);
+            throw LoginChoice.Conflict("-Name and -Endpoint cannot be used together.");
+        }
+
+        if (Prefix is not null && Drive is null)
+        {
+            throw LoginChoice.Conflict("-Prefix needs -Drive.");
+        }
+
+        if (Drive?.IndexOfAny([':', ';', '~', '/', '\\', '.']) >= 0)
+        {
+            throw LoginChoice.Conflict("The name of a drive cannot contain any of : ; ~ / \\ or a dot.");
+        }
+
+        if (Proxy is { IsAbsoluteUri: false })
+        {
+            throw LoginChoice.Conflict("-Proxy needs a URL such as http://proxy.example:3128.");
         }
     }
 
@@ -351,50 +402,45 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         }
     }
 
-    private ClusterTarget FindTarget(ClusterProbe probe)
+    private ClusterTarget FindTarget()
     {
+        var started = Session.LastStarted;
+        if (!_hasInput)
+        {
+            // Start-KvNode returns nothing, and the rest of its pipeline means the cluster that it started.
+            if (started is null || started == _startedBefore)
+            {
+                throw new KvConnectionException(
+                    KvErrorId.EndpointInvalid,
+                    ErrorCategory.InvalidArgument,
+                    "The pipeline is empty, so it names no cluster. Check the commands that supply it.");
+            }
+
+            if (Name is null && _given.Count == 0)
+            {
+                return ClusterTarget.Of(started);
+            }
+        }
+
         var resolver = new ClusterResolver(
-            Variable,
+            Environment.GetEnvironmentVariable,
             text => ClusterProfile.IsPath(text)
                 ? KnownClusters.Read(FullPath(text))
                 : KnownClusters.Find(Session, text));
-        if (resolver.Resolve(Name, _given, Session.LastStarted) is not { } target)
-        {
-            return FindRunning() is { } running
-                ? ClusterTarget.Of(running)
-                : resolver.Hosts([EndpointDefault]);
-        }
-
-        if (target is { Host: { } host, Name: { } name }
-            && (probe.IsAwaitedHost(name, target) || probe.ServesPlainHttp([name])))
-        {
-            WriteWarning($"Connecting to the host '{name}'. For the cluster of that name, use -Name.");
-            return host;
-        }
-
-        return target;
+        return resolver.Resolve(Name, _given, started) ?? resolver.Hosts([EndpointDefault]);
     }
 
-    /// <summary>Returns a local cluster that another session has started, if nothing listens at the default
-    /// endpoint.</summary>
-    private LocalAccess? FindRunning()
-    {
-        if (ClusterStore.LastRunning(Session) is not { } running)
-        {
-            return null;
-        }
-
-        try
-        {
-            Wait(KvHttp.ConnectAsync(KvEndpoint.Parse(EndpointDefault).Uri, TimeSpan.FromSeconds(ConnectionTimeoutSeconds), Stop));
-            return null;
-        }
-        catch (SocketException)
-        {
-            WriteVerbose($"Nothing listens at {EndpointDefault}; using the running local cluster at {string.Join(", ", running.ClientUrls)}.");
-            return running;
-        }
-    }
+    /// <summary>True if a setting has no effect without TLS, so that a host without a scheme must use
+    /// TLS.</summary>
+    private bool UsesTls() =>
+        _target.RequiresTls
+        || _identity is not null
+        || CACertificate is not null
+        || AuthorityFile() is not null
+        || (Certificate, CertificateThumbprint, CertificateFile) is not (null, null, null)
+        || Variable("ETCDCTL_CERT") is not null
+        || SkipCertificateCheck
+        || SslProtocol != SslProtocols.None;
 
     private IEnumerable<string> Wanted() =>
         _target.Endpoints.SelectMany(static t => t.Split(','))
@@ -485,17 +531,17 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         var known = client.Endpoints.InOrder();
         var found = members.SelectMany(static m => m.ClientUrls ?? []).Select(KvEndpoint.Parse).ToList();
         // A failover must not take a connection from TLS to plain HTTP.
-        if (known.All(UsesTls) && found.FindAll(static url => !UsesTls(url)) is { Count: > 0 } plain)
+        if (known.All(IsHttps) && found.FindAll(static url => !IsHttps(url)) is { Count: > 0 } plain)
         {
             var urls = string.Join(", ", plain.Select(static url => url.Text));
             WriteWarning($"Skipping {urls}, because this connection uses TLS.");
-            found = found.FindAll(UsesTls);
+            found = found.FindAll(IsHttps);
         }
 
         var wider = Open(known.Concat(found).GroupBy(static e => e.Text).Select(static g => g.First()));
         client.Dispose();
         return wider;
 
-        static bool UsesTls(KvEndpoint endpoint) => endpoint.Uri.Scheme == "https";
+        static bool IsHttps(KvEndpoint endpoint) => endpoint.Uri.Scheme == "https";
     }
 }

@@ -72,23 +72,6 @@ internal static class ClusterStore
         }
     }
 
-    /// <summary>Returns the access to the running cluster whose node was started last, or null if none is running.</summary>
-    public static LocalAccess? LastRunning(KvSession session)
-    {
-        try
-        {
-            return Clusters(session, null)
-                .SelectMany(static cluster => cluster.Nodes().Where(static n => n.State == KvNodeState.Running).Select(node => (cluster, node)))
-                .OrderByDescending(static running => File.GetLastWriteTimeUtc(LocalCluster.RecordPath(running.node)))
-                .FirstOrDefault().cluster?.Access;
-        }
-        catch (Exception exception) when (exception is KvException or IOException or UnauthorizedAccessException)
-        {
-            // The cmdlets for clusters and nodes report this error.
-            return null;
-        }
-    }
-
     /// <summary>Returns the node in its current state.</summary>
     /// <exception cref="KvException">The node or its cluster has been deleted.</exception>
     public static KvNode Refresh(KvNode node) => LocalCluster.Open(node.ClusterPath).Nodes().FirstOrDefault(n => n.Equals(node))

@@ -17,10 +17,6 @@ internal sealed record ClusterTarget(IReadOnlyList<string> Endpoints, string? Au
 
     public string? Name { get; init; }
 
-    /// <summary>The target instead if a host of that name serves plain HTTP. Scripts for releases without
-    /// profiles rely on that. A cluster with TLS never has one.</summary>
-    public ClusterTarget? Host { get; init; }
-
     /// <summary>True for a profile with TLS. It has no authority of its own if the system trusts the
     /// members' certificates.</summary>
     public bool RequiresTls => Profile is not null
@@ -31,9 +27,9 @@ internal sealed record ClusterTarget(IReadOnlyList<string> Endpoints, string? Au
 }
 
 /// <summary>Decides which cluster is meant, without using the network.</summary>
-/// <param name="variable">Reads an environment variable; null if it is unset or blank.</param>
+/// <param name="environment">Reads an environment variable; null if it is unset.</param>
 /// <param name="find">Returns the cluster for a name or the path of a profile, or null.</param>
-internal sealed class ClusterResolver(Func<string, string?> variable, Func<string, ClusterProfile?> find)
+internal sealed class ClusterResolver(Func<string, string?> environment, Func<string, ClusterProfile?> find)
 {
     /// <summary>Returns null if nothing names a cluster.</summary>
     /// <param name="name">The value of -Name.</param>
@@ -50,8 +46,7 @@ internal sealed class ClusterResolver(Func<string, string?> variable, Func<strin
 
         if (given.Count == 1 && Known(given[0]) is { } known)
         {
-            var isCertain = known.RequiresTls || ClusterProfile.IsPath(given[0]);
-            return isCertain ? known : known with { Host = Hosts(given) };
+            return known;
         }
 
         if (given.Count > 0)
@@ -59,20 +54,32 @@ internal sealed class ClusterResolver(Func<string, string?> variable, Func<strin
             return Hosts(given);
         }
 
-        if (started is not null)
-        {
-            return ClusterTarget.Of(started);
-        }
-
-        if (variable("ETCDCTL_PROFILE") is { } profile)
+        if (Variable("ETCDCTL_PROFILE") is { } profile)
         {
             return Require(profile, $"Cluster '{profile}' of ETCDCTL_PROFILE");
         }
 
-        return variable("ETCDCTL_ENDPOINTS") is { } endpoints ? Hosts([endpoints]) : null;
+        if (Variable("ETCDCTL_ENDPOINTS") is { } endpoints)
+        {
+            return Hosts([endpoints]);
+        }
+
+        // A CI system passes a variable that was never defined as empty text.
+        if ((environment("ETCDCTL_PROFILE") ?? environment("ETCDCTL_ENDPOINTS")) is not null)
+        {
+            throw new KvConnectionException(
+                KvErrorId.EndpointInvalid,
+                ErrorCategory.InvalidArgument,
+                "ETCDCTL_PROFILE or ETCDCTL_ENDPOINTS is set, but empty. Give it a value, or remove it.");
+        }
+
+        return started is null ? null : ClusterTarget.Of(started);
     }
 
-    public ClusterTarget Hosts(IReadOnlyList<string> endpoints) => new(endpoints, variable("ETCDCTL_CACERT"));
+    public ClusterTarget Hosts(IReadOnlyList<string> endpoints) => new(endpoints, Variable("ETCDCTL_CACERT"));
+
+    private string? Variable(string name) =>
+        environment(name) is { } value && !string.IsNullOrWhiteSpace(value) ? value : null;
 
     private ClusterTarget? Known(string text)
     {

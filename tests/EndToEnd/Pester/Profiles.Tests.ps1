@@ -52,9 +52,10 @@ Describe 'A cluster' -Tag Extended {
         (TabExpansion2 'Connect-KvCluster sha').CompletionMatches.CompletionText | Should -Be shared
     }
 
-    It 'does not replace a host that may still be booting, if it has no authority' {
+    It 'is not replaced by a host if it has no authority' -Tag Unix {
         $null = $plain | Export-KvProfile "$TestDrive/plain" | Import-KvProfile -Name 127.0.0.87
-        { Connect-KvCluster 127.0.0.87 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop 3>$null } | Should -Throw '*Connecting to the host*'
+        { Connect-KvCluster 127.0.0.87 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop } |
+            Should -Throw "No endpoint responded*$($plain.Endpoint[0])*"
     }
 
     It 'is not replaced by a host if it has an authority' -Tag Unix {
@@ -82,11 +83,25 @@ Describe 'A cluster' -Tag Extended {
         { Connect-KvCluster 127.0.0.1 -WaitSec 1 -Proxy $named.Endpoint[0] -WarningAction Stop } | Should -Throw "No endpoint responded*$(([uri] $named.Endpoint[0]).Port)*"
     }
 
-    It 'uses https with an authority, unless it serves plain HTTP' -Tag Unix {
-        foreach ($url in $named.Endpoint[0], $plain.Endpoint[0]) {
-            (Connect-KvCluster ([uri] $url).Authority -CACertificateFile $file -WarningVariable warned -WarningAction SilentlyContinue).Endpoint | Should -Be $url
-            $warned | Should -HaveCount ([int] ($url -notlike 'https*'))
+    It 'uses TLS with an authority, and never falls back to plain HTTP' -Tag Unix {
+        (Connect-KvCluster ([uri] $named.Endpoint[0]).Authority -CACertificateFile $file).Endpoint | Should -Be $named.Endpoint
+        { Connect-KvCluster ([uri] $plain.Endpoint[0]).Authority -CACertificateFile $file } | Should -Throw '*https://*does not use TLS*'
+        (Connect-KvCluster $plain.Endpoint[0] -CACertificateFile $file).Endpoint | Should -Be $plain.Endpoint[0]
+    }
+
+    It 'checks the certificate if the variable for -SkipCertificateCheck is not set' -Tag Unix {
+        { Connect-KvCluster $named.Endpoint[0] -SkipCertificateCheck:$env:KV_UNSET } | Should -Throw '*not trusted*'
+        (Connect-KvCluster $named.Endpoint[0] -SkipCertificateCheck -SslProtocol $env:KV_UNSET).IsOpen | Should -BeTrue
+    }
+
+    It 'uses TLS for a host without a scheme with -<_>' -Tag Unix -ForEach UseDefaultCredentials, SkipCertificateCheck, SslProtocol, CertificateFile {
+        $setting = @{ $_ = $true }
+        if ($_ -eq 'SslProtocol') { $setting = @{ SslProtocol = 'Tls12' } }
+        if ($_ -eq 'CertificateFile') {
+            $null = New-KvCertificate "$TestDrive/client.crt" -Authority
+            $setting = @{ CertificateFile = "$TestDrive/client.crt"; KeyFile = "$TestDrive/client.key" }
         }
+        { Connect-KvCluster ([uri] $plain.Endpoint[0]).Authority @setting } | Should -Throw '*https://*does not use TLS*'
     }
 }
 

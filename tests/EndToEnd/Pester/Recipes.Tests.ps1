@@ -191,8 +191,11 @@ Describe 'The quick start of the README' {
         # Another server may have the default port, so a member of the shared cluster takes its place.
         $blocks[0] | Should -BeLike '*127.0.0.1:2379*'
         $code = "$blocks".Replace('127.0.0.1:2379', ([uri] (Get-KvNode spec-n1).ClientUrl).Authority)
+        # A new user has no such variable, which would outrank the local cluster.
+        $endpoints, $env:ETCDCTL_ENDPOINTS = $env:ETCDCTL_ENDPOINTS, $null
         try { $output = Invoke-Script "Set-StrictMode -Version Latest; `$ErrorActionPreference = 'Stop'; Set-Location '$root'; $code" }
         finally {
+            $env:ETCDCTL_ENDPOINTS = $endpoints
             $left = Get-KvNode demo-*
             Remove-SpecCluster demo
         }

@@ -13,7 +13,7 @@ public sealed class ClusterResolverTests
     [InlineData(null, "http://prod", "", "http://prod")]
     [InlineData(null, "prod:2379", "ETCDCTL_CACERT=ca.crt", "prod:2379 ca.crt")]
     [InlineData(null, "prod dev", "", "prod dev")]
-    [InlineData(null, "dev", "ETCDCTL_CACERT=ca.crt", "http://d:1, or dev ca.crt")]
+    [InlineData(null, "dev", "ETCDCTL_CACERT=ca.crt", "http://d:1")]
     [InlineData(null, "dev.kvprofile", "", "http://d:1")]
     [InlineData("dev", "", "ETCDCTL_PROFILE=prod", "http://d:1")]
     [InlineData(null, "other", "ETCDCTL_PROFILE=prod", "other")]
@@ -32,9 +32,22 @@ public sealed class ClusterResolverTests
     public void An_unknown_profile_is_not_replaced_by_other_endpoints() => Assert.Throws<KvConnectionException>(
         () => Resolver("ETCDCTL_PROFILE=typo ETCDCTL_ENDPOINTS=other").Resolve(null, [], null));
 
+    [Theory]
+    [InlineData("", "http://local:1")]
+    [InlineData("ETCDCTL_PROFILE=dev", "http://d:1")]
+    [InlineData("ETCDCTL_ENDPOINTS=other", "other")]
+    [InlineData("ETCDCTL_PROFILE= ETCDCTL_ENDPOINTS=other", "other")]
+    public void The_variables_outrank_a_local_cluster(string variables, string expected) => Assert.Equal(
+        expected, Describe(Resolver(variables).Resolve(null, [], new(["http://local:1"], null))!));
+
+    [Theory]
+    [InlineData("ETCDCTL_PROFILE=")]
+    [InlineData("ETCDCTL_ENDPOINTS=")]
+    public void An_empty_variable_selects_no_default(string variables) =>
+        Assert.Throws<KvConnectionException>(() => Resolver(variables).Resolve(null, [], null));
+
     private static string Describe(ClusterTarget target) =>
-        $"{string.Join(' ', target.Endpoints)} {target.AuthorityFile}".Trim()
-        + (target.Host is { } host ? $", or {Describe(host)}" : "");
+        $"{string.Join(' ', target.Endpoints)} {target.AuthorityFile}".Trim();
 
     private static ClusterResolver Resolver(string variables) => new(
         name => variables.Split(' ')

@@ -5,7 +5,6 @@ using System.Management.Automation;
 using Harness;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
-using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 using PSModule.Tests.Hosting;
 
@@ -34,15 +33,6 @@ public sealed class ConnectionTests(NodeFixture node)
     [InlineData("[::1]:1", "http://[::1]:1")]
     [InlineData("https://host", "https://host:443")]
     public void A_host_alone_has_the_port_of_etcd(string text, string url) => Assert.Equal(new Uri(url), KvEndpoint.Parse(text).Uri);
-
-    [Fact]
-    public void A_cluster_that_another_session_started_is_found()
-    {
-        var session = new KvSession();
-        Assert.Null(ClusterStore.LastRunning(session));
-        session.RememberFolder(node.Nodes[0].ClusterPath);
-        Assert.Equal(node.Endpoints, ClusterStore.LastRunning(session)!.ClientUrls);
-    }
 
     [Theory]
     [InlineData("")]
