@@ -2,11 +2,14 @@
 # type and metadata, so that listing secrets does not read them. Both are JSON and contain the type, since the value
 # alone does not distinguish a string from a SecureString or bytes.
 #
+# Names ignore case, but keys do not. The keys keep the spelling with which the secret was created.
+#
 # SecretManagement replaces terminating errors by "Unable to get secret" without the cause, so all errors here are
 # non-terminating.
 
 $connections = @{}    # by vault: the connection and its parameters
 $passwords = @{}      # by vault: the password from Unlock-SecretVault
+$admitted = @{}       # by vault that names no cluster: the latest connection that led to its cluster
 
 function Get-Secret {
     [CmdletBinding()]
@@ -14,7 +17,8 @@ function Get-Secret {
 
     try {
         Use-Vault $VaultName $AdditionalParameters {
-            $stored = Get-KvKey -LiteralKey "${prefix}value/$Name" -AsJson -Connection $connection
+            $spelling = Resolve-SecretName "${prefix}value/" $Name
+            $stored = Get-KvKey -LiteralKey "${prefix}value/$spelling" -AsJson -Connection $connection
             ConvertFrom-StoredSecret $stored.Value
         }
     }
@@ -30,12 +34,18 @@ function Get-SecretInfo {
 
     try {
         Use-Vault $VaultName $AdditionalParameters {
+            # SecretManagement fails if a vault lists two names that differ only in case.
+            $listed = [Collections.Generic.Dictionary[string, string]]::new([StringComparer]::OrdinalIgnoreCase)
             foreach ($row in Get-KvKey "${prefix}info/" -Prefix -AsJson -Connection $connection) {
                 $name = $row.Key.Substring("${prefix}info/".Length)
-                if ($name -like $Filter) {
-                    [Microsoft.PowerShell.SecretManagement.SecretInformation]::new(
-                        $name, $row.Value.Type, $VaultName, (ConvertFrom-StoredMetadata $row.Value.Metadata))
+                if ($name -notlike $Filter) { continue }
+                if ($listed.ContainsKey($name)) {
+                    Write-Warning (Format-Ambiguity $listed[$name], $name)
+                    continue
                 }
+                $listed[$name] = $name
+                [Microsoft.PowerShell.SecretManagement.SecretInformation]::new(
+                    $name, $row.Value.Type, $VaultName, (ConvertFrom-StoredMetadata $row.Value.Metadata))
             }
         }
     }
@@ -50,9 +60,23 @@ function Set-Secret {
         Use-Vault $VaultName $AdditionalParameters {
             $stored = ConvertTo-StoredSecret $Secret
             $info = @{ Type = $stored.Type; Metadata = ConvertTo-StoredMetadata $Metadata }
-            $null = Invoke-KvTransaction -Connection $connection -Then @(
-                New-KvOperation Put "${prefix}value/$Name" $stored -AsJson
-                New-KvOperation Put "${prefix}info/$Name" $info -AsJson)
+            foreach ($attempt in 1..100) {
+                $rows = @(Get-KvKey "${prefix}value/" -Prefix -KeysOnly -Connection $connection)
+                if ($spelling = Find-Spelling "${prefix}value/" $Name $rows) {
+                    $guard = New-KvCompare "${prefix}value/$spelling" -Exists
+                }
+                else {
+                    # Any secret that was created after the listing may have this name in another spelling.
+                    $spelling, $newest = $Name, 0L
+                    foreach ($row in $rows) { $newest = [Math]::Max($newest, $row.CreateRevision) }
+                    $guard = New-KvCompare "${prefix}value/" -Prefix -Operator Less -CreateRevision ($newest + 1)
+                }
+                $result = Invoke-KvTransaction -Connection $connection -If $guard -Then @(
+                    New-KvOperation Put "${prefix}value/$spelling" $stored -AsJson
+                    New-KvOperation Put "${prefix}info/$spelling" $info -AsJson)
+                if ($result.Succeeded) { return }
+            }
+            Write-Error "The secret '$Name' was not stored, because other clients kept changing the vault. Try again." -ErrorId KvConflict -Category WriteError
         }
     }
     catch { $PSCmdlet.WriteError($_) }
@@ -64,7 +88,8 @@ function Set-SecretInfo {
 
     try {
         Use-Vault $VaultName $AdditionalParameters {
-            $row = Get-KvKey -LiteralKey "${prefix}info/$Name" -AsJson -Connection $connection
+            $spelling = Resolve-SecretName "${prefix}info/" $Name
+            $row = Get-KvKey -LiteralKey "${prefix}info/$spelling" -AsJson -Connection $connection
             $info = @{ Type = $row.Value.Type; Metadata = ConvertTo-StoredMetadata $Metadata }
             Set-KvKey $row.Key $info -AsJson -IfModRevision $row.ModRevision -Connection $connection
         }
@@ -78,10 +103,11 @@ function Remove-Secret {
 
     try {
         Use-Vault $VaultName $AdditionalParameters {
-            $null = Get-KvKey -LiteralKey "${prefix}info/$Name" -KeysOnly -Connection $connection
+            $spelling = Resolve-SecretName "${prefix}info/" $Name
+            $null = Get-KvKey -LiteralKey "${prefix}info/$spelling" -KeysOnly -Connection $connection
             $null = Invoke-KvTransaction -Connection $connection -Then @(
-                New-KvOperation Remove "${prefix}value/$Name"
-                New-KvOperation Remove "${prefix}info/$Name")
+                New-KvOperation Remove "${prefix}value/$spelling"
+                New-KvOperation Remove "${prefix}info/$spelling")
         }
     }
     catch { $PSCmdlet.WriteError($_) }
@@ -127,6 +153,8 @@ function Unregister-SecretVault {
     param([string] $VaultName, [hashtable] $AdditionalParameters)
 
     Close-Vault $VaultName
+    $admitted.Remove($VaultName)
+    [Kv.PowerShell.Local.VaultConnection]::Forget($VaultName)
 }
 
 # Runs a script block with the vault's $connection and key $prefix, and stops at the first error.
@@ -139,18 +167,40 @@ function Use-Vault([string] $VaultName, [hashtable] $AdditionalParameters, [scri
     & $Action
 }
 
+# Returns the stored spelling of a name, or the name itself if no secret has it.
+function Resolve-SecretName([string] $Folder, [string] $Name) {
+    if (Test-KvKey -LiteralKey "$Folder$Name" -Connection $connection) { return $Name }
+    $spelling = Find-Spelling $Folder $Name (Get-KvKey $Folder -Prefix -KeysOnly -Connection $connection)
+    if ($spelling) { $spelling } else { $Name }
+}
+
+# Returns the spelling that a name has among these keys, or nothing. Several spellings may hold different secrets, so
+# only the user can decide which one to keep.
+function Find-Spelling([string] $Folder, [string] $Name, [object[]] $Rows) {
+    $found = @(foreach ($row in $Rows) {
+            if ($row.Key.Equals("$Folder$Name", [StringComparison]::OrdinalIgnoreCase)) { $row.Key.Substring($Folder.Length) }
+        })
+    if ($found.Count -gt 1) { Write-Error (Format-Ambiguity $found) -ErrorId KvConflict -Category ResourceExists }
+    $found
+}
+
+function Format-Ambiguity([string[]] $Names) {
+    "The names of the secrets '$($Names -join "' and '")' differ only in case. Keep one, and remove the rest with Remove-Secret."
+}
+
 # Passes the vault's parameters to Connect-KvCluster, except those for the vault itself. A vault can be registered again
 # with other parameters, which require a new connection.
 function Connect-Vault([string] $VaultName, [hashtable] $AdditionalParameters) {
     $settings = $AdditionalParameters.Clone()
     'Verbose', 'Prefix', 'UserName' | ForEach-Object { $settings.Remove($_) }
     $user = $AdditionalParameters['UserName']
-    # A vault that names no cluster uses that of the current connection.
     $isNamed = $settings.Keys -match '^(Endpoints?|ClientUrl|Name)$'
-    if (-not $isNamed -and ($current = [Kv.PowerShell.Local.VaultConnection]::OfCaller())) {
+    if (-not $isNamed -and ($current = Find-CallerConnection $VaultName)) {
         if (-not $user -and $settings.Count -eq 0) { return $current }
         $settings['Endpoint'] = $current.Endpoint -join ','
-        if (-not $settings['CACertificateFile']) { $settings['CACertificateFile'] = "$($current.CACertificateFile)" }
+        if ($current.CACertificateFile -and -not $settings['CACertificateFile']) {
+            $settings['CACertificateFile'] = $current.CACertificateFile
+        }
     }
     $text = "$user " + (($settings.GetEnumerator() | Sort-Object Key | ForEach-Object { "$($_.Key)=$($_.Value)" }) -join ' ')
     $known = $connections[$VaultName]
@@ -166,8 +216,25 @@ function Connect-Vault([string] $VaultName, [hashtable] $AdditionalParameters) {
         $settings['Credential'] = [pscredential]::new($user, $passwords[$VaultName])
     }
     $connection = Connect-KvCluster @settings -NoDefault
+    if (-not $isNamed -and -not [Kv.PowerShell.Local.VaultConnection]::Admits($VaultName, $connection)) {
+        Disconnect-KvCluster $connection
+        Write-Error -ErrorRecord ([Kv.PowerShell.Local.VaultConnection]::Mismatch($VaultName, $connection))
+    }
     $connections[$VaultName] = @{ Connection = $connection; Parameters = $text }
     $connection
+}
+
+# A vault that names no cluster stays with the cluster of its first use. Returns the caller's current connection if it
+# leads there, otherwise the last one that did. Returns nothing if the caller has no connection.
+function Find-CallerConnection([string] $VaultName) {
+    $current = [Kv.PowerShell.Local.VaultConnection]::OfCaller()
+    foreach ($candidate in $current, $admitted[$VaultName]) {
+        if ($candidate.IsOpen -and [Kv.PowerShell.Local.VaultConnection]::Admits($VaultName, $candidate)) {
+            $admitted[$VaultName] = $candidate
+            return $candidate
+        }
+    }
+    if ($current) { Write-Error -ErrorRecord ([Kv.PowerShell.Local.VaultConnection]::Mismatch($VaultName, $current)) }
 }
 
 function Close-Vault([string] $VaultName) {

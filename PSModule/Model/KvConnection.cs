@@ -92,7 +92,12 @@ public sealed class KvConnection : IDisposable
     /// <summary>The id alone proves nothing: all single nodes with default settings have the same.</summary>
     internal bool HasSameCluster(KvConnection other) =>
         other == this
-        || (HasSameId(other) && (Overlap(Urls, other.Urls) || Lists(other) || other.Lists(this)));
+        || (HasSameId(other) && (Overlap(Urls, other.Urls) || Lists(other.Urls) || other.Lists(Urls)));
+
+    /// <summary>True if the connection leads to the cluster that had this id at these endpoints, or to its
+    /// successor.</summary>
+    internal bool LeadsTo(ulong id, string[] endpoints) =>
+        _client.Cluster.IsOrWas(id) && (Overlap(Urls, endpoints) || Lists(endpoints));
 
     /// <summary>True if the ids are equal, or differ only because one connection has not noticed a
     /// restore.</summary>
@@ -122,12 +127,12 @@ public sealed class KvConnection : IDisposable
         return !IsOpen || (ReadMembers() is not null && ClusterId != before);
     }
 
-    /// <summary>True if the cluster's members have endpoints of both connections. False if it cannot be
-    /// determined.</summary>
-    private bool Lists(KvConnection other) =>
+    /// <summary>True if the cluster's members have an endpoint of this connection and one of the others.
+    /// False if it cannot be determined.</summary>
+    private bool Lists(string[] others) =>
         (_members?.ClusterId != ClusterId && IsOpen ? ReadMembers() : _members) is { Urls: var urls }
         && Overlap(urls, Urls)
-        && Overlap(urls, other.Urls);
+        && Overlap(urls, others);
 
     private MemberUrls? ReadMembers()
     {

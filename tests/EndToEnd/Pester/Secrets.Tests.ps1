@@ -65,6 +65,7 @@ namespace Microsoft.PowerShell.SecretManagement
     It 'returns <Type> as <Type>' -ForEach @(
         @{ Type = 'String'; Secret = "t$([char] 0xe4)xt`n" }
         @{ Type = 'String'; Secret = '' }
+        @{ Type = 'String'; Secret = '2026-01-02T03:04:05Z' }
         @{ Type = 'ByteArray'; Secret = [byte[]](0, 200, 13) }
         @{ Type = 'ByteArray'; Secret = [byte[]]@() }
     ) {
@@ -106,6 +107,46 @@ namespace Microsoft.PowerShell.SecretManagement
         Invoke-Vault Get-Secret @{ Name = 'gone' } | Should -BeNullOrEmpty
         Get-KvKey '*gone' -Connection $asRoot | Should -BeNullOrEmpty
         { Invoke-Vault Remove-Secret @{ Name = 'gone' } } | Should -Throw -ErrorId 'KvKeyNotFound*'
+    }
+
+    It 'ignores the case of names, and keeps the first spelling' {
+        Invoke-Vault Set-Secret @{ Name = 'SqlPassword'; Secret = 'old' }
+        Invoke-Vault Set-Secret @{ Name = 'SQLPassword'; Secret = 'new' }
+        'SqlPassword', 'sqlpassword' | ForEach-Object { Invoke-Vault Get-Secret @{ Name = $_ } } | Should -Be new, new
+        Invoke-Vault Set-SecretInfo @{ Name = 'SQLPASSWORD'; Metadata = @{ n = 1 } }
+        $info = Invoke-Vault Get-SecretInfo @{ Filter = 'sql*' }
+        $info.Name, $info.Metadata.n | Should -BeExactly SqlPassword, 1
+        Invoke-Vault Remove-Secret @{ Name = 'sqlPassword' }
+        Get-KvKey '*Password' -Connection $asRoot | Should -BeNullOrEmpty
+    }
+
+    It 'keeps stored secrets whose names differ only in case' {
+        foreach ($name in 'Pair', 'PAIR') {
+            Set-KvKey "team/value/$name" @{ Type = 'String'; Value = $name } -AsJson -Connection $asRoot
+            Set-KvKey "team/info/$name" @{ Type = 'String'; Metadata = @{} } -AsJson -Connection $asRoot
+        }
+        { Invoke-Vault Set-Secret @{ Name = 'Pair'; Secret = 'new' } } | Should -Throw "*'PAIR' and 'Pair'*"
+        { Invoke-Vault Get-Secret @{ Name = 'pair' } } | Should -Throw -ErrorId 'KvConflict*'
+        'Pair', 'PAIR' | ForEach-Object { Invoke-Vault Get-Secret @{ Name = $_ } } | Should -BeExactly Pair, PAIR
+        $info, $warning = Invoke-Vault Get-SecretInfo @{ Filter = 'pair' } 3>&1
+        $info.Name | Should -BeExactly PAIR
+        "$warning" | Should -BeLike '*differ only in case*'
+        Invoke-Vault Remove-Secret @{ Name = 'PAIR' }
+        Invoke-Vault Get-Secret @{ Name = 'PAIR' } | Should -BeExactly Pair
+    }
+
+    It 'stores one secret if another client creates it in another spelling at the same time' {
+        # The rival writes after the vault has looked for the name, and just before the vault's transaction.
+        $rival = {
+            Remove-Item function:Invoke-KvTransaction
+            Set-Secret -Name RACE -Secret first -VaultName $VaultName -AdditionalParameters $AdditionalParameters
+            Invoke-KvTransaction @args
+        }
+        $extension = (Get-Module Kv).NestedModules | Where-Object Name -EQ Kv.Extension
+        & $extension { Set-Item function:script:Invoke-KvTransaction $args[0] } $extension.NewBoundScriptBlock($rival)
+        Invoke-Vault Set-Secret @{ Name = 'race'; Secret = 'second' }
+        (Get-KvKey team/*/race, team/*/RACE -Connection $asRoot).Key | Should -BeExactly team/info/RACE, team/value/RACE
+        Invoke-Vault Get-Secret @{ Name = 'RACE' } | Should -Be second
     }
 
     It 'reports the cause of an error' {

@@ -156,7 +156,17 @@ Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
         @{ Result = 'ends'; Statement = 'Connect-KvCluster $down -ErrorAction Stop' }
         @{ Result = 'ends'; Statement = '$c = Connect-KvCluster $down -NoDefault' }
         @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name unknown' }
-        @{ Result = 'continues'; Statement = 'Connect-KvCluster $unset' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster $unset' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster @()' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev, $unset' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster -Name ""' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev -Credential ""' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev -Token ""' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev -Drive a/b' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev -WaitSec -1' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev -TimeoutSec ""' }
+        @{ Result = 'ends'; Statement = 'Connect-KvCluster dev -Certificate ""' }
+        @{ Result = 'continues'; Statement = 'Connect-KvCluster $unset -ErrorAction SilentlyContinue' }
         @{ Result = 'ends'; Statement = '$ErrorActionPreference = "SilentlyContinue"; & { Connect-KvCluster $down }' }
         @{ Result = 'ends'; Statement = '$ErrorActionPreference = "Stop"; Connect-KvCluster -Name $unset' }
         @{ Result = 'continues'; Statement = 'try { Connect-KvCluster $unset } catch { }' }
@@ -168,6 +178,97 @@ Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
         $output | Should -Contain connected
         $output -contains 'continued' | Should -Be ($Result -eq 'continues')
         $output -contains 'spec' | Should -Be ($Result -eq 'continues')
+    }
+
+    It 'ends if the variable for -<_> is not set' -ForEach @(
+        'Name', 'Credential', 'RootCredential', 'Token', 'User', 'Identity', 'Audience', 'Proxy', 'Drive', 'Prefix'
+        'Certificate', 'CertificateFile', 'CertificateThumbprint', 'KeyFile', 'CACertificate', 'CACertificateFile'
+        'ConnectionTimeoutSeconds', 'OperationTimeoutSeconds', 'RetryIntervalSec', 'WaitSec', 'MaximumRetryCount'
+    ) {
+        Invoke-Script "`$null = Connect-KvCluster spec; Connect-KvCluster dev -$_ `$env:KV_UNSET; 'continued'" |
+            Should -BeIn KvParameterConflict, KvEndpointInvalid
+    }
+}
+
+Describe 'The default cluster' -Tag Extended {
+    BeforeAll { $start = '$null = Get-KvNode dev-* | Start-KvNode' }
+    BeforeEach { $env:ETCDCTL_ENDPOINTS = $prod.Endpoint -join ',' }
+    AfterEach { $env:ETCDCTL_ENDPOINTS = $null }
+
+    It 'is that of ETCDCTL_ENDPOINTS, although the session has started another one' {
+        Invoke-Script "$start; (Connect-KvCluster).ClusterName" | Should -Be spec
+    }
+
+    It 'yields to a cluster that the same pipeline has started' {
+        Invoke-Script "$start; (Get-KvNode dev-* | Start-KvNode | Connect-KvCluster).ClusterName" | Should -Be dev
+    }
+
+    It 'is not selected by an empty argument or pipeline: <_>' -ForEach @(
+        'Connect-KvCluster @()', '$unset | Connect-KvCluster', 'Get-KvNode typo-* | Connect-KvCluster', '@() | Connect-KvCluster dev'
+        '[pscustomobject] @{ Endpoint = @() } | Connect-KvCluster'
+    ) {
+        Invoke-Script "$start; $_" | Should -Be KvEndpointInvalid
+    }
+
+    It 'is never a cluster that another session has started' {
+        $env:ETCDCTL_ENDPOINTS = $null
+        # No request reaches the default port, because nothing listens at the proxy.
+        Invoke-Script "try { Connect-KvCluster -Proxy http://127.0.0.1:$(New-ClosedPort) } catch { `$_.TargetObject }" |
+            Should -Be 127.0.0.1:2379
+    }
+}
+
+Describe 'A vault that names no cluster' -Tag Extended {
+    BeforeAll {
+        # Each script has its own instance of the vault's module, like a new shell.
+        function Invoke-VaultScript([string] $Script) {
+            $vault = {
+                function Invoke-Vault([string] $Command) {
+                    & (Get-Module Kv) "Kv.Extension\$Command" @args -VaultName 'my/vault' -AdditionalParameters @{}
+                }
+            }
+            Invoke-Script "$vault; $Script"
+        }
+    }
+
+    BeforeEach { Invoke-VaultScript { $null = Connect-KvCluster dev; Invoke-Vault Set-Secret -Name where -Secret dev } }
+    AfterEach { Invoke-VaultScript { Invoke-Vault Unregister-SecretVault } }
+
+    It 'stays with its cluster when the script connects to another one' {
+        Invoke-VaultScript {
+            $null = Connect-KvCluster dev
+            Invoke-Vault Get-Secret -Name where
+            $null = Connect-KvCluster spec
+            Invoke-Vault Set-Secret -Name where -Secret changed
+            Invoke-Vault Get-Secret -Name where
+        } | Should -Be dev, changed
+        Test-KvKey secrets/value/where -Connection $prod | Should -BeFalse
+    }
+
+    It 'refuses another cluster in a new session' {
+        Invoke-VaultScript { $null = Connect-KvCluster spec; Invoke-Vault Set-Secret -Name where -Secret spec } |
+            Should -Be KvClusterMismatch
+        Test-KvKey secrets/value/where -Connection $prod | Should -BeFalse
+    }
+
+    It 'refuses another cluster in ETCDCTL_ENDPOINTS' {
+        # Without a default connection in any running script, the vault connects by itself.
+        Disconnect-KvCluster (Connect-KvCluster $prod.Endpoint[0])
+        $env:ETCDCTL_ENDPOINTS = $prod.Endpoint[0]
+        try { Invoke-VaultScript { Invoke-Vault Get-Secret -Name where } | Should -Be KvClusterMismatch }
+        finally {
+            $env:ETCDCTL_ENDPOINTS = $null
+            $null = $prod | Connect-KvCluster
+        }
+    }
+
+    It 'can move once it is unregistered, and then accepts every member of its cluster' {
+        Invoke-VaultScript {
+            Invoke-Vault Unregister-SecretVault
+            $null = Get-KvNode spec-n1 | Connect-KvCluster
+            Invoke-Vault Set-Secret -Name moved -Secret spec
+        } | Should -BeNullOrEmpty
+        Invoke-VaultScript { $null = Get-KvNode spec-n2 | Connect-KvCluster; Invoke-Vault Get-Secret -Name moved } | Should -Be spec
     }
 }
 
