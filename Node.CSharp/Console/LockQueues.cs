@@ -93,8 +93,15 @@ internal sealed class LockQueues(ReplicatedStore store, RevisionTimes revisions,
         oldest.Limit = LockNote.HoldersMax;
         var (error, reply) = _state.Range(oldest);
         StoreErrors.ThrowIfAny(error);
+        if (LockState.NeedsAllKeys(reply.More, reply.Rows.Select(row => row.Lease)))
+        {
+            oldest.Limit = 0;
+            (error, reply) = _state.Range(oldest);
+            StoreErrors.ThrowIfAny(error);
+        }
+
         List<LockEntry> entries = [];
-        foreach (var row in reply.Rows)
+        foreach (var row in reply.Rows.Where(row => LockState.IsQueued(row.Lease)).Take(LockNote.HoldersMax))
         {
             entries.Add(await ReadAsync(row, token));
         }

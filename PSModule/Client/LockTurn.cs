@@ -38,8 +38,7 @@ internal sealed class LockTurn(
     public async Task<Claim?> AdvanceAsync(bool waits, KvCall call)
     {
         var (joins, before) = (_own is null, _revision);
-        var read = await (joins ? JoinAsync(waits, call) : ReadAsync(call)).ConfigureAwait(false);
-        (Queue, _revision) = (StateOf(read), read.Header?.Revision ?? 0);
+        (Queue, _revision) = await (joins ? JoinAsync(waits, call) : ReadAsync(call)).ConfigureAwait(false);
         _own ??= Queue.Entries.FirstOrDefault(entry => entry.Key.SequenceEqual(_key));
         _next = Queue.StepOf(_key, _own?.CreateRevision ?? 0);
         _hasWaited |= _next.Previous is not null;
@@ -49,7 +48,8 @@ internal sealed class LockTurn(
         }
 
         var isHeld = _next.Step == LockStep.Hold && await AnnounceAsync(call).ConfigureAwait(false);
-        if ((isHeld || _own is null || _next.Previous is not null) && keeper is not { IsLost: true })
+        var isRefused = _own is null && !waits;
+        if ((isHeld || isRefused || _next.Previous is not null) && keeper is not { IsLost: true })
         {
             return isHeld ? new Claim(client, _own!, _revision, keeper) : null;
         }
@@ -120,38 +120,44 @@ internal sealed class LockTurn(
         }
     }
 
-    private Task<TxnResponse> JoinAsync(bool waits, KvCall call)
+    private Task<(LockState Queue, long Revision)> JoinAsync(bool waits, KvCall call)
     {
         // More than the holders, because the keys of other clients may come first, and state no limit.
         var oldest = QueueCalls.Oldest(name, LockNote.HoldersMax);
         RequestOp[] reads = [new() { Range = new() { Key = _key } }, new() { Range = oldest }];
 
         // A refused attempt at a single holder writes nothing, so that it cannot make another one fail.
-        var (start, end) = waits || limit > 1 ? (_key, null) : (oldest.Key, oldest.RangeEnd);
+        Compare condition = waits || limit > 1
+            ? new() { Target = "CREATE", Key = _key, CreateRevision = 0 }
+            : new() { Target = "LEASE", Key = oldest.Key, RangeEnd = oldest.RangeEnd, Lease = 0 };
         var join = new TxnRequest
         {
-            Compare = [new() { Target = "CREATE", Key = start, RangeEnd = end, CreateRevision = 0 }],
+            Compare = [condition],
             Success = [new() { Put = new() { Key = _key, Value = value, Lease = lease } }, .. reads],
             Failure = reads,
         };
-        return client.TxnAsync(join, call);
+        return client.ReadPartsAsync(name, () => client.TxnAsync(join, call), call);
     }
 
-    private Task<TxnResponse> ReadAsync(KvCall call)
+    private async Task<(LockState Queue, long Revision)> ReadAsync(KvCall call)
     {
         var (oldest, newest) = (QueueCalls.Oldest(name, (limit ?? 1) + 1), QueueCalls.Oldest(name, 2));
         newest.SortOrder = "DESCEND";
         oldest.MaxCreateRevision = newest.MaxCreateRevision = _own!.CreateRevision;
-        return client.ReadTxnAsync([new() { Range = oldest }, new() { Range = newest }], call);
-    }
+        RequestOp[] reads = [new() { Range = oldest }, new() { Range = newest }];
+        var (queue, revision) =
+            await client.ReadPartsAsync(name, () => client.ReadTxnAsync(reads, call), call)
+                .ConfigureAwait(false);
 
-    private LockState StateOf(TxnResponse read) =>
-        QueueCalls.StateOf(name, read.Responses.SelectMany(static response => response.Range?.Kvs ?? []));
+        // Newer keys do not block this one.
+        var ahead = queue.Entries.Where(entry => entry.CreateRevision <= _own.CreateRevision);
+        return (new(KvText.Encode(name), ahead), revision);
+    }
 
     private async Task<bool> IsWaitingAsync(CancellationToken stop)
     {
         var read = await ReadAsync(new KvCall(client.Options.OperationTimeout, stop)).ConfigureAwait(false);
-        return StateOf(read).StepOf(_key, _own!.CreateRevision).Previous is not null;
+        return read.Queue.StepOf(_key, _own!.CreateRevision).Previous is not null;
     }
 
     /// <summary>Returns false if the cluster's history lacks the key, as after a restore.</summary>

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Management.Automation;
@@ -10,8 +11,10 @@ namespace Kv.PowerShell.Client;
 /// <summary>Reads and changes the keys of a lock or election. All these calls are safe to repeat.</summary>
 internal static class QueueCalls
 {
-    /// <summary>Returns the request for the first keys of a queue, or with 0 for all.</summary>
-    public static RangeRequest Oldest(string name, int count = 0)
+    private const int AttemptsMax = 5;
+
+    /// <summary>Returns the request for the oldest keys below a name.</summary>
+    public static RangeRequest Oldest(string name, int count)
     {
         var queue = KeyRange.Prefix(name + "/");
         return new()
@@ -30,9 +33,41 @@ internal static class QueueCalls
     public static LockState StateOf(string name, IEnumerable<KeyValue> rows) =>
         new(KvText.Encode(name), rows.Select(EntryOf));
 
-    public static async Task<LockState> ReadQueueAsync(
-        this KvClient client, string name, KvCall call, int count = 0) =>
-        StateOf(name, (await client.RangeAsync(Oldest(name, count), call).ConfigureAwait(false)).Kvs);
+    /// <summary>Reads the whole queue at one revision.</summary>
+    public static Task<LockState> ReadQueueAsync(this KvClient client, string name, KvCall call) =>
+        RepeatAsync(async () =>
+            StateOf(name, await client.ReadQueuedAsync(name, revision: 0, call).ConfigureAwait(false)));
+
+    /// <summary>Sends reads with a limit, and adds the queued keys that data has pushed out of
+    /// them.</summary>
+    public static Task<(LockState Queue, long Revision)> ReadPartsAsync(
+        this KvClient client, string name, Func<Task<TxnResponse>> send, KvCall call) =>
+        RepeatAsync(async () =>
+        {
+            var response = await send().ConfigureAwait(false);
+            var revision = response.Header?.Revision ?? 0;
+            var reads = response.Responses.Select(static one => one.Range).OfType<RangeResponse>().ToList();
+            var rows = reads.SelectMany(static read => read.Kvs);
+            if (reads.Any(read => LockState.NeedsAllKeys(read.More, read.Kvs.Select(row => row.Lease))))
+            {
+                rows = await client.ReadQueuedAsync(name, revision, call).ConfigureAwait(false);
+            }
+
+            return (StateOf(name, rows), revision);
+        });
+
+    /// <summary>Reads the first key of the queue.</summary>
+    public static async Task<LockState> ReadFirstAsync(this KvClient client, string name, KvCall call)
+    {
+        var (queue, _) = await client.ReadPartsAsync(name, SendAsync, call).ConfigureAwait(false);
+        return new(KvText.Encode(name), queue.Entries.Take(1));
+
+        async Task<TxnResponse> SendAsync()
+        {
+            var read = await client.RangeAsync(Oldest(name, 1), call).ConfigureAwait(false);
+            return new() { Header = read.Header, Responses = [new() { Range = read }] };
+        }
+    }
 
     /// <summary>Runs an operation if a key still has its place in the queue.</summary>
     public static Task<TxnResponse> IfQueuedAsync(
@@ -63,6 +98,38 @@ internal static class QueueCalls
                 $"The lock '{KvText.Decode(other.Name)}' is in use with -MaxHolders "
                 + $"{other.Note!.MaxHolders}, not {limit}, by {Printable.Line(other.ToString())}. "
                 + "Use the same limit, or wait until the lock is unused.");
+        }
+    }
+
+    /// <summary>Keeps only one page of data in memory.</summary>
+    private static async Task<List<KeyValue>> ReadQueuedAsync(
+        this KvClient client, string name, long revision, KvCall call)
+    {
+        var all = KeyRange.Prefix(name + "/");
+        var request = new RangeRequest { Key = all.Start, RangeEnd = all.End, Revision = revision };
+        var pager = new RangePager(client, request, limit: 0);
+        List<KeyValue> rows = [];
+        while (await pager.NextAsync(call).ConfigureAwait(false) is { } page)
+        {
+            rows.AddRange(page.Where(static row => LockState.IsQueued(row.Lease)));
+        }
+
+        return rows;
+    }
+
+    /// <summary>Repeats a read that a compaction or restore has interrupted.</summary>
+    private static async Task<T> RepeatAsync<T>(Func<Task<T>> read)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await read().ConfigureAwait(false);
+            }
+            catch (KvRevisionException) when (attempt < AttemptsMax)
+            {
+                // The next attempt reads a newer revision.
+            }
         }
     }
 }

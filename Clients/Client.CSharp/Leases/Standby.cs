@@ -165,7 +165,7 @@ internal sealed class Standby(Connection connection) : IDisposable
             return;
         }
 
-        var reads = leases.Select(lease => new RequestOp { RequestRange = new() { Key = lease.Held!.Key, KeysOnly = true } });
+        var reads = leases.Select(lease => new RequestOp { RequestRange = new() { Key = lease.Held!.Key } });
         var response = channel.Call(Rpc.Txn, HeadersOf(token), new TxnRequest { Success = { reads } })
             .SingleOrDefault()
             ?? throw new IOException("read refused");

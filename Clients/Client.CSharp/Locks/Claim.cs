@@ -31,8 +31,9 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     public bool WasReleased { get; private set; }
 
     /// <summary>Returns whether a read of the key shows this claim. A key that was created again has another
-    /// place in the queue.</summary>
-    public bool IsIn(RangeResponse read) => read.Kvs is [var row] && row.CreateRevision == Created;
+    /// place in the queue, and a key that was written without its lease has none.</summary>
+    public bool IsIn(RangeResponse read) =>
+        read.Kvs is [var row] && row.CreateRevision == Created && LockState.IsQueued(row.Lease);
 
     /// <summary>Joins the queue, and waits until the claim holds the lock.</summary>
     /// <param name="patience">Cancels only the wait for other claims, so a free lock is acquired in any
@@ -82,7 +83,7 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
         {
             var oldest = old.Blockers.Count > 0 ? LockNote.HoldersMax : _limit;
             var read = await ReadAheadAsync(oldest + 1, limit.Token).ConfigureAwait(false);
-            var state = LockQueue.StateOf(name, RowsOf(read));
+            var state = StateOf(read);
             LastWait = state.StepOf(Key.ToByteArray(), Created).Previous is null ? old : state;
         }
         catch (Exception problem) when (problem is OperationCanceledException or KvException
@@ -127,6 +128,10 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
     private static IEnumerable<KeyValue> RowsOf(TxnResponse response) =>
         response.Responses.SelectMany(one => one.ResponseRange?.Kvs ?? []);
 
+    /// <summary>Newer keys do not block this claim.</summary>
+    private LockState StateOf(TxnResponse read) =>
+        LockQueue.StateOf(name, RowsOf(read).Where(row => row.CreateRevision <= Created));
+
     /// <summary>Returns the key once it holds the lock, or null if the key was deleted.</summary>
     private async Task<RangeResponse?> QueueAsync(
         ByteString value, CancellationToken stop, CancellationToken patience)
@@ -146,7 +151,7 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
             // A blocking key stays in view until it is gone, even if it is far from the front.
             var oldest = state.Blockers.Count > 0 ? LockNote.HoldersMax : limit;
             read = await ReadAheadAsync(oldest + 1, stop).ConfigureAwait(false);
-            state = LockQueue.StateOf(name, RowsOf(read));
+            state = StateOf(read);
             var (step, previous) = state.StepOf(Key.ToByteArray(), Created);
             if (previous is null)
             {
@@ -220,8 +225,19 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
         Count = 1,
     };
 
-    private Task<TxnResponse> RunAsync(TxnRequest request, CancellationToken stop) =>
-        connection.PersistAsync(() => connection.ReadAsync(Rpc.Txn, request, stop: stop), stop);
+    private Task<TxnResponse> RunAsync(TxnRequest request, CancellationToken stop)
+    {
+        return connection.PersistAsync(() => LockQueue.RepeatAsync(AttemptAsync), stop);
+
+        async Task<TxnResponse> AttemptAsync()
+        {
+            var response = await connection.ReadAsync(Rpc.Txn, request, stop: stop).ConfigureAwait(false);
+            var reads = response.Responses.Select(one => one.ResponseRange).OfType<RangeResponse>();
+            await LockQueue.CompleteAsync(connection, name, reads, response.Header.Revision, stop)
+                .ConfigureAwait(false);
+            return response;
+        }
+    }
 
     /// <summary>Returns null if the key was deleted.</summary>
     private async Task<RangeResponse?> ReadOwnAsync(CancellationToken stop)
@@ -247,11 +263,18 @@ internal sealed class Claim(Connection connection, LeaseKeeper lease, ByteString
         {
             var request = new WatchCreateRequest { Key = wake.Key, RangeEnd = wake.End ?? ByteString.Empty };
             return Leaders.ChangesAsync(connection, request, read, new(), done.Token)
-                .AnyAsync(one => wake.OnPut || one.Change.Type == Event.Types.EventType.Delete, done.Token)
+                .AnyAsync(one => wake.IsCausedBy(one.Change), done.Token)
                 .AsTask().Observed();
         }
     }
 
     /// <summary>A key or range whose deletions end a wait.</summary>
-    private sealed record Wake(ByteString Key, ByteString? End = null, bool OnPut = false);
+    private sealed record Wake(ByteString Key, ByteString? End = null, bool OnPut = false)
+    {
+        /// <summary>A key also leaves the queue when it loses its lease. In a range, such a write is
+        /// usually data, so the periodic check finds it instead.</summary>
+        public bool IsCausedBy(Event change) => OnPut
+            || change.Type == Event.Types.EventType.Delete
+            || (End is null && !LockState.IsQueued(change.Kv.Lease));
+    }
 }

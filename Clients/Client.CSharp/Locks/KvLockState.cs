@@ -19,8 +19,8 @@ public sealed class KvLockState
     /// <summary>The clients that wait, in the order in which they get the lock.</summary>
     public IReadOnlyList<KvLockClaim> Waiters { get; }
 
-    /// <summary>The other keys below the lock's name, oldest first. Each of these keys blocks all clients
-    /// that ask for the lock after the key was created.</summary>
+    /// <summary>The other keys with a lease below the lock's name, oldest first. Each of these keys blocks
+    /// all clients that ask for the lock after the key was created.</summary>
     public IReadOnlyList<string> BlockingKeys { get; }
 
     /// <summary>How many clients may hold the lock now; 1 for an unused lock.</summary>

@@ -13,35 +13,38 @@ internal static class Leaders
     public static async Task<KeyValue?> FindAsync(
         Connection connection, ByteString name, CancellationToken stop)
     {
-        var read = await connection.ReadAsync(Rpc.Range, LockQueue.Oldest(name), stop: stop)
-            .ConfigureAwait(false);
-        return LeaderOf(connection, name, read.Kvs.FirstOrDefault());
+        var (_, oldest) = await ReadOldestAsync(connection, name, null, stop).ConfigureAwait(false);
+        return LeaderOf(connection, name, oldest);
     }
 
     /// <summary>Returns the leader's key now and after each change. A response without a key means that nobody leads.</summary>
     public static async IAsyncEnumerable<RangeResponse> ObserveAsync(Connection connection, ByteString name, [EnumeratorCancellation] CancellationToken stop)
     {
         var request = LockQueue.Oldest(name);
-        var read = await connection.ReadAsync(Rpc.Range, request, stop: stop).ConfigureAwait(false);
-        var leader = LeaderOf(connection, name, read.Kvs.FirstOrDefault());
+        var (read, oldest) = await ReadOldestAsync(connection, name, null, stop).ConfigureAwait(false);
+        var leader = LeaderOf(connection, name, oldest);
         yield return Report(read.Header);
         var history = new WatchHistory();
         while (true)
         {
-            var (oldest, revision) = (read.Kvs.FirstOrDefault(), read.Header.Revision);
-            WatchedKey? sample = oldest is null ? null : HistoryCheck.KeyOf(oldest);
+            var (known, revision) = (oldest ?? read.Kvs.FirstOrDefault(), read.Header.Revision);
+            WatchedKey? sample = known is null ? null : HistoryCheck.KeyOf(known);
             history.Begin(read.Header.ClusterId, revision, read.Count, sample, unchangedAfter: revision);
             var queue = new WatchCreateRequest { Key = request.Key, RangeEnd = request.RangeEnd };
             var changes = ChangesAsync(connection, queue, read.Header, history, stop);
             await foreach (var (header, change) in changes.ConfigureAwait(false))
             {
-                if (oldest is null || change.Kv.Key == oldest.Key)
+                var isQueued =
+                    change.Type == Event.Types.EventType.Put && LockState.IsQueued(change.Kv.Lease);
+                if (!isQueued && change.Kv.Key == oldest?.Key)
                 {
-                    if (change.Type == Event.Types.EventType.Delete)
-                    {
-                        break;
-                    }
+                    break;
+                }
 
+                // Data that gets a lease enters the queue at the place of its creation.
+                if (isQueued && (oldest is null || change.Kv.Key == oldest.Key
+                    || change.Kv.CreateRevision < oldest.CreateRevision))
+                {
                     oldest = change.Kv;
                     if (ChangesLeader(oldest))
                     {
@@ -50,18 +53,18 @@ internal static class Leaders
                 }
             }
 
-            read = await connection.PersistAsync(
-                () => HistoryCheck.ReadAsync(connection, request, history, stop), stop).ConfigureAwait(false);
-            if (ChangesLeader(read.Kvs.FirstOrDefault()))
+            (read, oldest) = await connection.PersistAsync(
+                () => ReadOldestAsync(connection, name, history, stop), stop).ConfigureAwait(false);
+            if (ChangesLeader(oldest))
             {
                 yield return Report(read.Header);
             }
         }
 
-        bool ChangesLeader(KeyValue? oldest)
+        bool ChangesLeader(KeyValue? first)
         {
             var before = leader;
-            leader = LeaderOf(connection, name, oldest);
+            leader = LeaderOf(connection, name, first);
             return !Equals(before, leader);
         }
 
@@ -101,6 +104,23 @@ internal static class Leaders
             }
         }
     }
+
+    /// <summary>Returns a read of the election's keys, and the first key in its queue.</summary>
+    /// <param name="history">Rules out clusters that have been replaced; null for a first read.</param>
+    private static Task<(RangeResponse Read, KeyValue? Oldest)> ReadOldestAsync(
+        Connection connection, ByteString name, WatchHistory? history, CancellationToken stop) =>
+        LockQueue.RepeatAsync(async () =>
+        {
+            var request = LockQueue.Oldest(name);
+            var reading = history is null
+                ? connection.ReadAsync(Rpc.Range, request, stop: stop)
+                : HistoryCheck.ReadAsync(connection, request, history, stop);
+            var read = await reading.ConfigureAwait(false);
+            await LockQueue.CompleteAsync(connection, name, [read], read.Header.Revision, stop)
+                .ConfigureAwait(false);
+            var queued = read.Kvs.Where(row => LockState.IsQueued(row.Lease));
+            return (read, queued.MinBy(row => row.CreateRevision));
+        });
 
     /// <summary>Returns the oldest key if it is a claim. Any other key blocks the election.</summary>
     private static KeyValue? LeaderOf(Connection connection, ByteString name, KeyValue? oldest)

@@ -9,6 +9,8 @@ namespace Kv.Client;
 /// what they mean.</summary>
 internal static class LockQueue
 {
+    private const int AttemptsMax = 5;
+
     /// <summary>Returns a request for the oldest keys.</summary>
     public static RangeRequest Oldest(ByteString name, int count = 1) => new()
     {
@@ -24,13 +26,37 @@ internal static class LockQueue
         rows.Select(row => new LockEntry(
             row.Key.ToByteArray(), row.Value.ToByteArray(), row.Lease, row.CreateRevision, row.ModRevision)));
 
-    /// <summary>Reads all keys at one revision.</summary>
+    /// <summary>Reads the whole queue at one revision.</summary>
     public static async Task<LockState> ReadAsync(
-        Connection connection, ByteString name, CancellationToken stop)
+        Connection connection, ByteString name, CancellationToken stop) =>
+        StateOf(name, await ReadQueuedAsync(connection, name, revision: 0, stop).ConfigureAwait(false));
+
+    /// <summary>Adds the queued keys that data has pushed out of a read with a limit.</summary>
+    /// <param name="revision">The revision of the read.</param>
+    /// <exception cref="KvHistoryLostException">That revision was compacted.</exception>
+    public static async Task CompleteAsync(
+        Connection connection, ByteString name, IEnumerable<RangeResponse> reads, long revision,
+        CancellationToken stop)
     {
-        var pages = Ranges.ReadPagesAsync(connection, Ranges.OfPrefix(Ranges.Append(name, "/")), 0, stop);
-        var rows = await pages.SelectMany(page => page.Kvs).ToListAsync(stop).ConfigureAwait(false);
-        return StateOf(name, rows);
+        var cut = reads.FirstOrDefault(
+            read => LockState.NeedsAllKeys(read.More, read.Kvs.Select(row => row.Lease)));
+        cut?.Kvs.Add(await ReadQueuedAsync(connection, name, revision, stop).ConfigureAwait(false));
+    }
+
+    /// <summary>Repeats a read that a compaction or restore has interrupted.</summary>
+    public static async Task<T> RepeatAsync<T>(Func<Task<T>> read)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await read().ConfigureAwait(false);
+            }
+            catch (KvHistoryLostException) when (attempt < AttemptsMax)
+            {
+                // The next attempt reads a newer revision.
+            }
+        }
     }
 
     /// <summary>Returns a transaction that runs only while a key has its place in the queue.</summary>
@@ -75,4 +101,11 @@ internal static class LockQueue
                 StatusCode.FailedPrecondition);
         }
     }
+
+    /// <summary>Keeps only one page of data in memory.</summary>
+    private static ValueTask<List<KeyValue>> ReadQueuedAsync(
+        Connection connection, ByteString name, long revision, CancellationToken stop) =>
+        Ranges.ReadPagesAsync(connection, Ranges.OfPrefix(Ranges.Append(name, "/")), revision, stop)
+            .SelectMany(page => page.Kvs.Where(row => LockState.IsQueued(row.Lease)))
+            .ToListAsync(stop);
 }

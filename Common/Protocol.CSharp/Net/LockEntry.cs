@@ -25,7 +25,7 @@ internal sealed class LockEntry
         Note = LockNote.Parse(value);
         var slash = Array.LastIndexOf(key, (byte)'/');
         Name = [.. key.Take(slash)];
-        IsClaim = lease != 0 && slash >= 0
+        IsClaim = LockState.IsQueued(lease) && slash >= 0
             && (Note is not null || NamesLease(Encoding.UTF8.GetString([.. key.Skip(slash + 1)])));
     }
 

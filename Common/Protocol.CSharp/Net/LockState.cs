@@ -21,9 +21,9 @@ internal enum LockStep
 }
 
 /// <summary>Decides for all clients and the console who holds a lock or leads an election.</summary>
-/// <remarks>As in etcd, every key below "name/" has a place in the queue, and the oldest is first. A key that
-/// is not a claim never holds the lock. Later claims still wait for that key, because it might be the claim
-/// of an unknown client. All texts may contain any character.</remarks>
+/// <remarks>Every key below "name/" that has a lease has a place in the queue, and the oldest is first. A key
+/// that is not a claim never holds the lock. Later claims still wait for that key, because it might be the
+/// claim of an unknown client. All texts may contain any character.</remarks>
 internal sealed class LockState
 {
     private const int NamedMax = 3;
@@ -35,12 +35,14 @@ internal sealed class LockState
     private readonly int _front;
 
     /// <param name="name">The name of the lock or election, without a slash at its end.</param>
-    /// <param name="entries">All keys below the name, or the oldest ones. They may be in any order, and
-    /// reads of the same revision may overlap.</param>
+    /// <param name="entries">All keys below the name, or the oldest ones: see
+    /// <see cref="NeedsAllKeys"/>. They may be in any order, and reads of the same revision may
+    /// overlap.</param>
     public LockState(byte[] name, IEnumerable<LockEntry> entries)
     {
         _name = name;
-        _entries = [.. entries.GroupBy(entry => Convert.ToBase64String(entry.Key), (_, same) => same.First())
+        _entries = [.. entries.Where(entry => IsQueued(entry.Lease))
+            .GroupBy(entry => Convert.ToBase64String(entry.Key), (_, same) => same.First())
             .OrderBy(entry => entry.CreateRevision)];
 
         // Keys share the lock only if they state the same limit, so removing a key never takes the lock from
@@ -53,7 +55,7 @@ internal sealed class LockState
         Blockers = [.. _entries.Where(entry => !IsClaim(entry))];
     }
 
-    /// <summary>All keys, oldest first.</summary>
+    /// <summary>All keys in the queue, oldest first.</summary>
     public IReadOnlyList<LockEntry> Entries => _entries;
 
     /// <summary>The first holder is the leader of an election.</summary>
@@ -61,8 +63,8 @@ internal sealed class LockState
 
     public IReadOnlyList<LockEntry> Waiters { get; }
 
-    /// <summary>Ordinary keys, and the claims of nested locks such as "name/eu". Each of them blocks all
-    /// claims that are created after it.</summary>
+    /// <summary>Ordinary keys with a lease, and the claims of nested locks such as "name/eu". Each of them
+    /// blocks all claims that are created after it.</summary>
     public IReadOnlyList<LockEntry> Blockers { get; }
 
     /// <summary>How many clients may hold the lock now. The oldest key decides.</summary>
@@ -73,6 +75,17 @@ internal sealed class LockState
         _entries.Where(IsClaim).Select(entry => entry.Use).FirstOrDefault(use => use != LockUse.Unknown);
 
     private string Name => Encoding.UTF8.GetString(_name);
+
+    /// <summary>Whether a key with this lease has a place in the queue. The claims of all clients have a
+    /// lease, so a key without one is only data.</summary>
+    public static bool IsQueued(long lease) => lease != 0;
+
+    /// <summary>Whether data may have pushed a claim out of a read with a limit. The caller must then add all
+    /// queued keys of the same revision, because the server cannot filter by lease.</summary>
+    /// <param name="hasMore">Whether the limit has cut the response.</param>
+    /// <param name="leases">The lease of each key in the response.</param>
+    public static bool NeedsAllKeys(bool hasMore, IEnumerable<long> leases) =>
+        hasMore && !leases.All(IsQueued);
 
     /// <summary>Whether a key is a claim on this lock, and not on a nested one.</summary>
     public bool IsClaim(LockEntry entry) => entry.IsClaim && entry.Name.SequenceEqual(_name);
@@ -112,9 +125,8 @@ internal sealed class LockState
         + (blocker.IsClaim
             ? $"belongs to the lock or election '{Encoding.UTF8.GetString(blocker.Name)}'. "
                 + "Use names that are not nested."
-            : "is not a claim on a lock or election and "
-                + (blocker.Lease == 0 ? "never expires. " : "stays until its lease ends. ")
-                + $"Move or delete that key, and store no data below '{Name}/'.");
+            : "is not a claim on a lock or election and stays until its lease ends. "
+                + $"Move or delete that key, and store no expiring keys below '{Name}/'.");
 
     /// <summary>For example, "anna on web1 (pwsh 812); bob on web2 (kvctl 77)".</summary>
     public string DescribeHolders() => string.Join("; ", Holders.Take(NamedMax))

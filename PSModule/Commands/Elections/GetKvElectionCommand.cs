@@ -20,7 +20,7 @@ public sealed class GetKvElectionCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
-        var queue = Send((client, call) => client.ReadQueueAsync(name, call, count: 1));
+        var queue = Send((client, call) => client.ReadFirstAsync(name, call));
         using var notice = new WaitNotice(this, name);
         notice.Warn(queue);
         if (queue.Holders.Count == 0)

@@ -8,7 +8,7 @@ using Kv.PowerShell.Model;
 namespace Kv.PowerShell.Commands;
 
 /// <summary>Emits the current leader, and the new one after each change. The candidates are keys under the election's name, and
-/// the oldest key belongs to the leader, so this watches these keys.</summary>
+/// the oldest key with a lease belongs to the leader, so this watches these keys.</summary>
 [Cmdlet(VerbsCommon.Watch, "KvElection")]
 [OutputType(typeof(KvLeader), typeof(Job))]
 public sealed class WatchKvElectionCommand : KvStreamingCommandBase
@@ -40,7 +40,7 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
     private bool Read(KeyValue[] rows, WaitNotice notice)
     {
         _candidates.Clear();
-        foreach (var row in rows)
+        foreach (var row in rows.Where(static row => LockState.IsQueued(row.Lease)))
         {
             _candidates[KvText.Decode(row.Key)] = row;
         }
@@ -51,7 +51,7 @@ public sealed class WatchKvElectionCommand : KvStreamingCommandBase
     private bool Apply(WatchEvent change, WaitNotice notice)
     {
         var key = KvText.Decode(change.Kv.Key);
-        if (change.Type == "DELETE")
+        if (change.Type == "DELETE" || !LockState.IsQueued(change.Kv.Lease))
         {
             _candidates.Remove(key);
         }

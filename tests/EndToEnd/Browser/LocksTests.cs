@@ -108,7 +108,7 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
         var name = $"billing{width}";
         await PutAsync($"{name}/2027-01-03", "done", await GrantAsync(width));
         await PutAsync($"{name}/{width + 1:x}", "anna", await GrantAsync(width + 1));
-        await store.PutAsync($"{name}/<b>notes", "");
+        await PutAsync($"{name}/<b>notes", "", await GrantAsync(width + 2));
         await Chromium.VisitAsync(store.Page($"locks?prefix={name}"), LookAsync, scheme, width);
 
         async Task LookAsync(IPage page)
@@ -117,7 +117,7 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
             await Expect(page.Column("Name").First).ToHaveTextAsync($"{name}no leader");
             await Expect(page.Column("Candidate")).ToContainTextAsync(
                 [$"{name}/2027-01-03This key belongs to no client", "anna", $"{name}/<b>notes"]);
-            await Expect(page.Column("Time left")).ToContainTextAsync(["1 h ", "never expires"]);
+            await Expect(page.Column("Time left")).ToContainTextAsync(["1 h ", "1 h "]);
             await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Release" })).ToHaveCountAsync(0);
             Assert.Empty((await page.RunAxe()).Violations.Select(violation => violation.Help));
             Assert.True(await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
@@ -125,6 +125,21 @@ public sealed class LocksTests(Store store) : IClassFixture<Store>
             await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{width}" });
             await Expect(page.Column("State")).ToHaveTextAsync(["leads", "will block"]);
         }
+    }
+
+    [Fact]
+    public async Task Data_is_not_listed_and_hides_no_key_that_blocks()
+    {
+        await store.FillAsync(1100, i => $"stored/data/{i}");
+        await PutAsync("stored/session", "", await GrantAsync(0x70));
+        await PutAsync("stored/71", "anna", await GrantAsync(0x71));
+
+        await Chromium.VisitAsync(store.Page("locks?prefix=stored"), async page =>
+        {
+            await Expect(page.Column("State")).ToHaveTextAsync(["blocks", "waits (#1)"]);
+            await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{0x70}" });
+            await Expect(page.Column("State")).ToHaveTextAsync(["leads"]);
+        });
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class LockLossTests(TwoStores servers)
     [Trait("Needs", "linux")]
     public async Task A_waiter_whose_key_is_deleted_never_runs_its_program()
     {
-        await _ctl.RunAsync("put", "queue/z", "");
+        await _ctl.RunAsync("lock", "queue", "--owner=first", "--ttl=600");
         using var waiter = _ctl.Open("lock", "queue", "--ttl=600", "echo", "ran");
         await Eventually.Holds(async () => await _ctl.RunAsync("get", "queue/", "--prefix", "--count-only") == "2\n", "it waits");
         await _ctl.RunAsync("del", "queue/", "--prefix");

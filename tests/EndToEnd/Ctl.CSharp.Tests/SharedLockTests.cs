@@ -35,7 +35,9 @@ public sealed class SharedLockTests(TwoStores servers)
     {
         string[] own = ["lock", "run", "--owner=4711", "--ttl=600"];
         var key = (await _ctl.RunAsync([.. own, "--reason=a\nb"])).Trim();
-        await _ctl.RunAsync("put", "run/note", "secret");
+        var lease = (await _ctl.RunAsync("lease", "grant", "600")).Split(' ')[1];
+        await _ctl.RunAsync("put", "run/note", "secret", $"--lease={lease}");
+        await _ctl.RunAsync("put", "run/data", "ignored");
         Assert.Equal(key, (await _ctl.RunAsync([.. own, "--resume"])).Trim());
         Assert.Matches(
             $@"^holder, {key}, \S+Z, .*\(owner 4711\): a\\x0ab\nblocker, run/note, , \n$",

@@ -136,6 +136,45 @@ Describe 'A lock' {
     }
 }
 
+Describe 'Keys without a lease below a name' {
+    BeforeAll {
+        function Add-Data([string] $Folder, [int] $Count) {
+            1..$Count | ForEach-Object { [pscustomobject] @{ Key = "$Folder/$_"; Value = 1 } } | Set-KvKey
+        }
+    }
+
+    It 'do not block a lock, and are not listed' {
+        foreach ($version in 7, 8) {
+            Use-KvLock stored -NoWait { Set-KvKey stored/version $version } -WarningAction Stop
+        }
+        Get-KvLock stored | Should -BeNullOrEmpty
+    }
+
+    It 'never lead an election' {
+        Add-Data chief 3
+        { Get-KvElection chief -WarningAction Stop -ErrorAction Stop } | Should -Throw -ErrorId 'KvElectionNotFound*'
+        $candidacy = Enter-KvElection chief anna -NoWait
+        (Get-KvElection chief).Value | Should -Be anna
+        (Watch-KvElection chief -First 1).Value | Should -Be anna
+        Exit-KvElection $candidacy
+    }
+
+    It 'hide no holder and no turn when they fill the reads, with <_> holders' -Tag Extended -ForEach 1, 2 {
+        $limit, $name = $_, "filled$_"
+        $held = foreach ($at in 1..$limit) {
+            Add-Data "$name/before$at" 1100
+            Lock-KvResource $name -MaxHolders $limit -NoWait
+        }
+        Add-Data "$name/after" 3
+        { Lock-KvResource $name -MaxHolders $limit -NoWait } | Should -Throw "*'$name' is held by*"
+        $waiter = Start-SpecJob { Lock-KvResource $using:name -MaxHolders $using:limit -Connection $using:other }
+        Wait-Spec { @(Get-KvLock $name).Count -gt $limit }
+        $waiter.State | Should -Be Running
+        $held | Unlock-KvResource
+        Receive-SpecJob $waiter | Unlock-KvResource
+    }
+}
+
 Describe 'A key with a lease that is not a claim' {
     BeforeAll {
         Set-KvKey billing/2027-01-03 done -TimeToLive 7d

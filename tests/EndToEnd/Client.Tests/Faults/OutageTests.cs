@@ -74,9 +74,9 @@ public sealed class OutageTests(SharedServer server) : IDisposable
 
     [Fact]
     [Trait("Needs", "linux")]
-    public async Task Each_client_names_an_ordinary_key_that_blocks_its_lock()
+    public async Task Each_client_names_an_expiring_key_that_blocks_its_lock()
     {
-        await _admin.PutAsync("plain/setting", "");
+        await _admin.PutAsync("plain/setting", "", TimeSpan.FromHours(1));
         using var kv = Connect(timeout: 600);
         Assert.Null(await kv.TryLockAsync("plain", TimeSpan.Zero));
         Assert.Contains("blocked by the key 'plain/setting'", _log.Text);

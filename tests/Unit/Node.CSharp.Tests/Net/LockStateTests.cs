@@ -23,9 +23,6 @@ public sealed class LockStateTests
     [InlineData("job/2027-01-03", "done", Lease, 1, false)]
     [InlineData("job/20270103", "done", Lease, 2, false)]
     [InlineData("job/", "", Lease, 1, false)]
-    [InlineData("job/0", "", 0, 1, false)]
-    [InlineData("job/694d77aa9e38260f", "", 0, 1, false)]
-    [InlineData("job/1f", "kv-lock; max=1", 0, 1, false)]
     [InlineData("job/eu/1f", "kv-lock; max=1", 0x1f, 1, false)]
     public void The_oldest_key_holds_the_lock_only_if_it_is_a_claim_and_blocks_later_claims_in_any_case(
         string key, string value, long lease, long modRevision, bool isClaim)
@@ -40,8 +37,48 @@ public sealed class LockStateTests
         Assert.Equal([second], state.Waiters);
     }
 
-    /// <summary>A digit is a claim with that limit, "e" a claim without a limit, "s" an ordinary key, and
-    /// "n" the claim of a nested lock with the limit 2.</summary>
+    [Theory]
+    [InlineData("job/version", "7")]
+    [InlineData("job/0", "")]
+    [InlineData("job/694d77aa9e38260f", "")]
+    [InlineData("job/1f", "kv-lock; max=1")]
+    public void A_key_without_a_lease_has_no_place_in_the_queue(string key, string value)
+    {
+        var claim = Claim(5, limit: 1);
+
+        LockState state = new(Name, [new(Bytes(key), Bytes(value), 0, 1, 1), claim]);
+
+        Assert.Equal([claim], state.Entries);
+        Assert.Equal([claim], state.Holders);
+    }
+
+    [Fact]
+    public void Data_hides_neither_a_holder_nor_the_previous_key_from_a_client_that_reads_with_limits()
+    {
+        var random = new Random(TestSeed.Value);
+        foreach (var queue in AllQueues())
+        {
+            var mixed = string.Concat(queue.Select(kind => new string('d', random.Next(4)) + kind));
+            var keys = KeysOf(mixed).ToList();
+            var whole = new LockState(Name, keys);
+            foreach (var own in keys.Where(whole.IsClaim))
+            {
+                var ahead = keys.Where(entry => entry.CreateRevision <= own.CreateRevision).ToList();
+                List<LockEntry>[] reads = [[.. ahead.Take(LimitOf(own) + 1)], [.. ahead.TakeLast(2)]];
+                var needsAll = reads.Any(read =>
+                    LockState.NeedsAllKeys(read.Count < ahead.Count, read.Select(entry => entry.Lease)));
+                var seen = new LockState(Name, needsAll ? keys : reads.SelectMany(read => read));
+
+                var (step, previous) = seen.StepOf(own.Key, own.CreateRevision);
+                Assert.Equal(whole.Holders.Contains(own), step == LockStep.Hold);
+                Assert.Equal(whole.StepOf(own.Key, own.CreateRevision).Previous, previous);
+                Assert.False(needsAll && !mixed.Contains('d'));
+            }
+        }
+    }
+
+    /// <summary>A digit is a claim with that limit, "e" a claim without a limit, "s" an ordinary key with a
+    /// lease, "d" a key without one, and "n" the claim of a nested lock with the limit 2.</summary>
     [Theory]
     [InlineData("", "", 1)]
     [InlineData("11", "HW", 1)]
@@ -54,6 +91,7 @@ public sealed class LockStateTests
     [InlineData("s22", "BWW", 1)]
     [InlineData("n22", "BWW", 1)]
     [InlineData("00", "HW", 1)]
+    [InlineData("d2d2d2", "HHW", 2)]
     public void The_oldest_claims_share_the_lock_if_they_state_the_same_limit(
         string queue, string roles, int maxHolders)
     {
@@ -96,8 +134,8 @@ public sealed class LockStateTests
     [InlineData("e1", "'job' is held by a client with lease 1.")]
     [InlineData("55555", "'job' is held by u1; u2; u3; and 2 more.")]
     [InlineData("2s2", "'job' is held by u1. 'job' is blocked by the key 'job/day-2', which is not a claim "
-        + "on a lock or election and stays until its lease ends. Move or delete that key, and store no data "
-        + "below 'job/'.")]
+        + "on a lock or election and stays until its lease ends. Move or delete that key, and store no "
+        + "expiring keys below 'job/'.")]
     [InlineData("n1", "'job' is blocked by the key 'job/eu/1', which belongs to the lock or election "
         + "'job/eu'. Use names that are not nested.")]
     public void A_wait_is_explained_by_the_holders_and_the_blocking_key(string queue, string text) =>
@@ -166,12 +204,15 @@ public sealed class LockStateTests
                 new string(Kinds[random.Next(4)], random.Next(7)) + random.GetString(Kinds, 3)));
     }
 
-    private static LockState StateOf(string queue) => new(Name, queue.Select((kind, at) => kind switch
+    private static LockState StateOf(string queue) => new(Name, KeysOf(queue));
+
+    private static IEnumerable<LockEntry> KeysOf(string queue) => queue.Select((kind, at) => kind switch
     {
+        'd' => new(Bytes($"job/data-{at + 1}"), Bytes("7"), 0, at + 1, at + 1),
         's' => new(Bytes($"job/day-{at + 1}"), Bytes("done"), Lease, at + 1, at + 1),
         'n' => new(Bytes($"job/eu/{at + 1:x}"), Bytes("kv-lock; max=2"), at + 1, at + 1, at + 1),
         _ => Claim(at + 1, kind == 'e' ? null : kind - '0'),
-    }));
+    });
 
     private static LockEntry Claim(long id, int? limit) =>
         new(
