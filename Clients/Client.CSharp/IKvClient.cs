@@ -127,6 +127,8 @@ public interface IKvClient
         CancellationToken cancellationToken = default) => throw Missing();
 
     /// <summary>Releases an owner's lock or its place in the queue, and returns whether it had one.</summary>
+    /// <exception cref="KvLockLostException">The owner had acquired the lock, but it has expired or was taken
+    /// away. Only the first release reports the loss.</exception>
     Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
         throw Missing();
 

@@ -14,6 +14,7 @@ internal sealed class OwnerLock
     private readonly Connection _connection;
     private readonly ByteString _name;
     private readonly string _owner;
+    private readonly Receipt _receipt;
 
     /// <exception cref="ArgumentException">The owner's name is empty or too long.</exception>
     public OwnerLock(Connection connection, ByteString name, string owner)
@@ -21,6 +22,7 @@ internal sealed class OwnerLock
         ArgumentException.ThrowIfNullOrEmpty(owner);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(owner.Length, LockNote.LengthMax, nameof(owner));
         (_connection, _name, _owner) = (connection, name, owner);
+        _receipt = new(connection, name.ToStringUtf8(), owner);
     }
 
     /// <summary>Extends the lock if the owner holds it, and otherwise waits for it.</summary>
@@ -60,20 +62,36 @@ internal sealed class OwnerLock
         ?? throw NotHeld();
 
     /// <summary>Deletes the owner's claims, also waiting ones, and returns whether there were any.</summary>
+    /// <exception cref="KvLockLostException">The owner had acquired the lock, but has lost it.</exception>
     public async Task<bool> ReleaseAsync(CancellationToken stop)
     {
         var state = await LockQueue.ReadAsync(_connection, _name, stop).ConfigureAwait(false);
         // The newest goes first, or a waiting claim would hold the lock for a moment.
         var claims = state.OwnedBy(_owner).Reverse().ToList();
+        var isHolder = claims.Intersect(state.Holders).Any();
+        if (isHolder)
+        {
+            // In the other order, a release that is interrupted and repeated would report a loss.
+            await _receipt.RevokeAsync(stop).ConfigureAwait(false);
+        }
+
         foreach (var claim in claims)
         {
             await LockQueue.RemoveAsync(_connection, claim, stop).ConfigureAwait(false);
         }
 
-        return claims.Count > 0;
+        if (isHolder || !await _receipt.ExistsAsync(stop).ConfigureAwait(false))
+        {
+            return claims.Count > 0;
+        }
+
+        await _receipt.RevokeAsync(stop).ConfigureAwait(false);
+        throw new KvLockLostException(KeyText.Printable(
+            $"'{_owner}' lost the lock '{_name.ToStringUtf8()}' before this release. "
+            + "The lock expired or was taken away, so another client may have held it."));
     }
 
-    public KvLockLostException NotHeld() => new(KeyText.Printable(
+    private KvLockLostException NotHeld() => new(KeyText.Printable(
         $"'{_owner}' does not hold the lock '{_name.ToStringUtf8()}'. "
         + "It may have expired or been released."));
 
@@ -94,6 +112,12 @@ internal sealed class OwnerLock
         var put = new RequestOp { RequestPut = new() { Key = key, Value = value, Lease = lease.ID } };
         var move = LockQueue.IfQueued(key, own.CreateRevision, put);
         var moved = await LockQueue.ChangeAsync(_connection, move, stop).ConfigureAwait(false);
-        return moved.Succeeded ? new KvOwnedLock(key, own.CreateRevision, lease.ID) : null;
+        if (!moved.Succeeded)
+        {
+            return null;
+        }
+
+        await _receipt.IssueAsync(seconds, stop).ConfigureAwait(false);
+        return new KvOwnedLock(key, own.CreateRevision, lease.ID);
     }
 }

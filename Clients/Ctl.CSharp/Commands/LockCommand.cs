@@ -20,7 +20,8 @@ internal sealed class LockCommand : CtlCommand
     private readonly Flag<bool> _resume =
         Flag.Switch("resume", "Extend the lock of --owner, and fail if the owner no longer holds it.");
 
-    private readonly Flag<bool> _release = Flag.Switch("release", "Release the lock of --owner.");
+    private readonly Flag<bool> _release =
+        Flag.Switch("release", "Release the lock of --owner, and fail if the owner has lost it.");
 
     public LockCommand()
         : base("lock", "Acquires a lock.", "<lockname> [-- program arguments...]") =>
@@ -99,10 +100,9 @@ internal sealed class LockCommand : CtlCommand
                     ? owned.ResumeAsync(run.Get(_life), options, stop.Token)
                     : owned.AcquireAsync(run.Get(_life), options, stop.Token))));
             }
-            else if (!await owned.ReleaseAsync(stop.Token))
+            else
             {
-                // A pipeline's last step also runs when its first step has failed.
-                await Console.Error.WriteLineAsync($"Warning: {owned.NotHeld().Message}");
+                await owned.ReleaseAsync(stop.Token);
             }
         }
         catch (OperationCanceledException problem) when (stop.Token.IsCancellationRequested)

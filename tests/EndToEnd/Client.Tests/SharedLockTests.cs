@@ -119,6 +119,32 @@ public sealed class SharedLockTests(SharedServer server)
     }
 
     [Fact]
+    public async Task Only_the_first_release_of_a_lost_lock_fails()
+    {
+        Assert.False(await _kv.UnlockAsync("receipt", "run"));
+        await _kv.LockForOwnerAsync("receipt", "run", Hour);
+        var held = await _kv.ResumeLockAsync("receipt", "run", 2 * Hour);
+        await _kv.DeleteAsync(held.Key);
+        await using var next = await _kv.LockAsync("receipt");
+
+        Assert.False(await _kv.UnlockAsync("receipt", "other run"));
+        await Assert.ThrowsAsync<KvLockLostException>(() => _kv.UnlockAsync("receipt", "RUN"));
+        Assert.False(await _kv.UnlockAsync("receipt", "run"));
+        Assert.Equal(next.Key, Assert.Single((await _kv.GetLockAsync("receipt")).Holders).Key);
+    }
+
+    [Fact]
+    public async Task The_receipt_outlasts_a_lock_that_is_extended_for_longer()
+    {
+        await _kv.LockForOwnerAsync("longer", "run", Hour);
+        await _kv.ResumeLockAsync("longer", "run", TimeSpan.FromDays(30));
+
+        var id = $"{OwnerReceipt.LeaseId("longer", "run"):x}";
+        var lease = await KvCtl.RunAsync($"--endpoints={server.Server.Endpoint}", "lease", "timetolive", id);
+        Assert.Contains($"TTL({TimeSpan.FromDays(37).TotalSeconds}s)", lease);
+    }
+
+    [Fact]
     public async Task A_released_owner_stops_waiting_and_a_released_holder_loses_its_lock()
     {
         await using var held = await _kv.LockAsync("evicted");

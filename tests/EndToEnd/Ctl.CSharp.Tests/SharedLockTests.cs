@@ -53,6 +53,19 @@ public sealed class SharedLockTests(TwoStores servers)
     }
 
     [Fact]
+    public async Task A_release_fails_for_a_lost_lock_and_is_quiet_for_one_that_was_never_held()
+    {
+        string[] release = ["lock", "gone", "--owner=4711", "--release"];
+        var never = await _ctl.TryAsync(release);
+        Assert.Equal((0, ""), (never.ExitCode, never.Error));
+
+        await _ctl.RunAsync("del", (await _ctl.RunAsync("lock", "gone", "--owner=4711", "--ttl=600")).Trim());
+        var lost = await _ctl.TryAsync(release);
+        Assert.Equal(1, lost.ExitCode);
+        Assert.StartsWith("Error: '4711' lost the lock 'gone'", lost.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     [Trait("Tier", "extended")]
     [Trait("Needs", "linux")]
     public async Task A_third_program_waits_for_one_of_two_holders()
