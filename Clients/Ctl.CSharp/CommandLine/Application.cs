@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
 using Kv.Ctl.V2;
 using Kv.Node.Options;
@@ -20,6 +21,12 @@ internal static class Application
     {
         try
         {
+            if (OperatingSystem.IsLinux()
+                && arguments is [LockGuard.Command, var pipe, var grace, .. var program])
+            {
+                return await LockGuard.ServeAsync(pipe, grace, program);
+            }
+
             arguments = RawText.Restore(arguments);
             if (V2Application.Accepts(arguments))
             {

@@ -1,11 +1,15 @@
 using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
+using Kv.Node.Net;
 
 namespace Kv.Ctl.Commands;
 
 internal sealed class LockCommand : CtlCommand
 {
+    /// <summary>After the lock's key is deleted, the next holder may already be running.</summary>
+    private static readonly TimeSpan GraceMax = TimeSpan.FromSeconds(5);
+
     private readonly Flag<long> _life = Flag.Number("ttl", "Seconds after which the lock is released if kvctl or its connection fails.", 10);
     private readonly Flag<string> _reason = Flag.Text("reason", "Why you need the lock, for those who wait.");
     private readonly Flag<long> _limit =
@@ -31,7 +35,8 @@ internal sealed class LockCommand : CtlCommand
         Without a program, the lock is held until Ctrl+C. With a program, it is held while the program
         runs, and the exit code is the program's. ETCD_LOCK_KEY and ETCD_LOCK_REV are in its environment.
         The program reads kvctl's standard input.
-        If the lock is lost, the program gets SIGTERM (on Windows, it is killed), and the exit code is 1.
+        If the lock is lost, the program and all processes that it has started are ended, and the exit code
+        is 1. On Linux, they get SIGTERM first, and also end when kvctl is killed.
         With --owner, nothing renews the lock. Any client can resume or release it under the owner's name.
         """;
 
@@ -125,7 +130,7 @@ internal sealed class LockCommand : CtlCommand
             isHeld = true;
             if (run.Words.Length > 1)
             {
-                await RunProgramAsync(run.Words[1..], claim, held.Header.Revision);
+                await RunProgramAsync(run.Words[1..], claim, held.Header.Revision, lease.TimeToLive);
                 return;
             }
 
@@ -148,14 +153,19 @@ internal sealed class LockCommand : CtlCommand
 
     private static CtlException Expired() => new(ExitCode.Error, "session expired");
 
-    private static async Task RunProgramAsync(string[] program, Claim claim, long revision)
+    private static async Task RunProgramAsync(string[] program, Claim claim, long revision, TimeSpan life)
     {
         using var end = new CancellationTokenSource();
-        var running = Subprocess.RunAsync(program, new Dictionary<string, string>
+        var variables = new Dictionary<string, string>
         {
             ["ETCD_LOCK_KEY"] = claim.Key.ToStringUtf8(),
             ["ETCD_LOCK_REV"] = $"{revision}",
-        }, hasInput: true, end.Token);
+        };
+        // Half of the time between the loss and the end of the lease remains for SIGKILL.
+        var grace = Background.Shorter((life - ClientRules.SafeLife(life)) / 2, GraceMax);
+        var running = OperatingSystem.IsLinux()
+            ? LockGuard.RunAsync(program, variables, grace, end.Token)
+            : Subprocess.RunAsync(program, variables, hasInput: true, end.Token);
         var lost = claim.WhenLostAsync(end.Token);
         var isLost = await Task.WhenAny(running, lost) == lost;
         await end.CancelAsync();

@@ -43,6 +43,64 @@ public sealed class LockLossTests(TwoStores servers)
         Assert.EndsWith("stopped\n", await FailsAsync(holder, "the lock was lost while sh was running"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [Trait("Needs", "linux")]
+    [InlineData("child", "sleep 3600 & echo $!; wait")]
+    [InlineData("daemon", "(setsid sleep 3600 & echo $!); sleep 3600")]
+    [InlineData("stubborn", "trap '' TERM; sleep 3600 & echo $!; wait")]
+    public async Task The_descendants_of_the_program_have_ended_when_kvctl_reports_the_loss(
+        string name, string script)
+    {
+        using var holder = OpenScript(name, script);
+        var descendant = await holder.LineAsync();
+
+        await _ctl.RunAsync("del", $"{name}/", "--prefix");
+
+        await FailsAsync(holder, "the lock was lost while sh was running");
+        Assert.False(Directory.Exists($"/proc/{descendant}"));
+    }
+
+    [Fact]
+    [Trait("Needs", "linux")]
+    public async Task The_program_and_its_descendants_end_when_kvctl_is_killed()
+    {
+        using var holder = OpenScript("killed", "echo $$; (setsid sleep 3600 & echo $!); sleep 3600");
+        string[] processes = [await holder.LineAsync(), await holder.LineAsync()];
+
+        await holder.SignalAsync("KILL");
+
+        await Eventually.Holds(
+            () => !processes.Any(id => Directory.Exists($"/proc/{id}")), "the processes have ended");
+    }
+
+    [Fact]
+    [Trait("Needs", "linux")]
+    public async Task A_program_that_ends_by_itself_keeps_its_exit_code_and_may_leave_a_service_running()
+    {
+        using var holder = OpenScript("service", "sleep 3600 >/dev/null 2>&1 & echo $!; exit 7");
+        var service = await holder.LineAsync();
+
+        Assert.Equal(7, (await holder.FinishAsync()).ExitCode);
+        await Command.RunAsync("sh", "-c", $"kill {service}");
+    }
+
+    [Fact]
+    [Trait("Tier", "interop")]
+    [Trait("Needs", "linux")]
+    public async Task The_program_reads_the_terminal_and_handles_Control_C()
+    {
+        const string Script = "trap \"exit 9\" INT; read name </dev/tty; echo hello $name; read other";
+        var command = $"{KvCtl.InShell} --endpoints={servers.KvUrl} lock typed -- sh -c '{Script}'";
+        using var terminal = new RunningCommand("script", "-qec", $"exec {command}", "/dev/null");
+        await terminal.TypeAsync("anna\n");
+        await terminal.WhenPrintedAsync("hello anna");
+
+        await terminal.TypeAsync("\u0003");
+
+        await terminal.WhenPrintedAsync("exit status 9");
+        Assert.Equal(9, (await terminal.FinishAsync()).ExitCode);
+    }
+
     [Fact]
     [Trait("Needs", "linux")]
     public async Task A_holder_fails_while_its_renewal_hangs()
@@ -61,4 +119,7 @@ public sealed class LockLossTests(TwoStores servers)
         Assert.Equal(1, code);
         return Encoding.UTF8.GetString(output);
     }
+
+    private RunningCommand OpenScript(string name, string script) =>
+        _ctl.Open("lock", name, "--ttl=60", "--", "sh", "-c", script);
 }
