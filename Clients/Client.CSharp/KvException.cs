@@ -40,5 +40,13 @@ public sealed class KvHistoryLostException(string message, Exception? innerExcep
 public sealed class KvLockTimeoutException(string message)
     : KvException(message, StatusCode.DeadlineExceeded);
 
-/// <summary>An owner does not hold its lock, because the lock has expired or was released.</summary>
-public sealed class KvLockLostException(string message) : KvException(message, StatusCode.FailedPrecondition);
+/// <summary>A lock is no longer held, because it has expired or another client has released it.</summary>
+public sealed class KvLockLostException(string message, Exception? innerException)
+    : KvException(message, StatusCode.FailedPrecondition, innerException)
+{
+    /// <summary>Creates the exception without a cause.</summary>
+    public KvLockLostException(string message)
+        : this(message, null)
+    {
+    }
+}

@@ -23,6 +23,14 @@ public sealed class KvLock : IAsyncDisposable
     /// is final.</summary>
     public CancellationToken Lost => _lease.Lost;
 
+    /// <summary>The claim in the cluster; null for a fake.</summary>
+    internal Claim? Claim { get; init; }
+
     /// <summary>Releases the lock. If it is lost or the cluster is unavailable, that continues in the background.</summary>
     public ValueTask DisposeAsync() => _lease.DisposeAsync();
+
+    /// <summary>Returns whether the lock has been held until now. <see cref="Lost"/> may not have reported a
+    /// recent deletion yet.</summary>
+    internal async Task<bool> ConfirmAsync() =>
+        !Lost.IsCancellationRequested && (Claim is null || await Claim.ExistsAsync().ConfigureAwait(false));
 }

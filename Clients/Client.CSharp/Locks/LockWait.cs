@@ -112,7 +112,7 @@ internal sealed class LockWait(Connection connection, ByteString name, ByteStrin
 
             lease.Held = claim;
             _ = Background.Run(() => WatchAsync(lease, claim));
-            return new KvLock(new KvLease(lease), claim.Key, claim.Created);
+            return new KvLock(new KvLease(lease), claim.Key, claim.Created) { Claim = claim };
         }
         finally
         {

@@ -33,8 +33,12 @@ public sealed partial class DocsTests(SharedServer shared)
         var connectionString = shared.ConnectionString;
         #region readme
         await using var kv = new KvClient(connectionString);
-        await using var held = await kv.LockAsync("greeter");   // one holder among all machines
-        await kv.PutAsync("greeting", "hello");
+
+        // One holder among all machines. If the lock is lost, stop is canceled and the call throws.
+        await kv.UseLockAsync("greeter", async (held, stop) =>
+        {
+            await kv.Transaction().If(held.IsHeld).Put("greeting", "hello").CommitAsync(stop);
+        });
         #endregion
         Assert.Equal("hello", (await shared.Client.GetAsync("greeting"))!.Value.ToString());
     }
@@ -130,11 +134,13 @@ public sealed partial class DocsTests(SharedServer shared)
         await lease.DisposeAsync();
         Assert.Null(await kv.GetAsync("worker/a"));
         #region lock
-        await using var held = await kv.LockAsync("deploy");    // or TryLockAsync with a timeout
-        await DeployAsync(held.FencingToken, held.Lost);
-        var result = await kv.Transaction().If(held.IsHeld).Put("version", "7").CommitAsync();
+        await kv.UseLockAsync("deploy", async (held, stop) =>
+        {
+            await DeployAsync(held.FencingToken, stop);
+            await kv.Transaction().If(held.IsHeld).Put("deploy/version", "7").CommitAsync(stop);
+        });
         #endregion
-        Assert.True(result.Succeeded);
+        Assert.Equal("7", (await kv.GetAsync("deploy/version"))?.Value.ToString());
         #region several holders
         var options = new KvLockOptions { MaxHolders = 2, Timeout = TimeSpan.FromMinutes(5) };
         await using var slot = await kv.AcquireLockAsync("import", options);

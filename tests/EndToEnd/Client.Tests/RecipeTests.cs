@@ -96,7 +96,7 @@ public sealed class RecipeTests(SharedServer server)
     {
         var (now, reports) = (new DateTime(2027, 1, 3, 23, 0, 0, DateTimeKind.Utc), 0);
         await Assert.ThrowsAsync<IOException>(() => RunAsync(_ => throw new IOException("no printer")));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => RunAsync(async lost =>
+        await Assert.ThrowsAsync<KvLockLostException>(() => RunAsync(async lost =>
         {
             await _kv.DeletePrefixAsync("report/", CancellationToken.None);
             await Task.Delay(Timeout.Infinite, lost);
@@ -115,13 +115,15 @@ public sealed class RecipeTests(SharedServer server)
             await using var kv = new KvClient(server.ConnectionString);
             var clock = new FixedClock(now);
             #region recipe daily task
-            await using var held = await kv.LockAsync("report");
-            var done = "reports/" + clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
-            if (await kv.GetAsync(done) is null)
+            await kv.UseLockAsync("report", async (_, stop) =>
             {
-                await ReportAsync(held.Lost);
-                await kv.PutAsync(done, Environment.MachineName, TimeSpan.FromDays(7));
-            }
+                var day = clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+                if (await kv.GetAsync($"reports/{day}", stop) is null)
+                {
+                    await ReportAsync(stop);
+                    await kv.PutAsync($"reports/{day}", Environment.MachineName, TimeSpan.FromDays(7), stop);
+                }
+            });
             #endregion
 
             Task ReportAsync(CancellationToken lost) => report(lost);
