@@ -8,6 +8,7 @@ namespace Microsoft.Extensions.Configuration;
 public static class KvConfigurationExtensions
 {
     /// <summary>Loads the keys with a prefix. With the prefix app/, the key app/Mail/Host is the setting Mail:Host.</summary>
+    /// <param name="prefix">If it ends with a letter or digit, it names a folder: app means app/.</param>
     /// <param name="optional">Whether the configuration is built without these settings if they cannot be loaded. They then arrive
     /// later.</param>
     /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds,

@@ -42,6 +42,7 @@ public static class KvHostingExtensions
     /// <param name="connectionName">The name under ConnectionStrings. The settings load at once if the
     /// configuration has that entry. If a later source adds or changes the entry, they load when the host is
     /// built.</param>
+    /// <param name="prefix">If it ends with a letter or digit, it names a folder: app means app/.</param>
     /// <param name="optional">Whether the application starts without these settings if they cannot be loaded. They then arrive
     /// later.</param>
     /// <param name="startupTimeout">How long to wait for an unavailable cluster. The default is 30 seconds,

@@ -15,12 +15,16 @@ internal abstract record SettingsLayout(string Name)
     /// <summary>One key for each setting.</summary>
     internal sealed record Keys(string Name) : SettingsLayout(Name)
     {
-        public override Task<KvView> OpenAsync(KvClient client) => client.OpenViewAsync(Name);
+        /// <summary>The name "shop" means the folder "shop/", and not also "shop-admin/".</summary>
+        private string Prefix => Name is [.., var last] && char.IsLetterOrDigit(last) ? $"{Name}/" : Name;
+
+        public override Task<KvView> OpenAsync(KvClient client) => client.OpenViewAsync(Prefix);
 
         public override IDictionary<string, string?> Read(KvSnapshot snapshot, Action<string> warn)
         {
             var settings = new Dictionary<string, KvEntry>(StringComparer.OrdinalIgnoreCase);
-            foreach (var (key, entry) in snapshot.Entries)
+            // Settings ignore case, so the latest write counts, as for a single key.
+            foreach (var (key, entry) in snapshot.Entries.OrderBy(pair => pair.Value.ModRevision))
             {
                 var setting = key[Name.Length..].TrimStart('/').Replace('/', ':');
                 if (settings.TryGetValue(setting, out var hidden))
@@ -34,12 +38,6 @@ internal abstract record SettingsLayout(string Name)
                 }
 
                 settings[setting] = entry;
-            }
-
-            if (Name is [.., var last] && char.IsLetterOrDigit(last)
-                && snapshot.Entries.Keys.FirstOrDefault(key => key.Length > Name.Length && key[Name.Length] != '/') is { } neighbor)
-            {
-                warn($"the prefix also loads keys such as {Shown(neighbor)}; end it with a slash to exclude them");
             }
 
             return settings.ToDictionary(pair => pair.Key, string? (pair) => pair.Value.Value.ToString(), StringComparer.OrdinalIgnoreCase);

@@ -70,7 +70,7 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
     public async Task The_import_and_the_application_warn_where_keys_bind_differently()
     {
         await File.WriteAllTextAsync(_file, """{"Mail": {"Host": "new", "Proxy": null}, "Types": {"text/html": 1}}""");
-        await _kv.Transaction().Put("store/mail/host", "old").Put("store-admin/a", "").CommitAsync();
+        await _kv.PutAsync("store/mail/host", "old");
         using var shell = ModuleDriver.Connect(new([server.Server.Endpoint]));
         Assert.Matches(
             "'Mail/Proxy' as the text.*'text/html' as nested",
@@ -81,9 +81,28 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
         builder.AddKvConfiguration("kv", "store").Services.AddSingleton<ILoggerFactory>(log);
         using var host = builder.Build();
         await host.StartAsync();
-        Assert.All(["store/mail/host hides store/Mail/Host", "store/Mail/Proxy binds as", "such as store-admin/a"], text => Assert.Contains(text, log.Text));
+        Assert.All(
+            ["store/Mail/Host hides store/mail/host", "store/Mail/Proxy binds as"],
+            text => Assert.Contains(text, log.Text));
         using var plain = (ConfigurationRoot)new ConfigurationBuilder().AddKv(server.ConnectionString, "store/").Build();
-        Assert.Equal("old", plain["Mail:Host"]);
+        Assert.Equal("new", plain["Mail:Host"]);
+    }
+
+    [Theory]
+    [InlineData("market", "Color=blue")]
+    [InlineData("market/", "Color=blue")]
+    [InlineData("market-", "admin:Password=secret")]
+    public async Task A_prefix_that_ends_with_a_letter_loads_only_its_folder(string prefix, string expected)
+    {
+        await _kv.Transaction()
+            .Put("market", "own").Put("market/Color", "blue").Put("market-admin/Password", "secret")
+            .CommitAsync();
+
+        using var settings = new ConfigurationManager();
+        settings.AddKv(server.ConnectionString, prefix);
+
+        var loaded = Assert.Single(settings.AsEnumerable(), pair => pair.Value is not null);
+        Assert.Equal(expected, $"{loaded.Key}={loaded.Value}");
     }
 
     [Fact]
