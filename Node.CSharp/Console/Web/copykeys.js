@@ -5,7 +5,7 @@ import { after, fromText, interval, label, utf8 } from './bytes.js';
 import { Pending, proposeChange } from './change.js';
 import { copyLines } from './commands.js';
 import { make } from './dom.js';
-import { rowOf } from './keychange.js';
+import { isClaim, rowOf, showSkipped } from './keychange.js';
 
 /** Number of keys listed in a warning. */
 const namedMax = 3;
@@ -29,13 +29,14 @@ export async function copyKeys(from, { isFolder = false, isMove = false, revisio
     fields: [make('label', { for: 'new-name' }, isMove ? 'New name' : 'Copy to'), name],
     what() {
       const target = fromText(name.value);
-      if (source.count === 0) {
-        throw new Error('There are no keys to copy.');
-      }
-
       if (source.count > keysMax) {
         throw new Error(`The folder has ${source.count.toLocaleString('en')} keys, but one transaction can write at most ${keysMax.toLocaleString('en')} `
           + `(--max-txn-ops=${settings.maxTxnOps}). ${alternative}`);
+      }
+
+      const skipped = showSkipped(source.skipped) + (source.claims.length > 0 ? ' The keys of locks and elections are left out.' : '');
+      if (source.rows.length === 0) {
+        throw new Error(`There are no keys to copy.${skipped}`);
       }
 
       if (target === '' || (target === from && revision === 0)) {
@@ -55,8 +56,8 @@ export async function copyKeys(from, { isFolder = false, isMove = false, revisio
         throw found.error;
       }
 
-      return `This ${isMove ? 'renames' : 'copies'} ${isFolder ? `all ${source.count.toLocaleString('en')} keys in ` : ''}“${label(from)}”`
-        + `${revision > 0 ? ` at revision ${revision}` : ''} to “${label(target)}”, in one transaction. `
+      return `This ${isMove ? 'renames' : 'copies'} ${isFolder ? `all ${source.rows.length.toLocaleString('en')} keys in ` : ''}“${label(from)}”`
+        + `${revision > 0 ? ` at revision ${revision}` : ''} to “${label(target)}”, in one transaction.${skipped} `
         + (isMove ? `Nothing changes if one of them has changed since revision ${source.revision}.` : '');
     },
     warning: () => found.existing.length === 0 ? null
@@ -79,7 +80,11 @@ export async function copyKeys(from, { isFolder = false, isMove = false, revisio
 
   async function read() {
     const { kvs = [], count = '0', header } = await call('/v3/kv/range', { ...range, revision: String(revision), limit: String(keysMax) }, signal);
-    return { rows: kvs.map(rowOf), count: Number(count), revision: Number(header.revision) };
+    const all = kvs.map(rowOf);
+    const data = all.filter(row => !isClaim(row));
+    // The lease of a past value may have ended.
+    const rows = data.filter(({ lease }) => revision === 0 || lease === '0');
+    return { rows, claims: all.filter(isClaim), skipped: data.length - rows.length, count: Number(count), revision: Number(header.revision) };
   }
 
   function nameAll(target) {
@@ -105,18 +110,21 @@ export async function copyKeys(from, { isFolder = false, isMove = false, revisio
   function write() {
     const names = nameAll(found.target);
     const puts = source.rows.map(({ key, value, lease }, at) => {
-      // The lease of a past value may have ended.
-      const put = { request_put: { key: btoa(names[at]), value: btoa(value), lease: revision > 0 ? '0' : lease } };
+      const put = { request_put: { key: btoa(names[at]), value: btoa(value), lease } };
       // Do not restore a key that someone else has deleted.
       return isMove ? { request_txn: { compare: [{ key: btoa(key), target: 'CREATE', result: 'GREATER', create_revision: '0' }], success: [put] } } : put;
     });
+    // A rename deletes the ranges between the claims, so that their clients keep their locks.
+    const starts = [range.key, ...source.claims.map(({ key }) => btoa(`${key}\0`))];
+    const ends = [...source.claims.map(({ key }) => btoa(key)), range.range_end];
+    const deletes = isMove ? starts.map((key, at) => ({ request_delete_range: { key, range_end: ends[at] } })) : [];
     return call('/v3/kv/txn', {
       compare: [
         unchanged({ key: btoa(names[0]), range_end: btoa(`${names.at(-1)}\0`) }, found.revision),
         ...!isMove ? []
           : [isFolder ? unchanged(range, source.revision) : { key: btoa(from), target: 'MOD', mod_revision: String(source.rows[0].modRevision) }],
       ],
-      success: [...inTransactions(puts), ...isMove ? [{ request_delete_range: range }] : []],
+      success: [...inTransactions([...puts, ...deletes.slice(1)]), ...deletes.slice(0, 1)],
     });
   }
 }

@@ -88,6 +88,7 @@ export async function restoreKey(key, old, signal) {
   return proposeChange('Restore a value', {
     what: () => `This writes the value of revision ${old.modRevision} (${showBytes(old.value.length)}) to “${label(key)}” again`
       + `${now ? `, and replaces the value of revision ${modRevision}` : ', which does not exist now'}.`,
+    warning: () => old.lease !== '0' && lease === '0' ? 'This value had a lease, but the restored key will never expire.' : null,
     lines: () => putLines(key, old.value, lease, modRevision),
     act: () => put(key, old.value, lease, modRevision),
     done: 'Value restored.',
@@ -150,6 +151,18 @@ export function rowOf(kv) {
     version: Number(kv.version ?? 0),
     lease: kv.lease ?? '0',
   };
+}
+
+/** Whether a row is the claim of a client on a lock or election, like LockEntry.IsClaim in the clients. */
+export function isClaim({ key, value, lease, createRevision, modRevision }) {
+  const id = key.slice(key.lastIndexOf('/') + 1);
+  return lease !== '0' && key.includes('/') && (value.startsWith('kv-lock; ') || id.replace(/^0+/, '') === hex(lease) || id === lease
+    || (modRevision > createRevision && /^[0-9a-f]{15,16}$/i.test(id)));
+}
+
+/** Returns the sentence that counts the keys with a lease that are left out; empty for none. */
+export function showSkipped(count) {
+  return count === 0 ? '' : ` ${count === 1 ? '1 expiring key is' : `${count.toLocaleString('en')} expiring keys are`} skipped.`;
 }
 
 function put(key, value, lease, modRevision) {

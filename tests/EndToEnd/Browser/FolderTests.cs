@@ -49,6 +49,48 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
+    public async Task A_rename_keeps_leases_and_leaves_the_claims_of_a_lock_in_place()
+    {
+        await FillWithLeasesAsync("held/", 0x51);
+        await Chromium.VisitAsync(store.Page("keys?folder=held/"), async page =>
+        {
+            await page.Locator(".details").ChooseAsync("Rename");
+            await page.GetByLabel("New name").FillAsync("moved/");
+            await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("elections are left out");
+            await page.DialogButton("Rename").ClickAsync();
+            await Expect(page.Locator(".details h2")).ToHaveTextAsync("moved/");
+            Assert.Equal((2, 2), ((await CountAsync("held/")).Keys, (await CountAsync("moved/")).Keys));
+            Assert.Equal("anna", await store.GetAsync("held/51"));
+
+            await store.CallAsync("/v3/lease/revoke", new() { ["ID"] = $"{0x51}" });
+            Assert.Equal(1, (await CountAsync("moved/")).Keys);
+        });
+    }
+
+    [Fact]
+    public async Task An_export_and_a_copy_of_the_past_skip_expiring_keys_and_count_them()
+    {
+        var revision = await FillWithLeasesAsync("mixed/", 0x52);
+        await Chromium.VisitAsync(store.Page($"keys?folder=mixed/&revision={revision}"), async page =>
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "Export", Exact = true }).ClickAsync();
+            var download =
+                await page.RunAndWaitForDownloadAsync(() => page.DialogButton("Export").ClickAsync());
+            await Expect(page.GetByText("1 key exported. 1 expiring key is skipped.")).ToBeVisibleAsync();
+            var lines = await File.ReadAllLinesAsync(await download.PathAsync());
+            Assert.Equal(["""{"key":"mixed/1","value":"data"}"""], lines[1..^1]);
+
+            var dialog = page.GetByRole(AriaRole.Dialog);
+            await page.Locator(".details").ChooseAsync("Copy to");
+            await dialog.GetByLabel("Copy to").FillAsync("past/");
+            await Expect(dialog).ToContainTextAsync("1 expiring key is skipped");
+            await page.DialogButton("Copy").ClickAsync();
+            await Expect(page.GetByText("Copied.")).ToBeVisibleAsync();
+            Assert.Equal(1, (await CountAsync("past/")).Keys);
+        });
+    }
+
+    [Fact]
     public async Task Formulas_are_exported_unchanged_as_JSON_strings_and_not_as_a_spreadsheet()
     {
         await store.PutAsync("=1+1.csv/@a", "=2+2\n-3+3\t+4");
@@ -159,6 +201,27 @@ public sealed class FolderTests(Store store) : IClassFixture<Store>
             Assert.Equal(Bytes, await store.GetAsync([.. "back/there/shell/"u8, .. Bytes]));
         });
         directory.Delete(recursive: true);
+    }
+
+    /// <summary>Writes a permanent key, an expiring one and two claims, and returns the revision.</summary>
+    private async Task<string> FillWithLeasesAsync(string folder, int lease)
+    {
+        await store.CallAsync("/v3/lease/grant", new() { ["ID"] = $"{lease}", ["TTL"] = "6000" });
+        await store.PutAsync($"{folder}1", "data");
+        await PutAsync($"{lease:x}", "anna");
+        await PutAsync("session", "expires");
+        return await PutAsync("zone/7", "kv-lock; owner=run");
+
+        async Task<string> PutAsync(string name, string value)
+        {
+            var put = await store.CallAsync("/v3/kv/put", new()
+            {
+                ["key"] = JsonClient.Base64(folder + name),
+                ["value"] = JsonClient.Base64(value),
+                ["lease"] = $"{lease}",
+            });
+            return $"{put["header"]!["revision"]}";
+        }
     }
 
     /// <summary>Returns the number of keys in a folder, and the number of revisions that wrote them.</summary>
