@@ -10,7 +10,8 @@ namespace Kv.Client;
 /// <summary>The settings of a <see cref="KvClient"/>, which copies them when it is created.</summary>
 public sealed class KvClientOptions
 {
-    /// <summary>The members, as URLs or host:port pairs, in the order in which they are tried.</summary>
+    /// <summary>The members, as URLs or host:port pairs, in the order in which they are tried. A password
+    /// goes to another machine without TLS only if the endpoint starts with http://.</summary>
     public IList<string> Endpoints { get; } = [];
 
     /// <summary>The name of a stored profile, or the path of a .kvprofile file from Export-KvProfile. The
@@ -110,9 +111,11 @@ public sealed class KvClientOptions
         RequireTime(Timeout, nameof(Timeout));
         RequireTime(FailoverTimeout, nameof(FailoverTimeout));
         RequireTime(LockTimeToLive, nameof(LockTimeToLive));
+        IReadOnlyList<string> endpoints = Endpoints.Count > 0 ? [.. Endpoints] : profile!.Endpoints;
         return new ClientSettings
         {
-            Endpoints = Endpoints.Count > 0 ? [.. Endpoints] : profile!.Endpoints,
+            Endpoints = endpoints,
+            PlainLogins = ClientSettings.PlainLoginsFor(endpoints),
             Cluster = Endpoints.Count == 0 && profile?.ClusterId is { } id ? new(id) : null,
             AuthorityFile = string.IsNullOrEmpty(CaFile) ? profile?.AuthorityFile ?? "" : CaFile,
             Names = profile is null

@@ -12,6 +12,20 @@ internal sealed record SettingNames(string Authority, string Identity, string Ti
     public static readonly SettingNames Flags = new("--cacert", "--cert or --key", "--command-timeout");
 }
 
+/// <summary>Where a password or token may be sent to another machine without TLS.</summary>
+internal enum PlainLogins
+{
+    /// <summary>To any endpoint, as etcd's programs do.</summary>
+    Always,
+
+    /// <summary>To endpoints that start with http://.</summary>
+    ToUrls,
+
+    /// <summary>Nowhere. The user has not written http://, so such a URL comes from a member or from
+    /// DNS.</summary>
+    Never,
+}
+
 /// <summary>How to connect to a cluster.</summary>
 internal sealed record ClientSettings
 {
@@ -40,6 +54,8 @@ internal sealed record ClientSettings
 
     /// <summary>Whether endpoints without a scheme use plain text. Certificate files imply TLS.</summary>
     public bool IsInsecure { get; init; } = true;
+
+    public PlainLogins PlainLogins { get; init; }
 
     /// <summary>Whether any certificate is accepted.</summary>
     public bool IsUnchecked { get; init; }
@@ -101,4 +117,39 @@ internal sealed record ClientSettings
 
     public bool HasTls =>
         !IsInsecure || AuthorityFile.Length + CertificateFile.Length + KeyFile.Length + ServerName.Length > 0;
+
+    /// <param name="written">The endpoints that the user has written.</param>
+    public static PlainLogins PlainLoginsFor(IEnumerable<string> written) =>
+        written.Any(Endpoint.SaysHttp) ? PlainLogins.ToUrls : PlainLogins.Never;
+
+    /// <exception cref="FormatException">An endpoint is invalid, or must not get the login.</exception>
+    public Endpoint[] ParseEndpoints()
+    {
+        Endpoint[] endpoints = [.. Endpoints.Select(text => Endpoint.Parse(text, HasTls))];
+        // An identity has a stricter rule.
+        if (Identity is null && User.Length + Token.Length > 0)
+        {
+            RequirePrivate(endpoints, Token.Length > 0 ? "the token" : $"the password of '{User}'");
+        }
+
+        return endpoints;
+    }
+
+    /// <param name="secret">Names the secret in the message.</param>
+    /// <exception cref="FormatException">An endpoint must not get a secret.</exception>
+    public void RequirePrivate(IEnumerable<Endpoint> endpoints, string secret)
+    {
+        var exposed = endpoints.FirstOrDefault(endpoint => !endpoint.IsPrivate && PlainLogins switch
+        {
+            PlainLogins.Always => false,
+            PlainLogins.ToUrls => !Endpoint.SaysHttp(endpoint.Text),
+            _ => true,
+        });
+        if (exposed is not null)
+        {
+            throw new FormatException(
+                $"{secret} would be sent to {exposed.Text} unencrypted: use https://, or specify the "
+                + $"endpoint as {exposed.Url.OriginalString} to allow that");
+        }
+    }
 }

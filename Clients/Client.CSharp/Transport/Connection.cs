@@ -32,7 +32,7 @@ internal sealed class Connection : IDisposable
     public Connection(ClientSettings settings, Telemetry? telemetry = null)
     {
         (Settings, Telemetry) = (settings, telemetry);
-        Endpoints = [.. settings.Endpoints.Select(text => Endpoint.Parse(text, settings.HasTls))];
+        Endpoints = settings.ParseEndpoints();
         if (!settings.MayMixTls && Endpoints.Any(endpoint => endpoint.IsTls != Endpoints[0].IsTls))
         {
             throw new FormatException("some endpoints use TLS and others do not: use https:// or http:// for all");

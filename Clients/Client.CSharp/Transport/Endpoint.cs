@@ -11,6 +11,14 @@ internal sealed record Endpoint(string Text, bool IsTls, string Host, int Port, 
     /// <summary>The address for gRPC and HTTP.</summary>
     public Uri Url => new($"{(IsTls ? "https" : "http")}://{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}");
 
+    /// <summary>Whether others on the network cannot read what is sent to this endpoint.</summary>
+    public bool IsPrivate => IsTls
+        || Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(Host, out var address) && IsThisMachine(address));
+
+    public static bool SaysHttp(string text) =>
+        text.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Parses host:port, a URL, or a path after unix:, unixs:, unix:// or unixs://.</summary>
     /// <param name="hasTls">Whether an endpoint without a scheme uses TLS.</param>
     /// <exception cref="FormatException">The text is not an endpoint.</exception>
@@ -47,6 +55,9 @@ internal sealed record Endpoint(string Text, bool IsTls, string Host, int Port, 
 
         return new Endpoint(text, scheme == "https" || (scheme.Length == 0 && hasTls), host, port, null);
     }
+
+    private static bool IsThisMachine(IPAddress address) =>
+        IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     private static FormatException Invalid(string text, string reason) => new($"invalid endpoint \"{text}\": {reason}");
 }

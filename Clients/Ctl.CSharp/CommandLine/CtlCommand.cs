@@ -7,7 +7,7 @@ namespace Kv.Ctl.CommandLine;
 internal abstract class LeafCommand : Command
 {
     /// <param name="help">The summary in the list of commands.</param>
-    /// <param name="usage">The arguments in the help text.</param>
+    /// <param name="usage">The arguments in the help text, each in angle or square brackets.</param>
     protected LeafCommand(string name, string help, string usage)
         : base(name, help)
     {
@@ -22,6 +22,34 @@ internal abstract class LeafCommand : Command
 
     /// <summary>More lines for the help text; empty for none.</summary>
     public virtual string Details => "";
+
+    /// <summary>Refuses the words after the first ones, such as those of a value without quotes. Under the
+    /// name etcdctl, they are ignored as they are by etcdctl.</summary>
+    /// <exception cref="CtlException">There are too many words.</exception>
+    public static void RefuseExtra(string[] words, int countMax)
+    {
+        if (words.Length <= countMax)
+        {
+            return;
+        }
+
+        const string Advice = "put quotes around text with spaces";
+        Invocation.Require(
+            ProgramName.IsEtcdctl,
+            $"too many arguments: expected at most {countMax}, but got {words.Length}; {Advice}");
+        Console.Error.WriteLine($"Warning: ignoring {string.Join(' ', words.Skip(countMax))}; {Advice}");
+    }
+
+    /// <summary>Refuses words for which <see cref="Usage"/> has no placeholder.</summary>
+    /// <exception cref="CtlException">There are too many words.</exception>
+    public void RefuseExtra(string[] words)
+    {
+        if (!Usage.Contains("...", StringComparison.Ordinal))
+        {
+            var placeholders = Usage.Replace("[options]", "", StringComparison.Ordinal);
+            RefuseExtra(words, placeholders.Count(c => c is '<' or '['));
+        }
+    }
 
     protected void Add(params Option[] flags)
     {

@@ -106,9 +106,16 @@ internal sealed class GlobalFlags
             : Login(Value(parsed, _user), Value(parsed, _password), "Password: ", isInputTaken);
         Invocation.Require(
             identity is null or { IsKerberos: true } || user.Length > 0, "--identity needs --user");
+        IReadOnlyList<string> written = [];
+        if (found.Count == 0)
+        {
+            written = profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : profile.Endpoints;
+        }
+
         return new ClientSettings
         {
-            Endpoints = found.Count > 0 ? found : profile is null || _endpoints.IsGiven(parsed) ? Endpoints(parsed) : [.. profile.Endpoints],
+            Endpoints = [.. found, .. written],
+            PlainLogins = PlainLoginsFor(written),
             Cluster = found.Count == 0 && !_endpoints.IsGiven(parsed) && profile?.ClusterId is { } id
                 ? new(id) : null,
             AuthorityFile = profile is null || _cacert.IsGiven(parsed) ? Value(parsed, _cacert) : profile.AuthorityFile ?? "",
@@ -147,6 +154,10 @@ internal sealed class GlobalFlags
     }
 
     public TimeSpan CommandTimeout(ParseResult parsed) => Value(parsed, _commandTimeout);
+
+    /// <inheritdoc cref="ClientSettings.PlainLoginsFor"/>
+    public static PlainLogins PlainLoginsFor(IEnumerable<string> written) =>
+        ProgramName.IsEtcdctl ? PlainLogins.Always : ClientSettings.PlainLoginsFor(written);
 
     /// <summary>Splits name:password, and prompts for a missing password.</summary>
     public static (string User, string Password) Login(

@@ -18,12 +18,13 @@ internal sealed record Invocation(
     /// <exception cref="CtlException">A setting is invalid, or the login failed.</exception>
     public async Task<Connection> ConnectAsync() => await Connector.OpenAsync(await SettingsAsync());
 
-    /// <summary>Reads the settings for connections. Refuses an output format that the command does not have, before it changes
-    /// anything.</summary>
+    /// <summary>Reads the settings for connections. Refuses extra arguments, and an output format that the
+    /// command does not have, before the command changes anything.</summary>
     /// <exception cref="CtlException">A setting is invalid.</exception>
     public async Task<ClientSettings> SettingsAsync()
     {
         var command = (CtlCommand)Parsed.CommandResult.Command;
+        RefuseExtra();
         var settings = command.Missing.Contains(Format)
             ? throw new CtlException(ExitCode.BadFeature, $"{Format.ToString().ToLowerInvariant()} not supported as output format")
             : await Global.ReadAsync(Parsed, command.ReadsInput(this));
@@ -37,14 +38,8 @@ internal sealed record Invocation(
         Output.Flush();
     }
 
-    /// <summary>Warns of words that etcdctl ignores, such as those of a value without quotes.</summary>
-    public void WarnOfExtra(int count)
-    {
-        if (Words.Length > count)
-        {
-            Console.Error.WriteLine($"Warning: ignoring {string.Join(' ', Words.Skip(count))}; put quotes around text with spaces");
-        }
-    }
+    /// <inheritdoc cref="LeafCommand.RefuseExtra(string[])"/>
+    public void RefuseExtra() => ((LeafCommand)Parsed.CommandResult.Command).RefuseExtra(Words);
 
     /// <summary>Fails with the given message unless the condition holds.</summary>
     /// <exception cref="CtlException">The condition does not hold.</exception>

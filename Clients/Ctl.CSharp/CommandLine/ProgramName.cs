@@ -8,7 +8,7 @@ internal static partial class ProgramName
 {
     private const string CommandLine = "/proc/self/cmdline";
 
-    public static bool IsEtcdctl =>
+    public static bool IsEtcdctl { get; } =
         "etcdctl".Equals(Path.GetFileNameWithoutExtension(Read()), StringComparison.OrdinalIgnoreCase);
 
     private static string? Read() => OperatingSystem.IsMacOS() ? Marshal.PtrToStringUTF8(GetProgramName())

@@ -1,6 +1,7 @@
 // The commands under "auth", "user" and "role".
 using Google.Protobuf;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
 
@@ -88,6 +89,11 @@ internal sealed class UserAddCommand : CtlCommand
             : run.Get(_password) is { Length: > 0 } given ? given
             : Secret.ReadNew(user, run.Get(_interactive));
         using var connection = await run.ConnectAsync();
+        if (!hasNone)
+        {
+            Connector.RequirePrivate(connection.Settings);
+        }
+
         var response = await connection.WriteAsync(Rpc.UserAdd, new AuthUserAddRequest
         {
             Name = user,
@@ -165,6 +171,7 @@ internal sealed class UserPasswordCommand : CtlCommand
         var request = new AuthUserChangePasswordRequest { Name = run.Words[0], Password = Secret.ReadNew(run.Words[0], run.Get(_interactive)) };
         request.MustTakeEffect = true;
         using var connection = await run.ConnectAsync();
+        Connector.RequirePrivate(connection.Settings);
         var response = await connection.WriteAsync(Rpc.UserChangePassword, request);
         run.Print(Reply.Of(response, response.Header, output => output.Line("Password updated")));
     }
@@ -324,7 +331,6 @@ internal static class RoleReply
         Invocation.Require(!isPrefix || !isFromKey, "--from-key and --prefix flags are mutually exclusive");
         Invocation.Require(words.Length == 1 || !isPrefix, "unexpected endkey argument with --prefix flag");
         Invocation.Require(words.Length == 1 || !isFromKey, "unexpected endkey argument with --from-key flag");
-        run.WarnOfExtra(run.Words.Length - words.Length + 2);
         return KeyRange.Of(words[0], words.ElementAtOrDefault(1), isPrefix, isFromKey);
     }
 

@@ -25,6 +25,11 @@ internal sealed class DeleteCommand : CtlCommand
         Invocation.Require(words.Length is 1 or 2, "del command needs one argument as key and an optional argument as range_end");
         Invocation.Require(!isPrefix || !isFromKey, "`--prefix` and `--from-key` cannot be set at the same time, choose one");
         Invocation.Require(words.Length == 1 || (!isPrefix && !isFromKey), "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+        // A space in a key by mistake makes two arguments, and can delete thousands of keys.
+        Invocation.Require(
+            words.Length == 1 || run.Get(_range) || ProgramName.IsEtcdctl,
+            "two arguments delete all keys from the first to the second: add --range to confirm that, "
+            + "or put quotes around a key with spaces");
         var (key, end) = KeyRange.Of(words[0], words.ElementAtOrDefault(1), isPrefix, isFromKey);
         return new DeleteRangeRequest { Key = key, RangeEnd = end, PrevKv = run.Get(_previous) };
     }
@@ -41,7 +46,7 @@ internal sealed class DeleteCommand : CtlCommand
         run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.DeleteRange, request)));
     }
 
-    /// <summary>A space in a key by mistake makes two arguments, and can delete thousands of keys. People get time to press Ctrl+C.</summary>
+    /// <summary>Under the name etcdctl, people get time to press Ctrl+C.</summary>
     private static async Task WarnOfRangeAsync(Connection connection, DeleteRangeRequest request)
     {
         var isWatched = !Console.IsInputRedirected && !Console.IsErrorRedirected;

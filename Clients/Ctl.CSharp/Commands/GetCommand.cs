@@ -46,7 +46,6 @@ internal sealed class GetCommand : CtlCommand
         Invocation.Require(!isPrefix || !isFromKey, "`--prefix` and `--from-key` cannot be set at the same time, choose one");
         Invocation.Require(!run.Get(_keysOnly) || !run.Get(_countOnly), "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
         Invocation.Require(words.Length == 1 || (!isPrefix && !isFromKey), "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
-        run.WarnOfExtra(2);
         var (key, end) = KeyRange.Of(words[0], words.ElementAtOrDefault(1), isPrefix, isFromKey);
         var target = SortTarget(run.Get(_sortBy));
         return new RangeRequest

@@ -25,6 +25,8 @@ internal sealed class MirrorCommand : CtlCommand
 
     private readonly WatchHistory _history = new();
     private long _copied;
+    private long _skipped;
+    private long _reportedSkips;
 
     public MirrorCommand()
         : base("make-mirror", "Copies keys to another cluster, and then every change.", "[options] <destination>") => Add(
@@ -34,7 +36,10 @@ internal sealed class MirrorCommand : CtlCommand
 
     public override bool UsesSecondCluster => true;
 
-    public override string Details => "Every 30 seconds, the number of copied changes is printed. Leases are not copied.";
+    public override string Details => """
+        Every 30 seconds, the number of copied changes is printed.
+        Keys with a lease, such as those of locks, are skipped, because their copies would never expire.
+        """;
 
     public override async Task RunAsync(Invocation run)
     {
@@ -47,6 +52,7 @@ internal sealed class MirrorCommand : CtlCommand
         using var destination = await Connector.OpenAsync(source.Settings with
         {
             Endpoints = run.Words[0].Split(','),
+            PlainLogins = GlobalFlags.PlainLoginsFor(run.Words[0].Split(',')),
             Cluster = null,
             AuthorityFile = run.Get(_authority),
             CertificateFile = run.Get(_certificate),
@@ -68,6 +74,17 @@ internal sealed class MirrorCommand : CtlCommand
         {
             output.Line($"{Interlocked.Read(ref _copied)}");
             output.Flush();
+            ReportSkipped();
+        }
+    }
+
+    private void ReportSkipped()
+    {
+        var count = Interlocked.Read(ref _skipped);
+        if (Interlocked.Exchange(ref _reportedSkips, count) != count)
+        {
+            var keys = count == 1 ? "1 key" : $"{count} keys";
+            Console.Error.WriteLine($"Skipped {keys} with a lease so far, because a copy would never expire");
         }
     }
 
@@ -91,9 +108,10 @@ internal sealed class MirrorCommand : CtlCommand
         {
             revision = revision == 0 ? page.Header.Revision : revision;
             _history.NoteHeader(page.Header.ClusterId, page.Header.Revision);
-            await WriteAsync(run, destination, page.Kvs.Select(pair => Put(run, pair)));
+            await WriteAsync(run, destination, page.Kvs.Where(Admit).Select(pair => Put(run, pair)));
         }
 
+        ReportSkipped();
         return revision;
     }
 
@@ -112,11 +130,43 @@ internal sealed class MirrorCommand : CtlCommand
 
             foreach (var transaction in response.Events.GroupBy(change => change.Kv.ModRevision))
             {
-                await WriteAsync(run, destination, transaction.Select(change => change.Type == Event.Types.EventType.Put
-                    ? Put(run, change.Kv)
-                    : new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = Rename(run, change.Kv.Key) } }));
+                var operations = transaction.Select(change => Translate(run, change)).OfType<RequestOp>();
+                await WriteAsync(run, destination, operations);
+            }
+
+            // The periodic report has the later ones.
+            if (Interlocked.Read(ref _reportedSkips) == 0)
+            {
+                ReportSkipped();
             }
         }
+    }
+
+    /// <summary>Returns whether a key is copied, and counts the others.</summary>
+    private bool Admit(KeyValue pair)
+    {
+        if (pair.Lease == 0 || ProgramName.IsEtcdctl)
+        {
+            return true;
+        }
+
+        Interlocked.Increment(ref _skipped);
+        return false;
+    }
+
+    /// <summary>Returns null if the destination needs no change.</summary>
+    private RequestOp? Translate(Invocation run, Event change)
+    {
+        var isPut = change.Type == Event.Types.EventType.Put;
+        if (isPut && Admit(change.Kv))
+        {
+            return Put(run, change.Kv);
+        }
+
+        // An existing key that gets a lease must not leave its outdated copy behind.
+        return isPut && change.Kv.Version == 1
+            ? null
+            : new() { RequestDeleteRange = new() { Key = Rename(run, change.Kv.Key) } };
     }
 
     private async Task WriteAsync(Invocation run, Connection destination, IEnumerable<RequestOp> operations)

@@ -29,7 +29,6 @@ internal sealed class PutCommand : CtlCommand
         var ignoresValue = run.Get(_ignoreValue);
         Invocation.Require(words.Length > (hasInput || ignoresValue ? 0 : 1), "put command needs 1 argument and input from stdin or 2 arguments");
         Invocation.Require(!ignoresValue || words.Length == 1, "put command needs only 1 argument when 'ignore-value' is set");
-        run.WarnOfExtra(2);
         long lease;
         try
         {

@@ -83,13 +83,15 @@ internal sealed class TransactionCommand : CtlCommand
         try
         {
             var inner = Application.Read(root, global, words, run.Output);
-            return inner.Parsed.CommandResult.Command switch
+            var operation = inner.Parsed.CommandResult.Command switch
             {
                 GetCommand get => new RequestOp { RequestRange = get.Request(inner) },
                 PutCommand put => new RequestOp { RequestPut = put.Request(inner, hasInput: false) },
                 DeleteCommand delete => new RequestOp { RequestDeleteRange = delete.Request(inner) },
                 _ => throw Invalid(line),
             };
+            inner.RefuseExtra();
+            return operation;
         }
         catch (CtlException problem) when (problem.Code == ExitCode.Error)
         {

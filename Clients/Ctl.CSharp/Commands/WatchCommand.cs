@@ -52,6 +52,7 @@ internal sealed class WatchCommand : CtlCommand
         Invocation.Require(key.Length == 0 || words.Length == 0, "bad number of arguments (found conflicting environment key)");
         words = key.Length == 0 ? words : end.Length == 0 ? [key] : [key, end];
         Invocation.Require(words.Length > 0, "bad number of arguments");
+        RefuseExtra(words, countMax: 2);
         Invocation.Require(words.Length != 2 || !run.Get(_prefix), "`range_end` and `--prefix` are mutually exclusive");
         var (first, last) = KeyRange.Of(words[0], words.Length == 2 ? words[1] : null, run.Get(_prefix), isFromKey: false);
         var request = new WatchCreateRequest

@@ -63,6 +63,14 @@ internal static class Connector
         return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
     });
 
+    /// <summary>Call this before a request that contains a user's new password.</summary>
+    /// <exception cref="CtlException">The password would cross the network unencrypted.</exception>
+    public static void RequirePrivate(ClientSettings settings) => Checked(() =>
+    {
+        settings.RequirePrivate(settings.ParseEndpoints(), "the new password");
+        return true;
+    });
+
     /// <summary>Reports an invalid endpoint or certificate file as a mistake in the arguments.</summary>
     public static T Checked<T>(Func<T> create)
     {

@@ -40,6 +40,7 @@ internal static class V2Application
             }
 
             isGrouped = command.Parents.First() is CommandGroup;
+            command.RefuseExtra(Application.WordsOf(parsed));
             var settings = await flags.ReadAsync(parsed);
             using var client = new V2Client(settings);
             await command.Run(new V2Run(parsed, Application.WordsOf(parsed), client, flags.Format(parsed), output));

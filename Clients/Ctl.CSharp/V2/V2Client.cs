@@ -18,8 +18,7 @@ internal sealed class V2Client : IDisposable
     {
         _settings = settings;
         _members = [..
-            from text in settings.Endpoints
-            let endpoint = Connector.Checked(() => Endpoint.Parse(text, hasTls: false))
+            from endpoint in Connector.Checked(settings.ParseEndpoints)
             select (endpoint, Connector.CreateHttpClient(settings, endpoint))];
         if (settings.User.Length > 0)
         {

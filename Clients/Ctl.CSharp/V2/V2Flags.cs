@@ -44,6 +44,7 @@ internal sealed class V2Flags
         return SystemRoots.HideFor(new ClientSettings
         {
             Endpoints = endpoints,
+            PlainLogins = GlobalFlags.PlainLoginsFor(domain.Length == 0 ? endpoints : []),
             AuthorityFile = Value(parsed, _authority),
             CertificateFile = Value(parsed, _certificate),
             KeyFile = Value(parsed, _key),

@@ -120,7 +120,8 @@ internal static class V2Members
 
         foreach (var url in member.ClientUrls)
         {
-            using var client = new V2Client(run.Client.Settings with { Endpoints = [url] });
+            // The check needs no login, and the member's URL may lack TLS.
+            using var client = new V2Client(run.Client.Settings with { Endpoints = [url], User = "" });
             try
             {
                 var health = (await client.SendAsync(HttpMethod.Get, "/health"));

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
 using Kv.Ctl.CommandLine;
+using Kv.Ctl.Connecting;
 
 namespace Kv.Ctl.V2;
 
@@ -49,6 +50,7 @@ internal static class V2Users
 
     private static async Task AddUserAsync(V2Run run)
     {
+        Connector.RequirePrivate(run.Client.Settings);
         var parts = Name(run, "Please provide a username").Split(':', 2);
         var user = parts[0];
         if (await FindAsync(run, "users", user) is not null)
@@ -95,6 +97,7 @@ internal static class V2Users
     private static async Task ChangePasswordAsync(V2Run run)
     {
         var user = Name(run, "Please provide a username");
+        Connector.RequirePrivate(run.Client.Settings);
         await PutAsync(run, "users", user, new JsonObject { ["user"] = user, ["password"] = Secret.Read("New password: ") });
         run.Output.Line("Password updated");
     }

@@ -11,6 +11,10 @@ internal sealed class Cli(string endpoints)
     /// <summary>The kvctl that ships.</summary>
     public static string Program => Tools.KvCtl;
 
+    /// <summary>The same program under its second name.</summary>
+    public static string AsEtcdctl =>
+        Path.Combine(Path.GetDirectoryName(Program)!, "etcdctl" + Path.GetExtension(Program));
+
     /// <summary>Runs a command that may fail.</summary>
     public Task<(int ExitCode, byte[] Output, string Error)> TryAsync(params string[] arguments) =>
         InProcess.RunAsync("", KvCtl.WithLimits([$"--endpoints={endpoints}", .. arguments]));

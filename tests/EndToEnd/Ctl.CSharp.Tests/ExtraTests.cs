@@ -87,20 +87,6 @@ public sealed class ExtraTests(TwoStores servers)
         Assert.Contains("there is no key \"not raw\"", missing.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_deleted_range_is_reported_unless_it_was_confirmed()
-    {
-        const string warning = "Warning: deleting 2 keys from \"range/1\" up to \"range/3\". Add --range to confirm this.\n";
-        foreach (var isConfirmed in new[] { true, false })
-        {
-            await _ctl.RunAsync("put", "range/1", "1");
-            await _ctl.RunAsync("put", "range/2", "1");
-            var (code, output, error) = await _ctl.TryAsync("del", "range/1", "range/3", $"--range={isConfirmed}");
-            Assert.Equal((0, "2\n"), (code, Encoding.UTF8.GetString(output)));
-            Assert.Equal(!isConfirmed, error.Contains(warning, StringComparison.Ordinal));
-        }
-    }
-
     [Theory]
     [InlineData("--help", "COMMANDS")]
     [InlineData("lease", "keep-alive")]

@@ -1,0 +1,135 @@
+using Harness;
+using Kv.Ctl.Tests.Comparison;
+using Xunit;
+
+namespace Kv.Ctl.Tests;
+
+/// <summary>Commands that fail in kvctl, although etcdctl runs them with a surprising result.</summary>
+[Collection(OneByOne.Name)]
+public sealed class SafeDefaultTests(TwoStores servers)
+{
+    /// <summary>This name never resolves.</summary>
+    private const string Remote = "n1.invalid:2379";
+
+    private readonly Cli _ctl = new(servers.KvUrl);
+
+    [Theory]
+    [InlineData("put typed hello world", "")]
+    [InlineData("txn", "\nput typed hello world\n\n\n")]
+    [InlineData("txn", "\nget a b c\n\n\n")]
+    [InlineData("get a b c", "")]
+    [InlineData("watch a b c", "")]
+    [InlineData("role grant-permission r read a b c", "")]
+    [InlineData("role revoke-permission r a b c", "")]
+    [InlineData("defrag n2:2379", "")]
+    [InlineData("endpoint health n2:2379", "")]
+    [InlineData("member list x", "")]
+    [InlineData("lease list x", "")]
+    [InlineData("set /typed hello world", "")]
+    [InlineData("rm /a /b", "")]
+    public async Task An_extra_argument_is_refused(string line, string input)
+    {
+        var (code, _, error) = await InProcess.RunAsync(
+            input, [$"--endpoints={servers.KvUrl}", .. line.Split(' ')]);
+
+        Assert.Equal(128, code);
+        Assert.Contains("too many arguments", error, StringComparison.Ordinal);
+        Assert.Empty(await _ctl.RunAsync("get", "typed"));
+    }
+
+    [Fact]
+    public async Task A_range_is_deleted_only_with_its_flag()
+    {
+        await _ctl.RunAsync("put", "range/1", "1");
+        await _ctl.RunAsync("put", "range/2", "1");
+
+        var refused = await _ctl.TryAsync("del", "range/1", "range/3");
+
+        Assert.Contains("add --range", refused.Error, StringComparison.Ordinal);
+        Assert.Equal("2\n", await _ctl.RunAsync("del", "range/1", "range/3", "--range"));
+    }
+
+    [Theory]
+    [InlineData($"--endpoints={Remote} --user=app:secret get a")]
+    [InlineData($"--endpoints={Remote} --auth-jwt-token=secret get a")]
+    [InlineData($"--endpoints={Remote} user add app:secret")]
+    [InlineData($"--endpoints={Remote} user passwd app --interactive=false")]
+    [InlineData($"--endpoints=LOCAL make-mirror --dest-user=app:secret {Remote}")]
+    [InlineData($"--peers={Remote} --username=app:secret ls")]
+    [InlineData($"--peers={Remote} user add app:secret")]
+    [InlineData($"--peers={Remote} user passwd app")]
+    public async Task No_secret_is_sent_to_a_bare_host_without_TLS(string line)
+    {
+        var words = line.Replace("LOCAL", servers.KvUrl, StringComparison.Ordinal).Split(' ');
+
+        var (code, _, error) = await InProcess.RunAsync("secret\n", words);
+
+        Assert.Equal(128, code);
+        Assert.Contains($"would be sent to {Remote} unencrypted", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait("Wine", "unsupported")]
+    [InlineData("--cacert", "get")]
+    [InlineData("--ca-file", "ls")]
+    public async Task With_an_authority_a_bare_host_never_gets_plain_HTTP(string flag, string command)
+    {
+        var directory = Directory.CreateTempSubdirectory("kvctl-");
+        using var authority = new TestCertificates(directory.FullName);
+        var host = new Uri(servers.KvUrl).Authority;
+
+        var result = await InProcess.RunAsync(
+            "", $"--endpoints={host}", $"{flag}={authority.AuthorityFile}", command, "/");
+
+        directory.Delete(recursive: true);
+        Assert.NotEqual(0, result.ExitCode);
+    }
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    [Trait("Needs", "linux")]
+    public async Task A_mirror_skips_keys_with_a_lease_and_says_so()
+    {
+        var lease = $"--lease={(await _ctl.RunAsync("lease", "grant", "600")).Split(' ')[1]}";
+        await _ctl.RunAsync("put", "leased/later", "1");
+        await _ctl.RunAsync("put", "leased/session", "1", lease);
+        using var mirror = _ctl.Open("make-mirror", "--prefix=leased/", servers.OtherUrl);
+        await HoldsAsync("leased/later\n1\n");
+
+        await _ctl.RunAsync("lock", "leased/job", "--owner=4711", "--ttl=600");
+        await _ctl.RunAsync("put", "leased/later", "2", lease);
+        await _ctl.RunAsync("put", "leased/last", "3");
+
+        await HoldsAsync("leased/last\n3\n");
+        var error = (await mirror.InterruptAsync()).Error;
+        Assert.Contains("Skipped 1 key with a lease", error, StringComparison.Ordinal);
+
+        Task HoldsAsync(string expected) => Eventually.Holds(
+            async () => await new Cli(servers.OtherUrl).RunAsync("get", "leased/", "--prefix") == expected,
+            $"the mirror has {expected}");
+    }
+
+    [Fact]
+    [Trait("Tier", "extended")]
+    [Trait("Needs", "linux")]
+    public async Task The_name_etcdctl_keeps_the_results_of_etcdctl()
+    {
+        await RunAsync("put", "old/1", "hello", "world");
+        Assert.Equal("hello", await _ctl.RunAsync("get", "old/1", "--raw"));
+        Assert.Equal("1\n", await RunAsync("del", "old/1", "old/2"));
+
+        // The command ends at its first endpoint.
+        await RunAsync($"--endpoints={Remote}", "--auth-jwt-token=secret", "member", "list");
+
+        var lease = (await _ctl.RunAsync("lease", "grant", "600")).Split(' ')[1];
+        await _ctl.RunAsync("put", "old/session", "1", $"--lease={lease}");
+        using var mirror = new RunningCommand(
+            [Cli.AsEtcdctl, .. Words("make-mirror", "--prefix=old/", servers.OtherUrl)]);
+        await Eventually.Holds(
+            async () => await new Cli(servers.OtherUrl).RunAsync("get", "old/session") != "", "it is copied");
+
+        string[] Words(params string[] words) => KvCtl.WithLimits([$"--endpoints={servers.KvUrl}", .. words]);
+
+        Task<string> RunAsync(params string[] words) => Command.RunAsync(Cli.AsEtcdctl, Words(words));
+    }
+}
