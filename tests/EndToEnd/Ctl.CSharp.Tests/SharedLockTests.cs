@@ -35,7 +35,9 @@ public sealed class SharedLockTests(TwoStores servers)
     {
         string[] own = ["lock", "run", "--owner=4711", "--ttl=600"];
         var key = (await _ctl.RunAsync([.. own, "--reason=a\nb"])).Trim();
-        await _ctl.RunAsync("put", "run/note", "secret");
+        var lease = (await _ctl.RunAsync("lease", "grant", "600")).Split(' ')[1];
+        await _ctl.RunAsync("put", "run/note", "secret", $"--lease={lease}");
+        await _ctl.RunAsync("put", "run/data", "ignored");
         Assert.Equal(key, (await _ctl.RunAsync([.. own, "--resume"])).Trim());
         Assert.Matches(
             $@"^holder, {key}, \S+Z, .*\(owner 4711\): a\\x0ab\nblocker, run/note, , \n$",
@@ -48,6 +50,19 @@ public sealed class SharedLockTests(TwoStores servers)
         var (code, _, error) = await _ctl.TryAsync([.. own, "--resume"]);
         Assert.Equal(1, code);
         Assert.Contains("'4711' does not hold the lock 'run'", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_release_fails_for_a_lost_lock_and_is_quiet_for_one_that_was_never_held()
+    {
+        string[] release = ["lock", "gone", "--owner=4711", "--release"];
+        var never = await _ctl.TryAsync(release);
+        Assert.Equal((0, ""), (never.ExitCode, never.Error));
+
+        await _ctl.RunAsync("del", (await _ctl.RunAsync("lock", "gone", "--owner=4711", "--ttl=600")).Trim());
+        var lost = await _ctl.TryAsync(release);
+        Assert.Equal(1, lost.ExitCode);
+        Assert.StartsWith("Error: '4711' lost the lock 'gone'", lost.Error, StringComparison.Ordinal);
     }
 
     [Fact]
