@@ -59,7 +59,7 @@ try {
     $lease | Remove-KvLease -Confirm:$false
 
     Step 'Run a script with a lock'
-    Use-KvLock app/deploy { Set-KvKey app/version 8 } -StopOnLoss
+    Use-KvLock app/deploy { Set-KvKey app/version 8 }
 
     Step 'Use a transaction to take a job only if it is free'
     $free = New-KvCompare app/job/2 -Value queued

@@ -84,9 +84,6 @@ internal static class QueueCalls
     public static Task<TxnResponse> LeaveQueueAsync(this KvClient client, LockEntry entry, KvCall call) =>
         client.IfQueuedAsync(entry, new RequestOp { DeleteRange = new() { Key = entry.Key } }, call);
 
-    public static Task<PlainResponse> UnlockAsync(this KvClient client, byte[] key, KvCall call) =>
-        client.SendAsync<PlainResponse>("/v3/lock/unlock", new DeleteRangeRequest { Key = key }, true, call);
-
     /// <exception cref="KvValueException">The lock is in use with another limit.</exception>
     public static void RequireLimit(this LockState queue, int limit)
     {

@@ -100,7 +100,7 @@ public static class KvErrorId
     /// <summary>The new name of an item is a path, or a folder would move into itself.</summary>
     public const string NameInvalid = "KvNameInvalid";
 
-    /// <summary>Two parameters cannot be used together, or an argument is empty or invalid.</summary>
+    /// <summary>Two parameters cannot be used together.</summary>
     public const string ParameterConflict = "KvParameterConflict";
 
     /// <summary>An argument is empty or invalid, for example because a variable is not set.</summary>

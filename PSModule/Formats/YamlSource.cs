@@ -327,12 +327,12 @@ internal sealed class YamlSource(TextReader text, Func<TextReader> open, string 
         }
     }
 
-    /// <summary>Warns about an application-specific tag, which is ignored.</summary>
-    private NodeEvent Untagged(NodeEvent node)
+    /// <summary>Refuses an application-specific tag. Without it, "!secret db" would be stored as "db".</summary>
+    private static NodeEvent Untagged(NodeEvent node)
     {
         if (!node.Tag.IsEmpty && !node.Tag.IsNonSpecific && !node.Tag.Value.StartsWith(YamlTags, StringComparison.Ordinal))
         {
-            warn(FormattableString.Invariant($"line {Line(node)}: ignored the tag '{node.Tag.Value}'"));
+            throw Damaged(node, $"only the file's own application can resolve the tag '{node.Tag.Value}'; write the value itself");
         }
 
         return node;

@@ -110,8 +110,13 @@ export function copyLines(from, to, rows, { isFolder, isMove, mayReplace }) {
   const line = transaction(rows.map(({ key, modRevision }) => `mod(${goText(key)}) = "${modRevision}"`), operations);
   return {
     kvctl: line.length > lineBytesMax ? null : line,
-    powershell: `${isMove ? 'Rename' : 'Copy'}-KvKey ${powershellText(from)} ${powershellText(to)}${isFolder ? ' -Prefix' : ''}${mayReplace ? ' -Force' : ''}`,
+    powershell: `${isMove ? 'Rename' : 'Copy'}-KvKey ${[from, to].map(isFolder ? powershellPrefix : powershellText).join(' ')}${isFolder ? ' -Prefix' : ''}${mayReplace ? ' -Force' : ''}`,
   };
+}
+
+/** Quotes a prefix for PowerShell. Unless the prefix is a folder, the module needs a * after it. */
+export function powershellPrefix(bytes) {
+  return powershellText(bytes.endsWith('/') ? bytes : `${bytes}*`);
 }
 
 /** Saves all keys in a folder to a file. */
@@ -121,14 +126,14 @@ export function exportLines(folder, file) {
 
 /** Undoes the changes since a revision. */
 export function restoreFolderLines(folder, revision) {
-  return { powershell: `Restore-KvKey ${powershellText(folder)} -Prefix -Revision ${revision}` };
+  return { powershell: `Restore-KvKey ${powershellPrefix(folder)} -Prefix -Revision ${revision}` };
 }
 
 /** Deletes all keys with a prefix. */
 export function deleteFolderLines(prefix) {
   return {
     kvctl: withArguments('del --prefix', [prefix]),
-    powershell: `Remove-KvKey ${powershellText(prefix)} -Prefix`,
+    powershell: `Remove-KvKey ${powershellPrefix(prefix)} -Prefix`,
   };
 }
 

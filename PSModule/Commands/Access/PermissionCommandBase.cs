@@ -25,6 +25,7 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
 
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "Prefix")]
+    [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
     /// <summary>The first key of the range.</summary>

@@ -34,6 +34,7 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
 
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter(ParameterSetName = ByPrefix, Mandatory = true)]
+    [UnsetTransformation(false)]
     public virtual SwitchParameter Prefix { get; set; }
 
     /// <summary>The first key of the range. By default, the first key of the store.</summary>

@@ -149,6 +149,7 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
     private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private bool IsTransient(KvException failure, LockTurn? turn) => !Used.Client.IsClosed
+        && failure.ErrorId != KvErrorId.LeaseLost
         && (failure is KvConnectionException or (KvTimeoutException and not KvBusyException)
             || (failure is KvNotFoundException && turn?.Keeper is not null));
 

@@ -62,6 +62,7 @@ public sealed class NewKvCertificateCommand : NodeProgramCommandBase
 
     /// <summary>Overwrites existing files.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <inheritdoc/>

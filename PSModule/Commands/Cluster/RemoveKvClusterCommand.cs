@@ -17,6 +17,7 @@ public sealed class RemoveKvClusterCommand : LocalClusterCommandBase
 
     /// <summary>Kills running nodes.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     private protected override void Act(LocalCluster cluster)

@@ -16,6 +16,7 @@ public sealed class RestartKvNodeCommand : NodeStartCommandBase
 
     /// <summary>Kills the node to simulate a crash, instead of requesting a shutdown.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <inheritdoc/>

@@ -20,6 +20,7 @@ public sealed class StopKvNodeCommand : NodeSelectionCommandBase
 
     /// <summary>Kills the nodes immediately, to simulate a crash.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>Returns the nodes.</summary>

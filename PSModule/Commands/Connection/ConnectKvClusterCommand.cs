@@ -320,7 +320,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
                 var namesCluster = name is nameof(Endpoint) or nameof(Name);
                 End(
                     new KvConnectionException(
-                        namesCluster ? KvErrorId.EndpointInvalid : KvErrorId.ParameterConflict,
+                        namesCluster ? KvErrorId.EndpointInvalid : KvErrorId.ArgumentInvalid,
                         ErrorCategory.InvalidArgument,
                         $"-{name} has an empty value. Check that its variable is set, or omit it."),
                     name);

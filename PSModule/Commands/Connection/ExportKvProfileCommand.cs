@@ -19,6 +19,7 @@ public sealed class ExportKvProfileCommand : KvClusterCommandBase
 
     /// <summary>Overwrites an existing file.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     private protected override void Act() => TryFiles(Path, KvErrorId.FileFailed, () =>

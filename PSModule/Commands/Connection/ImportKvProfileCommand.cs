@@ -27,6 +27,7 @@ public sealed class ImportKvProfileCommand : KvCommandBase
 
     /// <summary>Replaces a profile of the same name.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <inheritdoc/>

@@ -13,7 +13,8 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     /// <summary>The name of the election.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("N")]
-    [ValidateNotNullOrEmpty]
+    [AllowNull]
+    [AllowEmptyString]
     [ArgumentCompleter(typeof(KvLockCompleter))]
     [KeyTransformation]
     public string Name { get; set; } = string.Empty;
@@ -29,6 +30,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord()
     {
+        CheckArgument(nameof(Name), !string.IsNullOrEmpty(Name), "the name of an election");
         if (!ShouldProcess($"election '{Name}'", "Campaign"))
         {
             return;

@@ -1,4 +1,5 @@
 using System.Management.Automation;
+using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
@@ -19,12 +20,12 @@ public sealed class ExitKvElectionCommand : KvConnectedCommandBase
     protected override void ProcessRecord() => ForEach(InputObject, candidacy =>
     {
         UseHolderOf(candidacy);
-        if (ShouldProcess($"election '{candidacy.Name}'", "Resign"))
+        if (ShouldProcess($"election '{candidacy.Name}'", "Resign") && !Release(candidacy.Claim))
         {
-            if (!Release(candidacy.Claim))
-            {
-                WriteWarning($"The leadership of '{candidacy.Name}' was lost before this session resigned.");
-            }
+            throw new KvConnectionException(
+                KvErrorId.LeaseLost,
+                ErrorCategory.ResourceUnavailable,
+                $"The leadership of '{candidacy.Name}' was lost before this session resigned.");
         }
     });
 }

@@ -17,6 +17,8 @@ public sealed class GetKvElectionCommand : KvConnectedCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
+    private protected override bool IsLookup => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {

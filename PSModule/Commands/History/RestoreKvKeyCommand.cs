@@ -33,6 +33,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
     /// <summary>The time of the earlier state, with a precision of one second.</summary>
@@ -60,6 +61,7 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>If the backup is damaged, uses what is left. No key is removed then, because the backup may have lost it.</summary>
     [Parameter(ParameterSetName = ByTime)]
+    [UnsetTransformation(false)]
     public SwitchParameter AllowPartial { get; set; }
 
     /// <summary>The kvnode program that reads the backup. By default, it is searched for in the variable KVNODE, the folder next

@@ -30,6 +30,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter(ParameterSetName = ByPrefix, Mandatory = true)]
     [Parameter(ParameterSetName = nameof(GivenConnection))]
+    [UnsetTransformation(false)]
     public override SwitchParameter Prefix { get; set; }
 
     /// <summary>Reads the keys at this revision.</summary>
@@ -46,6 +47,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
 
     /// <summary>Reads from the contacted member without asking the leader. The result may be stale.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Serializable { get; set; }
 
     /// <summary>The maximum number of keys for each selection.</summary>

@@ -38,10 +38,12 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
 
     /// <summary>Selects all keys that begin with -Key. They are processed one by one.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
     /// <summary>Overwrites existing keys at the destination.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>Returns the keys at the destination.</summary>

@@ -22,6 +22,7 @@ public sealed class RemoveKvKeyCommand : KeySelectionCommandBase
 
     /// <summary>Removes several keys without confirmation.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>Returns the removed keys.</summary>

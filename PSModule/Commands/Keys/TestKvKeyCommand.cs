@@ -19,6 +19,7 @@ public sealed class TestKvKeyCommand : KeySelectionCommandBase
 
     /// <summary>Reads from the contacted member without asking the leader. The result may be stale.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Serializable { get; set; }
 
     /// <inheritdoc/>

@@ -44,6 +44,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter(ParameterSetName = ByPrefix, Mandatory = true)]
+    [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
     /// <summary>The first key of the range.</summary>

@@ -18,6 +18,8 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
     [NameTransformation]
     public string[] Name { get; set; } = [];
 
+    private protected override bool IsLookup => true;
+
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {

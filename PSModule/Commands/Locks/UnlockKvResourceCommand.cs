@@ -34,6 +34,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
     /// <summary>Releases claims from Get-KvLock without asking. Other locks are always released without
     /// asking.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>The name of a lock that has an owner.</summary>

@@ -22,6 +22,7 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
 
     /// <summary>Overwrites an existing file.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     private protected override void Read()

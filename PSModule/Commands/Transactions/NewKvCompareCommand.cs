@@ -25,6 +25,7 @@ public sealed class NewKvCompareCommand : KvCommandBase
 
     /// <summary>Selects all keys that begin with -Key.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
     /// <summary>The comparison operator.</summary>

@@ -37,6 +37,7 @@ public sealed class NewKvOperationCommand : KvCommandBase
 
     /// <summary>Reads or removes all keys that begin with -Key.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Prefix { get; set; }
 
     /// <summary>Stores the value as JSON.</summary>

@@ -62,6 +62,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     /// <summary>Also exports keys that expire. A file has no leases, so their imported copies are
     /// permanent.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter IncludeLeased { get; set; }
 
     /// <summary>Exports the keys at this revision.</summary>
@@ -72,6 +73,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     /// <summary>Overwrites an existing file. In a folder, files that match no key are kept.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the

@@ -29,10 +29,12 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     /// <summary>Removes the keys with -Prefix that are not in the files.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Delete { get; set; }
 
     /// <summary>Also changes and removes keys with a lease, such as locks. A changed key loses its lease.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter IncludeLeased { get; set; }
 
     /// <summary>Returns the added, changed and removed keys. -WhatIf always does.</summary>

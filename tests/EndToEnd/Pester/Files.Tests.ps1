@@ -173,6 +173,7 @@ more = { a.b = 1.10, c = [1, 2] }
 Describe 'Import-KvKey reports with file and line' -Tag Extended {
     It '<why>' -ForEach @(
         @{ file = 'a.yaml'; text = "a: 1`nb: 2`na: 3"; why = "line 3: duplicate key 'a', first in line 1" }
+        @{ file = 'a.yaml'; text = "a: 1`nb: !secret db"; why = "line 2: *resolve the tag '!secret'*" }
         @{ file = 'a.yaml'; text = "a: *b"; why = "line 1: the anchor 'b' is not defined before this line" }
         @{ file = 'a.yaml'; why = 'line 6: nested aliases make the document too large'; text = "a: &a [$('x,' * 10)]`n" + -join ('a', 'b', 'c', 'd', 'e', 'f', 'g').ForEach{ "$([char](1 + [int][char]$_)): &$([char](1 + [int][char]$_)) [$("*$_," * 10)]`n" } }
         @{ file = 'a.yaml'; text = "a: 1`n b: 2"; why = 'line 2: *invalid mapping' }
@@ -219,11 +220,10 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
     }
 
     It 'everything that it skips' {
-        (Import-Text a.yaml "a: {}`nb: 1`nb/c: !own 2").Count | Should -Be 2
-        $warnings | Should -HaveCount 3
+        (Import-Text a.yaml "a: {}`nb: 1`nb/c: 2").Count | Should -Be 2
+        $warnings | Should -HaveCount 2
         $warnings[0] | Should -BeLike "*a.yaml, line 1: skipped 'a'*"
-        $warnings[1] | Should -BeLike "*a.yaml, line 3: ignored the tag '!own'."
-        $warnings[2] | Should -BeLike "*a.yaml, line 3: 'b' is both a key and a folder."
+        $warnings[1] | Should -BeLike "*a.yaml, line 3: 'b' is both a key and a folder."
         foreach ($text in "a: {b: 1}`na: {c: 2}", "{`"a`":{`"b`":1},`n`"a`":{`"c`":2}}") {
             Import-Text a.json $text @{ Format = if ($text[0] -eq '{') { 'Json' } else { 'Yaml' } } | Should-HaveKeys @{ 'a/b' = 1; 'a/c' = 2 }
             $warnings | Should -BeLike "*a.json, line 2: 'a' appears again and is merged with the first one."

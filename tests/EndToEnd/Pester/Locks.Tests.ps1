@@ -215,7 +215,7 @@ Describe 'An election' {
         $candidacy.IsLeader | Should -BeTrue
         Remove-KvKey $candidacy.LeaderKey
         $candidacy.IsLeader | Should -BeFalse
-        $candidacy | Exit-KvElection 3>&1 | Should -BeLike '*was lost*'
+        { $leadership | Exit-KvElection } | Should-FailOnce KvLeaseLost
     }
 
     It 'has a leader until it resigns' {

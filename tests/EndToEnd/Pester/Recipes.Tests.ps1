@@ -151,7 +151,7 @@ Describe 'The recipes' {
             # A target without keys has nothing to restore, whatever an earlier promotion has saved.
             foreach ($round in 1, 2) {
                 ./5.ps1 -To staging -Apply 6> $null
-                { ./5.ps1 -To staging -Undo } | Should -Throw '*no keys found*'
+                { ./5.ps1 -To staging -Undo } | Should -Throw -ErrorId 'KvFileFailed*'
                 Remove-KvKey app/ -Prefix -Force -Connection staging
             }
 

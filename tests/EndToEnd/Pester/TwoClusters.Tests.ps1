@@ -186,7 +186,7 @@ Describe 'After a failed Connect-KvCluster, a script' -Tag Extended {
         'ConnectionTimeoutSeconds', 'OperationTimeoutSeconds', 'RetryIntervalSec', 'WaitSec', 'MaximumRetryCount'
     ) {
         Invoke-Script "`$null = Connect-KvCluster spec; Connect-KvCluster dev -$_ `$env:KV_UNSET; 'continued'" |
-            Should -BeIn KvParameterConflict, KvEndpointInvalid
+            Should -BeIn KvArgumentInvalid, KvEndpointInvalid
     }
 }
 

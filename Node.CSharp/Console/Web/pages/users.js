@@ -4,13 +4,16 @@ import { call, loadSettings, mayWrite, settings } from '../api.js';
 import { after, fromText, label, labelled } from '../bytes.js';
 import { proposeChange } from '../change.js';
 import { byName } from '../cluster.js';
-import { kvctl, powershellText, withArguments } from '../commands.js';
+import { kvctl, powershellPrefix, powershellText, withArguments } from '../commands.js';
 import { emptyState, fill, make, menu, notify, table } from '../dom.js';
 import { rest } from '../live.js';
 
 export const title = 'Users';
 
 const kinds = { READ: 'read', WRITE: 'write', READWRITE: 'read and write' };
+
+/** Quotes a single key for the cmdlets of permissions, for which a * at the end means a prefix. */
+const permissionKey = key => powershellText(key.replace(/\*$/, '`*'));
 
 /** How often to ask whether users or roles have changed. */
 const refreshMs = 3_000;
@@ -180,7 +183,7 @@ export async function show(element, parameters, signal) {
       what: () => `This lets users with the role ${label(fromText(role))} ${kinds[kind.value]} ${isPrefix.checked ? 'all keys that begin with ' : ''}“${label(target())}”.`,
       lines: () => ({
         kvctl: withArguments(`role grant-permission${isPrefix.checked ? ' --prefix' : ''}`, [fromText(role), kind.value.toLowerCase(), target()]),
-        powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${powershellText(target())} ${access()}${isPrefix.checked ? ' -Prefix' : ''}`,
+        powershell: `Grant-KvPermission ${powershellText(fromText(role))} ${(isPrefix.checked ? powershellPrefix : permissionKey)(target())} ${access()}${isPrefix.checked ? ' -Prefix' : ''}`,
       }),
       act: () => call('/v3/auth/role/grant', {
         name: role, perm: { permType: kind.value, key: btoa(target()), range_end: isPrefix.checked ? btoa(after(target())) : '' },
@@ -193,9 +196,9 @@ export async function show(element, parameters, signal) {
   function revokePermission(role, { key = '', range_end: rangeEnd = '' }) {
     const [start, end] = [atob(key), atob(rangeEnd)];
     // A single zero byte means that the range has no start or no end.
-    const [flag, words, selection] = end === '' ? ['', [start], powershellText(start)]
-      : start === '\0' && end === '\0' ? [' --prefix', [''], "'' -Prefix"]
-        : end === after(start) ? [' --prefix', [start], `${powershellText(start)} -Prefix`]
+    const [flag, words, selection] = end === '' ? ['', [start], permissionKey(start)]
+      : start === '\0' && end === '\0' ? [' --prefix', [''], "'*' -Prefix"]
+        : end === after(start) ? [' --prefix', [start], `${powershellPrefix(start)} -Prefix`]
           : end === '\0' ? [' --from-key', [start], `-From ${powershellText(start)}`]
             : ['', [start, end], `-From ${powershellText(start)} -To ${powershellText(end)}`];
     return proposeChange('Revoke a permission', {
