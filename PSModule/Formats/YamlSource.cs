@@ -309,7 +309,7 @@ internal sealed class YamlSource(TextReader text, Func<TextReader> open, string 
     private static ParsingEvent Next(IEnumerator<ParsingEvent> events) =>
         events.MoveNext() ? events.Current : throw new InvalidDataException("unexpected end of file");
 
-    private byte[] Value(Scalar scalar)
+    private static byte[] Value(Scalar scalar)
     {
         if (scalar.Tag.IsEmpty || scalar.Tag.Value != YamlTags + "binary")
         {

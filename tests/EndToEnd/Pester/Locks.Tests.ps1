@@ -215,7 +215,7 @@ Describe 'An election' {
         $candidacy.IsLeader | Should -BeTrue
         Remove-KvKey $candidacy.LeaderKey
         $candidacy.IsLeader | Should -BeFalse
-        { $leadership | Exit-KvElection } | Should-FailOnce KvLeaseLost
+        { $candidacy | Exit-KvElection } | Should-FailOnce KvLeaseLost
     }
 
     It 'has a leader until it resigns' {
