@@ -16,8 +16,9 @@ public sealed class SandboxCollection;
 public sealed partial class Sandbox : IAsyncLifetime, IDisposable
 {
     private const string LockKey = "eC8x";
-    private const string LockRead =
-        $$"""{"response_range":{"kvs":[{"key":"{{LockKey}}","create_revision":"4","lease":"1"}] } }""";
+    private const string LockPrefix = "eC8=";
+    private const string LockRow = $$"""{"key":"{{LockKey}}","create_revision":"4","lease":"1"}""";
+    private const string LockRead = $$"""{"response_range":{"kvs":[{{LockRow}}] } }""";
 
     private const string Row =
         """{"key":"eA==","create_revision":"4","mod_revision":"4","version":"1","value":"eA=="}""";
@@ -179,6 +180,8 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
     private FakeReply Answer(FakeRequest request) => request.Path switch
     {
         "/v3/maintenance/status" or "/v3/maintenance/alarm" or "/v3/lease/revoke" => FakeGateway.Healthy(request),
+        "/v3/kv/range" when request.Body.Contains(LockPrefix, StringComparison.Ordinal) =>
+            Reply($$""" "kvs":[{{LockRow}}],"count":"1" """),
         "/v3/kv/range" => Reply($$""" "kvs":[{{Row}}],"count":"1" """),
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),
         "/v3/kv/txn" when request.Body.Contains(LockKey, StringComparison.Ordinal) =>
