@@ -66,6 +66,8 @@ internal static partial class LockGuard
             TaskScheduler.Default);
         using (PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => tree.ReapOrphans()))
         {
+            // An orphan may have ended before the registration.
+            tree.ReapOrphans();
             if (await Task.WhenAny(closed, exit) == exit)
             {
                 return process.ExitCode;

@@ -85,6 +85,21 @@ public sealed class LockLossTests(TwoStores servers)
     }
 
     [Fact]
+    [Trait("Needs", "linux")]
+    public async Task A_daemon_that_has_ended_disappears_while_the_program_runs()
+    {
+        using var holder = OpenScript("reaped", "(true & echo $!); read a; (true & echo $!); read b; true");
+        for (var round = 0; round < 2; round++)
+        {
+            var daemon = await holder.LineAsync();
+            await Eventually.Holds(() => !Directory.Exists($"/proc/{daemon}"), "the daemon is gone");
+            await holder.TypeAsync("\n");
+        }
+
+        Assert.Equal(0, (await holder.FinishAsync()).ExitCode);
+    }
+
+    [Fact]
     [Trait("Tier", "interop")]
     [Trait("Needs", "linux")]
     public async Task The_program_reads_the_terminal_and_handles_Control_C()
