@@ -56,7 +56,7 @@ internal sealed class Claim(KvClient client, LockEntry entry, long revision, Lea
 
         try
         {
-            var request = new RangeRequest { Key = entry.Key, KeysOnly = true };
+            var request = new RangeRequest { Key = entry.Key };
             return Observe(await client.RangeAsync(request, call).ConfigureAwait(false)) && !HasEnded;
         }
         catch (Exception failure) when (failure is KvException or ObjectDisposedException)
@@ -70,7 +70,8 @@ internal sealed class Claim(KvClient client, LockEntry entry, long revision, Lea
     /// place.</summary>
     public bool Observe(RangeResponse found)
     {
-        var exists = found.Kvs.Any(row => row.CreateRevision == entry.CreateRevision);
+        var exists = found.Kvs.Any(
+            row => row.CreateRevision == entry.CreateRevision && LockState.IsQueued(row.Lease));
         if (!exists)
         {
             _isLost = true;

@@ -32,10 +32,15 @@ internal sealed class LockGuard : IDisposable
         Innermost.Value = this;
     }
 
-    private Compare Condition =>
-        new() { Target = "CREATE", Key = _claim.Entry.Key, CreateRevision = _claim.Entry.CreateRevision };
+    /// <summary>A key that was created again has another place in the queue, and a key that was written
+    /// without its lease has none.</summary>
+    private Compare[] Conditions =>
+    [
+        new() { Target = "CREATE", Key = _claim.Entry.Key, CreateRevision = _claim.Entry.CreateRevision },
+        new() { Target = "LEASE", Key = _claim.Entry.Key, Result = "NOT_EQUAL", Lease = 0 },
+    ];
 
-    private RequestOp Read => new() { Range = new() { Key = _claim.Entry.Key, KeysOnly = true } };
+    private RequestOp Read => new() { Range = new() { Key = _claim.Entry.Key } };
 
     /// <summary>Returns the guards that the current code must add to its writes through a client.</summary>
     public static LockGuard[] For(KvClient client)
@@ -71,7 +76,7 @@ internal sealed class LockGuard : IDisposable
 
         var response = await send(new TxnRequest
         {
-            Compare = [.. request.Compare ?? [], .. guards.Select(static guard => guard.Condition)],
+            Compare = [.. request.Compare ?? [], .. guards.SelectMany(static guard => guard.Conditions)],
             Success = request.Success,
             Failure = [.. guards.Select(static guard => guard.Read), .. request.Failure ?? []],
         }).ConfigureAwait(false);

@@ -56,7 +56,7 @@ public sealed class KvLockClaim : KvClusterItem
     /// <summary>The client's key in the queue.</summary>
     public string Key => KvText.Decode(Row.Key);
 
-    /// <summary>The lease that the claim depends on; 0 for a key without a lease.</summary>
+    /// <summary>The lease that the claim depends on.</summary>
     public long LeaseId => Row.Lease;
 
     internal LockEntry Row { get; }

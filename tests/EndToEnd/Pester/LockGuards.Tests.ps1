@@ -46,6 +46,11 @@ Describe 'A write inside Use-KvLock' {
         Get-State | Should -BeExactly 'data/a=first'
     }
 
+    It 'fails after the key of the lock was written without its lease' {
+        { Use-KvLock overwritten { Set-KvKey $_.LockKey data; Set-KvKey data/a late } } | Should -Throw -ErrorId 'KvLeaseLost,*'
+        Get-State | Should -BeExactly 'data/a=first'
+    }
+
     It 'stops the block and the script at once' {
         Invoke-Script { $null = Connect-KvCluster spec; Use-KvLock outer { Remove-KvKey $_.LockKey; Set-KvKey data/a late; 'block' }; 'script' } |
             Should -Be KvLeaseLost

@@ -12,7 +12,7 @@ public sealed class WhatIfTests
     [InlineData("Set-KvKey a b -WhatIf")]
     [InlineData("Set-KvKey a b -IfAbsent -PassThru -WhatIf")]
     [InlineData("Remove-KvKey a -WhatIf")]
-    [InlineData("Remove-KvKey a -Prefix -Force -WhatIf")]
+    [InlineData("Remove-KvKey a/ -Prefix -Force -WhatIf")]
     [InlineData("Remove-KvKey a?c -Force -WhatIf")]
     [InlineData("Remove-KvKey -From a -Force -WhatIf")]
     [InlineData("Get-KvKey a* | Remove-KvKey -WhatIf")]

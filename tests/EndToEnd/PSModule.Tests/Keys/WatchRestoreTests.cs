@@ -29,7 +29,7 @@ public sealed class WatchRestoreTests
     [InlineData(
         "a -Prefix -Event Delete -First 6",
         "Snapshot a1,Snapshot a2,Snapshot a0,Snapshot a1,Delete a2,Delete a3")]
-    [InlineData("'a[03]' -First 3", "Put a3,Snapshot a0,Delete a3")]
+    [InlineData("'a[0-03-3]*' -First 3", "Put a3,Snapshot a0,Delete a3")]
     public async Task A_watch_with_a_snapshot_emits_the_restored_keys_and_deletes_the_others(
         string arguments, string expected)
     {

@@ -171,9 +171,9 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
         ? $"error {error.FullyQualifiedErrorId}: {error}"
         : $"output {item?.GetType().Name} {item}";
 
-    /// <summary>Ports and random ids. Also, in base64, the values of locks, which contain the time, and the
-    /// random keys of Measure-KvPerformance.</summary>
-    [GeneratedRegex("(a3YtbG9j|a3YtbWVh)[^\"]*|[0-9a-f]{8,}|[0-9]{4,}")]
+    /// <summary>Ports, random ids, and the connection in a path. Also, in base64, the values of locks, which
+    /// contain the time, and the random keys of Measure-KvPerformance.</summary>
+    [GeneratedRegex("(a3YtbG9j|a3YtbWVh)[^\"]*|%kv[0-9]+|[0-9a-f]{8,}|[0-9]{4,}")]
     private static partial Regex Varying();
 
     /// <summary>Refuses all other requests, which also ends the cmdlets that would wait.</summary>

@@ -3,6 +3,7 @@
 
 using System.Management.Automation;
 using System.Text.RegularExpressions;
+using Kv.PowerShell.Commands;
 using PSModule.Tests.Hosting;
 
 namespace PSModule.Tests.Values;
@@ -71,7 +72,19 @@ public sealed partial class DurationTests : IDisposable
     [InlineData("'1y'")]
     [InlineData("500us")]
     public void Other_units_are_refused(string typed) =>
-        Assert.All(Durations, parameter => Assert.Contains("is not a duration", Assert.Single(Bind(parameter, typed).Errors).ToString()));
+        Assert.All(Durations, parameter =>
+        {
+            var result = Bind(parameter, typed);
+            if (parameter.Attributes.OfType<CheckedByCmdletAttribute>().Any())
+            {
+                // The cmdlet refuses this placeholder.
+                Assert.True(Number(result) < 0);
+            }
+            else
+            {
+                Assert.Contains("is not a duration", Assert.Single(result.Errors).ToString());
+            }
+        });
 
     private static double Number(ShellResult result) =>
         result.WithoutErrors().Single<object>() is TimeSpan time ? time.TotalSeconds : result.Single<int>();

@@ -25,7 +25,10 @@ public sealed class KeyRangeTests
     [InlineData("a/*", "a/", false, false)]
     [InlineData("a/*b", "a/", false, true)]
     [InlineData("a?", "a", false, true)]
-    [InlineData("a``b[cd]", "a`b", false, true)]
+    [InlineData("a``b[c-d]*", "a`b", false, true)]
+    [InlineData("a[c-d]", "a[c-d]", true, false)]
+    [InlineData("a[0]/*", "a[0]/", false, false)]
+    [InlineData("a`[0`]`b", "a[0]`b", true, false)]
     public void A_pattern_asks_for_what_comes_before_its_first_wildcard(string pattern, string start, bool isSingle, bool isFiltered)
     {
         var range = KeyRange.Pattern(pattern);
