@@ -124,7 +124,7 @@ internal sealed class KeyRange
             return Single(string.Concat(parts.Select(Unescaped)));
         }
 
-        var literalParts = parts.TakeWhile(static part => part is not ("*" or "?") && part.Length <= 2).ToList();
+        var literalParts = parts.TakeWhile(static part => !IsWildcard(part)).ToList();
         var literal = string.Concat(literalParts.Select(Unescaped));
         var interval = Prefix(literal);
         var description = pattern == "*" ? interval.Description : $"keys like '{pattern}'";
@@ -133,10 +133,14 @@ internal sealed class KeyRange
             return new KeyRange(interval.Start, interval.End, null, description);
         }
 
-        var escaped = string.Concat(parts.Select(static part => part is "[" or "]" or "`" ? "`" + part : part));
+        var escaped = string.Concat(parts.Select(Escaped));
         var filter = new WildcardPattern(escaped, WildcardOptions.CultureInvariant);
         return new KeyRange(interval.Start, interval.End, filter, description);
     }
+
+    private static bool IsWildcard(string part) => part is "*" or "?" || part.Length > 2;
+
+    private static string Escaped(string part) => part is "[" or "]" or "`" ? "`" + part : part;
 
     private static string Unescaped(string part) => part.Length == 2 ? part.Substring(1) : part;
 

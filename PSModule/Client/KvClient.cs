@@ -58,7 +58,8 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
             return await SendAsync<PutResponse>("/v3/kv/put", request, false, call).ConfigureAwait(false);
         }
 
-        var guarded = await TxnAsync(new() { Success = [new() { Put = request }] }, call).ConfigureAwait(false);
+        var guarded = await TxnAsync(new() { Success = [new() { Put = request }] }, call)
+            .ConfigureAwait(false);
         return new() { Header = guarded.Header };
     }
 
@@ -79,9 +80,10 @@ internal sealed class KvClient(KvClientOptions options) : IDisposable
     {
         var writes = RequestOp.AnyWrites(request.Success) || RequestOp.AnyWrites(request.Failure);
         var guards = writes ? LockGuard.For(this) : [];
-        return guards.Length == 0 ? SendOnceAsync(request) : LockGuard.RunAsync(guards, request, SendOnceAsync);
+        return guards.Length == 0 ? SubmitAsync(request) : LockGuard.RunAsync(guards, request, SubmitAsync);
 
-        Task<TxnResponse> SendOnceAsync(TxnRequest sent) => SendAsync<TxnResponse>("/v3/kv/txn", sent, false, call);
+        Task<TxnResponse> SubmitAsync(TxnRequest sent) =>
+            SendAsync<TxnResponse>("/v3/kv/txn", sent, false, call);
     }
 
     /// <summary>Runs a read-only transaction.</summary>

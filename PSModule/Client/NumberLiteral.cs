@@ -1,5 +1,5 @@
-// PowerShell parses unquoted arguments such as 1.10, 007, 30s, 512mb and 1234e56 as numbers. If the number would print differently,
-// it arrives in a PSObject that keeps the original text.
+// PowerShell parses unquoted arguments such as 1.10, 007, 30s, 512mb and 1234e56 as numbers. If the number
+// would print differently, it arrives in a PSObject that keeps the original text.
 
 using System.Globalization;
 using System.Linq;
@@ -20,6 +20,7 @@ internal static class NumberLiteral
 
         // ToString is the only public access to the text. It ignores the format if it has one, and otherwise returns a percentage.
         var text = number.ToString("P", CultureInfo.InvariantCulture);
-        return char.IsDigit(text.TrimStart('+', '-', '.').FirstOrDefault()) && !text.Contains("%") ? text : null;
+        var isFinite = char.IsDigit(text.TrimStart('+', '-', '.').FirstOrDefault());
+        return isFinite && !text.Contains("%") ? text : null;
     }
 }

@@ -18,7 +18,8 @@ namespace Kv.PowerShell.Client;
 /// <param name="rowsMax">The maximum number of keys in a transaction.</param>
 /// <param name="patience">How long to wait for a full transaction; by default, only while a request is in progress.</param>
 /// <param name="stopsAtFailure">Whether to stop writing after a failure until it is taken.</param>
-internal sealed class PutQueue(KvClient client, KvCall call, int rowsMax, TimeSpan patience, bool stopsAtFailure)
+internal sealed class PutQueue(
+    KvClient client, KvCall call, int rowsMax, TimeSpan patience, bool stopsAtFailure)
 {
     /// <summary>The maximum number of operations in a transaction with etcd's default settings.</summary>
     public const int RowsDefault = 128;

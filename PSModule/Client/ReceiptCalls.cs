@@ -29,7 +29,8 @@ internal static class ReceiptCalls
     }
 
     /// <summary>Revokes the receipt, and returns whether it existed.</summary>
-    public static async Task<bool> TakeReceiptAsync(this KvClient client, string name, string owner, KvCall call)
+    public static async Task<bool> TakeReceiptAsync(
+        this KvClient client, string name, string owner, KvCall call)
     {
         var id = OwnerReceipt.LeaseId(name, owner);
         if (!await client.LeaseExistsAsync(id, call).ConfigureAwait(false))
@@ -39,7 +40,8 @@ internal static class ReceiptCalls
 
         try
         {
-            await client.SendAsync<PlainResponse>("/v3/lease/revoke", new LeaseRequest { Id = id }, true, call)
+            var request = new LeaseRequest { Id = id };
+            await client.SendAsync<PlainResponse>("/v3/lease/revoke", request, true, call)
                 .ConfigureAwait(false);
         }
         catch (KvNotFoundException)

@@ -71,7 +71,8 @@ internal static class RequestSubject
     };
 
     private static IEnumerable<object?> Operations(TxnRequest txn) =>
-        (txn.Success ?? []).Concat(txn.Failure ?? []).Select(static o => o.Put ?? o.DeleteRange ?? o.Txn ?? (object?)o.Range);
+        (txn.Success ?? []).Concat(txn.Failure ?? [])
+            .Select(static o => o.Put ?? o.DeleteRange ?? o.Txn ?? (object?)o.Range);
 
     private static string Keys(byte[] key, byte[]? end) => KeyRange.Between(key, end).Description;
 

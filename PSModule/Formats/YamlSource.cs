@@ -327,12 +327,15 @@ internal sealed class YamlSource(TextReader text, Func<TextReader> open, string 
         }
     }
 
-    /// <summary>Refuses an application-specific tag. Without it, "!secret db" would be stored as "db".</summary>
+    /// <summary>Refuses an application-specific tag. Without it, "!secret db" would be stored as
+    /// "db".</summary>
     private static NodeEvent Untagged(NodeEvent node)
     {
         if (!node.Tag.IsEmpty && !node.Tag.IsNonSpecific && !node.Tag.Value.StartsWith(YamlTags, StringComparison.Ordinal))
         {
-            throw Damaged(node, $"only the file's own application can resolve the tag '{node.Tag.Value}'; write the value itself");
+            throw Damaged(
+                node,
+                $"only the file's own application can resolve the tag '{node.Tag.Value}'; write the value");
         }
 
         return node;

@@ -26,10 +26,12 @@ public class KvDifference : KvClusterItem
     /// <summary>Added, Removed or Changed.</summary>
     public KvDifferenceType Change { get; }
 
-    /// <summary>The key at the first revision, which converts to text as its value; null if it did not exist.</summary>
+    /// <summary>The key at the first revision, which converts to text as its value; null if it did not
+    /// exist.</summary>
     public KvKey? Before { get; }
 
-    /// <summary>The key at the second revision, which converts to text as its value; null if it did not exist.</summary>
+    /// <summary>The key at the second revision, which converts to text as its value; null if it did not
+    /// exist.</summary>
     public KvKey? After { get; }
 
     /// <summary>The key on one line without control characters, for tables.</summary>

@@ -62,8 +62,8 @@ public abstract class KvRow : KvClusterItem
     /// <summary>A path that means this key from any location.</summary>
     internal string KeyPath => ItemPath.OfKey(Origin, _key).Qualified;
 
-    internal bool IsClaim => LeaseId != 0 && LockKeys.IsClaim(
-        new() { Key = _key, Value = _value, Lease = LeaseId, CreateRevision = CreateRevision, ModRevision = ModRevision });
+    internal bool IsClaim =>
+        LeaseId != 0 && new LockEntry(_key, _value, LeaseId, CreateRevision, ModRevision).IsClaim;
 
     private bool HasValue { get; }
 

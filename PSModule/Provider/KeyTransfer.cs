@@ -30,9 +30,10 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
     public async Task<bool> ReadAsync(KvCall call)
     {
         var answer = await client.ReadTxnAsync([.. pairs.Select(static p => Read(p.From))], call).ConfigureAwait(false);
-        _sources = [.. answer.Responses
-            .Zip(pairs, static (read, pair) => (Row: read.Range?.Kvs.FirstOrDefault() ?? throw KeyAdvice.NotFound(pair.From), pair.To))
-            .Where(static source => !LockKeys.IsClaim(source.Row))];
+        var rows = answer.Responses.Select(
+            (read, i) => read.Range?.Kvs.FirstOrDefault() ?? throw KeyAdvice.NotFound(pairs[i].From));
+        var sources = rows.Select((row, i) => (Row: row, pairs[i].To));
+        _sources = [.. sources.Where(static source => !LockKeys.IsClaim(source.Row))];
         return _sources.Length > 0;
     }
 
@@ -57,7 +58,8 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
             var answer = await client.TxnAsync(Request(sources), call).ConfigureAwait(false);
             if (answer.Succeeded)
             {
-                return [.. answer.Responses.Skip(answer.Responses.Length - sources.Length).Select(static r => r.Range!.Kvs[0])];
+                var reads = answer.Responses.Skip(answer.Responses.Length - sources.Length);
+                return [.. reads.Select(static r => r.Range!.Kvs[0])];
             }
 
             if (!mayReplace && answer.Responses.Select(static r => r.Range?.Kvs.FirstOrDefault()).FirstOrDefault(static r => r is not null) is { } there)
@@ -75,13 +77,16 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
 
     private TxnRequest Request((KeyValue Row, byte[] To)[] sources)
     {
-        var unchanged = sources.Select(static s => new Compare { Target = "MOD", Key = s.Row.Key, ModRevision = s.Row.ModRevision });
-        var free = sources.Select(static s => new Compare { Target = "CREATE", Key = s.To, CreateRevision = 0 });
+        var unchanged = sources.Select(
+            static s => new Compare { Target = "MOD", Key = s.Row.Key, ModRevision = s.Row.ModRevision });
+        var free = sources.Select(
+            static s => new Compare { Target = "CREATE", Key = s.To, CreateRevision = 0 });
         var puts = sources.Select(static s => new RequestOp
         {
             Put = new PutRequest { Key = s.To, Value = s.Row.Value, Lease = s.Row.Lease },
         });
-        var deletes = sources.Select(static s => new RequestOp { DeleteRange = new DeleteRangeRequest { Key = s.Row.Key } });
+        var deletes = sources.Select(
+            static s => new RequestOp { DeleteRange = new DeleteRangeRequest { Key = s.Row.Key } });
         var reads = sources.Select(static s => Read(s.To)).ToArray();
         return new TxnRequest
         {

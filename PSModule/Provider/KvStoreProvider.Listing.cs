@@ -31,7 +31,8 @@ public sealed partial class KvStoreProvider
         {
             return IsExpanding || DynamicParameters == ListsChildren || Exists(ItemPath.Parse(path));
         }
-        catch (RuntimeException failure) when (failure is ProviderInvocationException or ActionPreferenceStopException)
+        catch (RuntimeException failure)
+            when (failure is ProviderInvocationException or ActionPreferenceStopException)
         {
             // Test-Path has no next step. For a piped path, it has the parameters of the current location.
             if (DynamicParameters == TestsPath
@@ -70,7 +71,8 @@ public sealed partial class KvStoreProvider
 
     /// <summary>A trailing slash also makes a new destination a folder for Copy-Item.</summary>
     protected override bool IsItemContainer(string path) => path == _firstListed
-        || (KvPath.EndsWithSlash(path) && DynamicParameters != ListsChildren) || IsFolder(ItemPath.Parse(path));
+        || (KvPath.EndsWithSlash(path) && DynamicParameters != ListsChildren)
+        || IsFolder(ItemPath.Parse(path));
 
     /// <inheritdoc/>
     protected override bool HasChildItems(string path) => IsExpanding || IsFolder(ItemPath.Parse(path));

@@ -14,8 +14,8 @@ public abstract class PermissionCommandBase : KvConnectedCommandBase
     [NameTransformation]
     public string[] Role { get; set; } = [];
 
-    /// <summary>The key, or with -Prefix the prefix of the keys. A * at the end also means a prefix, and * alone
-    /// means all keys.</summary>
+    /// <summary>The key, or with -Prefix the prefix of the keys. A * at the end also means a prefix, and *
+    /// alone means all keys.</summary>
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Key")]
     [Parameter(Mandatory = true, Position = 1, ParameterSetName = "Prefix")]
     [ValidateNotNullOrEmpty]

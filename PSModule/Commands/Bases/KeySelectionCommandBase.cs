@@ -16,7 +16,8 @@ public abstract class KeySelectionCommandBase : KvConnectedCommandBase
     internal const string ByRange = "Range";
     internal const string ByRow = "InputObject";
 
-    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For piped keys, see about_Kv.</summary>
+    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For
+    /// piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]

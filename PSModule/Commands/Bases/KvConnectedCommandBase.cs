@@ -221,7 +221,8 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     private protected void RequireFolder(KeyRange range, string separator = "/", long revision = 0)
     {
         if (range.FolderName is { } name
-            && Send((client, call) => client.FindOutsiderAsync(name, separator, revision, call)) is { } outsider)
+            && Send((client, call) => client.FindOutsiderAsync(name, separator, revision, call))
+                is { } outsider)
         {
             throw KeyAdvice.BeyondFolder(name, separator, outsider);
         }

@@ -17,7 +17,8 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     private long _revision;
     private KvConnection? _resolvedFor;
 
-    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For piped keys, see about_Kv.</summary>
+    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For
+    /// piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = nameof(GivenConnection), Position = 0)]

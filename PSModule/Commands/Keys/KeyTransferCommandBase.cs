@@ -97,13 +97,13 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
             return Destination.Substring(0, Destination.Length - 1);
         }
 
-        var isSourceFolder = Key.EndsWith("/", StringComparison.Ordinal) || Key.EndsWith("/*", StringComparison.Ordinal);
+        var isSourceFolder = range.Beginning.LastOrDefault() == '/';
         if (isSourceFolder && KeyRange.IsFolderName(Destination))
         {
             return Destination + "/";
         }
 
-        var hasExtraSlash = range.FolderName is not null && Destination.EndsWith("/", StringComparison.Ordinal);
+        var hasExtraSlash = range.FolderName is not null && Destination.Last() == '/';
         return hasExtraSlash ? Destination.Substring(0, Destination.Length - 1) : Destination;
     }
 

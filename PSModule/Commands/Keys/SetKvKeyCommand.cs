@@ -25,8 +25,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     private bool _isValuePiped;
     private bool _isLeasePiped;
 
-    /// <summary>A piped value for a typed key. It waits for the end of the input, because a second value would
-    /// replace it.</summary>
+    /// <summary>A piped value for a typed key. It waits for the end of the input, because a second value
+    /// would replace it.</summary>
     private PutRequest? _onlyPut;
     private int _valueCount;
     private ValueForm _form;

@@ -128,12 +128,11 @@ internal sealed class TextArithmetic(ScriptBlock script, Func<string, object?> v
         _ => OperandsOf(node) is (var left, var right, true) && MayBeValue(left) && IsText(right),
     };
 
-    private bool IsPassedToCommand(Ast node) => node is ExpressionAst && MayBeValue(node) && node.Parent switch
-    {
-        CommandAst or CommandParameterAst => true,
-        CommandExpressionAst { Parent: PipelineAst pipeline } => pipeline.PipelineElements.Count > 1,
-        _ => false,
-    };
+    private bool IsPassedToCommand(Ast node) =>
+        node is ExpressionAst
+        && node.Parent is CommandAst or CommandParameterAst
+            or CommandExpressionAst { Parent: PipelineAst { PipelineElements.Count: > 1 } }
+        && MayBeValue(node);
 
     /// <summary>A variable with digits is not text, because environment variables and other keys hold their
     /// numbers as strings.</summary>

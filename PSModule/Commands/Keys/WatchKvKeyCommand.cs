@@ -26,7 +26,8 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     private ChangeBurst? _burst;
     private int _emitted;
 
-    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For piped keys, see about_Kv.</summary>
+    /// <summary>The keys, with the wildcards * and ?, or with -Prefix their prefixes. Case-sensitive. For
+    /// piped keys, see about_Kv.</summary>
     [Parameter(ParameterSetName = ByKey, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Parameter(ParameterSetName = ByPrefix, Position = 0, Mandatory = true, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [AllowEmptyString]

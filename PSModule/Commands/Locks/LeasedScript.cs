@@ -58,7 +58,8 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
         });
     }
 
-    /// <summary>Stops the script or warns, from any thread. Does nothing after the script has ended.</summary>
+    /// <summary>Stops the script or warns, from any thread. Does nothing after the script has
+    /// ended.</summary>
     public void HandleLoss()
     {
         lock (_gate)

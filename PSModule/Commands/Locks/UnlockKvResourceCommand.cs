@@ -100,7 +100,8 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         }
 
         var read = new RangeRequest { Key = KvText.Encode(key) };
-        if (Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault() is not { Lease: not 0 } row)
+        var row = Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault();
+        if (row is null || !LockState.IsQueued(row.Lease))
         {
             throw Lost($"No client has a claim with the key '{key}'. The lock was lost or already released.");
         }

@@ -78,8 +78,8 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
         {
             End(
                 KvValueException.InvalidArgument(
-                    "-If has no comparison, so nothing was changed. To require that a key does not exist, use "
-                    + "New-KvCompare -Absent. To run the operations without a condition, omit -If."),
+                    "-If has no comparison, so nothing was changed. To require that a key does not exist, "
+                    + "use New-KvCompare -Absent. To run the operations without a condition, omit -If."),
                 null);
         }
 

@@ -108,14 +108,17 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport Write(KeyRange range, string path, KvFileFormat format) => format switch
     {
-        not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray => throw new KvValueException(
-            KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-AsArray needs the format Json, Yaml or Toml, not {format}."),
-        not KvFileFormat.Csv when NoFormulaEscape => throw new KvValueException(
-            KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, $"-NoFormulaEscape needs the format Csv, not {format}."),
+        not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray =>
+            throw Conflict($"-AsArray needs the format Json, Yaml or Toml, not {format}."),
+        not KvFileFormat.Csv when NoFormulaEscape =>
+            throw Conflict($"-NoFormulaEscape needs the format Csv, not {format}."),
         KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
         KvFileFormat.Folder => WriteFolder(range, path),
         _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
     };
+
+    private static KvValueException Conflict(string message) =>
+        new(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message);
 
     private KvExport WriteExact(KeyRange range, string path, string part)
     {
@@ -170,7 +173,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
         var pager = Pager(range, Revision);
         try
         {
-            return new KvExport(path, KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager), WriteWarning), RevisionOf(pager));
+            var count = KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager), WriteWarning);
+            return new KvExport(path, count, RevisionOf(pager));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -39,7 +39,8 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         using var progress = new ProgressBar(this, $"Importing {path}", total);
         var prefix = new KeyPrefix(Prefix, Separator);
         var call = new KvCall(GivenTimeout ?? Used.OperationTimeout, Stop);
-        var queue = new PutQueue(Used.Client, call, PutQueue.RowsDefault, PutQueue.Patience, stopsAtFailure: true);
+        var queue = new PutQueue(
+            Used.Client, call, PutQueue.RowsDefault, PutQueue.Patience, stopsAtFailure: true);
         Session.FlushWrites();
         long written = 0;
         foreach (var row in file.Read(static _ => { }))
