@@ -6,7 +6,8 @@ using System.Runtime.Versioning;
 namespace Kv.Ctl.Commands;
 
 /// <summary>A second process of kvctl that runs the program of a lock, and ends the program and all its
-/// descendants when kvctl closes a pipe. The system also closes that pipe when kvctl is killed.</summary>
+/// descendants when kvctl closes a pipe. The system also closes that pipe when kvctl is killed. A byte in
+/// the pipe passes SIGTERM on to the descendants.</summary>
 /// <remarks>The guard adopts orphans, so that no descendant leaves its tree. A new process group would not
 /// contain daemons, and would cut the program off from the terminal.</remarks>
 [SupportedOSPlatform("linux")]
@@ -41,6 +42,7 @@ internal static partial class LockGuard
         ];
         var running = Subprocess.RunAsync(guard, variables, hasInput: true, CancellationToken.None);
         using var closing = terminate.Register(pipe.Dispose);
+        using var passing = PosixSignalRegistration.Create(PosixSignal.SIGTERM, _ => PassSignal(pipe));
         return await running;
     }
 
@@ -62,7 +64,7 @@ internal static partial class LockGuard
         var exit = process.WaitForExitAsync();
         var tree = new ProcessTree(process.Id, exit);
         var closed = Task.Factory.StartNew(
-            () => WaitForEnd(descriptor), CancellationToken.None, TaskCreationOptions.LongRunning,
+            () => WaitForEnd(descriptor, tree), CancellationToken.None, TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
         using (PosixSignalRegistration.Create(PosixSignal.SIGCHLD, _ => tree.ReapOrphans()))
         {
@@ -78,10 +80,26 @@ internal static partial class LockGuard
         return (int)ExitCode.Error;
     }
 
-    private static void WaitForEnd(string descriptor)
+    private static void PassSignal(AnonymousPipeServerStream pipe)
+    {
+        try
+        {
+            pipe.WriteByte(0);
+        }
+        catch (Exception problem) when (problem is IOException or ObjectDisposedException)
+        {
+            // The program is already ending.
+        }
+    }
+
+    /// <summary>After SIGTERM, the program may take its time, because kvctl still holds the lock.</summary>
+    private static void WaitForEnd(string descriptor, ProcessTree tree)
     {
         using var pipe = new AnonymousPipeClientStream(PipeDirection.In, descriptor);
-        _ = pipe.ReadByte();
+        while (pipe.ReadByte() >= 0)
+        {
+            tree.Terminate();
+        }
     }
 
     private static string[] OwnProgram()

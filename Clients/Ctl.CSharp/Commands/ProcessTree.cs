@@ -25,7 +25,7 @@ internal sealed partial class ProcessTree(int programId, Task exit)
     public async Task EndAsync(TimeSpan grace)
     {
         var clock = Stopwatch.StartNew();
-        Find().ForEach(id => _ = Kill(id, SigTerm));
+        Terminate();
         while (Find() is { Count: > 0 } left)
         {
             if (clock.Elapsed >= grace)
@@ -43,6 +43,9 @@ internal sealed partial class ProcessTree(int programId, Task exit)
             Reap(left);
         }
     }
+
+    /// <summary>Sends SIGTERM to all descendants.</summary>
+    public void Terminate() => Find().ForEach(id => _ = Kill(id, SigTerm));
 
     /// <summary>Removes the adopted processes that have ended.</summary>
     public void ReapOrphans() => Reap(Find());

@@ -75,6 +75,18 @@ public sealed class LockLossTests(TwoStores servers)
 
     [Fact]
     [Trait("Needs", "linux")]
+    public async Task The_program_gets_the_SIGTERM_of_kvctl_and_decides_the_exit_code()
+    {
+        using var holder = OpenScript("terminated", "trap 'exit 8' TERM; sleep 3600 & echo started; wait");
+        await holder.LineAsync();
+
+        await holder.SignalAsync("TERM");
+
+        Assert.Equal(8, (await holder.FinishAsync()).ExitCode);
+    }
+
+    [Fact]
+    [Trait("Needs", "linux")]
     public async Task A_program_that_ends_by_itself_keeps_its_exit_code_and_may_leave_a_service_running()
     {
         using var holder = OpenScript("service", "sleep 3600 >/dev/null 2>&1 & echo $!; exit 7");
