@@ -74,10 +74,12 @@ internal sealed class LeasedScript(KvCommandBase owner, Func<bool> isLost, Func<
     private void RunUntilLost(ScriptBlock script, object argument)
     {
         using var stopper = new BlockStopper(owner.SessionState.InvokeCommand);
-        var output = new CmdletInfo("Write-KvOutput", typeof(OutputCommand));
+        object[] call = [ScriptBlock.Create(Call), script, argument];
+        object[] output = [new CmdletInfo("Write-KvOutput", typeof(OutputCommand)), stopper];
         try
         {
-            Run([[ScriptBlock.Create(Call), script, argument], [output, stopper]], stopper.TryStop);
+            // With a pipe, PowerShell would also wait for the services that the script's programs start.
+            Run(Downstream.Exists(owner) ? [call, output] : [call], stopper.TryStop);
         }
         catch (PipelineStoppedException) when (stopper.HasStopped && !owner.Stop.IsCancellationRequested)
         {

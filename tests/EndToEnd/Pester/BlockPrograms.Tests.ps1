@@ -1,4 +1,4 @@
-# Tests that the programs of a block with -StopOnLoss never continue without their lock.
+# Tests that the programs of a block never continue without their lock.
 
 BeforeAll {
     . "$PSScriptRoot/common.ps1"
@@ -40,6 +40,23 @@ Describe 'A lost lock' -Tag Extended {
 }
 
 Describe 'The programs of a block' -Tag Extended, Linux {
+    It 'may leave a service running: <_>' -ForEach 'Use-KvLock service { work }', '1 | ForEach-Object { Use-KvLock service { work } }' {
+        Set-Content $TestDrive/starter.ps1 @(
+            "$(Get-TimeLimitScript)Import-Module '$((Get-Module Kv).Path)'"
+            "`$null = Connect-KvCluster $($connection.Endpoint[0])"
+            "function work { sh -c 'sleep 600 & echo `$! > $TestDrive/service.pid' }"
+            $_)
+        $shell = [Diagnostics.Process]::Start('env', [string[]] (Get-ShellCommand "$TestDrive/starter.ps1"))
+        try { Wait-Spec { $shell.HasExited } }
+        finally {
+            $shell.Kill()
+            $service = Get-Running (Get-Content $TestDrive/service.pid)
+            $service | Stop-Process -Force
+        }
+
+        $service | Should -HaveCount 1
+    }
+
     It 'end with the shell after SIG<Signal>: <Statement>' -ForEach @(
         @{ Signal = 'TERM'; Statement = 'Use-KvLock term -StopOnLoss { try { work; work } finally { work } }' }
         @{ Signal = 'HUP'; Statement = 'Use-KvLease 60 -StopOnLoss { Use-KvLock hup -StopOnLoss { try { } finally { work; work } } }' }

@@ -78,6 +78,15 @@ Describe 'A script block with a lock' -Tag Extended {
         $steps | Should -Be cleaned
     }
 
+    It 'stops without its caller: <_>' -ForEach @(
+        '1 | ForEach-Object { Use-KvLock lost $flood } | ForEach-Object { Start-Sleep -Milliseconds 5 }'
+        'function Start-Work { Use-KvLock lost $flood }; Start-Work | ForEach-Object { Start-Sleep -Milliseconds 5 }'
+        '$null = Use-KvLock lost $flood'
+    ) {
+        $flood = '$flood = { Remove-KvKey $_.LockKey; while ($true) { 1 } }'
+        Invoke-Script "`$null = Connect-KvCluster spec; $flood; try { $_ } catch { 'caught' }; 'next'" | Should -Be caught, next
+    }
+
     It 'completes a finally block that is running, and stops after it' {
         $steps = [Collections.Generic.List[string]]::new()
         {
