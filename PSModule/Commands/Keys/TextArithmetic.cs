@@ -10,17 +10,16 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Commands;
 
-/// <summary>Decides whether a script of Update-KvKey receives a value such as 5 as text or as a number.
-/// PowerShell's operators follow the type of their left operand, so with text, { $_ + 1 } would return
-/// 51.</summary>
+/// <summary>Keeps a script of Update-KvKey from calculating with text. PowerShell's operators follow the type
+/// of their left operand, so for the text 5, { $_ + 1 } returns 51.</summary>
 /// <param name="script">The script.</param>
 /// <param name="valueOf">Returns the value of one of the caller's variables.</param>
 internal sealed class TextArithmetic(ScriptBlock script, Func<string, object?> valueOf)
 {
     private readonly HashSet<string> _aliases = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns a number if the text is one and the script calculates, and otherwise the
-    /// text.</summary>
+    /// <summary>Returns a number if the text is one and the script certainly calculates with it, and otherwise
+    /// the text.</summary>
     /// <exception cref="KvValueException">The script needs both forms.</exception>
     public object Convert(string text, string key)
     {
@@ -30,20 +29,38 @@ internal sealed class TextArithmetic(ScriptBlock script, Func<string, object?> v
         }
 
         FindAliases();
-        var usesText = Contains(UsesText);
         if (!Contains(Calculates))
         {
-            // A command may calculate, and it can convert the number back if no character gets lost.
-            var isExact = KvValue.Text(number) == text;
-            return !usesText && isExact && Contains(IsPassedToCommand) ? number : text;
+            return text;
         }
 
-        return !usesText ? number : throw new KvValueException(
-            KvErrorId.ArgumentInvalid,
-            ErrorCategory.InvalidArgument,
-            $"The value of '{key}' is a number, and the script both calculates and works with text. Nothing "
-            + "was written. Convert the value where you use it: [int] $_ for a number, or \"$_\" for text.");
+        return Contains(UsesText) ? throw Ambiguous(key) : number;
     }
+
+    /// <summary>Refuses digits that the script has appended to a number, unless it has asked for text. This
+    /// covers the calculations that its syntax does not show, such as those of a function.</summary>
+    /// <exception cref="KvValueException">The result may come from a calculation with text.</exception>
+    public void CheckResult(object? given, object? result, string key)
+    {
+        if ((given, result) is (string before, string after)
+            && NumberOf(before) is not null
+            && after.Length > before.Length
+            && after.StartsWith(before, StringComparison.Ordinal)
+            && after.Skip(before.Length).All(static c => char.IsDigit(c) || c is '.' or '-')
+            && Contains(MayCalculate))
+        {
+            throw Ambiguous(key);
+        }
+    }
+
+    private static KvValueException Ambiguous(string key) => new(
+        KvErrorId.ArgumentInvalid,
+        ErrorCategory.InvalidArgument,
+        $"The value of '{key}' is a number stored as text, and the script could mean either form. Nothing "
+        + "was written. Write { [int] $_ + 1 } to calculate, or { \"${_}1\" } to append text.");
+
+    private static bool IsNumeric(Type type) =>
+        Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
 
     private static object? NumberOf(string text)
     {
@@ -61,15 +78,11 @@ internal sealed class TextArithmetic(ScriptBlock script, Func<string, object?> v
         return decimal.TryParse(text, NumberStyles.Float, culture, out var fraction) ? fraction : null;
     }
 
-    /// <summary>Returns the operands of an operator whose meaning depends on the type of the left
-    /// one.</summary>
+    /// <summary>Returns the operands of + or *.</summary>
     private static (Ast Left, Ast Right, bool IsPlus)? OperandsOf(Ast node) => node switch
     {
-        BinaryExpressionAst
-        {
-            Operator: TokenKind.Plus or TokenKind.Multiply or TokenKind.Igt or TokenKind.Ige or TokenKind.Ilt
-                or TokenKind.Ile or TokenKind.Cgt or TokenKind.Cge or TokenKind.Clt or TokenKind.Cle,
-        } binary => (Unwrap(binary.Left), Unwrap(binary.Right), binary.Operator == TokenKind.Plus),
+        BinaryExpressionAst { Operator: TokenKind.Plus or TokenKind.Multiply } binary =>
+            (Unwrap(binary.Left), Unwrap(binary.Right), binary.Operator == TokenKind.Plus),
         AssignmentStatementAst { Operator: TokenKind.PlusEquals or TokenKind.MultiplyEquals } change =>
             (change.Left, Unwrap(change.Right), change.Operator == TokenKind.PlusEquals),
         _ => null,
@@ -119,7 +132,18 @@ internal sealed class TextArithmetic(ScriptBlock script, Func<string, object?> v
     private bool Contains(Func<Ast, bool> isMatch) => script.Ast.Find(isMatch, true) is not null;
 
     private bool Calculates(Ast node) =>
-        OperandsOf(node) is var (left, right, _) && MayBeValue(left) && !IsText(right);
+        OperandsOf(node) is var (left, right, _) && MayBeValue(left) && IsNumber(right);
+
+    private bool MayCalculate(Ast node)
+    {
+        if (OperandsOf(node) is var (left, right, _))
+        {
+            return left is not (ConvertExpressionAst or ConstantExpressionAst or BinaryExpressionAst)
+                && !IsText(left) && !IsText(right);
+        }
+
+        return node is CommandAst or PipelineAst { PipelineElements.Count: > 1 } && MayBeValue(node);
+    }
 
     private bool UsesText(Ast node) => node switch
     {
@@ -128,23 +152,21 @@ internal sealed class TextArithmetic(ScriptBlock script, Func<string, object?> v
         _ => OperandsOf(node) is (var left, var right, true) && MayBeValue(left) && IsText(right),
     };
 
-    private bool IsPassedToCommand(Ast node) =>
-        node is ExpressionAst
-        && node.Parent is CommandAst or CommandParameterAst
-            or CommandExpressionAst { Parent: PipelineAst { PipelineElements.Count: > 1 } }
-        && MayBeValue(node);
-
-    /// <summary>A variable with digits is not text, because environment variables and other keys hold their
-    /// numbers as strings.</summary>
-    private bool IsText(Ast operand)
+    /// <summary>A variable with digits counts as a number, because environment variables and other keys hold
+    /// their numbers as strings.</summary>
+    private bool IsNumber(Ast operand) => IsValue(operand) || ValueOf(operand) switch
     {
-        if (operand is not VariableExpressionAst variable)
-        {
-            return (operand as ExpressionAst)?.StaticType == typeof(string);
-        }
+        string text => NumberOf(text) is not null,
+        { } other => IsNumeric(other.GetType()),
+        null => operand is ExpressionAst expression && IsNumeric(expression.StaticType),
+    };
 
-        return !MayBeValue(variable)
-            && KvValue.Plain(valueOf(variable.VariablePath.UserPath)) is string text
-            && NumberOf(text) is null;
-    }
+    private bool IsText(Ast operand) => ValueOf(operand) is string text
+        ? NumberOf(text) is null
+        : (operand as ExpressionAst)?.StaticType == typeof(string);
+
+    /// <summary>Returns null unless the operand is one of the caller's variables.</summary>
+    private object? ValueOf(Ast operand) => operand is VariableExpressionAst variable && !MayBeValue(variable)
+        ? KvValue.Plain(valueOf(variable.VariablePath.UserPath))
+        : null;
 }

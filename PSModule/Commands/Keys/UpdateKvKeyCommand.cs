@@ -118,9 +118,10 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
     {
         var stored = current?.Value ?? (Default is null ? null : KvValue.Write(Default, AsJson, Depth));
         var value = stored is null ? null : KvValue.Read(stored, Form, Key);
-        if (!AsJson && value is string text)
+        var arithmetic = AsJson ? null : new TextArithmetic(ScriptBlock!, GetVariableValue);
+        if (arithmetic is not null && value is string text)
         {
-            value = new TextArithmetic(ScriptBlock!, GetVariableValue).Convert(text, Key);
+            value = arithmetic.Convert(text, Key);
         }
 
         // A script that continued after an error would return a wrong value.
@@ -140,6 +141,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
                 + $"{output.Count(item => item is not null)}. Nothing was written.");
         }
 
+        arithmetic?.CheckResult(value, output[0].BaseObject, Key);
         return KvValue.Write(output[0], AsJson, Depth);
     }
 

@@ -38,13 +38,18 @@ Describe 'Update-KvKey' {
     It 'turns the number <Before> into <After> with {<Change>}' -ForEach @(
         foreach ($change in @(
                 { $_ + 1 }, { $_ += 1; $_ }, { $old = $_; $old + 1 }, { $_ + $one }, { $_ + $digit }, { param($old) $old + 1 }, { $args[0] + 1 }
-                { [int] ($_ + 1) }, { ($_ + 1) % 10 }, { Add-One $_ }, { $_ | ForEach-Object { $_ + 1 } }, { [int] $_ + 1 }, { 1 + $_ }
+                { [int] ($_ + 1) }, { ($_ + 1) % 10 }, { $_ | ForEach-Object { $_ + 1 } }, { [int] $_ + 1 }, { 1 + $_ }
                 { $old = if ($_) { $_ } else { 0 }; $old + 1 }, { $old = [int] $_.Trim(); $old + 1 }, { param([int] $old) $old + 1 })) {
             @{ Before = '5'; After = '6'; Change = $change }
         }
         @{ Before = '5'; After = '10'; Change = { $_ * 2 } }
         @{ Before = '5'; After = 'v6'; Change = { "v$($_ + 1)" } }
-        @{ Before = '10'; After = '0'; Change = { if ($_ -gt 9) { 0 } else { $_ } } }
+        @{ Before = '10'; After = '0'; Change = { if ($_ -gt 9) { 0 } else { $_ + 1 } } }
+        @{ Before = '007'; After = '007'; Change = { if ($_ -gt 100) { '000' } else { $_ } } }
+        @{ Before = '12345'; After = '5'; Change = { & { $args[0].Length } $_ } }
+        @{ Before = '0'; After = 'set'; Change = { Write-Verbose $_; if ($_) { 'set' } else { 'unset' } } }
+        @{ Before = '7'; After = '7,8'; Change = { $_ + (',{0}' -f 8) } }
+        @{ Before = '5'; After = '51'; Change = { "$([int] $_ * 10 + 1)" } }
         @{ Before = '1.50'; After = '2.50'; Change = { $_ + 1 } }
         @{ Before = "5`n"; After = '6'; Change = { $_ + 1 } }
         @{ Before = '99999999999999999999'; After = '100000000000000000000'; Change = { $_ + 1 } }
@@ -55,7 +60,6 @@ Describe 'Update-KvKey' {
         @{ Before = '007'; After = '007'; Change = { Write-Output $_ } }
         @{ Before = '1.10'; After = '10'; Change = { $_.Split('.')[1] } }
     ) {
-        function Add-One($Number) { $Number + 1 }
         $one, $digit, $suffix = 1, '1', '-rc'
         Set-KvKey number $Before
         Update-KvKey number $Change 3>&1 | Should -BeNullOrEmpty
@@ -66,9 +70,13 @@ Describe 'Update-KvKey' {
         (Update-KvKey unborn { $_ + 1 } -Default 5 -PassThru).Value | Should -Be 6
     }
 
-    It 'writes nothing if the script uses a number in both forms' {
+    It 'writes nothing if {<_>} could mean a number or text' -ForEach @(
+        { $_ + 1 + $_.Length }, { Add-One $_ }, { $_.Trim() + 1 }, { $row = @{ Value = $_ }; $row.Value + 1 }, { $_ + (Get-Random 9) }
+    ) {
+        function Add-One($Number) { $Number + 1 }
+        $change = $_
         Set-KvKey number 5
-        { Update-KvKey number { $_ + $_.Length } } | Should-FailOnce KvArgumentInvalid
+        { Update-KvKey number $change } | Should-FailOnce KvArgumentInvalid
         (Get-KvKey number).Value | Should -Be 5
     }
 
