@@ -35,6 +35,9 @@ internal sealed class PutQueue(
     private bool _isSending;
     private bool _isHalted;
 
+    /// <summary>Whether a key that has a lease keeps it, although the writes name none.</summary>
+    public bool KeepsLeases { get; init; }
+
     /// <summary>Adds a write, and waits while a full transaction is queued. Returns false if the queue is stopped by a failure
     /// that has not been taken.</summary>
     public bool TryAdd(PutRequest put)
@@ -103,7 +106,7 @@ internal sealed class PutQueue(
         {
             try
             {
-                await SendAsync(part).ConfigureAwait(false);
+                await (KeepsLeases ? SendKeepingAsync(part) : SendAsync(part)).ConfigureAwait(false);
             }
             catch (Exception) when (call.Stop.IsCancellationRequested)
             {
@@ -119,6 +122,24 @@ internal sealed class PutQueue(
     private Task SendAsync(PutRequest[] part) => part.Length == 1
         ? client.PutAsync(part[0], call)
         : client.TxnAsync(new TxnRequest { Success = [.. part.Select(static p => new RequestOp { Put = p })] }, call);
+
+    private async Task SendKeepingAsync(PutRequest[] part)
+    {
+        var request = new TxnRequest
+        {
+            Compare = [.. part.Select(static p => new Compare { Target = "LEASE", Key = p.Key, Lease = 0 })],
+            Success = [.. part.Select(static p => new RequestOp { Put = p })],
+        };
+        if ((await client.TxnAsync(request, call).ConfigureAwait(false)).Succeeded)
+        {
+            return;
+        }
+
+        foreach (var put in part)
+        {
+            await client.TxnAsync(TxnRequest.KeepingLease(put.Key, put.Value), call).ConfigureAwait(false);
+        }
+    }
 
     /// <summary>Takes the next writes to send; null if there are none.</summary>
     private async Task<PutRequest[]?> TakeAsync()

@@ -86,14 +86,14 @@ public sealed partial class KvStoreProvider
     {
         var key = item.MayBeKey ? item.Key : throw NotAKey(item);
         var read = new RequestOp { Range = new RangeRequest { Key = key } };
-        var request = new TxnRequest
+        var request = !mustBeNew ? TxnRequest.KeepingLease(key, value, read) : new TxnRequest
         {
-            Compare = mustBeNew ? [new Compare { Target = "CREATE", Key = key, CreateRevision = 0 }] : [],
+            Compare = [new Compare { Target = "CREATE", Key = key, CreateRevision = 0 }],
             Success = [new RequestOp { Put = new PutRequest { Key = key, Value = value } }, read],
             Failure = [read],
         };
         var answer = Send(item, (client, call) => client.TxnAsync(request, call));
         var row = answer.Responses[answer.Responses.Length - 1].Range!.Kvs[0];
-        return answer.Succeeded ? row : throw KeyTransfer.Exists(row);
+        return answer.Succeeded || !mustBeNew ? row : throw KeyTransfer.Exists(row);
     }
 }

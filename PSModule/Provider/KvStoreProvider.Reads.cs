@@ -42,6 +42,11 @@ public sealed partial class KvStoreProvider
             _ = First(item, !inFolder, false);
             return null;
         }
+        catch (KvException failure) when (failure.IsUnanswered)
+        {
+            // PowerShell is binding parameters, and repeats the read afterwards.
+            return null;
+        }
         catch (KvException failure)
         {
             // If this returned null, PowerShell would report that the item does not exist.

@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics;
 using System.Linq;
 using System.Management.Automation;
 using System.Management.Automation.Provider;
@@ -114,12 +115,17 @@ public sealed partial class KvStoreProvider : NavigationCmdletProvider, IContent
         {
             return Send(item, request);
         }
-        catch (KvException failure) when (failure.IsUnanswered)
+        catch (KvException failure) when (failure.IsUnanswered && !IsBinding())
         {
             EndScript(failure.ToErrorRecord(item.Text));
             throw;
         }
     }
+
+    /// <summary>PowerShell also expands wildcards while it binds a command's parameters, where any exception
+    /// ends only the statement. The command expands them again when it runs.</summary>
+    private static bool IsBinding() => new StackTrace().GetFrames()
+        .Any(static frame => frame.GetMethod()?.Name == nameof(IDynamicParameters.GetDynamicParameters));
 
     /// <summary>A provider's own errors end at most the statement.</summary>
     private void EndScript(ErrorRecord error) => InvokeCommand.InvokeScript(

@@ -127,6 +127,17 @@ internal sealed class TxnRequest
 
     [JsonProperty("failure")]
     public RequestOp[]? Failure { get; set; }
+
+    /// <summary>Writes a key without making it permanent if it has a lease.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="value">The new value.</param>
+    /// <param name="after">Operations that follow the write.</param>
+    public static TxnRequest KeepingLease(byte[] key, byte[] value, params RequestOp[] after) => new()
+    {
+        Compare = [new() { Target = "LEASE", Key = key, Lease = 0 }],
+        Success = [new() { Put = new() { Key = key, Value = value } }, .. after],
+        Failure = [new() { Put = new() { Key = key, Value = value, IgnoreLease = true } }, .. after],
+    };
 }
 
 internal sealed class TxnResponse : Response

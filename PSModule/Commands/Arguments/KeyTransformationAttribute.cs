@@ -33,6 +33,9 @@ public sealed class KeyTransformationAttribute : ArgumentTransformationAttribute
             AsKey(ItemPath.Parse(path.Substring(ItemPath.Qualifier.Length))),
         string path when ItemPath.IsToken(path) && ConnectionToken.Find(path.Split('.')[0]) is not null =>
             AsKey(ItemPath.Parse(path)),
+        string text when text.Contains(ItemPath.Qualifier + ConnectionToken.Start) =>
+            throw new ArgumentTransformationMetadataException(
+                "The name contains the path of a key. In a string, write $($key.Key) instead of $key."),
         _ => null,
     };
 

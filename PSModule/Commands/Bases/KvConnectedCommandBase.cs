@@ -220,11 +220,22 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// keys.</exception>
     private protected void RequireFolder(KeyRange range, string separator = "/", long revision = 0)
     {
-        if (range.FolderName is { } name
-            && Send((client, call) => client.FindOutsiderAsync(name, separator, revision, call))
-                is { } outsider)
+        if (range.FolderName is not { } name)
         {
-            throw KeyAdvice.BeyondFolder(name, separator, outsider);
+            return;
+        }
+
+        try
+        {
+            if (Send((client, call) => client.FindOutsiderAsync(name, separator, revision, call)) is { } key)
+            {
+                throw KeyAdvice.BeyondFolder(name, separator, key);
+            }
+        }
+        catch (KvException denied) when (denied.ErrorId == KvErrorId.PermissionDenied)
+        {
+            denied.Advice = $"To select only the folder, write '{name}{separator}'.";
+            throw;
         }
     }
 

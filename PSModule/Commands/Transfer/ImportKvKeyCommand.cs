@@ -40,7 +40,10 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
         var prefix = new KeyPrefix(Prefix, Separator);
         var call = new KvCall(GivenTimeout ?? Used.OperationTimeout, Stop);
         var queue = new PutQueue(
-            Used.Client, call, PutQueue.RowsDefault, PutQueue.Patience, stopsAtFailure: true);
+            Used.Client, call, PutQueue.RowsDefault, PutQueue.Patience, stopsAtFailure: true)
+        {
+            KeepsLeases = true,
+        };
         Session.FlushWrites();
         long written = 0;
         foreach (var row in file.Read(static _ => { }))

@@ -43,6 +43,10 @@ Describe 'An object as a path' {
         Get-State | Should -BeExactly 'logs/old/1=logs/old/1'
     }
 
+    It 'is refused as a part of another key' {
+        { Set-KvKey "backup/$(Get-KvKey app/logs/today)" 1 } | Should -Throw '*write $($key.Key)*'
+    }
+
     It 'means the same key from the location <_>' -ForEach '.', 'kv:/', 'kv:/logs', 'Env:' {
         $items = Get-ChildItem kv:/logs
         Set-Location $_

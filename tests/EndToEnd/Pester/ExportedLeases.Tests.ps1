@@ -43,6 +43,15 @@ Describe 'Keys with a lease' {
         $copies.LeaseId | Should -Be 0, $lock.LeaseId
     }
 
+    It 'keep their lease when they are overwritten by <_>' -ForEach @(
+        { Set-Content $TestDrive/over.env 'color=new', 'session=new'; $null = Import-KvKey $TestDrive/over.env -Prefix prod/ }
+        { $null = New-PSDrive leased KvStore prod/; Set-Content leased:/color, leased:/session new }
+    ) {
+        Set-KvKey prod/session old -LeaseId $lock.LeaseId
+        & $_
+        (Get-KvKey prod/* | ForEach-Object { $_.Value, $_.LeaseId }) | Should -Be new, 0, new, $lock.LeaseId
+    }
+
     It 'stay in their queue if they are claims and their folder is renamed' {
         Rename-KvKey dev/ prod/ -Prefix
         $lock.IsHeld, $leader.IsLeader | Should -Be $true, $true

@@ -55,6 +55,10 @@ Describe 'The user of a prefix' {
         }
     }
 
+    It 'is advised to name its folder with a slash' {
+        { Remove-KvKey app -Prefix -Force } | Should -Throw "*write 'app/'*"
+    }
+
     It 'syncs a file that spans two prefixes' {
         Set-KvKey web/a 1
         Set-Content $TestDrive/two.json '{ "app": { "a": 1 }, "web": { "a": 1 } }'

@@ -18,13 +18,15 @@ Describe 'A read without a response' -Tag Extended {
         '$ErrorActionPreference = "SilentlyContinue"; $exists = Test-KvKey cfg'
         'if (-not (Test-Path kv:/cfg)) { "default" }'
         '$value = Get-Content kv:/cfg -ErrorAction SilentlyContinue'
+        '$exists = Test-Path kv:/cfg/*'
+        '$items = Get-ChildItem kv:/cfg/* -ErrorAction SilentlyContinue'
     ) {
         Invoke-InOutage "$_; 'continued'" | Select-Object -Unique | Should -Be KvEndpointUnavailable
     }
 
     It 'reaches catch in every cmdlet that looks for something, despite -ErrorAction' {
         $reads = 'Get-KvKey cfg', 'Get-KvKeyHistory cfg', 'Compare-KvRevision 1', 'Get-KvLock cfg', 'Get-KvElection cfg', 'Get-KvLease 1',
-            'Get-KvUser anna', 'Get-KvRole app', 'Get-Item kv:/cfg', 'Get-ChildItem kv:/', 'Get-ChildItem kv:/ -Recurse'
+            'Get-KvUser anna', 'Get-KvRole app', 'Get-Item kv:/cfg', 'Get-ChildItem kv:/', 'Get-ChildItem kv:/ -Recurse', 'Get-Content kv:/*/a'
         $script = $reads | ForEach-Object { "try { $_ -ErrorAction Ignore; '$_' } catch { 'caught' }" }
         Invoke-InOutage ($script -join '; ') | Should -Be (@('caught') * $reads.Count)
     }
