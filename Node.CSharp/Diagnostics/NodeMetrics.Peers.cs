@@ -20,7 +20,8 @@ internal sealed partial class NodeMetrics
     private readonly Histogram _peerRoundTrip = factory.CreateHistogram(
         "etcd_network_peer_round_trip_time_seconds", "Round-trip time to a peer.",
         new HistogramConfiguration { Buckets = NetworkBuckets, LabelNames = ["To"] });
-    private readonly Gauge _peerActive = factory.CreateGauge("etcd_network_active_peers", "Connected peers.", "Local", "Remote");
+    private readonly Gauge _peerActive = factory.CreateGauge(
+        "etcd_network_active_peers", "Peers that are connected and responding.", "Local", "Remote");
     private readonly Counter _snapshotSends = factory.CreateCounter("etcd_network_snapshot_send_success", "Snapshots sent.", "To");
     private readonly Counter _snapshotSendFailures = factory.CreateCounter(
         "etcd_network_snapshot_send_failures", "Failed attempts to send a snapshot.", "To");

@@ -20,8 +20,8 @@ internal interface IPeerNetwork
     /// changes.</summary>
     void SetPeers(IReadOnlyList<PeerAddress> peers);
 
-    /// <summary>How long the connection to a peer has worked without interruption; null if it does not work or the
-    /// member is unknown.</summary>
+    /// <summary>How long a peer has been alive, which means connected and responding; null if it is not alive
+    /// or unknown. All guards and views of health use this rule.</summary>
     TimeSpan? ConnectedFor(ulong peerId);
 
     /// <summary>The round trip to a Kv member while the link is idle; null if it has not been

@@ -9,8 +9,10 @@ internal interface IPeerLink : IAsyncDisposable
     /// <summary>The peer's address. A new address applies to the next connection.</summary>
     PeerAddress Address { get; set; }
 
-    /// <summary>How long the connection has worked without interruption; null if it does not work.</summary>
+    /// <inheritdoc cref="Engine.IPeerNetwork.ConnectedFor"/>
     TimeSpan? ConnectedFor { get; }
+
+    Liveness Liveness { get; }
 
     /// <inheritdoc cref="PeerClock.Now"/>
     ulong? Clock { get; }
@@ -21,6 +23,7 @@ internal interface IPeerLink : IAsyncDisposable
     /// <summary>Queues a message, or drops it and reports the peer as unreachable.</summary>
     void Send(Message message);
 
+    /// <summary>Sends a keep-alive on idle streams, and updates the metric of active peers.</summary>
     void KeepAlive();
 
     /// <summary>Reconnects without waiting for the delay, because the peer is known to be running.</summary>

@@ -56,6 +56,7 @@ internal sealed class PeerLink : IPeerLink
     {
         (_address, _options, _handler, _metrics, _prober) = (address, options, handler, metrics, prober);
         (_logger, _onEtcd) = (logger, onEtcd);
+        Liveness = new Liveness(options.SilenceMax, TimeProvider.System);
         _hex = PeerHeaders.Hex(address.Id);
         _reports = new PeerReports(address.Id, options, handler, metrics, logger, _stopping.Token);
         _client = PeerHttp.CreateClient(options);
@@ -70,8 +71,12 @@ internal sealed class PeerLink : IPeerLink
         set => Volatile.Write(ref _address, value);
     }
 
-    public TimeSpan? ConnectedFor =>
-        Volatile.Read(ref _connectedAt) is var since and not 0 ? Stopwatch.GetElapsedTime(since) : null;
+    public TimeSpan? ConnectedFor => Liveness.AliveFor(Volatile.Read(ref _connectedAt));
+
+    public Liveness Liveness { get; }
+
+    /// <summary>True if the peer has accepted the current stream, even if it has been silent since.</summary>
+    public bool IsOpen => Volatile.Read(ref _connectedAt) != 0;
 
     public ulong? Clock => _clock?.Now;
 
@@ -109,6 +114,7 @@ internal sealed class PeerLink : IPeerLink
 
     public void KeepAlive()
     {
+        _metrics.Active.Set(ConnectedFor is null ? 0 : 1);
         if (_accepts)
         {
             _main.Queue.AddKeepAlive();
@@ -201,6 +207,7 @@ internal sealed class PeerLink : IPeerLink
     private async Task DrainAsync(Stream stream, Uri url, CancellationTokenSource attempt)
     {
         _reports.Connected();
+        Liveness.Heard();
         Volatile.Write(ref _connectedAt, Stopwatch.GetTimestamp());
         _metrics.Active.Set(1);
         _logger.PeerConnected(_hex, url.OriginalString);

@@ -58,6 +58,10 @@ internal sealed record PeerOptions
     /// <summary>Interval of keep-alive frames on idle streams, which allow both sides to detect a dead connection.</summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>Time without data after which a peer no longer counts as alive. An idle etcd member sends a
+    /// keep-alive three times in this period.</summary>
+    public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(5);
+
     /// <summary>Time without data after which a stream is closed.</summary>
     public TimeSpan ReadTimeout { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -39,6 +39,9 @@ internal sealed record PeerServerContext
     /// <summary>Called with the peer's URLs when it opens a stream (<see cref="PeerTransport.PeerSeen"/>).</summary>
     public required Action<ulong, IReadOnlyList<Uri>> PeerSeen { get; init; }
 
+    /// <inheritdoc cref="PeerTransport.PeerHeard"/>
+    public required Action<ulong> PeerHeard { get; init; }
+
     /// <inheritdoc cref="PeerTransport.ToEtcd"/>
     public required Func<ulong, EtcdLink?> ToEtcd { get; init; }
 
@@ -58,6 +61,7 @@ internal sealed record PeerServerContext
         Handle = (request, query, token) => request.HandleAsync(engine, query, token),
         ReadState = token => engine.Store.ReadAsync(token),
         PeerSeen = network.PeerSeen,
+        PeerHeard = network.PeerHeard,
         ToEtcd = network.ToEtcd,
         Metrics = metrics,
     };

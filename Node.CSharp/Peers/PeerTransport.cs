@@ -118,8 +118,24 @@ internal sealed class PeerTransport : IPeerNetwork, IAsyncDisposable
     public (long Earliest, long Latest)? TimeOfDayOf(ulong peerId) =>
         _links.GetValueOrDefault(peerId)?.TimeOfDay?.Now;
 
-    public bool? IsOfEtcd(ulong peerId) =>
-        _options.Etcd.Contains(peerId) ? true : ConnectedFor(peerId) is null ? null : false;
+    public bool? IsOfEtcd(ulong peerId)
+    {
+        if (_options.Etcd.Contains(peerId))
+        {
+            return true;
+        }
+
+        return _links.GetValueOrDefault(peerId) is PeerLink { IsOpen: true } ? false : null;
+    }
+
+    /// <summary>Records that data has arrived on one of a peer's streams.</summary>
+    public void PeerHeard(ulong peerId)
+    {
+        if (_links.TryGetValue(peerId, out var link))
+        {
+            link.Liveness.Heard();
+        }
+    }
 
     public string? EtcdReleaseOf(ulong peerId) => (_links.GetValueOrDefault(peerId) as EtcdLink)?.Release;
 

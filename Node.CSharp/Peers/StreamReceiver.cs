@@ -130,6 +130,7 @@ internal sealed class StreamReceiver(PeerServerContext context, bool isMain, ILo
                     context.Handler.ReceivedPart();
                 }
 
+                context.PeerHeard(sender);
                 metrics.ReceivedBytes.Inc(read.Buffer.Length - buffer.Length);
                 var isComplete = read.IsCompleted;
                 var isWhole = buffer.IsEmpty && frames.IsAtBoundary;

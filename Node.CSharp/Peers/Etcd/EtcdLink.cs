@@ -46,6 +46,7 @@ internal sealed class EtcdLink : IPeerLink
     {
         (_address, _options, _handler, _metrics, _prober) = (address, options, handler, metrics, prober);
         (_logger, _onOther) = (logger, onOther);
+        Liveness = new Liveness(options.SilenceMax, TimeProvider.System);
         _hex = PeerHeaders.Hex(address.Id);
         _reports = new PeerReports(address.Id, options, handler, metrics, logger, _stopping.Token);
         _client = PeerHttp.CreateClient(options);
@@ -62,15 +63,17 @@ internal sealed class EtcdLink : IPeerLink
         set => Volatile.Write(ref _address, value);
     }
 
-    /// <summary>Time since both incoming streams were open.</summary>
+    /// <summary>Requires both incoming streams.</summary>
     public TimeSpan? ConnectedFor
     {
         get
         {
             var (first, second) = (Volatile.Read(ref _openedAt[0]), Volatile.Read(ref _openedAt[1]));
-            return first != 0 && second != 0 ? Stopwatch.GetElapsedTime(Math.Max(first, second)) : null;
+            return first != 0 && second != 0 ? Liveness.AliveFor(Math.Max(first, second)) : null;
         }
     }
+
+    public Liveness Liveness { get; }
 
     /// <summary>The peer's etcd release; null while none of its streams is open, because it may restart with another
     /// release.</summary>
@@ -97,6 +100,7 @@ internal sealed class EtcdLink : IPeerLink
 
     public void KeepAlive()
     {
+        _metrics.Active.Set(ConnectedFor is null ? 0 : 1);
         _appends.KeepAlive();
         _others.KeepAlive();
     }
@@ -206,6 +210,7 @@ internal sealed class EtcdLink : IPeerLink
     private async Task ReadAsync(EtcdStreamKind kind, Uri url, HttpResponseMessage response, CancellationTokenSource attempt)
     {
         _reports.Connected();
+        Liveness.Heard();
         // Set the release before reading messages, because it may determine how their entries are applied.
         Volatile.Write(ref _release, response.Headers.TryGetValues(PeerHeaders.Version, out var versions) ? versions.First() : null);
         Volatile.Write(ref _openedAt[(int)kind], Stopwatch.GetTimestamp());
@@ -217,6 +222,7 @@ internal sealed class EtcdLink : IPeerLink
         while (true)
         {
             var message = await frames.ReadAsync(attempt.Token);
+            Liveness.Heard();
             _metrics.ReceivedBytes.Inc(frames.Transferred);
             if (message is not null)
             {

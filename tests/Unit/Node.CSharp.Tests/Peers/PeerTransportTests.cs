@@ -187,6 +187,23 @@ public sealed class PeerTransportTests
     }
 
     [Fact]
+    public async Task A_silent_peer_is_not_alive_until_it_sends_keep_alives_again()
+    {
+        await using var a = await TestMember.StartAsync(
+            1, o => o with { SilenceMax = TimeSpan.FromMilliseconds(500) });
+        await using var b = await TestMember.StartAsync(
+            2, o => o with { KeepAliveInterval = TimeSpan.FromMilliseconds(20) });
+        a.Transport.SetPeers([b.Address]);
+        await Eventually.Holds(() => a.Transport.IsOfEtcd(2) == false, "a stream");
+
+        await Eventually.Holds(() => a.Transport.ConnectedFor(2) is null, "silence");
+        Assert.False(a.Transport.IsOfEtcd(2));
+
+        b.Transport.SetPeers([a.Address]);
+        await Eventually.Holds(() => a.Transport.ConnectedFor(2) > TimeSpan.FromSeconds(0.6), "an idle peer");
+    }
+
+    [Fact]
     public async Task A_lost_peer_is_reported_before_its_streams_are_closed()
     {
         await using var a = new TestMember(1);

@@ -191,6 +191,7 @@ internal sealed class TestMember : IAsyncDisposable
             _ when request == PeerCatalog.Roster => Handler.Roster.Text,
             _ => (object?)null,
         },
+        PeerHeard = Transport.PeerHeard,
         PeerSeen = (id, urls) =>
         {
             StreamsOpened++;
