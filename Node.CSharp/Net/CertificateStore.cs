@@ -22,24 +22,27 @@ internal sealed class CertificateStore(TlsOptions options, string host, TimeProv
     public string Stamp() => Find().Certificate?.Thumbprint ?? "";
 
     /// <exception cref="OptionsException">The store has no usable certificate.</exception>
-    public SslStreamCertificateContext Read()
+    public OwnCertificate Select()
     {
         var (own, problem) = Find();
+        return own is null
+            ? throw new OptionsException($"--cert-store {options.Store}: {problem}")
+            : new(own, HiddenAuthorities.FindIssuers([own], null));
+    }
+
+    /// <exception cref="OptionsException">The store has no usable certificate.</exception>
+    public SslStreamCertificateContext Read()
+    {
         try
         {
-            if (own is not null)
-            {
-                // The key stays in the store, where it may not be exportable.
-                var issuers = HiddenAuthorities.FindIssuers([own], null);
-                return SslStreamCertificateContext.Create(own, issuers, offline: true);
-            }
+            // The key stays in the store, where it may not be exportable.
+            var (own, issuers) = Select();
+            return SslStreamCertificateContext.Create(own, issuers, offline: true);
         }
         catch (Exception failure) when (failure.IsKeyError())
         {
-            problem = failure.Message;
+            throw new OptionsException($"--cert-store {options.Store}: {failure.Message}");
         }
-
-        throw new OptionsException($"--cert-store {options.Store}: {problem}");
     }
 
     /// <summary>On Windows, an account can see a certificate whose key it may not open.</summary>

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Kv.Node.Net;
@@ -22,12 +21,11 @@ internal static class ServerCertificateCheck
     /// <param name="issuers">Candidates for the chain, in addition to the system's authorities.</param>
     /// <returns>The certificate followed by its issuers, and the problems.</returns>
     public static (X509Certificate2[] Chain, List<string> Problems) Run(
-        SslStreamCertificateContext server,
+        X509Certificate2 own,
         X509Certificate2Collection issuers,
         IEnumerable<string> hosts,
         DateTimeOffset now)
     {
-        var own = server.TargetCertificate;
         using var built = new X509Chain();
         built.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         built.ChainPolicy.DisableCertificateDownloads = true;
@@ -73,6 +71,12 @@ internal static class ServerCertificateCheck
         if (rsa?.KeySize < RsaBitsMin)
         {
             yield return $"{name} has an RSA key of {rsa.KeySize} bits, and clients require {RsaBitsMin}";
+        }
+
+        using var ecdsa = one.GetECDsaPublicKey();
+        if (isOwn && rsa is null && ecdsa is null)
+        {
+            yield return $"{name} has a key that TLS in .NET does not support: use ECDSA or RSA";
         }
 
         // Nobody verifies the signature of a root.

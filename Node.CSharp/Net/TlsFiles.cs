@@ -16,7 +16,14 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
 {
     /// <param name="stamp">The <see cref="Stamp"/> of the files before they were read.</param>
     /// <exception cref="OptionsException">A file cannot be read, or has invalid content.</exception>
-    public TlsMaterial Read(out string stamp)
+    public TlsMaterial Read(out string stamp) => Open(out stamp).Parse(store);
+
+    /// <summary>Reads the server certificate without preparing it for TLS. On Windows, that preparation
+    /// stores the key where it cannot be exported, and adds the issuers to the system's store.</summary>
+    /// <exception cref="OptionsException">A file cannot be read, or has invalid content.</exception>
+    public OwnCertificate ReadServer() => store?.Select() ?? Open(out _).ReadServer(null, static own => own);
+
+    private Parser Open(out string stamp)
     {
         // Read all files together, and again if one was replaced in the meantime: a certificate must not be used with the key or
         // the authorities of its successor.
@@ -27,7 +34,7 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
             contents = Paths().Distinct().ToDictionary(static path => path, FileContent.Read);
         }
         while (Stamp() != stamp);
-        return new Parser(options, prefix, contents).Parse(store);
+        return new Parser(options, prefix, contents);
     }
 
     /// <summary>Returns text that changes whenever a file is modified or replaced. It follows symbolic links, because Kubernetes
@@ -57,13 +64,11 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
         public TlsMaterial Parse(CertificateStore? store)
         {
             var authorities = ReadAuthorities();
-            var server = options.CertFile.Length > 0
-                ? ReadPair("cert-file", options.CertFile, "key-file", options.KeyFile, authorities)
-                : store?.Read();
+            var server = options.CertFile.Length > 0 ? ReadServer(authorities, ContextOf) : store?.Read();
             var client = options.ClientCertFile.Length > 0
                 ? ReadPair(
                     "client-cert-file", options.ClientCertFile, "client-key-file", options.ClientKeyFile,
-                    authorities)
+                    authorities, ContextOf)
                 : server;
             return new TlsMaterial(server, client, authorities, ReadRevocations())
             {
@@ -71,6 +76,16 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
                 HasOwnServer = server is not null,
                 Key = ReadClusterKey(),
             };
+        }
+
+        public T ReadServer<T>(X509Certificate2Collection? authorities, Func<OwnCertificate, T> use) =>
+            ReadPair("cert-file", options.CertFile, "key-file", options.KeyFile, authorities, use);
+
+        private static SslStreamCertificateContext ContextOf(OwnCertificate own)
+        {
+            using var certificate = own.Certificate;
+            return SslStreamCertificateContext.Create(
+                TlsIdentity.Of(certificate), own.Issuers, offline: true);
         }
 
         private ClusterKey? ReadClusterKey()
@@ -86,13 +101,13 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
                 : throw new OptionsException($"{source}: {content.Problem.Message}");
         }
 
-        private SslStreamCertificateContext ReadPair(
+        private T ReadPair<T>(
             string certificateFlag, string certificatePath, string keyFlag, string keyPath,
-            X509Certificate2Collection? authorities)
+            X509Certificate2Collection? authorities, Func<OwnCertificate, T> use)
         {
             if (keyPath.Length == 0)
             {
-                return ReadPfx(certificateFlag, certificatePath, authorities);
+                return ReadPfx(certificateFlag, certificatePath, authorities, use);
             }
 
             var chain = ReadCertificates(certificateFlag, certificatePath);
@@ -100,8 +115,8 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
             var isEncrypted = key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
             try
             {
-                using var own = FindOwn(chain, key, isEncrypted ? ReadPassword() : null);
-                return ContextOf(own, chain, authorities);
+                var own = FindOwn(chain, key, isEncrypted ? ReadPassword() : null);
+                return use(WithIssuers(own, chain, authorities));
             }
             catch (Exception problem) when (problem.IsKeyError())
             {
@@ -118,14 +133,13 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
             }
         }
 
-        private SslStreamCertificateContext ReadPfx(
-            string flag, string path, X509Certificate2Collection? authorities)
+        private T ReadPfx<T>(
+            string flag, string path, X509Certificate2Collection? authorities, Func<OwnCertificate, T> use)
         {
             try
             {
                 var all = PfxFile.Read(BytesOf(flag, path), ReadPassword(), $"--{prefix}cert-password-file");
-                using var own = PfxFile.FindOwn(all);
-                return ContextOf(own, all, authorities);
+                return use(WithIssuers(PfxFile.FindOwn(all), all, authorities));
             }
             catch (Exception problem) when (problem is FormatException || problem.IsKeyError())
             {
@@ -133,13 +147,13 @@ internal sealed class TlsFiles(TlsOptions options, string prefix, CertificateSto
             }
         }
 
-        private SslStreamCertificateContext ContextOf(
+        private OwnCertificate WithIssuers(
             X509Certificate2 own, X509Certificate2Collection chain, X509Certificate2Collection? authorities)
         {
             X509Certificate2Collection issuers = [.. chain.Where(other => !other.Equals(own))];
             _issuers.AddRange(issuers);
             issuers.AddRange(HiddenAuthorities.FindIssuers(chain, authorities));
-            return SslStreamCertificateContext.Create(TlsIdentity.Of(own), issuers, offline: true);
+            return new(own, issuers);
         }
 
         /// <summary>Spaces can be part of a password, so only the line end is removed.</summary>

@@ -114,15 +114,15 @@ internal sealed class CheckCertificateCommand
     private CertificateReport Check(TlsOptions tls)
     {
         var store = tls.Store.Length > 0 ? new CertificateStore(tls, _hosts[0], TimeProvider.System) : null;
-        var material = new TlsFiles(tls, "", store).Read(out _);
-        var server = material.Server!;
-        X509Certificate2Collection issuers = [.. material.Issuers];
+        var (server, ownIssuers) = new TlsFiles(tls, "", store).ReadServer();
+        X509Certificate2Collection issuers = [.. ownIssuers];
         issuers.ImportFromPem(_issuers.Length > 0 ? TextFile.Read(_issuers, "issuers") : "");
         var (chain, problems) = ServerCertificateCheck.Run(server, issuers, _hosts, DateTimeOffset.UtcNow);
         if (_output.Length == 0)
         {
+            var sent = ServerCertificateCheck.Run(server, ownIssuers, _hosts, DateTimeOffset.UtcNow).Chain;
             problems.AddRange(
-                from authority in chain.Skip(1).Except(server.IntermediateCertificates)
+                from authority in chain.Skip(1).Except(sent)
                 where authority.Subject != authority.Issuer
                 select $"the node would not send the intermediate authority {authority.Subject}: add it to "
                     + (store is null ? tls.CertFile : "the system's store of intermediate authorities"));
