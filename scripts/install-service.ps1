@@ -275,6 +275,9 @@ else {
 # A failed start also counts as a failure. Wine lacks this command.
 $output = & sc.exe failureflag $Name 1
 if ($LASTEXITCODE -ne 0) { Write-Warning "Windows will not retry a failed start of ${Name}: sc.exe failureflag failed. $output" }
+# The permissions below name the service's SID. Under another account, such as a gMSA, the process has that SID only with this type.
+$output = & sc.exe sidtype $Name unrestricted
+if ($LASTEXITCODE -ne 0) { Write-Warning "$Name can read its folders only as NT SERVICE\${Name}: sc.exe sidtype failed. $output" }
 # The account exists only once the service does.
 Invoke-Tool icacls.exe "`"$data`" /grant `"NT SERVICE\${Name}:(OI)(CI)M`""
 $directory = Get-DataDirectory

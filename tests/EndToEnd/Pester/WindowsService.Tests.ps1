@@ -53,6 +53,16 @@ Describe 'The installer on Windows' -Tag Extended, Unix {
         Get-ChildItem $env:ProgramFiles -Name | Should -Be kvnode
     }
 
+    It 'gives new and existing services their own SID, which the permissions name' {
+        $calls = [Collections.Generic.List[string]]::new()
+        function sc.exe { $calls.Add("$args"); $global:LASTEXITCODE = 0 }
+        & $install -From "$TestDrive/built" -NoStart
+        function Get-Service { 'kvnode' }
+        function Stop-Service { }
+        & $install -From "$TestDrive/built" -NoStart
+        $calls -eq 'sidtype kvnode unrestricted' | Should -HaveCount 2
+    }
+
     It 'adds kvctl, also as etcdctl, to the Path, and removes both' {
         1..2 | ForEach-Object { & $install -From "$TestDrive/built" -NoStart -Confirm:$false }
         $program = "$env:ProgramFiles/kvnode"
