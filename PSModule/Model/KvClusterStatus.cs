@@ -71,8 +71,8 @@ public sealed class KvClusterStatus : KvClusterItem
     /// <summary>The active alarms.</summary>
     public KvAlarm[] Alarm { get; }
 
-    /// <summary>The problems that members report about themselves, each with the names of these
-    /// members.</summary>
+    /// <summary>The problems that members report about themselves, and the reasons why others did not
+    /// respond, each with the names of these members.</summary>
     public string[] Problem { get; }
 
     /// <summary>Conditions that an operator should correct. They do not affect the health.</summary>

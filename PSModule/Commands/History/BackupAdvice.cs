@@ -32,8 +32,8 @@ internal sealed record BackupAdvice(BackupListing[] Timeline, DateTime Time)
     public string? ForRestore(string address) => Holder() switch
     {
         null => Periods(),
-        var holder when holder.Destination == address => $"The backup {address} has this time. On a computer "
-            + $"that can read that backup, run: {Command(holder)}",
+        var holder when holder.Destination == address => "The members can read this time from their "
+            + $"backup, but this computer cannot. On a computer that can read it, run: {Command(holder)}",
         var holder => $"The backup {holder.Destination} has this time. Run: {Command(holder)}",
     };
 

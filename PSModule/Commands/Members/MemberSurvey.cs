@@ -87,6 +87,7 @@ internal static class MemberSurvey
         if (known.ClientUrl.Length == 0)
         {
             known.Status = KvMemberStatus.NotStarted;
+            known.Problem = ["The member was added, but has never been started."];
             return (known, null);
         }
 
@@ -104,6 +105,7 @@ internal static class MemberSurvey
             }
 
             known.Status = KvMemberStatus.Unreachable;
+            known.Problem = [failure.Message];
             return (known, null);
         }
     }

@@ -165,6 +165,7 @@ public sealed class BackupTimelineTests
         Assert.EndsWith(
             $"Run: {command} -Connection 'prod'",
             (advice with { HasSavedKey = true, Connection = "prod" }).ForRestore("/c"));
+        Assert.StartsWith("The members can read this time from their backup", advice.ForRestore("/it's"));
         Assert.StartsWith("No readable backup has", (advice with { Time = Start.AddSeconds(25) }).ForRead());
         Assert.Null((advice with { Timeline = [] }).ForRead());
     }

@@ -56,6 +56,16 @@ public sealed class ClusterStatusTests
         Assert.Equal((null, KvHealth.Degraded), (status.Leader, status.Health));
     }
 
+    [Fact]
+    public async Task A_member_that_does_not_respond_has_the_reason_as_its_problem()
+    {
+        var (result, _) = await ReadAsync("", null, "");
+
+        var status = result.Single<KvClusterStatus>();
+        Assert.Contains("server stopped", Assert.Single(status.Member[1].Problem), StringComparison.Ordinal);
+        Assert.StartsWith("n2: ", Assert.Single(result.Warnings), StringComparison.Ordinal);
+    }
+
     /// <param name="fields">The additional fields in the status of each member; null if it fails.</param>
     private static async Task<(ShellResult Status, bool IsAvailable)> ReadAsync(params string?[] fields)
     {
