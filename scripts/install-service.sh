@@ -35,14 +35,17 @@ live() { [ -z "$root" ]; }
 # Replaces a file with its successor FILE.new, so that a power failure leaves one of them.
 replace() { sync "$1.new"; mv "$1.new" "$1"; sync "${1%/*}"; }
 
-library=/usr/local/lib/kvnode program=/usr/local/bin/kvnode client=/usr/local/bin/kvctl etcdctl=/usr/local/bin/etcdctl
+# SELinux gives files below a folder bin the type bin_t. With lib_t, the service would stay in systemd's domain init_t, which may not
+# connect to other members. Releases up to 0.6.0 used the folder in lib.
+library=/usr/local/bin/kvnode.d earlier_library=/usr/local/lib/kvnode
+program=/usr/local/bin/kvnode client=/usr/local/bin/kvctl etcdctl=/usr/local/bin/etcdctl
 unit=/etc/systemd/system/kvnode.service
 data_access=$unit.d/kvnode-data-dir.conf
 settings=/etc/kvnode/kvnode.yaml installed_key=/etc/kvnode/kv.key installed_ca=/etc/kvnode/ca.crt state=/var/lib/kvnode
 
 if [ $uninstall = yes ]; then
   if live && [ -e $unit ]; then systemctl disable --now kvnode.service; fi
-  rm -rf "$root${library:?}" "$root$program" "$root$client" "$root$unit" "$root$data_access"
+  rm -rf "$root${library:?}" "$root${earlier_library:?}" "$root$program" "$root$client" "$root$unit" "$root$data_access"
   if [ "$(readlink "$root$etcdctl")" = kvctl ]; then rm "$root$etcdctl"; fi
   if live; then systemctl daemon-reload; fi
   echo "kvnode is uninstalled; $settings and $state are kept"
@@ -110,8 +113,8 @@ rm -rf "$root$library.old"
 [ ! -e "$root$library" ] || mv "$root$library" "$root$library.old"
 mv "$root$library.new" "$root$library"
 rm -rf "$root$library.old"
-ln -sfn ../lib/kvnode/kvnode "$root$program"
-ln -sfn ../lib/kvnode/kvctl "$root$client"
+ln -sfn kvnode.d/kvnode "$root$program"
+ln -sfn kvnode.d/kvctl "$root$client"
 # Runbooks for etcd work unchanged, unless its own client is installed.
 [ -e "$root$etcdctl" ] || { live && command -v etcdctl >/dev/null; } || ln -sfn kvctl "$root$etcdctl"
 
@@ -185,6 +188,8 @@ if live; then
   chown root:kvnode "$settings"
   systemctl daemon-reload
   systemctl enable kvnode.service
-  if [ $start = yes ]; then systemctl restart kvnode.service; fi
 fi
+# Only now has systemd stopped using the earlier path.
+rm -rf "$root${earlier_library:?}"
+if live && [ $start = yes ]; then systemctl restart kvnode.service; fi
 echo "installed $program, $unit and $settings${root:+ in $root}"

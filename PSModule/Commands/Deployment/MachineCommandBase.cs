@@ -223,8 +223,8 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
             Task.WaitAny([Task.WhenAll(closing)], CloseTimeout);
             foreach (var session in sessions.Where((_, i) => closing[i].Status != TaskStatus.RanToCompletion))
             {
-                WriteWarning($"{session.Name}: the temporary folder kvnode.stage may remain next to the "
-                    + "programs. The next run deletes it.");
+                WriteWarning($"{session.Name}: the temporary folder kvnode.stage may remain in "
+                    + "/usr/local/lib or Program Files. The next run deletes it.");
             }
         }
     }

@@ -12,15 +12,17 @@ Set-StrictMode -Off
 $onWindows = $env:OS -eq 'Windows_NT'
 if ($onWindows) {
     $programs, $settings, $state = "$env:ProgramFiles\kvnode", "$env:ProgramData\kvnode", "$env:ProgramData\kvnode"
-    $exe, $lockFile = '.exe', "$programs.lock"
+    $exe, $lockFile, $work = '.exe', "$programs.lock", $programs
 }
 else {
-    $programs, $settings, $state = '/usr/local/lib/kvnode', '/etc/kvnode', '/var/lib/kvnode'
-    $exe, $lockFile = '', '/run/kvnode-setup.lock'
+    $programs, $settings, $state = '/usr/local/bin/kvnode.d', '/etc/kvnode', '/var/lib/kvnode'
+    $exe, $lockFile, $work = '', '/run/kvnode-setup.lock', '/usr/local/lib/kvnode'
+    # Releases up to 0.6.0 keep their programs here, until the installer moves them.
+    if ([IO.Directory]::Exists($work)) { $programs = $work }
 }
 # Programs may not be allowed to run from the folder for temporary files.
-$stage = "$programs.stage"
-$job = "$programs.update"
+$stage = "$work.stage"
+$job = "$work.update"
 $backupUnit = '/etc/systemd/system/kvnode.service.d/kvnode-backup.conf'
 $source = $MyInvocation.MyCommand.ScriptBlock.ToString()
 

@@ -8,7 +8,7 @@ BeforeAll {
 
     function Assert-Program([string] $Program) {
         ssh a 'sha256sum </proc/$(systemctl show kvnode --value -p MainPID)/exe' | Should -BeLike "$((Get-FileHash $Program).Hash) *"
-        Test-Path "$env:MACHINES/a/local/lib/kvnode/kvnode.dll" | Should -Be ($Program -eq $portable)
+        Test-Path "$env:MACHINES/a/local/bin/kvnode.d/kvnode.dll" | Should -Be ($Program -eq $portable)
         Assert-Cluster a
     }
 }
@@ -27,7 +27,7 @@ Describe 'A machine with the portable build' {
 
     It 'rolls back if the native build does not start' {
         $unit = '/etc/systemd/system/kvnode.service.d'
-        '[Service]', 'ExecStartPre=/usr/bin/test -e /usr/local/lib/kvnode/kvnode.dll' | ssh a "mkdir -p $unit; cat >$unit/test.conf; systemctl daemon-reload"
+        '[Service]', 'ExecStartPre=/usr/bin/test -e /usr/local/bin/kvnode.d/kvnode.dll' | ssh a "mkdir -p $unit; cat >$unit/test.conf; systemctl daemon-reload"
         try { Get-Failure Kv* { Update-KvCluster builds $machine -NodePath $native -NoSnapshot } | Should -BeLike '*rolled back, and it is ready again*' }
         finally { ssh a "rm $unit/test.conf; systemctl daemon-reload" }
         Assert-Program $portable

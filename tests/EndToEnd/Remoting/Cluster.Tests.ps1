@@ -48,7 +48,7 @@ Describe 'Before it changes anything, Install-KvCluster' {
     It 'checks the setting <Key>, also with -WhatIf' -ForEach @{ Key = 'backup-too'; Problem = 'unrecognized' }, @{ Key = 'backup-to'; Problem = 'cannot write' } {
         Copy-Program a
         Get-Failure KvMachineUnfit { Install-KvCluster prod (Get-Machine a) -Credential $root -Setting @{ $Key = '/mnt/backup/kv' } -WhatIf } | Should -BeLike "a: *$Problem*"
-        ssh a rm -r /usr/local/lib/kvnode
+        ssh a rm -r /usr/local/bin/kvnode.d
         Assert-Empty
     }
 }
@@ -137,9 +137,9 @@ Describe 'A cluster' {
         $cluster = Update-KvCluster prod (Get-Machine a b c) -NodePath "$TestDrive/next/kvnode"
         $cluster.Changed | Should -Be b, c, a
         'a', 'b', 'c' | Sort-Object { [long] (Get-Start $_) } | Should -Be $cluster.Changed
-        (Get-KvSnapshot $cluster.SnapshotPath).Revision | Should -Be (Get-KvKey greeting).ModRevision
+        (Get-KvSnapshot "$env:MACHINES/$($cluster.SnapshotPath -replace ':')").Revision | Should -Be (Get-KvKey greeting).ModRevision
         'a', 'b', 'c' | ForEach-Object { ssh $_ 'tail -c 13 /proc/$(systemctl show kvnode --value -p MainPID)/exe' | Should -Be 'next release' }
-        "$env:MACHINES/a/local/lib/kvnode/private.key" | Should -Not -Exist
+        "$env:MACHINES/a/local/bin/kvnode.d/private.key" | Should -Not -Exist
         "$env:MACHINES/b/etc/kvnode/kvnode.yaml" | Should -FileContentMatch 'by hand'
         Assert-Cluster a b c
     }
@@ -161,7 +161,7 @@ Describe 'A cluster' {
 
     It 'keeps its data when it is uninstalled, and returns with platform-independent programs' {
         Uninstall-KvCluster prod (Get-Machine a b c d) -Confirm:$false
-        Get-ChildItem "$env:MACHINES/[a-d]/local/lib/*" | Should -BeNullOrEmpty
+        Get-ChildItem "$env:MACHINES/[a-d]/local/*/kv*" | Should -BeNullOrEmpty
         Get-Start a b c d | Should -Be 0, 0, 0, 0
         Copy-Program a b c
         Remove-Item "$TestDrive/next/kvnode"
@@ -199,9 +199,9 @@ Describe 'A cluster' {
     It 'is completed after a failed run and an interrupted one' {
         $machines = Get-Machine a b
         Copy-Program a b
-        ssh b touch /usr/local/lib/kvnode.new
-        Get-Failure KvMachineFailed { Install-KvCluster prod $machines -Credential $root -Setting @{ 'election-timeout' = 10000 } } | Should -BeLike 'b: *kvnode.new*'
-        ssh b rm /usr/local/lib/kvnode.new
+        ssh b touch /usr/local/bin/kvnode.d.new
+        Get-Failure KvMachineFailed { Install-KvCluster prod $machines -Credential $root -Setting @{ 'election-timeout' = 10000 } } | Should -BeLike 'b: *kvnode.d.new*'
+        ssh b rm /usr/local/bin/kvnode.d.new
         # Stops the pipeline, as Ctrl-C does.
         Install-KvCluster prod $machines -Credential $root -Verbose 4>&1 | Where-Object Message -Like Waiting* | Select-Object -First 1 | Should -HaveCount 1
         $null = Install-KvCluster prod $machines -Credential $root -Verbose -Debug | Connect-KvCluster
@@ -240,7 +240,7 @@ Describe 'A cluster' {
         $keys | Should -HaveCount 8
         Get-Item $TestDrive/processes, $TestDrive/transcript, $TestDrive/journal, "$env:MACHINES/[ab]/root/transcript", "$env:KV_CLUSTER_HOME/*/prod/*" |
             Select-String ($keys + $secret) -SimpleMatch | Should -BeNullOrEmpty
-        Get-Item "$env:MACHINES/[a-d]/local/lib/kvnode.*" | Should -BeNullOrEmpty
+        Get-Item "$env:MACHINES/[a-d]/local/lib/kvnode.*", "$env:MACHINES/[a-d]/local/bin/kvnode.d.*" | Should -BeNullOrEmpty
         ssh a stat -c %U:%a /etc/kvnode/kv.key | Should -Be kvnode:600
     }
 }

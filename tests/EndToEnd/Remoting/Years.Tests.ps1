@@ -97,6 +97,7 @@ Describe 'A cluster that runs for years' {
         Invoke-Killed "Update-KvCluster years" 'Copying', 'Checking the settings', 'Saving', 'Updating', 'Restarting', 'Waiting'
         (Update-KvCluster years (Get-Machine a b c)).Changed | Should -HaveCount 1
         (Get-KvMember).KvVersion | Should -Be $version, $version, $version
+        Get-Item "$env:MACHINES/[abc]/local/lib/kvnode" | Should -BeNullOrEmpty
     }
 
     It 'rolls a bad setting back, even if the update is killed' {

@@ -23,9 +23,9 @@ function Get-Start { $args | ForEach-Object { ssh $_ systemctl show kvnode --val
 function Get-Failure([string] $Id, [scriptblock] $Command) { ($Command | Should -Throw -ErrorId "$Id,*" -PassThru).Exception.Message }
 
 # Saves the time for the transfer, which leaves out installed files.
-function Copy-Program { $args | ForEach-Object { cp -r "$repository/artifacts/kvnode" "$env:MACHINES/$_/local/lib" } }
+function Copy-Program { $args | ForEach-Object { cp -rT "$repository/artifacts/kvnode" "$env:MACHINES/$_/local/bin/kvnode.d" } }
 
-function Assert-Empty { Get-ChildItem "$env:MACHINES/[abc]/local/lib/*", "$env:MACHINES/[abc]/etc/kvnode/*" | Should -BeNullOrEmpty }
+function Assert-Empty { Get-ChildItem "$env:MACHINES/[abc]/local/*/kv*", "$env:MACHINES/[abc]/etc/kvnode/*" | Should -BeNullOrEmpty }
 
 function Assert-Cluster {
     (Get-KvMember | Where-Object Status -EQ Online | Where-Object -Not IsLearner).Name | Sort-Object | Should -Be $args

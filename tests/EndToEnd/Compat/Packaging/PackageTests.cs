@@ -33,8 +33,9 @@ public sealed class PackageTests : IDisposable
         {
             await Command.RunAsync($"{build}/install-service.sh", "--root", root);
             await Command.RunAsync($"{root}/usr/local/bin/kvnode", "--version");
-            Assert.True(File.Exists($"{root}/usr/local/lib/kvnode/createdump"));
-            Assert.Equal(build == native, Directory.GetFiles($"{root}/usr/local/lib/kvnode", "*.dll") is []);
+            Assert.True(File.Exists($"{root}/usr/local/bin/kvnode.d/createdump"));
+            var assemblies = Directory.GetFiles($"{root}/usr/local/bin/kvnode.d", "*.dll");
+            Assert.Equal(build == native, assemblies is []);
         }
     }
 
@@ -105,7 +106,7 @@ public sealed class PackageTests : IDisposable
         Assert.Contains("Type=notify", unit, StringComparison.Ordinal);
         Assert.Contains("WatchdogSec=30s", unit, StringComparison.Ordinal);
         var start = unit.Split('\n').Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal))["ExecStart=".Length..].Split(' ');
-        Assert.Equal(["/usr/local/lib/kvnode/kvnode", "--config-file", "/etc/kvnode/kvnode.yaml"], start);
+        Assert.Equal(["/usr/local/bin/kvnode.d/kvnode", "--config-file", "/etc/kvnode/kvnode.yaml"], start);
 
         var settings = root + start[2];
         var ports = Ports.Free(2);

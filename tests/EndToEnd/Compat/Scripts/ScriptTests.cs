@@ -69,6 +69,19 @@ public sealed class ScriptTests
         healthy 12379
         """);
 
+    /// <summary>SELinux's policies give the type bin_t to everything below /usr/local/bin.</summary>
+    [Fact]
+    public Task An_earlier_installation_moves_to_a_folder_from_which_SELinux_starts_services() => RunAsync("""
+        mkdir -p /usr/local/lib/kvnode
+        ln -sfn ../lib/kvnode/kvnode /usr/local/bin/kvnode
+        scripts/install-service.sh
+        program=$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' /etc/systemd/system/kvnode.service)
+        readlink -f "$program" | grep ^/usr/local/bin/
+        test /usr/local/bin/kvnode -ef "$program"
+        test ! -e /usr/local/lib/kvnode
+        kvctl put greeting hello
+        """);
+
     [Theory]
     [InlineData("scripts/install-service.sh", "--config", "--uninstall")]
     [InlineData("dotnet pwsh scripts/install-service.ps1", "-Config", "-Uninstall")]
@@ -84,7 +97,9 @@ public sealed class ScriptTests
         kvnode backup verify /mnt/backup/kv
         kvctl get greeting | grep hello
         {script} {uninstall}
-        for gone in /run/kvnode.pid /usr/local/lib/kvnode /etc/systemd/system/kvnode.service; do test ! -e $gone; done
+        for gone in /run/kvnode.pid /usr/local/bin/kvnode.d /etc/systemd/system/kvnode.service; do
+          test ! -e $gone
+        done
         test ! -L /usr/local/bin/kvctl
         ls /etc/kvnode/kvnode.yaml /var/lib/kvnode/data/member
         {script} {uninstall}
