@@ -27,7 +27,8 @@ public sealed class KvCluster
     /// <summary>The machines that the command changed; after an update, in the order of their restarts.</summary>
     public string[] Changed { get; internal init; } = [];
 
-    /// <summary>The snapshot that Update-KvCluster saved, or null.</summary>
+    /// <summary>The snapshot that Update-KvCluster saved, or null. It is MACHINE:PATH, unless -SnapshotPath
+    /// has selected a file on this computer.</summary>
     public string? SnapshotPath { get; internal set; }
 
     /// <summary>The name.</summary>

@@ -86,6 +86,19 @@ internal sealed partial class Machine
         return (new NodeOutput(Facts.Version).Restored(lines), NodeOutput.Warnings(lines));
     }
 
+    /// <summary>Saves a snapshot of the running member on its machine, and returns its path.</summary>
+    /// <param name="name">The name of the file.</param>
+    /// <param name="ofKey">The authorities of the cluster key, in PEM.</param>
+    public Task<string> KeepSnapshotAsync(string name, byte[] ofKey)
+    {
+        // The name localhost works behind NAT, and also if the company's certificate has expired.
+        var listensEverywhere = Facts.Settings?["listen-client-urls"] is null && !Facts.ClientUrl.IsLoopback;
+        var url = listensEverywhere ? $"https://localhost:{Facts.ClientUrl.Port}" : Facts.Endpoint;
+        byte[][] roots = Facts.Certificate?.Root is { } root ? [root] : [];
+        byte[] authorities = [.. Authorities.ToPem(roots), .. ofKey];
+        return GetAsync<string>("KeepSnapshot", "Path", new { name, url, authorities, Facts.DataDirectory });
+    }
+
     /// <summary>Moves the data of the stopped member. Returns its folder; empty if there was none.</summary>
     public Task<string> SetAsideAsync(string name) =>
         GetAsync<string>("SetAside", "Folder", new { name, Facts.DataDirectory, Facts.LogDirectory });

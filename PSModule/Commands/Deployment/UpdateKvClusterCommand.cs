@@ -4,7 +4,6 @@ using System.Management.Automation;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 using Kv.PowerShell.Remote;
-using static System.FormattableString;
 
 namespace Kv.PowerShell.Commands;
 
@@ -15,7 +14,8 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
 {
     private const string Snapshot = "Snapshot";
 
-    /// <summary>A new file on this computer for the snapshot. By default, it is saved next to the cluster's ca.crt.</summary>
+    /// <summary>A new file on this computer for the unencrypted snapshot. By default, the snapshot stays in a
+    /// private folder on a member.</summary>
     [Parameter(ParameterSetName = Snapshot)]
     [ValidateNotNullOrEmpty]
     public string? SnapshotPath { get; set; }
@@ -54,9 +54,7 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
             changes[IdentityFiles.Key] = IdentityFiles.Value;
         }
 
-        var snapshot = SnapshotPath is null
-            ? Path.Combine(fleet.Record.Folder, Invariant($"{DateTime.UtcNow:yyyyMMdd-HHmmss-fff}.db"))
-            : FullPath(SnapshotPath);
+        var snapshot = SnapshotPath is null ? null : FullPath(SnapshotPath);
         var request = new UpdateRequest(OfferFor, changes)
         {
             HasNodePath = NodePath is not null,
@@ -64,7 +62,8 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
             Leaders = PreferredLeaders.Of(PreferredLeader),
             Identity = IdentityFile is null ? null : new(Array.ConvertAll(IdentityFile, FullPath)),
             Certificates = ReadCertificates(),
-            Snapshot = NoSnapshot ? null : snapshot,
+            SavesSnapshot = !NoSnapshot,
+            Snapshot = snapshot,
             SnapshotExists = File.Exists(snapshot),
         };
         return Execute(fleet, UpdatePlan.For(inspection.OfSettledMembers(), request))?.Cluster;

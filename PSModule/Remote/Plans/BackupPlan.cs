@@ -61,7 +61,7 @@ internal static class BackupPlan
             MachineFacts[] creatorFirst = [.. facts.Machines.OrderBy(m => m.CanBackUp != Answer.Yes)];
             steps.Add(new Step.PrepareBackup(creatorFirst, shared, mayExist, IsRequired: true));
             steps.Add(new Step.AllowBackup(facts.Machines, shared));
-            steps.Add(new Step.Restart(restarts, null));
+            steps.Add(new Step.Restart(restarts));
             action += $", after restarting {restarts.Names()} one at a time";
         }
 

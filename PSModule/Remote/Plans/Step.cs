@@ -16,7 +16,7 @@ internal abstract record Step
     internal sealed record AwaitReady(MachineFacts[] Machines) : Step;
 
     /// <summary>Restarts members in the order and under the conditions of <see cref="UpdatePlan"/>.</summary>
-    internal sealed record Restart(Installation[] Installations, string? Snapshot) : Step;
+    internal sealed record Restart(Installation[] Installations) : Step;
 
     /// <summary>Changes settings without a restart.</summary>
     internal sealed record Edit(
@@ -34,7 +34,11 @@ internal abstract record Step
     /// <summary>Turns a stopped member into a cluster with a new id, and keeps its old files.</summary>
     internal sealed record Salvage(MachineFacts Survivor, string Folder, long Bump) : Step;
 
+    /// <summary>Downloads a snapshot to this computer.</summary>
     internal sealed record SaveSnapshot(MachineFacts Machine, string Path) : Step;
+
+    /// <summary>Saves a snapshot on the member's own machine, and deletes the oldest ones there.</summary>
+    internal sealed record KeepSnapshot(MachineFacts Machine, string Name) : Step;
 
     internal sealed record SaveBackupKey(string Path, byte[] Key) : Step;
 

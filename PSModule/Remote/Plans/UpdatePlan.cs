@@ -21,7 +21,9 @@ internal sealed record UpdateRequest(
 
     public CertificateChoice? Certificates { get; init; }
 
-    /// <summary>Where to save a snapshot first, or null.</summary>
+    public bool SavesSnapshot { get; init; }
+
+    /// <summary>The file on this computer for the snapshot; null to keep it on a member.</summary>
     public string? Snapshot { get; init; }
 
     public bool SnapshotExists { get; init; }
@@ -36,6 +38,8 @@ internal sealed record UpdateRequest(
 /// <summary>Restarts one member at a time with new programs or settings.</summary>
 internal static class UpdatePlan
 {
+    private const long SpareBytes = 256 * Require.Mebibyte;
+
     public static Plan For(ClusterFacts facts, UpdateRequest request)
     {
         Require.Manageable(facts);
@@ -48,7 +52,7 @@ internal static class UpdatePlan
         MachineFacts[] renewing =
             [.. from next in all.Except(restarts) where next.Certificate is not null select next.Machine];
         List<Step> steps = [new Step.InstallIdentity(reloading), new Step.RenewCertificates(renewing)];
-        if (restarts.Length > 0 && request.Snapshot is { } path)
+        if (restarts.Length > 0 && request.SavesSnapshot)
         {
             Require.That(
                 facts.Ready.Length > 0,
@@ -57,13 +61,13 @@ internal static class UpdatePlan
                 KvErrorId.NodeNotReady);
             Require.That(
                 !request.SnapshotExists,
-                $"The file '{path}' already exists. Choose another -SnapshotPath.",
+                $"The file '{request.Snapshot}' already exists. Choose another -SnapshotPath.",
                 KvErrorId.FileFailed);
             Require.MemberList(facts);
-            steps.Add(new Step.SaveSnapshot(facts.Ready.First(m => m.Members is not null), path));
+            steps.Add(SnapshotStep(facts, request.Snapshot));
         }
 
-        steps.Add(new Step.Restart(restarts, request.Snapshot));
+        steps.Add(new Step.Restart(restarts));
         steps.Add(new Step.Complete(facts.Machines, [.. reloading.Select(m => m.Name)]));
         if (request.Identity is { } identity)
         {
@@ -149,6 +153,22 @@ internal static class UpdatePlan
         restarts.Any(next => next.Machine.IsReady == Answer.Yes) && facts.Voters.Length < 3
             ? ["With fewer than three voters, the cluster is unavailable during each restart."]
             : [];
+
+    private static Step SnapshotStep(ClusterFacts facts, string? path)
+    {
+        if (path is not null)
+        {
+            return new Step.SaveSnapshot(facts.Ready.First(m => m.Members is not null), path);
+        }
+
+        // The snapshot must not fill the disk of the member's log.
+        var keeper = Array.Find(facts.Ready, m => m.DataSpace >= (2 * m.DataBytes) + SpareBytes);
+        Require.That(
+            keeper is not null,
+            $"{facts.Ready.Names()}: the data disk has no room for a snapshot. Free space, or use "
+            + "-SnapshotPath or -NoSnapshot.");
+        return new Step.KeepSnapshot(keeper!, facts.Stamp + ".db");
+    }
 
     /// <summary>Failed members go first, because the cluster cannot spare another one. Among them, one that
     /// is running may still vote. The leader goes last.</summary>

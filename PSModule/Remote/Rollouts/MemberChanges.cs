@@ -17,7 +17,7 @@ internal sealed class MemberChanges(Fleet fleet)
     /// <summary>The updated machines, in the order of their restarts.</summary>
     public List<string> Restarted { get; } = [];
 
-    public void Restart(Step.Restart step)
+    public void Restart(Step.Restart step, string? snapshot)
     {
         var left = step.Installations.ToList();
         try
@@ -48,7 +48,7 @@ internal sealed class MemberChanges(Fleet fleet)
 
         string WithSummary(Exception failure) => $"{failure.Message}\nThe update has stopped. "
             + $"Updated: {(Restarted.Count > 0 ? Restarted.Names() : "none")}. "
-            + $"Unchanged: {(left.Count > 0 ? left.Names() : "none")}. Snapshot: {step.Snapshot ?? "none"}";
+            + $"Unchanged: {(left.Count > 0 ? left.Names() : "none")}. Snapshot: {snapshot ?? "none"}";
     }
 
     public void Remove(Step.RemoveMember step)

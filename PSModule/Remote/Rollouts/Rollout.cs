@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -67,7 +66,7 @@ internal sealed class Rollout(Fleet fleet)
                 fleet.WaitUntilReady(machines);
                 break;
             case Step.Restart restart:
-                _members.Restart(restart);
+                _members.Restart(restart, _snapshot);
                 break;
             case Step.Edit(var machines, var change):
                 fleet.OnAll(machines, m => fleet[m].EditAsync(settings => change(m, settings)));
@@ -89,9 +88,11 @@ internal sealed class Rollout(Fleet fleet)
                 break;
             case Step.SaveSnapshot(var machine, var path):
                 _console.Begin($"Saving a snapshot of {machine} to {path}");
-                Directory.CreateDirectory(fleet.Record.Folder);
                 _console.CreateFile(_snapshot = path, part =>
                     _console.Await(fleet.AccessTo(machine).SaveSnapshotAsync(machine, part, fleet.Timeout)));
+                break;
+            case Step.KeepSnapshot(var machine, var name):
+                KeepSnapshot(machine, name);
                 break;
             case Step.SaveBackupKey(var path, var key):
                 Backup.SaveKey(path, key);
@@ -151,6 +152,15 @@ internal sealed class Rollout(Fleet fleet)
         {
             _console.Tell($"{machines[i]}: the old data is in {folders[i]}.");
         }
+    }
+
+    private void KeepSnapshot(MachineFacts machine, string name)
+    {
+        _console.Begin($"Saving a snapshot on {machine}");
+        var authorities = fleet.AccessTo(machine).Authorities;
+        var path = _console.Await(fleet[machine].KeepSnapshotAsync(name, authorities));
+        _snapshot = $"{machine}:{path}";
+        _console.Tell($"{machine}: the snapshot from before the update is {path}.");
     }
 
     private void Restore(Step.Restore step)

@@ -103,13 +103,17 @@ function Get-Hash([string] $Path) { (Get-FileHash -LiteralPath $Path).Hash }
 
 function Remove-Path([string] $Path) { if (Test-Path -LiteralPath $Path) { Remove-Item -LiteralPath $Path -Recurse -Force } }
 
+function New-PrivateFolder([string] $Path) {
+    $null = [IO.Directory]::CreateDirectory($Path)
+    $null = if ($onWindows) { Invoke-Program icacls.exe $Path /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' }
+    else { Invoke-Program chmod 700 $Path }
+}
+
 function New-Stage {
     if ($KvSetup.HasStage) { return }
     Remove-Path $stage
-    $null = [IO.Directory]::CreateDirectory($stage)
+    New-PrivateFolder $stage
     $KvSetup.HasStage = $true
-    $null = if ($onWindows) { Invoke-Program icacls.exe $stage /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' }
-    else { Invoke-Program chmod 700 $stage }
 }
 
 function Write-Stage([hashtable] $Files) {

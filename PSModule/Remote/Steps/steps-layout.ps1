@@ -45,11 +45,27 @@ function Get-MemberPaths {
         Get-Entries $With.DataDirectory '^(member|restore\.db)$|\.unfinished$')
 }
 
-# The folders of the step SetAside, and those that kvnode salvage creates.
+# Keeps the three latest snapshots. The oldest one is deleted only after the new one is complete.
+function Step-KeepSnapshot {
+    $folder = [IO.Path]::Combine($With.DataDirectory, 'update-snapshots')
+    $path = [IO.Path]::Combine($folder, $With.Name)
+    New-PrivateFolder $folder
+    Write-Stage @{ 'snapshot-ca.crt' = $With.Authorities }
+    Get-Entries $folder '^\d{8}-\d{6}\.db.' | ForEach-Object { Remove-Path $_ }
+    $flags = "--endpoints=$($With.Url)", "--cluster-key-file=$settings/kv.key", "--cacert=$stage/snapshot-ca.crt"
+    $null = Receive-Program (Start-Node snapshot save $path @flags)
+    # The names come from the clocks of administrators, so the new one may not sort last.
+    Get-Entries $folder '^\d{8}-\d{6}\.db$' | Where-Object { $_ -ne $path } | Sort-Object -Descending |
+        Select-Object -Skip 2 | ForEach-Object { Remove-Path $_ }
+    @{ Path = $path }
+}
+
+# The folders of the steps SetAside and KeepSnapshot, and those that kvnode salvage creates.
 function Get-OldPaths {
     $parts = @(Get-Entries "$($With.DataDirectory)/member" '.') + $With.LogDirectory
     Select-Outermost @(
         $With.DataDirectory, $With.LogDirectory | ForEach-Object { Get-Entries $_ '^old-\d{8}-\d{6}$' }
+        Get-Entries $With.DataDirectory '^update-snapshots$'
         $parts | ForEach-Object { Get-Entries $_ '^damaged(-\d+)?$' })
 }
 

@@ -96,6 +96,7 @@ Describe 'A member with its log in <Place>' -Tag Linux, Extended -ForEach @(
         $null = Write-Secret
         Stop-Node
         $null = New-Item -ItemType Directory "$machine/state/data/old-20260101-000000", "$machine/etc/identity"
+        $null = New-Item -Force "$($node.DataDirectory)/update-snapshots/20270101-000000.db" -Value top-secret
         $keys = "$machine/etc/backup.key", "$machine/etc/backup.key.1", "$machine/own.key"
         Set-Content ($keys + "$machine/etc/kv.key", "$machine/etc/identity/x", "$machine/state/data/old-20260101-000000/x") top-secret
         $remains = Invoke-LayoutStep ListRemains @{ BackupKeyFile = "$machine/own.key" }

@@ -89,7 +89,9 @@ Describe 'A cluster that runs for years' {
         $lines = [Collections.Generic.List[string]]::new()
         Get-Failure KvNodeExited { Update-KvCluster years (Get-Machine b) -Setting @{ 'listen-metrics-urls' = 'http://0.0.0.0:22' } 6>&1 | ForEach-Object { $lines.Add($_) } } |
             Should -BeLike 'b: the node has exited. It was rolled back, and it is ready again.*cannot listen on *: Permission denied*Updated: none*'
-        $lines | Should -Be "b: Kv 0.6.0 -> $version; listen-metrics-urls (default) -> http://0.0.0.0:22"
+        $lines | Should -HaveCount 2
+        $lines[0] | Should -Be "b: Kv 0.6.0 -> $version; listen-metrics-urls (default) -> http://0.0.0.0:22"
+        $lines[1] | Should -BeLike 'b: the snapshot from before the update is /var/lib/kvnode/data/update-snapshots/*.db.'
         (Get-KvMember b).KvVersion | Should -Be 0.6.0
     }
 

@@ -68,6 +68,8 @@ internal static class Given
         Step.Start start => start.Machines.Names(),
         Step.Stop stop => stop.Machines.Names(),
         Step.SetAside move => move.Machines.Names(),
+        Step.KeepSnapshot snapshot => snapshot.Machine.Name,
+        Step.SaveSnapshot snapshot => snapshot.Path,
         Step.Create create => create.Machines.Names(),
         Step.Restore restore => restore.Founder.Name,
         Step.Salvage salvage => salvage.Survivor.Name,

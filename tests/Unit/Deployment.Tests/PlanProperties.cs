@@ -121,7 +121,7 @@ public sealed class PlanProperties
                 case Step.RemoveMember(_, var member):
                     _voters.Remove(member.Address);
                     break;
-                case Step.Restart(var installations, _):
+                case Step.Restart(var installations):
                     Restart([.. installations]);
                     break;
                 case Step.Edit(var machines, var change):

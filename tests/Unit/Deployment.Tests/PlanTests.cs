@@ -45,6 +45,19 @@ public sealed class PlanTests
     public void An_update_takes_failed_members_first_and_the_leader_last(string machines, string expected) =>
         Assert.Matches(expected, Outcome(() => UpdatePlan.For(Cluster(machines), Update)));
 
+    [Theory]
+    [InlineData("ready ready ready", null, "^KeepSnapshot a; Restart")]
+    [InlineData("ready+full ready ready", null, "^KeepSnapshot b; Restart")]
+    [InlineData("ready+full", null, "^refused a: .*no room for a snapshot")]
+    [InlineData("ready+full", "kv.db", "^SaveSnapshot kv.db; Restart")]
+    public void The_snapshot_of_an_update_stays_on_a_member_unless_the_user_names_a_file(
+        string machines, string? file, string expected)
+    {
+        var request = Update with { SavesSnapshot = true, Snapshot = file };
+
+        Assert.Matches(expected, Outcome(() => UpdatePlan.For(Cluster(machines), request)));
+    }
+
     [Fact]
     public void Preferred_leaders_get_a_priority_and_only_the_machines_that_change_restart()
     {
