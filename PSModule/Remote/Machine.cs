@@ -81,6 +81,9 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
         Facts = Facts with { Certificate = await ReadCertificateAsync().ConfigureAwait(false) };
     }
 
+    public void TakeAddressesOf(MemberFacts member) =>
+        Facts = Facts with { Host = member.Host, FormerClientUrl = member.AdvertisedUrl };
+
     /// <summary>Updates the state of the service. Fails if kvnode init has failed.</summary>
     public async Task RefreshAsync() =>
         Facts = WithService(

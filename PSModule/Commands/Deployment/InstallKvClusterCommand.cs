@@ -24,6 +24,14 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
     [AllowEmptyCollection]
     public string[]? PreferredLeader { get; set; }
 
+    /// <summary>Dead members that the new machines replace, by name or host. The command removes them from
+    /// the cluster first.</summary>
+    [Parameter]
+    [ValidateNotNullOrEmpty]
+    public string[]? Replace { get; set; }
+
+    private protected override bool SkipsDeadSessions => Replace is not null;
+
     /// <inheritdoc/>
     protected override void BeginProcessing()
     {
@@ -36,7 +44,11 @@ public sealed class InstallKvClusterCommand : SetupCommandBase
 
     private protected override object? Run(Fleet fleet, Inspection inspection)
     {
-        var request = ReadSetup() with { Leaders = PreferredLeaders.Of(PreferredLeader) };
+        var request = ReadSetup() with
+        {
+            Leaders = PreferredLeaders.Of(PreferredLeader),
+            Replaced = Replace ?? [],
+        };
         var facts = inspection.ForSetup(request, settles: false);
         var plan = InstallPlan.For(facts, request, Credential.GetNetworkCredential().Password);
         var ready = facts.Ready.FirstOrDefault(machine => machine.Members is not null);

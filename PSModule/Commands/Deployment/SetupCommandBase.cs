@@ -28,6 +28,7 @@ public abstract class SetupCommandBase : CertificateCommandBase
         return new(OfferFor, SettingChanges.Read(Setting), DataDirectory)
         {
             Certificates = ReadCertificates(),
+            NamedHosts = [.. HostName?.Keys.Cast<object>().Select(key => key.ToString()) ?? []],
         };
     }
 

@@ -47,6 +47,11 @@ internal sealed class Inspection(Fleet fleet)
             files.Machines.Where(m => m.Settings is null && request.DataDirectoryOf(files, m) is not null),
             machine => fleet[machine].InspectAsync(request.DataDirectoryOf(files, machine)));
         var facts = settles ? OfSettledMembers() : OfMembers();
+        if (Recognize(facts, request))
+        {
+            facts = OfMembers();
+        }
+
         return facts with
         {
             Obstacles =
@@ -95,6 +100,26 @@ internal sealed class Inspection(Fleet fleet)
             ? new(reader.Index, ReadSnapshot(reader, path))
             : ReadBackup(reader, backup, request, facts);
         return facts with { Source = source };
+    }
+
+    /// <summary>Gives reinstalled machines the addresses of their members. Returns whether any has
+    /// changed.</summary>
+    private bool Recognize(ClusterFacts facts, SetupRequest request)
+    {
+        var hasChanged = false;
+        foreach (var machine in facts.Machines)
+        {
+            if (Replacements.FormerMember(facts, request, machine) is { } member
+                && (member.Address != machine.Address || member.AdvertisedUrl != machine.ClientUrl))
+            {
+                fleet.Console.Tell($"{machine}: it was the member {member.Host}, and keeps the addresses of "
+                    + "that member. If it is another machine, specify its host with -HostName.");
+                fleet[machine].TakeAddressesOf(member);
+                hasChanged = true;
+            }
+        }
+
+        return hasChanged;
     }
 
     private SourceFacts ReadBackup(
@@ -150,7 +175,7 @@ internal sealed class Inspection(Fleet fleet)
 
     private async Task<Outsider> AskAsync(MemberFacts member, ClusterAccess? access)
     {
-        var url = member.ClientUrl is null ? member.Host.ClientUrl : new Uri(member.ClientUrl);
+        var url = member.AdvertisedUrl;
         if (await NetworkChecks.ConnectAsync(url, fleet.Console.Stop).ConfigureAwait(false) is { } failure)
         {
             return new(member.Address, false, failure);

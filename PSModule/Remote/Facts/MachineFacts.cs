@@ -101,7 +101,10 @@ internal sealed record MachineFacts(int Index, string Name, JoinHost Host)
     public Uri ClientUrl =>
         Uri.TryCreate(Settings?["advertise-client-urls"]?.Split(',')[0], UriKind.Absolute, out var url)
             ? url
-            : Host.ClientUrl;
+            : FormerClientUrl ?? Host.ClientUrl;
+
+    /// <summary>The client URL of the member that ran here before a reinstallation, or null.</summary>
+    public Uri? FormerClientUrl { get; init; }
 
     public string Endpoint => Invariant($"{ClientUrl.Scheme}://{ClientUrl.Host}:{ClientUrl.Port}");
 
@@ -157,4 +160,10 @@ internal sealed record MemberFacts(JoinHost Host, string? ClientUrl)
     public bool IsLearner { get; init; }
 
     public string Address => Host.ToString();
+
+    public Uri AdvertisedUrl => ClientUrl is null ? Host.ClientUrl : new Uri(ClientUrl);
+
+    /// <summary>Returns whether a user's text is the member's name or host.</summary>
+    public bool IsNamed(string name) =>
+        new[] { Name, Address, Host.Name }.Contains(name, StringComparer.OrdinalIgnoreCase);
 }

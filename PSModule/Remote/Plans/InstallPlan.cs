@@ -18,6 +18,11 @@ internal static class InstallPlan
 
         var missing = request.Missing(facts);
         Require.None([SignOfEarlierCluster(facts)], KvErrorId.QuorumLost);
+        Require.That(
+            request.Replaced.Length == 0,
+            $"{facts.Machines.Names()}: no data was found. With -Replace, also pass sessions to the members "
+            + "that stay.",
+            KvErrorId.ParameterConflict);
         MachineFacts[] stopped = [.. facts.Machines.Where(m => !m.IsRunning)];
         List<Step> steps =
         [
@@ -37,7 +42,7 @@ internal static class InstallPlan
         return new(facts.Machines.Names(), $"Create cluster '{facts.Name}'", [.. steps])
         {
             Staged = missing,
-            Warnings = [.. Warnings(facts, request, missing)],
+            Warnings = [.. Warnings(facts, request, missing, [])],
         };
     }
 
@@ -65,10 +70,14 @@ internal static class InstallPlan
             RequireMajorityWithData(facts);
         }
 
+        var dead = Replacements.ToRemove(facts, request);
         MachineFacts[] changed = [.. facts.Machines.Intersect([.. stopped, .. facts.Returned])];
         Step[] steps =
         [
-            // The settings come first, so that a repeated run still recognizes a machine by its data.
+            // A dead voter would keep the leader from adding a member.
+            .. dead.Select(member => new Step.RemoveMember(facts.Ready.First(HasMemberList), member)),
+
+            // The settings change before the data, by which a repeated run recognizes a machine.
             new Step.Install(missing),
             new Step.SetAside(facts.Returned, "old-" + facts.Stamp),
             new Step.Edit(facts.Machines, (_, settings) => settings.With("force-new-cluster", null)),
@@ -79,16 +88,32 @@ internal static class InstallPlan
         var plan = changed.Length > 0
             ? new Plan(changed.Names(), $"Install or start members of cluster '{facts.Name}'", steps)
             : new Plan(facts.Machines.Names(), $"Wait for cluster '{facts.Name}'", steps);
+        if (dead.Length > 0)
+        {
+            plan = plan with
+            {
+                Action = $"Remove the dead {dead.Select(m => m.Host).Names()} from cluster '{facts.Name}', "
+                    + "and then install or start members",
+            };
+        }
+
         var serving = facts.Returned.Where(m => m.IsReady != Answer.No).Names();
         return plan with
         {
             Staged = missing,
-            Warnings = [.. ReturnWarnings(facts), .. Warnings(facts, request, missing)],
+            Warnings =
+            [
+                .. dead.Select(member => RemovalPlan.LeftBehind(member.Address)),
+                .. ReturnWarnings(facts),
+                .. Warnings(facts, request, missing, dead),
+            ],
             Notes = [.. request.KeptCertificates(facts)],
             Question = serving.Length > 0
                 ? $"The old cluster on {serving} may still serve clients. Stop it, and set its data aside?"
                 : null,
         };
+
+        static bool HasMemberList(MachineFacts machine) => machine.Members is not null;
     }
 
     public static IEnumerable<string> ReturnWarnings(ClusterFacts facts) =>
@@ -139,7 +164,7 @@ internal static class InstallPlan
     }
 
     private static IEnumerable<string> Warnings(
-        ClusterFacts facts, SetupRequest request, Installation[] missing)
+        ClusterFacts facts, SetupRequest request, Installation[] missing, MemberFacts[] dead)
     {
         if (missing.Length > 0 && facts.Machines.Length < 3 && !facts.Machines.Any(m => m.HasData))
         {
@@ -155,7 +180,8 @@ internal static class InstallPlan
                 + "replaces them.";
         }
 
-        var count = facts.Current.SelectMany(m => m.RecordedMembers).Union(facts.Hosts).Count();
+        var count = facts.Current.SelectMany(m => m.RecordedMembers).Union(facts.Hosts)
+            .Except(dead.Select(m => m.Address)).Count();
         if (missing.Length > 0 && count % 2 == 0)
         {
             yield return $"A cluster of {count} tolerates no more failures than one of {count - 1}; use an "

@@ -33,7 +33,7 @@ internal static class RemovalPlan
             KvErrorId.QuorumLost);
         var members = Require.MemberList(facts);
         var member = members.FirstOrDefault(m =>
-            leaving?.Settings is null ? IsName(m.Name) || IsHost(m.Host) : m.Address == leaving.Address);
+            leaving?.Settings is null ? m.IsNamed(name) : m.Address == leaving.Address);
         var through = ready.First(m => m.Members is not null);
         var isOurs = member is not null
             && (leaving?.Data.ClusterId ?? through.Data.ClusterId) == through.Data.ClusterId;
@@ -63,9 +63,7 @@ internal static class RemovalPlan
         var action = $"Remove from cluster '{facts.Name}'";
         if (leaving is null)
         {
-            warnings.Add($"{name} still has the data and the keys. If you no longer control it, run "
-                + "Update-KvClusterKey. If it returns, repeat this command with a session to it, which "
-                + "deletes the keys and shows how to delete the data.");
+            warnings.Add(LeftBehind(name));
         }
         else
         {
@@ -92,6 +90,12 @@ internal static class RemovalPlan
 
         bool IsHost(JoinHost host) => IsName(host.ToString()) || IsName(host.Name);
     }
+
+    /// <summary>Returns the warning for a machine that is removed without a session.</summary>
+    public static string LeftBehind(string name) =>
+        $"{name} still has the data and the keys. If you no longer control it, run Update-KvClusterKey. If "
+        + "it returns, run Remove-KvMachine with a session to it, which deletes the keys and shows how to "
+        + "delete the data.";
 
     /// <summary>Returns the reasons why the cluster would have no quorum without a member.</summary>
     public static string[] Risks(ClusterFacts facts, MemberFacts member)

@@ -19,6 +19,12 @@ internal sealed record SetupRequest(
 
     public CertificateChoice? Certificates { get; init; }
 
+    /// <summary>The dead members to remove, by name or host.</summary>
+    public string[] Replaced { get; init; } = [];
+
+    /// <summary>The computer names for which the user has specified a host.</summary>
+    public string[] NamedHosts { get; init; } = [];
+
     public string? DataDirectoryOf(ClusterFacts facts, MachineFacts machine) =>
         DataDirectory?.Replace('\\', '/').TrimEnd('/')
         ?? (ModelFor(facts, machine) is { } model && model.System == machine.System
@@ -128,6 +134,12 @@ internal sealed record SetupRequest(
         foreach (var key in settings.Keys.Union(machine.Settings?.Keys ?? []).Where(SettingChanges.IsManaged))
         {
             settings = settings.With(key, machine.Settings?[key]);
+        }
+
+        // The company's certificate for a reinstalled machine has the name in this URL.
+        if (machine.FormerClientUrl is { } former && former != machine.Host.ClientUrl)
+        {
+            settings = settings.With("advertise-client-urls", machine.Endpoint);
         }
 
         // A priority depends on where a machine is, so it is never copied from another machine.

@@ -92,7 +92,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         ("interop", Computing, new("workflows", ["artifacts/conda/bin/actionlint", .. Directory.GetFiles(".github/workflows")])),
 
         ("remoting", Clusters, OnMachines(
-            "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Years")),
+            "Remoting", "Certificates", "Cluster", "Disasters", "Drill", "Replacement", "Years")),
         ("shells", Clusters, InShell("Pester-7.2", "pwsh72")),
         ("shells", Clusters, InShell("Pester-7.4", "pwsh74")),
         Live("interop", "Compat", "-interop"),
