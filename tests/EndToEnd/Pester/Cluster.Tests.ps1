@@ -46,7 +46,7 @@ Describe 'A local cluster' -Tag Extended {
         { Get-KvNode local* | Wait-KvCluster -TimeoutSec 1 } | Should -Throw -ErrorId 'KvTimeout*' -ExpectedMessage '*2 of 3 members*'
         $shell = [powershell]::Create().AddScript("Import-Module '$((Get-Module Kv).Path)'; Get-KvNode local* | Wait-KvCluster -TimeoutSec 1")
         $null = $shell.Invoke()
-        $shell.Streams.Progress.StatusDescription | Should -Contain 'its state is Degraded, with 2 of 3 members online'
+        $shell.Streams.Progress.StatusDescription -like 'its state is Degraded, with 2 of 3 members online; local-n2: *' | Should -Not -BeNullOrEmpty
         $node | Start-KvNode
         (Get-KvNode local-n2).State | Should -Be 'Running'
         $only = Connect-KvCluster $node.ClientUrl -NoDefault
