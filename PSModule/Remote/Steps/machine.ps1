@@ -12,15 +12,17 @@ Set-StrictMode -Off
 $onWindows = $env:OS -eq 'Windows_NT'
 if ($onWindows) {
     $programs, $settings, $state = "$env:ProgramFiles\kvnode", "$env:ProgramData\kvnode", "$env:ProgramData\kvnode"
-    $exe, $lockFile = '.exe', "$programs.lock"
+    $exe, $lockFile, $work = '.exe', "$programs.lock", $programs
 }
 else {
-    $programs, $settings, $state = '/usr/local/lib/kvnode', '/etc/kvnode', '/var/lib/kvnode'
-    $exe, $lockFile = '', '/run/kvnode-setup.lock'
+    $programs, $settings, $state = '/usr/local/bin/kvnode.d', '/etc/kvnode', '/var/lib/kvnode'
+    $exe, $lockFile, $work = '', '/run/kvnode-setup.lock', '/usr/local/lib/kvnode'
+    # Releases up to 0.6.0 keep their programs here, until the installer moves them.
+    if ([IO.Directory]::Exists($work)) { $programs = $work }
 }
 # Programs may not be allowed to run from the folder for temporary files.
-$stage = "$programs.stage"
-$job = "$programs.update"
+$stage = "$work.stage"
+$job = "$work.update"
 $backupUnit = '/etc/systemd/system/kvnode.service.d/kvnode-backup.conf'
 $source = $MyInvocation.MyCommand.ScriptBlock.ToString()
 
@@ -101,13 +103,17 @@ function Get-Hash([string] $Path) { (Get-FileHash -LiteralPath $Path).Hash }
 
 function Remove-Path([string] $Path) { if (Test-Path -LiteralPath $Path) { Remove-Item -LiteralPath $Path -Recurse -Force } }
 
+function New-PrivateFolder([string] $Path) {
+    $null = [IO.Directory]::CreateDirectory($Path)
+    $null = if ($onWindows) { Invoke-Program icacls.exe $Path /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' }
+    else { Invoke-Program chmod 700 $Path }
+}
+
 function New-Stage {
     if ($KvSetup.HasStage) { return }
     Remove-Path $stage
-    $null = [IO.Directory]::CreateDirectory($stage)
+    New-PrivateFolder $stage
     $KvSetup.HasStage = $true
-    $null = if ($onWindows) { Invoke-Program icacls.exe $stage /inheritance:r /grant:r '*S-1-5-18:(OI)(CI)F' '*S-1-5-32-544:(OI)(CI)F' }
-    else { Invoke-Program chmod 700 $stage }
 }
 
 function Write-Stage([hashtable] $Files) {
