@@ -48,7 +48,7 @@ internal sealed class AuthCalls(
                 throw EtcdErrors.AuthNotEnabled;
             }
 
-            if (origin.HasTicket || KerberosLogins.IsTicket(request.Password))
+            if (origin.ReplyToTicket is not null || KerberosLogins.IsTicket(request.Password))
             {
                 var kerberos = identities?.Kerberos ?? throw KerberosLogins.NotConfigured.ForCaller();
                 var text = await kerberos.LogInAsync(request.Name, request.Password, origin, auth, token);

@@ -42,8 +42,9 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
     /// <inheritdoc cref="CallToken.Recipient"/>
     public IRecipient? Recipient { get; init; }
 
-    /// <summary>True if the password of a login comes from a Negotiate header.</summary>
-    public bool HasTicket { get; init; }
+    /// <summary>Receives the Negotiate header for the response; null unless the password of a login comes
+    /// from such a header.</summary>
+    public Action<string>? ReplyToTicket { get; init; }
 
     /// <summary>True if the call must fail while the cluster has no leader.</summary>
     public bool RequiresLeader =>

@@ -69,7 +69,10 @@ internal sealed class KerberosEndpoint(RpcCatalog rpcs, IdentityLogins? identiti
     {
         var login =
             new AuthenticateRequest { Name = context.Request.Query["user"].ToString(), Password = header };
-        var origin = CallOrigin.OfGateway(context) with { HasTicket = true };
+        var origin = CallOrigin.OfGateway(context) with
+        {
+            ReplyToTicket = value => context.Response.Headers.WWWAuthenticate = value,
+        };
         try
         {
             var reply = (AuthenticateResponse)await rpcs.Authenticate.InvokeAsync(

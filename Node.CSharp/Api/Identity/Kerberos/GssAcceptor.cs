@@ -24,10 +24,9 @@ internal static unsafe class GssAcceptor
                 var major = Gss.Accept(
                     out var minor, ref context, credentials, new(start, token.Length), 0, out client, 0,
                     out var reply, 0, out var seconds, 0);
-                // The client needs no reply, because TLS has authenticated this member.
-                Gss.Take(reply);
+                var replyBytes = Gss.Take(reply);
                 return major == Gss.Complete
-                    ? AccountOf(client, TimeSpan.FromSeconds(seconds))
+                    ? AccountOf(client, TimeSpan.FromSeconds(seconds)) with { Reply = replyBytes }
                     : throw Refusal(major, minor);
             }
         }

@@ -69,6 +69,11 @@ internal sealed class KerberosLogins(
             var life = account.Life < LifeMax ? account.Life.Value : LifeMax;
             var text = await IssueAsync(login, life, ticket, token);
             origin.Caller?.Name = login.User;
+            if (origin.ReplyToTicket is { } reply && ticket.ReplyHeader(account.Reply) is { } value)
+            {
+                reply(value);
+            }
+
             return text;
         }
         catch (KerberosException refusal)

@@ -24,4 +24,9 @@ internal sealed record KerberosRules(string Keytab, DomainRule[] Rules)
 /// <param name="Groups">The SIDs of all groups, including nested ones; null if the ticket has no group
 /// data.</param>
 /// <param name="Life">The time until the ticket ends; null if the system does not report it.</param>
-internal sealed record DomainAccount(string Principal, IReadOnlySet<string>? Groups, TimeSpan? Life);
+internal sealed record DomainAccount(string Principal, IReadOnlySet<string>? Groups, TimeSpan? Life)
+{
+    /// <summary>The token that authenticates this member to the client; empty if the client has not
+    /// requested one.</summary>
+    public byte[] Reply { get; init; } = [];
+}

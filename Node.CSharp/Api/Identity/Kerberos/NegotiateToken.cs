@@ -9,7 +9,9 @@ namespace Kv.Node.Api.Identity.Kerberos;
 /// <param name="Kerberos">The initial token of the Kerberos mechanism (RFC 4121).</param>
 /// <param name="Fingerprint">A hash of the encrypted authenticator. It stays the same if an attacker changes
 /// the unprotected parts in order to replay the token.</param>
-internal sealed record NegotiateToken(byte[] Kerberos, byte[] Fingerprint)
+/// <param name="SpnegoMechanism">The client's id for Kerberos, of which Windows has its own; null if the
+/// message was not wrapped in SPNEGO.</param>
+internal sealed record NegotiateToken(byte[] Kerberos, byte[] Fingerprint, string? SpnegoMechanism)
 {
     /// <summary>Windows limits a token to 48,000 bytes by default, which are 64,000 characters.</summary>
     public const int LengthMax = 68 << 10;
@@ -29,6 +31,9 @@ internal sealed record NegotiateToken(byte[] Kerberos, byte[] Fingerprint)
     /// <summary>The bytes in front of the request in a Kerberos token.</summary>
     private static ReadOnlySpan<byte> RequestId => [1, 0];
 
+    /// <summary>The ENUMERATED value 0.</summary>
+    private static ReadOnlySpan<byte> AcceptCompleted => [0x0a, 1, 0];
+
     public static bool HasScheme(string text) => text.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     /// <exception cref="KerberosException">The header does not contain a Kerberos request.</exception>
@@ -43,10 +48,13 @@ internal sealed record NegotiateToken(byte[] Kerberos, byte[] Fingerprint)
         {
             var token = HasScheme(header) ? Convert.FromBase64String(header[Prefix.Length..]) : [];
             var (mechanism, content) = Unwrap(token);
+            string? preferred = null;
             if (mechanism == SpnegoId)
             {
+                var offer = Field(Reader(content), 0).ReadSequence();
+                preferred = Field(offer, 0).ReadSequence().ReadObjectIdentifier();
                 // RFC 4178: a NegTokenInit, whose field 2 is the token of the preferred mechanism.
-                token = Field(Field(Reader(content), 0).ReadSequence(), 2).ReadOctetString();
+                token = Field(offer, 2).ReadOctetString();
                 (mechanism, content) = Unwrap(token);
             }
 
@@ -57,13 +65,47 @@ internal sealed record NegotiateToken(byte[] Kerberos, byte[] Fingerprint)
 
             // RFC 4120: field 4 of an AP-REQ is the authenticator, whose field 2 is the encrypted data.
             var request = Reader(content[RequestId.Length..]).ReadSequence(ApRequest).ReadSequence();
-            return new(token, SHA256.HashData(Field(Field(request, 4).ReadSequence(), 2).ReadOctetString()));
+            var authenticator = Field(Field(request, 4).ReadSequence(), 2).ReadOctetString();
+            return new(token, SHA256.HashData(authenticator), preferred);
         }
         catch (Exception problem) when (problem is FormatException or AsnContentException)
         {
             throw new KerberosException(NotKerberos);
         }
     }
+
+    /// <summary>Returns the value of WWW-Authenticate that completes the login, in the form of the request;
+    /// null if the client expects none.</summary>
+    public string? ReplyHeader(byte[] reply)
+    {
+        if (SpnegoMechanism is null)
+        {
+            return reply.Length > 0 ? Prefix + Convert.ToBase64String(reply) : null;
+        }
+
+        // RFC 4178: a NegTokenResp with the state accept-completed, the mechanism, and its token.
+        var writer = new AsnWriter(AsnEncodingRules.DER);
+        using (writer.PushSequence(FieldTag(1)))
+        using (writer.PushSequence())
+        {
+            WriteField(0, () => writer.WriteEncodedValue(AcceptCompleted));
+            WriteField(1, () => writer.WriteObjectIdentifier(SpnegoMechanism));
+            if (reply.Length > 0)
+            {
+                WriteField(2, () => writer.WriteOctetString(reply));
+            }
+        }
+
+        return Prefix + Convert.ToBase64String(writer.Encode());
+
+        void WriteField(int number, Action write)
+        {
+            using var field = writer.PushSequence(FieldTag(number));
+            write();
+        }
+    }
+
+    private static Asn1Tag FieldTag(int number) => new(TagClass.ContextSpecific, number, isConstructed: true);
 
     private static AsnReader Reader(ReadOnlyMemory<byte> bytes) => new(bytes, AsnEncodingRules.BER);
 
@@ -80,7 +122,7 @@ internal sealed record NegotiateToken(byte[] Kerberos, byte[] Fingerprint)
 
     private static AsnReader Field(AsnReader sequence, int number)
     {
-        var tag = new Asn1Tag(TagClass.ContextSpecific, number, isConstructed: true);
+        var tag = FieldTag(number);
         while (sequence.PeekTag() != tag)
         {
             sequence.ReadEncodedValue();

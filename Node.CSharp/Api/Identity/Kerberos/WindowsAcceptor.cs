@@ -19,7 +19,7 @@ internal static unsafe partial class WindowsAcceptor
     {
         var options = new NegotiateAuthenticationServerOptions { Package = "Kerberos" };
         using var context = new NegotiateAuthentication(options);
-        context.GetOutgoingBlob(token, out var status);
+        var reply = context.GetOutgoingBlob(token, out var status);
         if (status != NegotiateAuthenticationStatusCode.Completed)
         {
             // .NET reports a wrong clock, a replay and a wrong key with the same few codes.
@@ -36,7 +36,10 @@ internal static unsafe partial class WindowsAcceptor
 
         var groups = identity.Groups?.Select(group => group.Value)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        return new(WindowsIdentity.RunImpersonated(identity.AccessToken, Principal), groups, Life: null);
+        return new(WindowsIdentity.RunImpersonated(identity.AccessToken, Principal), groups, Life: null)
+        {
+            Reply = reply ?? [],
+        };
     }
 
     /// <summary>The identity's own name has the short name of the domain, and not the realm.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Text.RegularExpressions;
 using static Kv.Client.Tests.Domain.SharedDomain;
 
@@ -35,6 +36,30 @@ public sealed class LoginTests(SharedDomain domain) : IClassFixture<SharedDomain
                 async () => Regex.Count(await File.ReadAllTextAsync(file), line.Replace("$", @"\$")) == 3,
                 $"the audit log of {node.Name} names {principal} three times");
         }
+    }
+
+    [Theory]
+    [InlineData("Negotiate")]
+    [InlineData("Kerberos")]
+    public async Task The_reply_to_a_ticket_authenticates_the_member(string package)
+    {
+        await DomainCluster.BecomeAsync("anna");
+        var url = new Uri($"{_cluster.UrlOf(_cluster.Nodes[0])}/kv/kerberos");
+        using var context = new NegotiateAuthentication(new NegotiateAuthenticationClientOptions
+        {
+            Package = package,
+            TargetName = $"HTTP/{url.Host}",
+            RequireMutualAuthentication = true,
+        });
+        using var http = DomainCluster.NewHttp();
+        using var request = new HttpRequestMessage(HttpMethod.Post, url);
+        request.Headers.Authorization = new("Negotiate", context.GetOutgoingBlob((string?)null, out _));
+
+        using var response = await http.SendAsync(request);
+
+        context.GetOutgoingBlob(Assert.Single(response.Headers.WwwAuthenticate).Parameter, out var status);
+        Assert.Equal(NegotiateAuthenticationStatusCode.Completed, status);
+        Assert.True(context.IsMutuallyAuthenticated);
     }
 
     [Theory]

@@ -39,7 +39,8 @@ public sealed class SharedDomain : IAsyncLifetime
         using var response = await http.SendAsync(request);
         Assert.False(response.Headers.Contains("Access-Control-Allow-Origin"));
         Assert.Equal(
-            response.StatusCode == HttpStatusCode.Unauthorized, response.Headers.WwwAuthenticate.Count > 0);
+            response.StatusCode == HttpStatusCode.Unauthorized || response.IsSuccessStatusCode,
+            response.Headers.WwwAuthenticate.Count > 0);
         var body = JsonElement.Parse(await response.Content.ReadAsStringAsync());
         return (
             response.StatusCode,

@@ -11,6 +11,8 @@ namespace Kv.Node.Tests.Auth;
 
 public sealed class KerberosFormatTests
 {
+    private const string WindowsKerberosId = "06092A864882F712010202";
+
     /// <summary>Samba's encoder wrote this structure. Each of its three lists has groups, and some groups are
     /// disabled or only for denying access.</summary>
     private static readonly byte[] Logon = Convert.FromBase64String(
@@ -38,6 +40,20 @@ public sealed class KerberosFormatTests
     public void Truncated_group_data_is_an_error() => Assert.All(
         Enumerable.Range(0, Logon.Length),
         length => Assert.Throws<InvalidDataException>(() => LogonInfo.Read(Logon[..length])));
+
+    [Fact]
+    public void The_reply_has_the_form_of_the_request()
+    {
+        var request = Request("secret", options: 0);
+        var (bare, wrapped) =
+            (NegotiateToken.Parse(Header(request)), NegotiateToken.Parse(Header(Spnego(request))));
+
+        Assert.Equal(Header([7, 8]), bare.ReplyHeader([7, 8]));
+        Assert.Null(bare.ReplyHeader([]));
+        Assert.Equal(
+            Header(Convert.FromHexString($"A11A3018A0030A0100A10B{WindowsKerberosId}A20404020708")),
+            wrapped.ReplyHeader([7, 8]));
+    }
 
     [Fact]
     public void A_token_has_the_same_fingerprint_however_it_is_wrapped()
@@ -153,7 +169,10 @@ public sealed class KerberosFormatTests
     private static byte[] Spnego(byte[] token) => Value(
         0x60,
         Convert.FromHexString("06062B0601050502"),
-        Value(0xA0, Value(0x30, Value(0xA0, Value(0x30)), Value(0xA2, Value(4, token)))));
+        Value(0xA0, Value(
+            0x30,
+            Value(0xA0, Value(0x30, Convert.FromHexString(WindowsKerberosId))),
+            Value(0xA2, Value(4, token)))));
 
     private static byte[] KeytabOf(params string[] principals)
     {
