@@ -126,6 +126,14 @@ type AuthState
         else
             this.Demand(caller, allows)
 
+    /// Checks that a signed token belongs to this revision. A token of a later revision was issued before a
+    /// restore. Members check this before they propose, so the result of a log entry does not depend on it.
+    member _.CheckSignedToken(caller: Caller) : StoreError =
+        if caller.Revision = revision then
+            StoreError.None
+        else
+            StoreError.AuthOldRevision
+
     /// Checks only that the caller is an existing user.
     member this.CheckUser(caller: Caller) : StoreError = this.Demand(caller, (fun _ -> true))
 

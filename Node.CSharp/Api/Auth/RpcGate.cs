@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Core;
 using Kv.Core.Auth;
+using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
 using Kv.Node.Diagnostics;
@@ -175,7 +176,13 @@ internal sealed class RpcGate(
                 return Logged(Caller.User(identity.User, auth.Revision), origin);
             }
 
-            return Logged(await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken, origin);
+            var caller = await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken;
+            if (tokens.CarryRevision && auth.CheckSignedToken(caller) != StoreError.None)
+            {
+                await DemandCurrentAsync(caller, token);
+            }
+
+            return Logged(caller, origin);
         }
 
         if (!node.Options.ClientTls.LogsInByCertificate || origin.CommonName is not { } name)
@@ -242,6 +249,21 @@ internal sealed class RpcGate(
         origin.Caller?.Name = caller.Name;
         return caller;
     }
+
+    /// <summary>Over TLS, browsers speak HTTP/2, so a page can imitate a gRPC call.</summary>
+    private void RefuseForeignPage(CallOrigin origin)
+    {
+        if (origin.Metadata.Find("origin") is { } page
+            && !node.Options.Cors.Any(allowed => allowed == "*" || allowed == page))
+        {
+            throw EtcdErrors.PermissionDenied;
+        }
+    }
+
+    /// <summary>Another member may have signed the token after a change that this member has not applied
+    /// yet. A separate method, because its closure would otherwise be allocated for every call.</summary>
+    private ValueTask DemandCurrentAsync(Caller caller, CancellationToken token) =>
+        store.DemandAsync(state => state.Auth.CheckSignedToken(caller), token);
 
     private bool IsOutdated(EtcdException error, Caller caller, CallOrigin origin) =>
         error.Message == EtcdErrors.AuthOldRevision.Message && (!tokens.CarryRevision || IdentityLogins.IsLogin(origin.Token)) && !caller.IsNobody;

@@ -155,7 +155,8 @@ function refusal({ code, grpc_code: grpcCode, message, error }, token) {
   const refused = new ApiError(code ?? grpcCode ?? 2, message ?? error);
   // The node returns the second error to anonymous callers if authentication has just been enabled. Ignore late
   // responses to requests from before the user signed in again.
-  if ((refused.code === unauthenticated || refused.message === 'etcdserver: user name is empty')
+  const endsLogin = ['etcdserver: user name is empty', 'etcdserver: revision of auth store is old'];
+  if ((refused.code === unauthenticated || endsLogin.includes(refused.message))
     && token === sessionStorage.getItem(tokenKey)) {
     const detail = { name: user(), hadDomainLogin: principal() !== null };
     signOut();

@@ -1,3 +1,7 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using Etcdserverpb;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -158,6 +162,91 @@ public sealed class AuthWalkTests(ITestOutputHelper output)
         await AssertPeerPortServesNoneAsync(cluster.Nodes[0]);
         output.WriteLine($"{Rows.Length} requests of {Rows.Select(row => row.Rpc).Distinct().Count()} RPCs as {Callers.Length} callers: "
             + $"{overGrpc} calls over gRPC, {asJson} as JSON, all as the table says");
+    }
+
+    [Theory]
+    [InlineData("simple")]
+    [InlineData("jwt")]
+    [Trait("Tier", "extended")]
+    public async Task No_call_accepts_an_outdated_token(string kind)
+    {
+        using var cluster = TestCluster.Plan(1, "--bcrypt-cost=4");
+        var (node, keyFile) = (cluster.Nodes[0], Path.Combine(cluster.Directory, "jwt.key"));
+        var key = new string('k', 64);
+        await File.WriteAllTextAsync(keyFile, key);
+        var tokens = kind == "jwt" ? $"jwt,sign-method=HS256,priv-key={keyFile},ttl=1h" : kind;
+        await node.Start($"--auth-token={tokens}").WhenReadyAsync();
+        using var json = new JsonClient(node.ClientUrl);
+        await AddRootAsync("root");
+        await ChangeAsync("enable", "{}");
+        await AddRootAsync("admin");
+
+        await AssertEndsAsync(
+            "root", () => ChangeAsync("user/changepw", """{"name":"root","password":"p"}"""));
+        await AssertEndsAsync("admin", async () =>
+        {
+            await ChangeAsync("user/delete", """{"name":"admin"}""");
+            await AddRootAsync("admin");
+        });
+        await AssertEndsAsync("root", async () =>
+        {
+            await ChangeAsync("disable", "{}");
+            await ChangeAsync("enable", "{}");
+        });
+        await AssertEndsAsync("admin", () => ChangeAsync("user/delete", """{"name":"admin"}"""));
+        if (kind == "jwt")
+        {
+            var status = await json.PostAsync("/v3/auth/status", "{}");
+            var revision = long.Parse((string)status.Body["authRevision"]!);
+            json.UseToken(Sign(revision, hours: 1));
+            Assert.Equal(HttpStatusCode.OK, (await json.PostAsync("/v3/auth/user/list", "{}")).Status);
+            await AssertRefusedAsync(Sign(revision, hours: -1));
+            // A restore sets the revision of the users back.
+            await AssertRefusedAsync(Sign(revision + 5, hours: 1));
+        }
+
+        async Task ChangeAsync(string path, string body)
+        {
+            json.UseToken(await TokenAsync(json, "root"));
+            Assert.Equal(HttpStatusCode.OK, (await json.PostAsync($"/v3/auth/{path}", body)).Status);
+        }
+
+        async Task AddRootAsync(string name)
+        {
+            await ChangeAsync("user/add", $$"""{"name":"{{name}}","password":"p"}""");
+            await ChangeAsync("user/grant", $$"""{"user":"{{name}}","role":"root"}""");
+        }
+
+        async Task AssertEndsAsync(string user, Func<Task> change)
+        {
+            var token = await TokenAsync(json, user);
+            await change();
+            await AssertRefusedAsync(token);
+        }
+
+        async Task AssertRefusedAsync(string token)
+        {
+            const string Refusal = "invalid auth token|revision of auth store is old";
+            foreach (var (rpc, request, _) in Rows.Where(row => row.Allowed != Everybody))
+            {
+                Assert.Matches(Refusal, $"{rpc}: {await GrpcAsync(node.ClientUrl, rpc, request, token)}");
+                if (await JsonAsync(node.ClientUrl, rpc, request, token) is { } text)
+                {
+                    Assert.Matches(Refusal, $"{rpc}: {text}");
+                }
+            }
+        }
+
+        string Sign(long revision, int hours)
+        {
+            var expiry = DateTimeOffset.UtcNow.AddHours(hours).ToUnixTimeSeconds();
+            string[] parts =
+                ["""{"alg":"HS256"}""", $$"""{"username":"root","revision":{{revision}},"exp":{{expiry}}}"""];
+            var text = string.Join(
+                '.', parts.Select(part => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(part))));
+            var signature = HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(text));
+            return $"{text}.{Base64Url.EncodeToString(signature)}";
+        }
     }
 
     /// <summary>The peer port does not support client calls or tokens, and its own calls are only for members.</summary>
