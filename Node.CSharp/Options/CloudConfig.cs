@@ -16,7 +16,7 @@ internal static class CloudConfig
     private static readonly string[] MapNames = ["etcd", "etcd2"];
 
     /// <param name="environment">Environment variables. COREOS_PRIVATE_IPV4 and COREOS_PUBLIC_IPV4 set the addresses.</param>
-    /// <param name="warnings">Receives a warning for each unknown key.</param>
+    /// <param name="warnings">Receives a warning for each key without effect.</param>
     /// <exception cref="OptionsException">The file is invalid, or an address it uses is unknown.</exception>
     public static List<Setting> Read(string path, IReadOnlyDictionary<string, string> environment, List<string> warnings) =>
         Parse(TextFile.Read(path, "user-data file"), Path.GetFileName(path), environment, warnings);

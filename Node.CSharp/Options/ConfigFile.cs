@@ -3,14 +3,18 @@ namespace Kv.Node.Options;
 /// <summary>Reads settings from etcd's YAML configuration file (which can also be JSON). Keys are flag names in any
 /// case, or sections whose keys correspond to flags. Lists can be YAML lists or comma-separated strings. Bare numbers for
 /// durations are nanoseconds.</summary>
-/// <remarks>Unknown keys cause a warning, as in etcd. Keys that were probably meant to protect the node cause an
-/// error (<see cref="ProtectiveSettings"/>).</remarks>
+/// <remarks>An unknown key is an error, because ignoring a misspelled one could leave the node open or its
+/// backup unencrypted.</remarks>
 internal static class ConfigFile
 {
-    private const string UnknownKey = "unrecognized key";
-
     /// <summary>The name of trusted-ca-file before etcd 3. etcd now ignores it.</summary>
     private const string OldAuthorityKey = "ca-file";
+
+    /// <summary>Keys in etcd's files for which kvnode has no flag.</summary>
+    private static readonly HashSet<string> EtcdOnlyKeys = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "log-output", "experimental-wait-cluster-ready-timeout", "experimental-backend-bbolt-freelist-type",
+    };
 
     /// <summary>The keys of each section and their flags.</summary>
     private static readonly Dictionary<string, Dictionary<string, string>> Sections = new(StringComparer.OrdinalIgnoreCase)
@@ -30,7 +34,7 @@ internal static class ConfigFile
         },
     };
 
-    /// <param name="warnings">Receives a warning for each unknown key.</param>
+    /// <param name="warnings">Receives a warning for each key without effect.</param>
     /// <exception cref="OptionsException">The file is unreadable or not YAML, or a value has the wrong type.</exception>
     public static List<Setting> Read(string path, List<string> warnings) =>
         Parse(TextFile.Read(path, "configuration file"), Path.GetFileName(path), warnings);
@@ -55,14 +59,15 @@ internal static class ConfigFile
             }
 
             var flag = FlagTable.Find(key.ToLowerInvariant());
-            if (flag is null)
+            if (flag is { Kind: FlagKind.Legacy } || (flag is null && EtcdOnlyKeys.Contains(key)))
             {
-                RefuseProtective(key, keyNode.Line, value, fileName);
+                warnings.Add($"{key} in {fileName} has no effect");
             }
-
-            if (flag is null or { Kind: FlagKind.Control or FlagKind.Legacy })
+            else if (flag is null or { Kind: FlagKind.Control })
             {
-                warnings.Add($"{UnknownKey} \"{key}\" in {fileName} is ignored");
+                var names = FlagTable.Rows.Where(row => row.Kind is not (FlagKind.Control or FlagKind.Legacy))
+                    .Select(row => row.Name);
+                RefuseUnknown(keyNode, value, names.Concat(Sections.Keys), fileName);
             }
             else if (TextOf(flag, value, fileName) is { Length: > 0 } given)
             {
@@ -72,12 +77,6 @@ internal static class ConfigFile
 
         return settings;
     }
-
-    /// <summary>Returns the keys that the warnings of a file report as ignored.</summary>
-    public static IEnumerable<string> UnknownKeysIn(IEnumerable<string> warnings) =>
-        from warning in warnings
-        where warning.StartsWith(UnknownKey, StringComparison.Ordinal)
-        select warning.Split('"')[1];
 
     /// <summary>Returns the effective entry for each key by etcd's rules: the last one, or among spellings that
     /// differ in case, the one that sorts last (lower case).</summary>
@@ -112,22 +111,20 @@ internal static class ConfigFile
             ? scalar.Text
             : throw new OptionsException($"{fileName}({item.Line}): {flag.Name} must be a list of strings without commas");
 
-    /// <exception cref="OptionsException">An unknown key, or a key in an unknown section, was probably meant to
-    /// protect the node.</exception>
-    private static void RefuseProtective(string key, long line, YamlValue value, string fileName)
+    /// <summary>Accepts only keys that set nothing: those that a template has left empty, and those that
+    /// define an anchor for other keys.</summary>
+    /// <exception cref="OptionsException">The key has a value.</exception>
+    private static void RefuseUnknown(
+        YamlScalar key, YamlValue value, IEnumerable<string> known, string fileName)
     {
-        const string Consequence = "ignoring it could leave the node open to everyone";
-        if (ProtectiveSettings.Meant(key, value) is { } meant)
+        var meant = Spelling.Closest(key.Text, known);
+        if (value is YamlScalar { IsNull: true } || (value.IsAnchor && meant is null))
         {
-            throw new OptionsException($"{fileName}({line}): unknown key \"{key}\"; did you mean {meant}? ({Consequence})");
+            return;
         }
 
-        if (ProtectiveSettings.FindIn(value) is { } inner)
-        {
-            throw new OptionsException(
-                $"{fileName}({inner.Line}): \"{inner.Text}\" is in the unknown section \"{key}\"; did you mean "
-                + $"{Spelling.Closest(key, Sections.Keys) ?? "client-transport-security"}? ({Consequence})");
-        }
+        var advice = meant is null ? "correct or remove it" : $"did you mean {meant}?";
+        throw new OptionsException($"{fileName}({key.Line}): unrecognized key \"{key.Text}\"; {advice}");
     }
 
     private static Dictionary<string, string> Keys(string prefix, params string[] names) =>
@@ -185,15 +182,9 @@ internal static class ConfigFile
             {
                 warnings.Add($"{name} in {fileName} has no effect, as in etcd 3; use trusted-ca-file");
             }
-            else if (Spelling.Closest(key.Text, flags.Keys) is { } meant)
-            {
-                throw new OptionsException(
-                    $"{fileName}({key.Line}): {section} has no key \"{key.Text}\"; did you mean {meant}?");
-            }
             else
             {
-                RefuseProtective(key.Text, key.Line, given, fileName);
-                warnings.Add($"{UnknownKey} \"{name}\" in {fileName} is ignored");
+                RefuseUnknown(key, given, flags.Keys, fileName);
             }
         }
 

@@ -34,21 +34,28 @@ internal static class EnvironmentSettings
         return settings;
     }
 
-    /// <summary>Rejects variables whose names are misspellings of settings that protect the node. Other unknown names
-    /// are allowed, because other programs and Kubernetes services use variables with the same prefixes.</summary>
+    /// <summary>Rejects variables whose names are misspellings of settings. Other unknown names are allowed,
+    /// because other programs and Kubernetes services use variables with the same prefixes.</summary>
     /// <exception cref="OptionsException">A variable is misspelled.</exception>
     public static void RefuseMisspelled(IReadOnlyDictionary<string, string> environment)
     {
         foreach (var (name, value) in environment.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
-            if (Prefixes.FirstOrDefault(prefix => name.StartsWith(prefix, StringComparison.Ordinal)) is { } prefix
-                && !FlagTable.Rows.Any(flag => flag.EnvironmentName(prefix) == name)
-                && ProtectiveSettings.MeantBySpelling(name[prefix.Length..], value) is { } meant
-                && FlagTable.Find(meant) is { } setting)
+            var prefix = Array.Find(Prefixes, start => name.StartsWith(start, StringComparison.Ordinal));
+            if (prefix is null || value.Length == 0
+                || FlagTable.Rows.Any(flag => flag.EnvironmentName(prefix) == name))
+            {
+                continue;
+            }
+
+            // A single word is too close to the variables of other programs, such as ETCD_HOSTS.
+            var meant = FlagTable.Rows.FirstOrDefault(flag => flag.HasEffect
+                && flag.Name.Contains('-', StringComparison.Ordinal)
+                && Spelling.IsSlip(name[prefix.Length..], flag.Name));
+            if (meant is not null)
             {
                 throw new OptionsException(
-                    $"unknown environment variable {name}; did you mean {setting.EnvironmentName(prefix)}? "
-                    + "(ignoring it could leave the node open to everyone)");
+                    $"unknown environment variable {name}; did you mean {meant.EnvironmentName(prefix)}?");
             }
         }
     }

@@ -25,6 +25,8 @@ internal sealed record OptionFlag(
     /// they appear neither in the help text nor in the startup log.</summary>
     public string? NoEffect { get; init; }
 
+    public bool HasEffect => NoEffect is null && Kind != FlagKind.Legacy;
+
     /// <summary>Whether the value must be masked in logs.</summary>
     public bool IsSecret { get; init; }
 

@@ -2,13 +2,14 @@ using System.Collections;
 
 namespace Kv.Node.Options;
 
-/// <summary>Loads a node's options with etcd's precedence. A configuration file replaces all flags and environment
-/// variables. Otherwise flags and variables are combined, and a setting given in both is an error.</summary>
+/// <summary>Loads a node's options. A configuration file has all settings, so a flag or variable that differs
+/// from it is an error. Otherwise flags and variables are combined, and a setting given in both is an
+/// error.</summary>
 internal static class OptionsLoader
 {
     /// <summary>Loads the options from the command line and this process's environment.</summary>
     /// <exception cref="OptionsException">A setting is invalid. The message is one line.</exception>
-    public static LoadedOptions Load(IReadOnlyList<string> arguments)
+    public static LoadedOptions Load(IReadOnlyList<string> arguments, bool isCheck = false)
     {
         var environment = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
@@ -18,12 +19,15 @@ internal static class OptionsLoader
             environment[OperatingSystem.IsWindows() ? name.ToUpperInvariant() : name] = (string?)variable.Value ?? "";
         }
 
-        return Load(arguments, environment);
+        return Load(arguments, environment, isCheck);
     }
 
     /// <summary>Loads the options from the command line and the given environment variables.</summary>
+    /// <param name="isCheck">True for a check, whose variables are not those of the service.</param>
     /// <exception cref="OptionsException">A setting is invalid. The message is one line.</exception>
-    public static LoadedOptions Load(IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> environment)
+    public static LoadedOptions Load(
+        IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> environment,
+        bool isCheck = false)
     {
         var commandLine = CommandLine.Parse(arguments);
         if (commandLine.Action != StartAction.Run)
@@ -34,7 +38,7 @@ internal static class OptionsLoader
         var warnings = new List<string>();
         var variables = EnvironmentSettings.Read(environment, warnings);
         // An empty value, which a template may leave, means the default. For booleans it is an error, as in etcd.
-        var settings = Merge(commandLine.Settings, variables, environment, warnings)
+        var settings = Merge(commandLine.Settings, variables, environment, warnings, isCheck)
             .FindAll(setting => setting.Text.Length > 0 || setting.Flag.IsBoolean || setting.Flag.NeedsValue);
         var tuning = environment.GetValueOrDefault("KVNODE_SMALL_FILES") == "1" ? StorageTuning.Small : StorageTuning.Default;
         var options = new NodeOptions { DataDir = "", Tuning = tuning };
@@ -59,7 +63,7 @@ internal static class OptionsLoader
 
     private static List<Setting> Merge(
         IReadOnlyList<Setting> flags, List<Setting> variables, IReadOnlyDictionary<string, string> environment,
-        List<string> warnings)
+        List<string> warnings, bool isCheck)
     {
         var (file, cloud) = (FindFile(FlagTable.ConfigFile, flags, variables), FindFile(FlagTable.CloudConfig, flags, variables));
         if (file is not null && cloud is not null)
@@ -69,12 +73,19 @@ internal static class OptionsLoader
 
         if ((file ?? cloud) is { } given)
         {
-            warnings.AddRange(flags.Concat(variables)
-                .Where(setting => setting.Flag != given.Flag)
-                .Select(setting => $"{setting.Source} is ignored because a configuration file is specified"));
             var settings = file is not null
                 ? ConfigFile.Read(file.Text, warnings)
                 : CloudConfig.Read(given.Text, environment, warnings);
+            if (FindIgnored(isCheck ? flags : flags.Concat(variables), given, settings) is { } problem)
+            {
+                throw new OptionsException(problem);
+            }
+
+            if (FindIgnored(variables, given, settings) is { } inShell)
+            {
+                warnings.Add($"a node with the variables of this shell would not start: {inShell}");
+            }
+
             // A folder with the settings, the key and the rules works wherever it is copied. Other paths follow etcd.
             return settings.ConvertAll(setting => setting.Flag.Name is FlagTable.ClusterKeyFile or FlagTable.IdentityFile
                 ? setting with { Text = Path.Combine(Path.GetDirectoryName(given.Text) ?? "", setting.Text) }
@@ -93,6 +104,22 @@ internal static class OptionsLoader
         }
 
         return [.. flags, .. variables];
+    }
+
+    /// <summary>Returns the error for settings that a file would override; null if there are none.</summary>
+    private static string? FindIgnored(IEnumerable<Setting> others, Setting file, List<Setting> inFile)
+    {
+        // Applications often set ETCD_HOST for their own use.
+        var ignored = others
+            .Where(other => other.Flag != file.Flag && other.Flag.HasEffect && other.Text.Length > 0)
+            .Where(other => other.Source is not ("ETCD_HOST" or "KV_HOST"))
+            .Where(other => inFile.FindLast(setting => setting.Flag == other.Flag)?.Text != other.Text)
+            .Select(other => other.Source)
+            .ToList();
+        var names = string.Join(", ", ignored);
+        return ignored.Count == 0
+            ? null
+            : $"{names} cannot be used with {file.Source}: put all settings into the file";
     }
 
     private static Setting? FindFile(string name, IReadOnlyList<Setting> flags, List<Setting> variables)

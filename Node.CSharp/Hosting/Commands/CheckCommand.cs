@@ -36,8 +36,7 @@ internal static class CheckCommand
         var (isJson, report) = (TakeFormat(settings) == "json", new CheckReport());
         try
         {
-            var loaded = OptionsLoader.Load([.. settings]);
-            report.UnknownKeys = [.. ConfigFile.UnknownKeysIn(loaded.Warnings)];
+            var loaded = OptionsLoader.Load([.. settings], isCheck: true);
             foreach (var warning in loaded.Warnings)
             {
                 Add(new CheckResult(CheckGrade.Warning, "configuration", warning));

@@ -37,8 +37,6 @@ internal sealed class CheckReport
 
     public bool? ClientPortUsesClusterKey { get; set; }
 
-    public string[] UnknownKeys { get; set; } = [];
-
     public List<CheckResult> Checks { get; } = [];
 }
 

@@ -87,72 +87,38 @@ public sealed class ConfigFileTests : IDisposable
     [InlineData("---\n")]
     public void An_empty_file_sets_nothing(string text) => Assert.Empty(ConfigFile.Parse(text, "node.yml", []));
 
-    [Fact]
-    public void Unknown_keys_are_warned_of()
-    {
-        var warnings = new List<string>();
-        var settings = ConfigFile.Parse("nmae: x\nconfig-file: y\nname: z\n", "node.yml", warnings);
-
-        Assert.Equal("z", Assert.Single(settings).Text);
-        Assert.Equal(
-            ["unrecognized key \"nmae\" in node.yml is ignored", "unrecognized key \"config-file\" in node.yml is ignored"],
-            warnings);
-    }
-
     [Theory]
-    [InlineData("trusted-ca-fle: /ca.pem", 1, "trusted-ca-fle", "trusted-ca-file")]
-    [InlineData("name: x\nclient-cert-atuh: true", 2, "client-cert-atuh", "client-cert-auth")]
-    [InlineData("client_cert_auth: true", 1, "client_cert_auth", "client-cert-auth")]
-    [InlineData("peerTrustedCaFile: /ca.pem", 1, "peerTrustedCaFile", "peer-trusted-ca-file")]
-    [InlineData("keyfile: /k", 1, "keyfile", "key-file")]
-    [InlineData("auth-tokn: jwt", 1, "auth-tokn", "auth-token")]
-    [InlineData("ca: /ca.pem", 1, "ca", "trusted-ca-file")]
-    [InlineData("peer-ssl-crl: /crl.pem", 1, "peer-ssl-crl", "peer-transport-security")]
-    [InlineData("client-transport-secuirty:\n  cert-file: /c", 1, "client-transport-secuirty", "client-transport-security")]
-    [InlineData("peer_transport_security:\n  cert-file: /c", 1, "peer_transport_security", "peer-transport-security")]
-    [InlineData("x: &tls\n  cert-file: /c\nclient-transport-securty: *tls", 3, "client-transport-securty", "client-transport-security")]
-    [InlineData("client-transport-security:\n  ca: /ca.pem", 2, "ca", "trusted-ca-file")]
-    public void A_key_that_was_meant_to_protect_the_node_is_never_ignored(string text, int line, string key, string meant)
+    [InlineData("backup_key_file: /k", 1, "backup_key_file", "did you mean backup-key-file?")]
+    [InlineData("name: x\ndata_dir: /d", 2, "data_dir", "did you mean data-dir?")]
+    [InlineData("pre_vote: false", 1, "pre_vote", "did you mean pre-vote?")]
+    [InlineData("trusted-ca-fle: &ca /ca.pem", 1, "trusted-ca-fle", "did you mean trusted-ca-file?")]
+    [InlineData("socket_options:\n  reuse-port: true", 1, "socket_options", "did you mean socket-options?")]
+    [InlineData("client:\n  client-cert-auth: true", 1, "client", "correct or remove it")]
+    [InlineData("client-transport-security:\n  ca: /ca.pem", 2, "ca", "correct or remove it")]
+    public void An_unknown_key_stops_the_start(string text, int line, string key, string advice)
     {
         var problem = Assert.Throws<OptionsException>(() => ConfigFile.Parse(text, "node.yml", []));
-        Assert.Equal(
-            $"node.yml({line}): unknown key \"{key}\"; did you mean {meant}? (ignoring it could leave the node open to everyone)", problem.Message);
-    }
 
-    [Fact]
-    public void Nor_is_a_section_with_such_keys()
-    {
-        var problem = Assert.Throws<OptionsException>(() => ConfigFile.Parse("client:\n  name: x\n  client-cert-auth: true\n", "node.yml", []));
-        Assert.Equal(
-            "node.yml(3): \"client-cert-auth\" is in the unknown section \"client\"; did you mean client-transport-security? "
-            + "(ignoring it could leave the node open to everyone)", problem.Message);
+        Assert.Equal($"node.yml({line}): unrecognized key \"{key}\"; {advice}", problem.Message);
     }
 
     [Theory]
-    [InlineData("client_cert_auth: false")]
-    [InlineData("auto_tls: No")]
     [InlineData("trusted_ca_file:")]
     [InlineData("x-tls: &tls {cert-file: /c, key-file: /k}\nclient-transport-security: *tls")]
     [InlineData("x-ca: &ca /ca.pem\ntrusted-ca-file: *ca")]
-    [InlineData("env-file: /etc/default/kv")]
-    [InlineData("test-file: x")]
-    [InlineData("key-prefix: /registry")]
-    [InlineData("location: {rack: 7, certified: true}")]
-    public void Harmless_keys_are_ignored(string text)
-    {
-        var warnings = new List<string>();
-        ConfigFile.Parse(text, "node.yml", warnings);
-        Assert.Contains("unrecognized key", Assert.Single(warnings), StringComparison.Ordinal);
-    }
+    [InlineData("max-wals: 5\nlog-output: default\nretry-interval: 1")]
+    public void Empty_keys_and_anchors_and_etcds_settings_without_effect_are_accepted(string text) =>
+        Assert.Null(Record.Exception(() => ConfigFile.Parse(text, "node.yml", [])));
 
     [Theory]
     [InlineData("ETCD_TRUSTED_CA_FLE", "/ca.pem", "ETCD_TRUSTED_CA_FILE")]
     [InlineData("KV_CLIENT_CERT_ATUH", "true", "KV_CLIENT_CERT_AUTH")]
     [InlineData("ETCD_client_cert_auth", "true", "ETCD_CLIENT_CERT_AUTH")]
-    [InlineData("ETCD_CLIENT_CERT_ATUH", "false", null)]
+    [InlineData("ETCD_DATADIR", "/d", "ETCD_DATA_DIR")]
+    [InlineData("ETCD_HOSTS", "a", null)]
     [InlineData("ETCD_SERVICE_PORT_CLIENT_TLS", "2379", null)]
     [InlineData("ETCD_CACERT", "/ca.pem", null)]
-    public void A_variable_that_misspells_such_a_setting_keeps_the_node_from_starting(string name, string value, string? meant)
+    public void A_variable_that_misspells_a_setting_stops_the_start(string name, string value, string? meant)
     {
         var variables = new Dictionary<string, string> { [name] = value };
         if (meant is null)
@@ -161,13 +127,9 @@ public sealed class ConfigFileTests : IDisposable
             return;
         }
 
-        Assert.StartsWith(
+        Assert.Equal(
             $"unknown environment variable {name}; did you mean {meant}?",
-            Assert.Throws<OptionsException>(() => OptionsLoader.Load([], variables)).Message, StringComparison.Ordinal);
-
-        // With a configuration file, environment variables have no effect.
-        File.WriteAllText(_path, "name: x\n");
-        Assert.Equal("x", OptionsLoader.Load(["--config-file", _path], variables).Options.Name);
+            Assert.Throws<OptionsException>(() => OptionsLoader.Load([], variables)).Message);
     }
 
     [Theory]
@@ -176,7 +138,9 @@ public sealed class ConfigFileTests : IDisposable
     [InlineData("log-outputs: ['a,b']", "node.yml(1): log-outputs must be a list of strings without commas")]
     [InlineData("- name\n", "node.yml(1): expected keys and values")]
     [InlineData("client-transport-security: yes", "node.yml(1): client-transport-security must contain keys and values")]
-    [InlineData("peer-transport-security:\n  cert-flie: /c\n", "node.yml(2): peer-transport-security has no key \"cert-flie\"; did you mean cert-file?")]
+    [InlineData(
+        "peer-transport-security:\n  cert-flie: /c\n",
+        "node.yml(2): unrecognized key \"cert-flie\"; did you mean cert-file?")]
     [InlineData("client-transport-security:\n\tauto-tls: false\n", "node.yml(2): not YAML: the line is indented with a tab; use spaces")]
     [InlineData(
         "cors: [1\nname: x\n",
@@ -242,19 +206,21 @@ public sealed class ConfigFileTests : IDisposable
     }
 
     [Fact]
-    public void The_file_wins_over_flags_and_variables_and_says_so()
+    public void Flags_and_variables_that_the_file_would_override_stop_the_start()
     {
         File.WriteAllText(_path, "name: from-file\n");
+        var variables = new Dictionary<string, string> { ["ETCD_DATA_DIR"] = "/d", ["ETCD_HOST"] = "app" };
+        string[] harmless = ["--config-file", _path, "--name=from-file", "--max-wals=5"];
 
-        var loaded = OptionsLoader.Load(
-            ["--config-file", _path, "--name=from-flag", "--snapshot-count=5"],
-            new Dictionary<string, string> { ["ETCD_NAME"] = "from-variable" });
+        var problem = Assert.Throws<OptionsException>(
+            () => OptionsLoader.Load([.. harmless, "--snapshot-count=5"], variables));
 
-        Assert.Equal("from-file", loaded.Options.Name);
-        Assert.Equal(10_000UL, loaded.Options.SnapshotCount);
         Assert.Equal(
-            ["--name", "--snapshot-count", "ETCD_NAME"],
-            loaded.Warnings.Select(warning => warning.Replace(" is ignored because a configuration file is specified", "", StringComparison.Ordinal)));
+            "--snapshot-count, ETCD_DATA_DIR cannot be used with --config-file: "
+            + "put all settings into the file",
+            problem.Message);
+        var warning = Assert.Single(OptionsLoader.Load(harmless, variables, isCheck: true).Warnings);
+        Assert.Contains("would not start: ETCD_DATA_DIR", warning, StringComparison.Ordinal);
     }
 
     [Fact]
