@@ -62,15 +62,19 @@ internal sealed class SnapshotRestoreCommand : CtlCommand
             Flag.Text("initial-cluster-token", "Distinguishes clusters created with the same URLs.", "etcd-cluster"),
             Flag.Text("initial-advertise-peer-urls", "Peer URLs of the member.", "http://localhost:2380"),
             Flag.Switch("skip-hash-check", "Accept a file whose checksum is missing or wrong."),
-            Flag.Number("bump-revision", "Increase the revision by this number."),
-            Flag.Switch("mark-compacted", "Compact everything before the increased revision."),
+            Flag.Number("bump-revision", "Increase the revision by exactly this number; 0: keep it."),
+            Flag.Text("bump-time", "The current time, the same for all members; sets the default increase."),
+            Flag.Switch("mark-compacted", "As in etcdutl; a raised revision is always compacted."),
             Flag.Number("initial-memory-map-size", "Ignored; accepted for compatibility."));
 
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length == 1, "snapshot restore requires exactly one argument");
         var given = Options.Cast<Flag>().Where(flag => flag.IsGiven(run.Parsed)).Select(flag => $"{flag.Name}={run.Parsed.GetResult(flag)!.Tokens[^1].Value}");
-        run.Output.Write(await NodeProgram.ReadAsync(["snapshot", "restore", run.Words[0], .. given]));
+        // Scripts for etcd expect the saved revision. A flag of the user comes later, and replaces this one.
+        string[] defaults = ProgramName.IsEtcdctl ? ["--bump-revision=0"] : [];
+        string[] arguments = ["snapshot", "restore", run.Words[0], .. defaults, .. given];
+        run.Output.Write(await NodeProgram.ReadAsync(arguments));
     }
 }
 

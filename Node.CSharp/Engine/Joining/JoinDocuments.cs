@@ -62,7 +62,11 @@ internal sealed record InitRequest(ulong Nonce = 0, string PasswordHash = "", Re
 /// <summary>A snapshot file or a backup, as seen from the node that restores it.</summary>
 /// <param name="Before">Seconds since 1970.</param>
 /// <param name="Bump">The number of revisions to skip.</param>
-internal sealed record RestoreSource(string File, string Backup, string KeyFile, long? Before, long? Revision, long Bump, bool AllowsPartial = false);
+/// <param name="HasDefaultBump">True if the node may derive a better number from the saved revision.</param>
+/// <param name="AllowsOpen">Whether to restore data in which authentication is disabled.</param>
+internal sealed record RestoreSource(
+    string File, string Backup, string KeyFile, long? Before, long? Revision, long Bump,
+    bool AllowsPartial = false, bool HasDefaultBump = false, bool AllowsOpen = false);
 
 /// <param name="ClusterId">0 if no cluster was created.</param>
 /// <param name="IsFinal">True if repeating the request will not solve the problem.</param>

@@ -77,7 +77,9 @@ internal sealed class BackupSource
         }
     }
 
-    public RestoreSource ToSource(string snapshot, long bump) => new(snapshot, From, _keyFile, _before, _revision, bump, _allowsPartial);
+    public RestoreSource ToSource(string snapshot, long? bump) => new(
+        snapshot, From, _keyFile, _before, _revision, bump ?? RevisionBump.Fixed, _allowsPartial,
+        HasDefaultBump: bump is null);
 
     /// <summary>Restores the selected state.</summary>
     /// <param name="target">See <see cref="TemporaryValues"/>.</param>

@@ -21,7 +21,8 @@ internal sealed class InitCommand
         have no data, so the command is safe to repeat. The password of the user root is read from
         --password-file, the terminal, or as one line from standard input.
         With --snapshot or --from, the cluster starts with the saved keys and users instead. The node whose
-        name comes first reads them, so paths refer to its machine.
+        name comes first reads them, so paths refer to its machine. The command then fails if the
+        cluster already exists.
         """;
 
     private readonly BackupSource _backup = new();
@@ -30,7 +31,8 @@ internal sealed class InitCommand
     private TimeSpan _timeout = TimeSpan.FromMinutes(5);
     private string _passwordFile = "";
     private string _snapshot = "";
-    private long _bump;
+    private long? _bump;
+    private bool _allowsOpen;
     private bool _isJson;
     private string? _restored;
 
@@ -86,8 +88,14 @@ internal sealed class InitCommand
         new("snapshot", "FILE", "Restore this snapshot.", text => _snapshot = FlagValue.NonEmpty(text)),
         new("from", "DIR|s3://BUCKET/PREFIX", "Restore this backup.", text => _backup.From = FlagValue.NonEmpty(text)),
         .. _backup.PointFlags,
-        new("bump-revision", "N", "Increase the restored revision by N, and compact the history.",
-            text => _bump = FlagValue.Integer(text, 0, RestoreCommand.BumpMax)),
+        new("bump-revision", "N",
+            "Increase the restored revision by N, and compact the history; 0: keep both.",
+            text => _bump = FlagValue.Integer(text, 0, RestoreCommand.BumpMax))
+        {
+            Default = "beyond all earlier revisions",
+        },
+        new("allow-open", "", "Also restore data in which authentication is disabled.",
+            text => _allowsOpen = FlagValue.Boolean(text)),
         CommandFlag.WriteOut(isJson => _isJson = isJson),
     ])
     {
@@ -124,10 +132,17 @@ internal sealed class InitCommand
         {
             isRequested = true;
             return Restores
-                ? new(Restore: _backup.ToSource(_snapshot, _bump))
+                ? new(Restore: _backup.ToSource(_snapshot, _bump) with { AllowsOpen = _allowsOpen })
                 : new(PasswordHash: hash ?? Hash(password = SecretInput.ReadNewPassword(Names.RootUser)));
         });
         var member = await WaitAsync(init, limit.Token);
+        if (Restores && !isRequested)
+        {
+            throw new OptionsException(
+                $"the cluster {member.ClusterId:x} already exists, so nothing was restored; to replace it, "
+                + "stop all nodes, move their data directories away, and start them again");
+        }
+
         if (_isJson)
         {
             var report = new InitReport($"{member.ClusterId:x}", member.Voters, _restored);
@@ -136,9 +151,9 @@ internal sealed class InitCommand
 
         if (Restores && _restored is null)
         {
-            BackupSource.Warn(isRequested
-                ? "the node did not report what it restored: check its log for the time, the revision and warnings"
-                : "the cluster already exists, so nothing was restored");
+            BackupSource.Warn(
+                "the node did not report what it restored: "
+                + "check its log for the time, the revision and warnings");
         }
 
         if (!member.RequiresLogin)

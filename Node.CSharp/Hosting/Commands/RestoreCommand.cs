@@ -19,7 +19,8 @@ internal sealed class RestoreCommand
         Creates the data directory for a member of a new cluster from a snapshot of kvnode or etcd. For a
         cluster of several members, restore the same file for each member, with the same --initial-cluster
         and token, but its own --name and --initial-advertise-peer-urls. Then start each member with these
-        flags. Keys, revisions, leases and alarms are kept; the members are those in --initial-cluster.
+        flags. Keys, leases, users and alarms are kept; the members are those in --initial-cluster.
+        The revision is raised and the history is compacted, so that no revision is used twice.
         With --from, restores any point in time from a backup made with --backup-to, including users.
         """;
 
@@ -28,9 +29,10 @@ internal sealed class RestoreCommand
 
     private NodeOptions _options = new() { DataDir = "" };
     private bool _skipsHashCheck;
-    private bool _marksCompacted;
+    private bool? _marksCompacted;
     private bool _isOptional;
-    private long _bump;
+    private long? _bump;
+    private DateTimeOffset? _bumpTime;
     private readonly BackupSource _backup = new();
     private readonly List<string> _warnings = [];
 
@@ -75,7 +77,11 @@ internal sealed class RestoreCommand
     /// <exception cref="OptionsException">The data cannot be restored.</exception>
     public static async Task<MemberOrigin> ReadAsync(RestoreSource source, NodeOptions options, ClusterIdentity cluster, ILogger logger)
     {
-        var command = new RestoreCommand { _bump = source.Bump };
+        var command = new RestoreCommand
+        {
+            _bump = source.HasDefaultBump ? null : source.Bump,
+            _bumpTime = DateTimeOffset.UtcNow,
+        };
         var shown = UrlCredentials.Hide(source.File + source.Backup);
         IDisposable? held = null;
         try
@@ -100,6 +106,13 @@ internal sealed class RestoreCommand
 
         MemberOrigin Origin(StoreState state, string name)
         {
+            if (!state.Auth.IsEnabled && !source.AllowsOpen)
+            {
+                throw new OptionsException(
+                    $"authentication is disabled in {name}, so everyone could read and change the restored "
+                    + "keys; to restore them anyway, add --allow-open, and enable authentication afterwards");
+            }
+
             var report = new RestoreReport($"{name}: {command.Describe(state)}", [.. command._warnings]);
             logger.Restored(report.Summary);
             return new(cluster.MemberId, state, held, report);
@@ -155,9 +168,20 @@ internal sealed class RestoreCommand
         },
         new CommandFlag("skip-hash-check", "", "Accept a file whose checksum is missing or wrong.",
             text => _skipsHashCheck = FlagValue.Boolean(text)),
-        new CommandFlag("bump-revision", "N", "Increase the revision by N; requires --mark-compacted.",
-            text => _bump = FlagValue.Integer(text, 0, BumpMax)),
-        new CommandFlag("mark-compacted", "", "Compact everything before the increased revision.",
+        new CommandFlag("bump-revision", "N",
+            "Increase the revision by N, and compact the history; 0: keep both, for a copy.",
+            text => _bump = FlagValue.Integer(text, 0, BumpMax))
+        {
+            Default = $"from --bump-time, or {RevisionBump.Fixed} without a time",
+        },
+        new CommandFlag("bump-time", "TIME",
+            "The current time, which must be the same for all members. The revision then also exceeds those "
+            + "of earlier restores.",
+            text => _bumpTime = TimeText.Parse(text, TimeZoneInfo.Local))
+        {
+            Default = "now, for a single member",
+        },
+        new CommandFlag("mark-compacted", "", "As in etcdutl; a raised revision is always compacted.",
             text => _marksCompacted = FlagValue.Boolean(text)),
         new CommandFlag("if-missing", "", "Do nothing if the data directory already has data.",
             text => _isOptional = FlagValue.Boolean(text)),
@@ -167,15 +191,24 @@ internal sealed class RestoreCommand
         IsOperandOptional = true,
     };
 
-    private void RequireValidBump()
+    private void PrepareBump()
     {
-        if (_marksCompacted != _bump > 0)
+        if (_marksCompacted == (_bump == 0))
         {
-            throw new OptionsException(_marksCompacted
+            throw new OptionsException(_bump == 0
                 ? "--mark-compacted requires --bump-revision above 0"
-                : "--mark-compacted required if --bump-revision > 0");
+                : "--mark-compacted=false requires --bump-revision 0");
+        }
+
+        // Members that restore on their own must reach the same revision, so they cannot use their clocks.
+        if (_options.InitialCluster.Count <= 1)
+        {
+            _bumpTime ??= DateTimeOffset.UtcNow;
         }
     }
+
+    /// <summary>Fixes the number of revisions to skip.</summary>
+    private long BumpFrom(long saved) => _bump ??= RevisionBump.Of(saved, _bumpTime);
 
     /// <summary>Returns true if there is nothing to do: the node has data, and the flags keep existing data.</summary>
     private bool IsDone(NodeOptions options)
@@ -197,7 +230,7 @@ internal sealed class RestoreCommand
             return;
         }
 
-        RequireValidBump();
+        PrepareBump();
         if (_backup.File.Length > 0)
         {
             await _backup.WriteFileAsync(state => _bump == 0 ? state : Bumped(state, state.ClusterId, state.Members));
@@ -223,7 +256,7 @@ internal sealed class RestoreCommand
 
     private void Restore(string path)
     {
-        RequireValidBump();
+        PrepareBump();
         var options = OptionsValidator.Complete(_options, new HashSet<string>(), []);
         if (IsDone(options))
         {
@@ -273,11 +306,17 @@ internal sealed class RestoreCommand
     private EtcdFileImport Read(IDisk disk, string path, TemporaryValues values)
     {
         var import = EtcdFileImport.Read(disk, path, values);
-        return _bump == 0 || import.Bump(_bump) ? import : throw BumpTooLarge();
+        var bump = BumpFrom(import.Revision);
+        return bump == 0 || import.Bump(bump) ? import : throw BumpTooLarge();
     }
 
-    private StoreState Bumped(StoreState state, ulong clusterId, IReadOnlyList<Member> members) =>
-        _bump <= StateImport.RevisionMax - state.Revision ? state.InNewCluster(clusterId, [.. members], _bump) : throw BumpTooLarge();
+    private StoreState Bumped(StoreState state, ulong clusterId, IReadOnlyList<Member> members)
+    {
+        var bump = BumpFrom(state.Revision);
+        return bump <= StateImport.RevisionMax - state.Revision
+            ? state.InNewCluster(clusterId, [.. members], bump)
+            : throw BumpTooLarge();
+    }
 
     private OptionsException BumpTooLarge() => new($"invalid value \"{_bump}\" for --bump-revision: the revision would be too large");
 }

@@ -93,6 +93,12 @@ internal sealed class BackupRestore(BackupArchive archive, string? target, Actio
         }
 
         var earlier = timeline.SnapshotAt(second) ?? throw Refusal(timeline.Explain(second), timeline.Nearest(second));
+        if (earlier.Second + 1 != second)
+        {
+            throw Refusal(
+                $"the log of {BackupNames.Text(second)} is no longer kept", timeline.Nearest(second));
+        }
+
         var loaded = await RestoredState.LoadAsync(archive, earlier, target, token);
         loaded.Note = $"the log of that day is no longer kept, so this is the snapshot of {BackupNames.Text(earlier.Second)}";
         return loaded;

@@ -32,6 +32,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     private static readonly Version FirstWithSuccessors = new(0, 6, 0);
 
     private readonly List<KvNode> _nodes = [];
+    private readonly DateTime _started = DateTime.UtcNow;
 
     /// <summary>The snapshot file.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByNode)]
@@ -114,10 +115,10 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     [ValidateNotNullOrEmpty]
     public string[]? PeerUrl { get; set; }
 
-    /// <summary>Raises the revision by this number and compacts all earlier revisions, so that clients that have seen revisions
-    /// newer than the snapshot do not see them again with different data.</summary>
+    /// <summary>Raises the revision by this number and compacts the history. By default, the revision is
+    /// raised so far that none is used twice. 0 gives a copy with the saved revision and history.</summary>
     [Parameter]
-    [ValidateRange(1, long.MaxValue)]
+    [ValidateRange(0, long.MaxValue)]
     public long BumpRevision { get; set; }
 
     /// <summary>Renames a data directory that is not empty, by appending the time to its name.</summary>
@@ -130,6 +131,8 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     public SwitchParameter PassThru { get; set; }
 
     private string Source => From ?? Path;
+
+    private bool HasBump => MyInvocation.BoundParameters.ContainsKey(nameof(BumpRevision));
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -200,9 +203,10 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         {
             var cluster = LocalCluster.Open(node.ClusterPath);
             var previous = NodeLog.LastClusterId(node.LogPath);
+            var members = cluster.MembersAfterRestore(_nodes);
             var report = Restore(
                 node.DataDirectory,
-                [.. NodeArguments(node), "--initial-cluster", cluster.MembersAfterRestore(_nodes)]);
+                [.. NodeArguments(node), "--initial-cluster", members, .. SharedTime(node, members)]);
             LocalCluster.ClearState(node);
             if (previous is not null && NodeLog.ClusterIdIn(report) is { } next && next != previous)
             {
@@ -219,6 +223,16 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
                 WriteObject(ClusterStore.Refresh(node));
             }
         }
+    }
+
+    /// <summary>All members must reach the same revision, so they get a time only if this command restores
+    /// them all.</summary>
+    private string[] SharedTime(KvNode node, string members)
+    {
+        var restored = _nodes.Distinct().Count(other => other.ClusterPath == node.ClusterPath);
+        return !HasBump && restored > 1 && restored == members.Split(',').Length
+            ? ["--bump-time=" + _started.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)]
+            : [];
     }
 
     /// <summary>Makes the restored cluster the successor of the one that ran on the same nodes.</summary>
@@ -280,8 +294,8 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             WriteVerbose($"{directory} is now {aside}.");
         }
 
-        string[] bump = BumpRevision > 0
-            ? ["--bump-revision", BumpRevision.ToString(CultureInfo.InvariantCulture), "--mark-compacted"]
+        string[] bump = HasBump
+            ? ["--bump-revision=" + BumpRevision.ToString(CultureInfo.InvariantCulture)]
             : [];
         try
         {

@@ -52,6 +52,8 @@ restore:
   from: ""
   # A time such as 2026-12-22T13:05:00Z. The default is the latest state.
   at: ""
+  # Also restores a backup in which authentication is disabled.
+  allowOpen: false
 
 # Turn this off to try the chart on a single machine.
 oneMemberPerMachine: true

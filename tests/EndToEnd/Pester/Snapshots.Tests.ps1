@@ -15,10 +15,11 @@ Describe 'A snapshot' {
         $shown.Revision | Should -Be $revision
         $shown.HexHash | Should -Match '^[0-9a-f]+$'
         $nodes = New-KvCluster restored -Count 1
-        $nodes | Restore-KvSnapshot $TestDrive/b.db -Confirm:$false
+        $nodes | Restore-KvSnapshot $TestDrive/b.db -BumpRevision 0 -Confirm:$false
         $nodes | Start-KvNode
         $other = $nodes | Connect-KvCluster -NoDefault
         Get-KvKey b/ -Prefix -CountOnly -Connection $other | Should -Be 20
+        (Set-KvKey b/20 next -PassThru -Connection $other).ModRevision | Should -Be ($revision + 1)
         Disconnect-KvCluster $other
         Save-NodeLog restored
         Remove-KvCluster restored -Force -Confirm:$false
@@ -164,6 +165,11 @@ Describe 'A restore of three nodes' -Tag Extended {
     It 'results in a healthy cluster with the saved keys' {
         ($nodes | Restore-KvSnapshot $path -PassThru | Start-KvNode | Wait-KvCluster).Health | Should -Be Healthy
         (Get-KvKey saved -Connection (Connect-KvCluster -NoDefault)).Value | Should -BeExactly now
+    }
+
+    It 'raises the revision of all members by the clock' {
+        $row = Set-KvKey raised yes -PassThru -Connection (Connect-KvCluster -NoDefault)
+        $row.ModRevision | Should -BeGreaterThan 2000000000
     }
 
     It 'refuses each running node' {

@@ -86,6 +86,7 @@ public sealed partial class BackupTests : IDisposable
         using var node = new Node("restored", _directory, "http", ports[0], ports[1], $"restored=http://127.0.0.1:{ports[1]}");
         var output = await Command.RunAsync(
             Tools.KvNode, "snapshot", "restore", "--from", Backup, "--name", node.Name, "--data-dir", node.DataDirectory,
+            "--bump-revision=0",
             "--initial-cluster", $"{node.Name}={node.PeerUrl}", "--initial-advertise-peer-urls", node.PeerUrl);
         var parts = Summary().Match(output);
         Assert.True(parts.Success, output);

@@ -31,7 +31,9 @@ spec:
             {{- if .Values.backup.keySecret }}
             - --backup-key-file=/etc/kv-backup/backup.key
             {{- end }}
-            - --bump-revision=1000000000
+            {{- if .Values.restore.allowOpen }}
+            - --allow-open
+            {{- end }}
             {{- end }}
             - {{ include "kv.hosts" . | quote }}
           resources:

@@ -139,6 +139,7 @@ public abstract class FaultyCluster(bool isEtcd, bool isCompany = false) : IAsyn
             member.Wipe();
             await Command.RunAsync(
                 isEtcd ? Tools.EtcdUtl : Tools.KvNode, "snapshot", "restore", SnapshotFile, "--data-dir", member.DataDirectory, "--name", member.Name,
+                "--bump-revision=0",
                 "--initial-advertise-peer-urls", member.PeerUrl, "--initial-cluster", string.Join(',', Members.Select(one => $"{one.Name}={one.PeerUrl}")));
             await StartAsync(member);
         }));

@@ -284,6 +284,6 @@ public sealed class RestoreTests : IAsyncLifetime
             "--initial-advertise-peer-urls", member.PeerUrl,
             "--initial-cluster", $"{member.Name}={member.PeerUrl}",
             .. token is null ? (string[])[] : ["--initial-cluster-token", token],
-            .. bump == 0 ? (string[])[] : [$"--bump-revision={bump}", "--mark-compacted"],
+            $"--bump-revision={bump}",
         ]);
 }

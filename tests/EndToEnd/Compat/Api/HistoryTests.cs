@@ -88,6 +88,6 @@ public sealed class HistoryTests
 
     private static Task<string> RestoreAsync(TestCluster cluster, Node node) => Command.RunAsync(
         Tools.KvNode, "snapshot", "restore", Path.Combine(cluster.Directory, "kv.db"), "--if-missing", "--name", node.Name,
-        "--data-dir", node.DataDirectory, "--initial-advertise-peer-urls", node.PeerUrl,
+        "--data-dir", node.DataDirectory, "--initial-advertise-peer-urls", node.PeerUrl, "--bump-revision=0",
         "--initial-cluster", string.Join(',', cluster.Nodes.Select(member => $"{member.Name}={member.PeerUrl}")));
 }

@@ -46,8 +46,8 @@ public sealed partial class BackupDocsTests : IDisposable
             }
             {{string.Join('\n', commands[..encryption])}}
             etcdutl snapshot restore kv.db --data-dir from-file.etcd
-            kvnode snapshot restore kv.db --data-dir from-file.kv | grep 'revision 100000000[0-9],'
-            {{restore}} | grep 'revision 100000000[0-9],'
+            kvnode snapshot restore kv.db --data-dir from-file.kv | grep -E ': revision [0-9]{10,},'
+            {{restore}} | grep -E ': revision [0-9]{10,},'
             {{restore}} | grep 'already has data'
             {{string.Join('\n', commands[encryption..])}}
             """);

@@ -71,7 +71,7 @@ public abstract partial class BackupTestBase : IDisposable
         var node = new Node("r1", Folder, "http", ports[0], ports[1], $"r1=http://127.0.0.1:{ports[1]}");
         await KvNodeAsync([
             "snapshot", "restore", .. source, "--name", node.Name, "--data-dir", node.DataDirectory, "--initial-cluster", $"r1={node.PeerUrl}",
-            "--initial-advertise-peer-urls", node.PeerUrl,
+            "--initial-advertise-peer-urls", node.PeerUrl, "--bump-revision=0",
         ]);
         await node.Start().WhenReadyAsync();
         return node;

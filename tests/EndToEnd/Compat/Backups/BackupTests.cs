@@ -138,7 +138,9 @@ public sealed class BackupTests : BackupTestBase
         var damaged = await TryKvNodeAsync("backup", "verify", backup);
         Assert.Equal(1, damaged.ExitCode);
         Assert.Matches("^damaged: the log from [0-9TZ:-]+ to [0-9TZ:-]+ is damaged", damaged.Output);
-        var early = await KvNodeAsync("snapshot", "restore", "--from", backup, "--at", Text(times[0]), "--to-file", Path.Combine(Folder, "early.db"));
+        var early = await KvNodeAsync(
+            "snapshot", "restore", "--from", backup, "--at", Text(times[0]), "--bump-revision=0",
+            "--to-file", Path.Combine(Folder, "early.db"));
         Assert.Contains("revision 2", early, StringComparison.Ordinal);
         var bumped = await KvNodeAsync(
             "snapshot", "restore", "--from", backup, "--revision", "2", "--bump-revision", "100", "--mark-compacted", "--to-file", Path.Combine(Folder, "bumped.db"));

@@ -82,6 +82,26 @@ public sealed class InitTests
     }
 
     [Fact]
+    public async Task Data_without_authentication_is_restored_only_on_request()
+    {
+        using var hosts = await JoiningHosts.CreateAsync(1);
+        using (var open = await TestCluster.StartAsync(1))
+        {
+            await KvCtl.RunAsync($"--endpoints={open.Endpoints}", "snapshot", "save", hosts.PathOf("kv.db"));
+        }
+
+        hosts.Start(0, [0]);
+        string[] restore = [.. hosts.InitArguments(0), "--snapshot", hosts.PathOf("kv.db")];
+
+        var refused = await Command.TryAsync(Tools.KvNode, restore);
+
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("authentication is disabled in", refused.Error, StringComparison.Ordinal);
+        var output = await Command.RunAsync(Tools.KvNode, [.. restore, "--allow-open"]);
+        Assert.Contains("is ready: 1 voter", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Snapshots_and_backups_are_restored_as_new_clusters_that_never_mix()
     {
         using var hosts = await JoiningHosts.CreateAsync(4);
@@ -108,14 +128,16 @@ public sealed class InitTests
             Command.TryAsync(Tools.KvNode, [.. hosts.InitArguments(0, 1), "--from", hosts.PathOf("backup")]), Command.TryAsync(Tools.KvNode, restore));
 
         Assert.All(reports, report => Assert.True(report.ExitCode == 0, report.Error));
-        Assert.Matches("restored .*backup as of [0-9TZ:-]+: revision 2, 1 keys", reports[0].Output);
+        Assert.Matches("restored .*backup as of [0-9TZ:-]+: revision [0-9]{10,}, 1 keys", reports[0].Output);
         Assert.Contains("kvnode: warning: restored from other objects", reports[0].Error, StringComparison.Ordinal);
         Assert.Matches("kv.db: revision 1002, 1 keys, .*; the saved revision was 2\n", reports[1].Output);
         Assert.Equal($"k\n{value}\n", await hosts.AsRootAsync(1, "get", "k"));
         var restored = await hosts.AsRootAsync(2, "get", "k", "-w", "json");
         Assert.Contains("\"revision\":1002", restored, StringComparison.Ordinal);
         Assert.Contains(JsonClient.Base64(value), restored, StringComparison.Ordinal);
-        Assert.Equal("kvnode: warning: the cluster already exists, so nothing was restored\n", (await Command.TryAsync(Tools.KvNode, restore)).Error);
+        var again = await Command.TryAsync(Tools.KvNode, restore);
+        Assert.Equal(1, again.ExitCode);
+        Assert.Contains("already exists, so nothing was restored", again.Error, StringComparison.Ordinal);
 
         var confused = hosts.Start(3, [1, 2]);
         Assert.Equal(1, await confused.WhenExitedAsync());

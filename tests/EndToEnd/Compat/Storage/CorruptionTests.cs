@@ -122,6 +122,7 @@ public sealed class CorruptionTests : IDisposable
             var node = cluster.Nodes[i];
             await Command.RunAsync(Tools.KvNode,
                 "snapshot", "restore", Path.Combine(_directory, i == damaged ? "bad.db" : "good.db"), "--skip-hash-check", "--name", node.Name,
+                "--bump-revision=0",
                 "--data-dir", node.DataDirectory, "--initial-cluster", initial, "--initial-advertise-peer-urls", node.PeerUrl);
         }
     }

@@ -200,7 +200,7 @@ public sealed class SnapshotTests : IDisposable
         await Refused("offset", "cut.db", "--skip-hash-check");
         await Refused("neither meta page is valid", "text.db", "--skip-hash-check");
         await Refused("nothing-there.db", "nothing-there.db");
-        await Refused("--mark-compacted required if --bump-revision > 0", "good.db", "--bump-revision", "5");
+        await Refused("requires --bump-revision 0", "good.db", "--bump-revision=5", "--mark-compacted=false");
         await Refused("--mark-compacted requires --bump-revision", "good.db", "--mark-compacted");
         await Refused("--bump-revision: expected a whole number", "good.db", "--bump-revision", "many");
         await Refused("--initial-cluster has no member named \"x\"", "good.db", "--name", "x", "--initial-cluster", "y=http://y:1");
@@ -331,7 +331,9 @@ public sealed class SnapshotTests : IDisposable
     private string In(string name) => Path.Combine(_directory, name);
 
     private Task<CommandResult> Restore(string file, string directory, params string[] flags) =>
-        Command.TryAsync(Tools.KvNode, ["snapshot", "restore", In(file), "--data-dir", directory, .. flags]);
+        Command.TryAsync(
+            Tools.KvNode,
+            ["snapshot", "restore", In(file), "--data-dir", directory, "--bump-revision=0", .. flags]);
 
     /// <summary>Restores the members of a cluster like their operators would.</summary>
     private async Task RestoreAsync(string file, TestCluster cluster, IEnumerable<Node> nodes)
@@ -339,7 +341,8 @@ public sealed class SnapshotTests : IDisposable
         var members = string.Join(',', cluster.Nodes.Select(node => $"{node.Name}={node.PeerUrl}"));
         await Task.WhenAll(nodes.Select(node => Command.RunAsync(
             Tools.KvNode, "snapshot", "restore", In(file), "--name", node.Name, "--initial-cluster", members,
-            "--initial-advertise-peer-urls", node.PeerUrl, "--data-dir", node.DataDirectory)));
+            "--initial-advertise-peer-urls", node.PeerUrl, "--data-dir", node.DataDirectory,
+            "--bump-revision=0")));
     }
 
     private async Task Refused(string expected, string file, params string[] flags)

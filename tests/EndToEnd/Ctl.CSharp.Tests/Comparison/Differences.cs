@@ -33,7 +33,9 @@ internal static class Differences
         new("`alarm disarm -w fields`", "crashes", "prints the fields"),
         new("`snapshot save` with several endpoints", "fails", "uses the first one that responds and has a leader"),
         new("`snapshot status`", "until 3.5, also counts old revisions and other data", "counts the keys"),
-        new("`snapshot restore`", "creates a data directory for etcd, and logs its steps", "creates a data directory for kvnode, and prints one line"),
+        new("`snapshot restore`", "creates a data directory for etcd, and logs its steps",
+            "creates a data directory for kvnode, raises the revision except under the name `etcdctl`, "
+            + "and prints one line"),
         new("`snapshot status` or `restore` fails", "prints Go's error", "prints kvnode's error, with the same exit code"),
         new("`check perf`, `check datascale`", "shows a progress bar", "prints only the report"),
         new("`defrag --data-dir`", "defragments a data directory of etcd", "not supported"),

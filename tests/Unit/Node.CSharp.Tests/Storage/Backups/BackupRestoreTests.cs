@@ -94,7 +94,7 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Between_retained_snapshots_a_time_gets_a_warning_and_a_revision_is_refused()
+    public async Task Between_retained_snapshots_a_time_and_a_revision_are_refused()
     {
         await _backup.WriteAsync("a");
         await _backup.WriteAsync("b");
@@ -103,7 +103,10 @@ public sealed class BackupRestoreTests : IAsyncLifetime, IDisposable
         await _backup.PassAsync(30);
         await _backup.PruneAsync(new BackupOptions { KeepLog = default });
 
-        Assert.Contains("no longer kept", (await _backup.RestoreAsync(Start + 10)).Note, StringComparison.Ordinal);
+        Assert.Contains(
+            "is no longer kept; the nearest exact points are",
+            await _backup.RefusalAsync(Start + 10),
+            StringComparison.Ordinal);
         Assert.EndsWith("the nearest exact points are revisions 1 and 3", await _backup.RefusalAsync(revision: 2), StringComparison.Ordinal);
         Assert.Empty(await _backup.VerifyAsync());
     }

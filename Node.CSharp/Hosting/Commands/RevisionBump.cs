@@ -1,0 +1,25 @@
+namespace Kv.Node.Hosting.Commands;
+
+/// <summary>The default by which a restore raises the revision, so that no revision or fencing token
+/// repeats.</summary>
+internal static class RevisionBump
+{
+    /// <summary>More than a cluster writes between two snapshots.</summary>
+    public const long Fixed = 1_000_000_000;
+
+    /// <summary>One second, in revisions.</summary>
+    private const long LeadMin = 1_000_000;
+
+    /// <summary>The same as in Restore-KvCluster, so that both kinds of restore can follow each
+    /// other.</summary>
+    private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    /// <summary>A snapshot does not show how far an earlier restore has raised the revision, but the clock
+    /// does: it counts microseconds, which no cluster outruns.</summary>
+    /// <param name="time">Null if the members have no time in common.</param>
+    public static long Of(long saved, DateTimeOffset? time)
+    {
+        var lead = ((time ?? Epoch) - Epoch).Ticks / TimeSpan.TicksPerMicrosecond - saved;
+        return lead > LeadMin ? lead : Fixed;
+    }
+}
