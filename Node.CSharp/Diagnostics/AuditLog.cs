@@ -36,6 +36,7 @@ internal sealed class AuditLog : IDisposable
     private ArrayBufferWriter<byte> _waiting = new();
     private ArrayBufferWriter<byte> _writing = new();
     private long _dropped;
+    private volatile bool _isRotated;
 
     /// <exception cref="OptionsException">The file is not writable.</exception>
     public AuditLog(AuditOptions options, ILogger logger)
@@ -51,12 +52,36 @@ internal sealed class AuditLog : IDisposable
         }
     }
 
+    /// <summary>Opens a second file for refused calls; null if this log is never rotated.</summary>
+    public AuditLog? OpenForRefusals()
+    {
+        if (!_isRotated)
+        {
+            return null;
+        }
+
+        var path = PrivateFiles.Follow(_options.File);
+        var extension = Path.GetExtension(path);
+        var file = $"{path[..^extension.Length]}-refused{extension}";
+        try
+        {
+            return new(_options with { File = file, MaxBackups = 1 }, _logger);
+        }
+        catch (OptionsException problem)
+        {
+            // In a directory that takes no new files, no rotation can delete a record either.
+            _logger.AuditLogNotWritten(file, problem.Message);
+            return null;
+        }
+    }
+
     /// <summary>Adds a line, which must include its line end. Never blocks.</summary>
-    public void Write(ReadOnlySpan<byte> line)
+    /// <param name="isMinor">Whether the line must leave half of the memory to other lines.</param>
+    public void Write(ReadOnlySpan<byte> line, bool isMinor = false)
     {
         lock (_gate)
         {
-            if (_waiting.WrittenCount + line.Length > WaitingMax)
+            if (_waiting.WrittenCount + line.Length > (isMinor ? WaitingMax / 2 : WaitingMax))
             {
                 _dropped++;
                 LinesDropped.Inc();
@@ -87,7 +112,8 @@ internal sealed class AuditLog : IDisposable
         try
         {
             file = StandardStreams.TryOpen(_options.File) ?? new RotatingFile(_options.File, _options.Rotation, TimeProvider.System);
-            isTorn = file is RotatingFile && IsTorn(_options.File);
+            _isRotated = file is RotatingFile && NativeFiles.IsRegular(_options.File);
+            isTorn = _isRotated && IsTorn(_options.File);
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
@@ -120,11 +146,6 @@ internal sealed class AuditLog : IDisposable
     /// <summary>True if the file ends in the middle of a line, because the machine stopped during a write.</summary>
     private static bool IsTorn(string path)
     {
-        if (!NativeFiles.IsRegular(path))
-        {
-            return false;
-        }
-
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         if (file.Length == 0)
         {

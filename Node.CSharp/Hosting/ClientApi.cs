@@ -77,7 +77,8 @@ internal static class ClientApi
                 services.GetRequiredService<ILogger<PasswordLogins>>(), TimeProvider.System))
             .AddSingleton(_ => NewTokens(engine.Store, engine.Applier, engine.Context))
             .AddSingleton<AuthCalls>()
-            .AddSingleton(services => new CallLog(options, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))
+            .AddSingleton(services => new CallLog(
+                options, engine.Store, services.GetRequiredService<ILogger<CallLog>>(), TimeProvider.System))
             .AddSingleton<RpcGate>()
             .AddSingleton<LeaderMonitor>()
             .AddSingleton<KvCalls>()

@@ -51,7 +51,7 @@ internal static class JoinSettings
             InitialCluster = [],
             JoinsExistingCluster = false,
             Discovery = new(),
-            // The registry accepts writes without a login.
+            // A cluster that forms by joining needs no registry.
             DiscoveryService = options.DiscoveryService && given.Contains("discovery-service"),
             QuotaAutoClear = options.QuotaAutoClear || !given.Contains("quota-auto-clear"),
             AutoCompaction = given.Contains("auto-compaction-retention") || options.AutoCompaction.Mode != AutoCompactionOptions.Periodic

@@ -105,10 +105,11 @@ internal sealed record NodeOptions
     public string ConsoleColor { get; init; } = "";
 
     /// <summary>Allowed CORS origins; <c>*</c> means any.</summary>
-    public IReadOnlyList<string> Cors { get; init; } = ["*"];
+    public IReadOnlyList<string> Cors { get; init; } = ["none"];
 
-    /// <summary>Allowed host names in HTTP requests without TLS; <c>*</c> or an empty list means any.</summary>
-    public IReadOnlyList<string> HostWhitelist { get; init; } = ["*"];
+    /// <summary>Allowed host names in HTTP requests without TLS; <c>*</c> means any. An empty list
+    /// restricts only browsers, to localhost, IP addresses and the node's own hosts.</summary>
+    public IReadOnlyList<string> HostWhitelist { get; init; } = [];
 
     /// <summary>Interval of progress notifications for idle watches; 0 or less for the default.</summary>
     public TimeSpan WatchProgressNotifyInterval { get; init; } = TimeSpan.FromMinutes(10);
@@ -169,6 +170,12 @@ internal sealed record NodeOptions
 
     /// <summary>Whether to serve the member list without authentication.</summary>
     public bool OpenMemberList { get; init; }
+
+    /// <summary>Whether the discovery registry stays open while authentication is enabled.</summary>
+    public bool OpenDiscovery { get; init; }
+
+    /// <summary>Whether all v2 keys stay open while authentication is enabled.</summary>
+    public bool OpenV2Keys { get; init; }
 
     /// <summary>The rules for logins with identity tokens; empty for none.</summary>
     public string IdentityFile { get; init; } = "";

@@ -1,4 +1,5 @@
 using Kv.Node.Engine.Requests;
+using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
 
 namespace Kv.Node.Peers;
@@ -46,6 +47,13 @@ internal static class PeerEndpoints
         routes.Add(HttpMethod.Get, PeerPaths.Members, info.MembersAsync);
         routes.Add(HttpMethod.Get, PeerPaths.Version, info.VersionAsync);
         routes.Add(HttpMethod.Get, PeerPaths.Probing, gate.Public(info.ProbeAsync));
-        app.Run(routes.ServeAsync);
+        app.Run(http => BrowserRequest.Is(http.Request) ? RefuseBrowserAsync(http) : routes.ServeAsync(http));
+    }
+
+    /// <summary>With DNS rebinding, a page could send all the headers of a member.</summary>
+    private static Task RefuseBrowserAsync(HttpContext http)
+    {
+        http.Response.StatusCode = StatusCodes.Status403Forbidden;
+        return http.Response.WriteAsync("The peer port does not serve browsers.\n", http.RequestAborted);
     }
 }

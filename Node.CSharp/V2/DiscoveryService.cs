@@ -22,7 +22,7 @@ internal sealed class DiscoveryService(
 
     private const int SizeMax = 1_000;
 
-    /// <summary>Limits the number of tokens, because anyone may create them.</summary>
+    /// <summary>Limits the number of tokens, because an open registry lets anyone create them.</summary>
     private const int TokensMax = 10_000;
 
     /// <summary>Time to live of a token. A cluster that has not formed within a week never will.</summary>

@@ -141,6 +141,11 @@ internal sealed class RpcGate(
             throw refusal;
         }
 
+        if (!origin.IsGateway && origin.Metadata.IsTls && !IsAuthEnabled)
+        {
+            RefuseForeignPage(origin);
+        }
+
         if (!servedByFenced && health.IsFenced)
         {
             throw EtcdErrors.Corrupt;

@@ -9,9 +9,11 @@ using Kv.Node.Api.Auth;
 using Kv.Node.Api.Kv;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Joining;
+using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
+using Kv.Node.V2.Auth;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -39,6 +41,12 @@ internal sealed class CallLog : IDisposable
     private static Utf8JsonWriter? _json;
 
     private readonly AuditLog? _audit;
+
+    /// <summary>A file of its own, so that no flood of refused calls pushes out the record of a change. Null
+    /// if the audit log is a stream or a pipe, which takes both.</summary>
+    private readonly AuditLog? _refusals;
+
+    private readonly ReplicatedStore _store;
     private readonly bool _includesReads;
     private readonly bool _isDebug;
     private readonly TimeSpan _slow;
@@ -49,12 +57,14 @@ internal sealed class CallLog : IDisposable
     private readonly LogRateLimiter _slowLines;
 
     /// <exception cref="OptionsException">The audit log is not writable.</exception>
-    public CallLog(NodeOptions options, ILogger<CallLog> logger, TimeProvider clock)
+    public CallLog(NodeOptions options, ReplicatedStore store, ILogger<CallLog> logger, TimeProvider clock)
     {
         (_logger, _slow, _slowLines) = (logger, options.WarningRequestDuration, new LogRateLimiter(1, clock));
         _isDebug = logger.IsEnabled(LogLevel.Debug);
         _includesReads = options.Audit.IncludesReads;
         _audit = options.Audit.File.Length > 0 ? new AuditLog(options.Audit, logger) : null;
+        _refusals = _audit?.OpenForRefusals();
+        _store = store;
     }
 
     /// <summary>True if every call is logged, so that its caller must be identified.</summary>
@@ -85,9 +95,8 @@ internal sealed class CallLog : IDisposable
     }
 
     /// <summary>Writes a completed request to the v2 API or the discovery registry to the audit log.</summary>
-    /// <param name="user">The user name in the request; null if it was not read.</param>
     /// <param name="isAnswered">False if the client disconnected before the response.</param>
-    public void WriteV2(HttpContext http, string? user, bool isRead, bool isAnswered, TimeSpan took)
+    public void WriteV2(HttpContext http, bool isRead, bool isAnswered, TimeSpan took)
     {
         var isRefused = http.Response.StatusCode == StatusCodes.Status401Unauthorized;
         if (_audit is null || (isRead && !_includesReads && !isRefused))
@@ -95,6 +104,7 @@ internal sealed class CallLog : IDisposable
             return;
         }
 
+        var user = V2Access.ClaimedName(http);
         var json = Begin();
         WriteWho(json, isRefused ? null : user, CallOrigin.OfGateway(http));
         // "/v2/keys/a/b" is the key "/a/b" of "/v2/keys".
@@ -114,7 +124,8 @@ internal sealed class CallLog : IDisposable
         }
 
         json.WriteString("result", isAnswered ? http.Response.StatusCode.ToString(CultureInfo.InvariantCulture) : nameof(StatusCode.Cancelled));
-        End(json, took);
+        var isClientError = http.Response.StatusCode is >= 400 and < 500;
+        End(json, took, isRefused: isClientError || !(isRead || V2Access.IsAdmitted(http)));
     }
 
     /// <summary>Writes a membership change for a join to the audit log.</summary>
@@ -136,10 +147,14 @@ internal sealed class CallLog : IDisposable
             CallSubject.WriteText(json, "error", error.Message);
         }
 
-        End(json, change.Took);
+        End(json, change.Took, isRefused: false);
     }
 
-    public void Dispose() => _audit?.Dispose();
+    public void Dispose()
+    {
+        _audit?.Dispose();
+        _refusals?.Dispose();
+    }
 
     private static bool IsRead(in CallReport call) => call.Request switch
     {
@@ -152,14 +167,25 @@ internal sealed class CallLog : IDisposable
     /// <summary>True if the caller was denied access.</summary>
     private static bool IsRefusal(RpcException? error) =>
         error is { StatusCode: StatusCode.PermissionDenied or StatusCode.Unauthenticated }
-        || error?.Status.Detail == EtcdErrors.UserEmpty.Message;
+        || error?.Status.Detail == EtcdErrors.UserEmpty.Message
+        || error?.Status.Detail == EtcdErrors.AuthOldRevision.Message;
+
+    /// <summary>True if the call failed, and cannot have changed anything.</summary>
+    private bool IsRefused(in CallReport call) => call.Error?.StatusCode switch
+    {
+        null => false,
+        // The outcome is unknown, unless the caller never got past the login.
+        StatusCode.Cancelled or StatusCode.DeadlineExceeded or StatusCode.Unavailable or StatusCode.Unknown
+            or StatusCode.Internal => _store.State.Auth.IsEnabled && call.Origin.Caller?.Name is null or "",
+        _ => true,
+    };
 
     private static string Client(in CallOrigin origin) =>
         origin.Caller?.Name is { Length: > 0 } user ? $"{user} at {origin.Metadata.Client}" : origin.Metadata.Client;
 
     private static string Subject(in CallReport call)
     {
-        // The name of a failed login is often a mistyped password, so only the audit log contains the name.
+        // The name of a failed login is often a mistyped password, so the node's log omits it.
         if (call is { Request: AuthenticateRequest, Error: not null })
         {
             return "{}";
@@ -177,7 +203,13 @@ internal sealed class CallLog : IDisposable
         var json = Begin();
         WriteWho(json, call.Origin.Caller?.Name, call.Origin);
         json.WriteString("rpc", call.Rpc.Name);
-        CallSubject.Write(json, call.Request, call.Response);
+        // An unknown name is often a password that was typed into the wrong field.
+        if (call.Request is not AuthenticateRequest login
+            || _store.State.Auth.FindUser(login.Name) is not null)
+        {
+            CallSubject.Write(json, call.Request, call.Response);
+        }
+
         if (RevisionOf(call.Response) is > 0 and var revision)
         {
             json.WriteNumber("revision", revision);
@@ -189,7 +221,7 @@ internal sealed class CallLog : IDisposable
             CallSubject.WriteText(json, "error", error.Status.Detail);
         }
 
-        End(json, call.Took);
+        End(json, call.Took, IsRefused(call));
     }
 
     private static Utf8JsonWriter Begin()
@@ -241,14 +273,21 @@ internal sealed class CallLog : IDisposable
         json.WriteString("client", origin.Metadata.Client);
     }
 
-    private void End(Utf8JsonWriter json, TimeSpan took)
+    private void End(Utf8JsonWriter json, TimeSpan took, bool isRefused)
     {
         json.WriteNumber("duration_ms", Math.Round(took.TotalMilliseconds, 3));
         json.WriteEndObject();
         json.Flush();
         var buffer = _buffer!;
         buffer.Write("\n"u8);
-        _audit!.Write(buffer.WrittenSpan);
+        if (isRefused && _refusals is not null)
+        {
+            _refusals.Write(buffer.WrittenSpan);
+        }
+        else
+        {
+            _audit!.Write(buffer.WrittenSpan, isMinor: isRefused);
+        }
     }
 
     private static long RevisionOf(IMessage? response) => response switch

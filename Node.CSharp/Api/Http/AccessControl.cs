@@ -1,16 +1,24 @@
+using System.Net;
+using Kv.Node.Net;
 using Kv.Node.Options;
+using Kv.Node.V2;
 
 namespace Kv.Node.Api.Http;
 
 /// <summary>Restricts which web pages may use the plain HTTP API, by their origin and, for requests without TLS, by the host
 /// name. With DNS rebinding (CVE-2018-5702), a page can make a browser treat this node as the page's own host, so such requests
-/// can be limited to known host names.</summary>
+/// are limited to known host names.</summary>
 internal sealed class AccessControl(NodeOptions options)
 {
     private const string Any = "*";
 
     private readonly HashSet<string> _origins = [.. options.Cors];
     private readonly HashSet<string> _hosts = new(options.HostWhitelist, StringComparer.OrdinalIgnoreCase);
+
+    private readonly HashSet<string> _ownHosts = new(
+        options.AdvertiseClientUrls.Concat(options.ListenClientUrls).Concat(options.ListenClientHttpUrls)
+            .Select(url => url.IdnHost).Concat(options.ClusterKeyHosts).Append("localhost"),
+        StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Refuses requests for unknown hosts, and cross-origin requests that --cors does not allow.</summary>
     /// <returns>Null if the request is allowed.</returns>
@@ -29,7 +37,8 @@ internal sealed class AccessControl(NodeOptions options)
             ? TextResponses.ErrorAsync(
                 context.Response,
                 StatusCodes.Status403Forbidden,
-                $"Requests from pages of {context.Request.Headers.Origin} are not allowed. Add the origin to --cors for scripts; forms are never allowed.")
+                "Requests from pages of other origins are not allowed. "
+                + "Add the origin to --cors for scripts; forms are never allowed.")
             : null;
     }
 
@@ -44,22 +53,44 @@ internal sealed class AccessControl(NodeOptions options)
     private static string WithoutBrackets(string host) =>
         host is ['[', .. var address, ']'] ? address : host;
 
-    private bool IsHostKnown(HttpRequest request) =>
-        request.IsHttps
-        || _hosts.Count == 0
-        || _hosts.Contains(Any)
-        || _hosts.Contains(request.Host.Host)
-        || _hosts.Contains(WithoutBrackets(request.Host.Host));
+    private bool IsHostKnown(HttpRequest request)
+    {
+        if (request.IsHttps || _hosts.Contains(Any))
+        {
+            return true;
+        }
 
-    /// <summary>True if a page of another origin sends a request that may change data and is not subject to a CORS preflight.
-    /// CORS would then only hide the response from the page.</summary>
+        var host = request.Host.Host;
+        if (_hosts.Count > 0)
+        {
+            return _hosts.Contains(host) || _hosts.Contains(WithoutBrackets(host));
+        }
+
+        return _ownHosts.Contains(host) || IPAddress.TryParse(host, out _) || !BrowserRequest.Is(request);
+    }
+
+    /// <summary>True if a page of another origin sends a request that --cors does not allow. Without a
+    /// preflight, the CORS headers would only hide the response from the page.</summary>
     private bool IsForged(HttpContext context)
     {
         var request = context.Request;
+        var site = request.Headers["Sec-Fetch-Site"].ToString();
+        // The browser's own statement also holds behind a proxy that changes the Host header.
+        if (HttpMethods.IsOptions(request.Method) || site is "same-origin" or "none")
+        {
+            return false;
+        }
+
         var origin = request.Headers.Origin.ToString();
-        var mayChange = context.WebSockets.IsWebSocketRequest
-            || !(HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method) || HttpMethods.IsOptions(request.Method));
-        return mayChange && origin.Length > 0 && !IsOwn(origin, request) && (!IsAllowed(origin) || IsForm(request));
+        if (origin.Length == 0)
+        {
+            // Links and images send no origin, and this is the only GET that writes.
+            return request.Path == DiscoveryService.CreateTokenPath && BrowserRequest.Is(request);
+        }
+
+        var isRead = !context.WebSockets.IsWebSocketRequest
+            && (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method));
+        return !IsOwn(origin, request) && (!IsAllowed(origin) || (!isRead && IsForm(request)));
     }
 
     private static bool IsOwn(string origin, HttpRequest request) =>
@@ -73,13 +104,13 @@ internal sealed class AccessControl(NodeOptions options)
         var mode => mode is "navigate" or "no-cors",
     };
 
-    private bool IsAllowed(string origin) => _origins.Count == 0 || _origins.Contains(Any) || _origins.Contains(origin);
+    private bool IsAllowed(string origin) => _origins.Contains(Any) || _origins.Contains(origin);
 
     private void AddHeaders(HttpContext context)
     {
         var headers = context.Response.Headers;
         var origin = Any;
-        if (_origins.Count > 0 && !_origins.Contains(Any))
+        if (!_origins.Contains(Any))
         {
             headers.Vary = "Origin";
             origin = context.Request.Headers.Origin.ToString();

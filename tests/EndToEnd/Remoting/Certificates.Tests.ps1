@@ -197,7 +197,7 @@ Describe 'A cluster with the certificates of a company' {
         $null = Update-KvCluster corp (Get-Machine c) -CertificateFile "$pki/all2.pfx", "$pki/root.crt" -CertificatePassword $password -NoSnapshot
         Uninstall-KvCluster corp $machines -RemoveData -Confirm:$false -InformationVariable told
         Assert-Empty
-        $told -like "*audit log is kept*rm -rf '/var/lib/kvnode/audit.log'" | Should -HaveCount 3
+        $told -like "*audit log is kept*rm -rf *'/var/lib/kvnode/audit.log'*" | Should -HaveCount 3
     }
 }
 

@@ -64,6 +64,16 @@ spec:
             - {{ print "--cluster-key-hosts=" (include "kv.serviceHosts" .) | quote }}
             - --data-dir=/data/kv
             - --listen-metrics-urls=http://0.0.0.0:2381
+            {{- /* A flag and its variable would stop the node. Later flags replace earlier ones. */}}
+            {{- if not (regexMatch `"name":"(ETCD|KV)_AUDIT_LOG"` (toJson .Values.extraEnv)) }}
+            - --audit-log=/data/audit.log
+            {{- if not (regexMatch `"--?audit-log[="]` (toJson .Values.extraArgs)) }}
+            {{- if not (regexMatch `"name":"(ETCD|KV)_AUDIT_LOG_MAX_` (toJson .Values.extraEnv)) }}
+            - --audit-log-max-size=32
+            - --audit-log-max-backups=7
+            {{- end }}
+            {{- end }}
+            {{- end }}
             {{- if .Values.recoverFrom }}
             - --force-new-cluster
             {{- end }}

@@ -63,7 +63,6 @@ public sealed class AuditLogTests : IDisposable
             [
                 """KV/Put {"key":"a\nb"} OK""",
                 """KV/Compact {"compact_revision":1} OK""",
-                """Cluster/MemberRemove {"member":"1234"} NotFound""",
                 """Maintenance/Snapshot {} OK""",
                 $$"""Lease/LeaseGrant {"lease":"{{lease}}","ttl":100} OK""",
                 $$"""Lease/LeaseRevoke {"lease":"{{lease}}"} OK""",
@@ -75,12 +74,18 @@ public sealed class AuditLogTests : IDisposable
                 """Auth/UserAdd {"target_user":"joe"} OK""",
                 """Auth/AuthEnable {} OK""",
                 """Auth/Authenticate {"target_user":"joe"} OK""",
-                """joe KV/Range {"key":"refused"} PermissionDenied""",
-                """Auth/Authenticate {"target_user":"joe"} InvalidArgument""",
                 """Auth/Authenticate {"target_user":"root"} OK""",
                 """root KV/DeleteRange {"key":"a","range_end":"b","deleted":1} OK""",
             ],
             lines.Select(Show));
+        var refused = await LinesAsync(line => Is(line, "result", "InvalidArgument"), "audit-refused.log");
+        Assert.Equal(
+            [
+                """Cluster/MemberRemove {"member":"1234"} NotFound""",
+                """joe KV/Range {"key":"refused"} PermissionDenied""",
+                """Auth/Authenticate {"target_user":"joe"} InvalidArgument""",
+            ],
+            refused.Select(Show));
         Assert.All(lines, line => Assert.StartsWith("127.0.0.1:", (string?)line["client"], StringComparison.Ordinal));
         Assert.All(lines, line => Assert.True((double)line["duration_ms"]! >= 0));
         Assert.Equal(2, (long)lines[0]["revision"]!);
@@ -171,7 +176,8 @@ public sealed class AuditLogTests : IDisposable
 
         Assert.All(Files(), file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(file)));
 
-        string[] Files() => Directory.GetFiles(_directory);
+        string[] Files() =>
+            [.. Directory.GetFiles(_directory).Where(file => Path.GetFileName(file) != "audit-refused.log")];
     }
 
     /// <summary>In a container, the log is the program's output. Images often have a link at the log's path.</summary>
@@ -271,13 +277,14 @@ public sealed class AuditLogTests : IDisposable
     }
 
     /// <summary>Reads all lines as soon as the last one has been written.</summary>
-    private async Task<JsonObject[]> LinesAsync(Predicate<JsonObject> isLast)
+    private async Task<JsonObject[]> LinesAsync(Predicate<JsonObject> isLast, string name = "audit.log")
     {
         JsonObject[] lines = [];
         await Eventually.Holds(
             async () =>
             {
-                lines = [.. (await System.IO.File.ReadAllLinesAsync(File)).Select(line => JsonNode.Parse(line)!.AsObject())];
+                var texts = await System.IO.File.ReadAllLinesAsync(Path.Combine(_directory, name));
+                lines = [.. texts.Select(line => JsonNode.Parse(line)!.AsObject())];
                 return lines.Length > 0 && isLast(lines[^1]);
             },
             "the last call has its line");

@@ -23,7 +23,7 @@ internal sealed record V2Answer(int Status, IReadOnlyDictionary<string, string> 
 internal sealed class V2Http(string url) : IDisposable
 {
     private static readonly string[] ComparedHeaders =
-        ["X-Etcd-Index", "Content-Type", "Allow", "Location", "X-Content-Type-Options", "Access-Control-Allow-Origin"];
+        ["X-Etcd-Index", "Content-Type", "Allow", "Location", "X-Content-Type-Options"];
 
     private readonly HttpClient _client = new(new SocketsHttpHandler
     {

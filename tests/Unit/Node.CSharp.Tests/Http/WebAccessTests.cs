@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using Kv.Node.Options;
 using Xunit;
 
 namespace Kv.Node.Tests.Http;
@@ -8,9 +9,52 @@ namespace Kv.Node.Tests.Http;
 public sealed class WebAccessTests
 {
     [Fact]
-    public async Task Any_origin_may_ask_by_default()
+    public async Task Pages_of_other_origins_are_refused_by_default()
     {
         await using var node = await RunningNode.StartAsync();
+
+        using var question = await SendAsync(node, HttpMethod.Options, "v3/kv/put", "http://page.example");
+        Assert.Null(Header(question.Headers, "Access-Control-Allow-Origin"));
+        using var read = await SendAsync(node, HttpMethod.Get, "health", "http://page.example");
+        Assert.Equal(HttpStatusCode.Forbidden, read.StatusCode);
+        Assert.Equal(403, await PutAsync(node, "http://page.example", "cors", "*/*"));
+    }
+
+    [Theory]
+    [InlineData("health", "rebound.example", "Origin: http://rebound.example", 421)]
+    [InlineData("health", "rebound.example", "User-Agent: Mozilla/5.0 Gecko/20100101 Firefox/140.0", 421)]
+    [InlineData("health", "rebound.example", "User-Agent: curl|Accept-Language: *", 421)]
+    [InlineData("health", "rebound.example", "User-Agent: Mozilla/5.0 (Linux) PowerShell/7.6.0", 200)]
+    [InlineData("health", "rebound.example", "Accept-Language: *|Sec-Fetch-Mode: cors", 200)]
+    [InlineData("health", "localhost", "Accept-Language: en", 200)]
+    [InlineData("health", "10.0.0.1:2379", "Accept-Language: en", 200)]
+    [InlineData("health", "[::1]:2379", "Accept-Language: en", 200)]
+    [InlineData("health", "KV.example", "Accept-Language: en", 200)]
+    [InlineData("health", "localhost", "Origin: https://proxy.example|Sec-Fetch-Site: same-origin", 200)]
+    [InlineData("new", "localhost", "Sec-Fetch-Site: cross-site", 403)]
+    [InlineData("new", "10.0.0.1", "Accept-Language: en", 403)]
+    [InlineData("new", "localhost", "User-Agent: curl", 200)]
+    public async Task Only_browsers_must_name_a_known_host_by_default(
+        string path, string host, string headers, int status)
+    {
+        await using var node = await RunningNode.StartAsync(
+            configure: options => options with { AdvertiseClientUrls = [new("http://kv.example:2379")] });
+        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(path, UriKind.Relative));
+        request.Headers.Host = host;
+        foreach (var header in headers.Split('|').Select(line => line.Split(": ")))
+        {
+            request.Headers.TryAddWithoutValidation(header[0], header[1]);
+        }
+
+        using var answer = await node.Http.SendAsync(request);
+
+        Assert.Equal(status, (int)answer.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_star_allows_any_origin()
+    {
+        await using var node = await RunningNode.StartAsync(configure: AnyOrigin);
 
         using var question = await SendAsync(node, HttpMethod.Options, "v3/kv/put", "http://page.example");
         Assert.Equal(HttpStatusCode.OK, question.StatusCode);
@@ -61,7 +105,7 @@ public sealed class WebAccessTests
     [InlineData(null, null, "text/html", 200)]
     public async Task Forms_of_other_sites_change_nothing(string? origin, string? mode, string accept, int status)
     {
-        await using var node = await RunningNode.StartAsync();
+        await using var node = await RunningNode.StartAsync(configure: AnyOrigin);
 
         Assert.Equal(status, await PutAsync(node, origin, mode, accept));
     }
@@ -85,6 +129,8 @@ public sealed class WebAccessTests
         Assert.Equal((404, "404 page not found\n"), await node.PostAsync("v3/kv/range", """{"key":"YQ=="}"""));
         Assert.Equal(200, (await node.GetAsync("health")).Status);
     }
+
+    private static NodeOptions AnyOrigin(NodeOptions options) => options with { Cors = ["*"] };
 
     private static string? Header(HttpHeaders headers, string name) =>
         headers.TryGetValues(name, out var values) ? Assert.Single(values) : null;
