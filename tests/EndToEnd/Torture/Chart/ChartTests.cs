@@ -79,6 +79,16 @@ public sealed class ChartTests(ControlPlane kubernetes) : IClassFixture<ControlP
               kubectl create --dry-run=server -f - -o 'jsonpath={..env[?(@.name=="ETCDCTL_CACERT")].value}'
             """));
 
+    [Theory]
+    [InlineData("replicas=3", true)]
+    [InlineData("extraEnv[0].name=ETCD_AUDIT_LOG,extraEnv[0].value=/dev/stdout", false)]
+    public async Task Members_write_an_audit_log_unless_a_variable_names_another(string values, bool hasFlag)
+    {
+        var text = await kubernetes.Prod.RunAsync($"helm template kv {Chart} --set '{values}'");
+
+        Assert.Equal(hasFlag, text.Contains("--audit-log=/data/audit.log", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_subchart_leaves_the_release_name_to_its_parent_unless_it_may_already_have_it() => Assert.Equal(
         "shop-kv shop-members\nstore store-members\nshop shop-members\nshop shop-members\n",
