@@ -71,7 +71,11 @@ internal sealed class ExactRestores(World world)
         foreach (var (from, to) in _quiet.Where(quiet => quiet.From > _damagedUntil && _wrongClocks.Count == 0 && quiet.To > Now - world.Swarm.Backup.KeepDaily.TotalSeconds))
         {
             var second = _chance.Between(from + 1, to);
-            Require(Check(archive, second) is { } restored && IsExact(restored, second), second, "was quiet, but its state is lost");
+            // Without its log, a second is refused, and the error names the nearest point before it.
+            var nearest = IsListed(second) ? second : ranges.FindLast(before => before.To < second)?.To;
+            var restored = Check(archive, nearest ?? second);
+            var isKept = restored is not null && IsExact(restored, second);
+            Require(isKept, second, "was quiet, but its state is lost");
         }
     }
 
