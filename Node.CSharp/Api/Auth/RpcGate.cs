@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Kv.Core;
 using Kv.Core.Auth;
+using Kv.Core.Mvcc;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Identity;
 using Kv.Node.Diagnostics;
@@ -42,8 +43,9 @@ internal readonly record struct CallOrigin(ICallMetadata Metadata, bool IsGatewa
     /// <inheritdoc cref="CallToken.Recipient"/>
     public IRecipient? Recipient { get; init; }
 
-    /// <summary>True if the password of a login comes from a Negotiate header.</summary>
-    public bool HasTicket { get; init; }
+    /// <summary>Receives the Negotiate header for the response; null unless the password of a login comes
+    /// from such a header.</summary>
+    public Action<string>? ReplyToTicket { get; init; }
 
     /// <summary>True if the call must fail while the cluster has no leader.</summary>
     public bool RequiresLeader =>
@@ -139,6 +141,11 @@ internal sealed class RpcGate(
             throw refusal;
         }
 
+        if (!origin.IsGateway && origin.Metadata.IsTls && !IsAuthEnabled)
+        {
+            RefuseForeignPage(origin);
+        }
+
         if (!servedByFenced && health.IsFenced)
         {
             throw EtcdErrors.Corrupt;
@@ -174,7 +181,13 @@ internal sealed class RpcGate(
                 return Logged(Caller.User(identity.User, auth.Revision), origin);
             }
 
-            return Logged(await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken, origin);
+            var caller = await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken;
+            if (tokens.CarryRevision && auth.CheckSignedToken(caller) != StoreError.None)
+            {
+                await DemandCurrentAsync(caller, token);
+            }
+
+            return Logged(caller, origin);
         }
 
         if (!node.Options.ClientTls.LogsInByCertificate || origin.CommonName is not { } name)
@@ -241,6 +254,21 @@ internal sealed class RpcGate(
         origin.Caller?.Name = caller.Name;
         return caller;
     }
+
+    /// <summary>Over TLS, browsers speak HTTP/2, so a page can imitate a gRPC call.</summary>
+    private void RefuseForeignPage(CallOrigin origin)
+    {
+        if (origin.Metadata.Find("origin") is { } page
+            && !node.Options.Cors.Any(allowed => allowed == "*" || allowed == page))
+        {
+            throw EtcdErrors.PermissionDenied;
+        }
+    }
+
+    /// <summary>Another member may have signed the token after a change that this member has not applied
+    /// yet. A separate method, because its closure would otherwise be allocated for every call.</summary>
+    private ValueTask DemandCurrentAsync(Caller caller, CancellationToken token) =>
+        store.DemandAsync(state => state.Auth.CheckSignedToken(caller), token);
 
     private bool IsOutdated(EtcdException error, Caller caller, CallOrigin origin) =>
         error.Message == EtcdErrors.AuthOldRevision.Message && (!tokens.CarryRevision || IdentityLogins.IsLogin(origin.Token)) && !caller.IsNobody;
