@@ -35,6 +35,7 @@ public sealed class NewKvUserCommand : KvConnectedCommandBase
     /// <summary>The user cannot log in with a password, only with a client certificate whose common name is the user's
     /// name.</summary>
     [Parameter(Mandatory = true, ParameterSetName = "NoPassword", ValueFromPipelineByPropertyName = true)]
+    [UnsetTransformation(false)]
     public SwitchParameter NoPassword { get; set; }
 
     /// <inheritdoc/>

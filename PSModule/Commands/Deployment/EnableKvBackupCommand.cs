@@ -29,6 +29,7 @@ public sealed class EnableKvBackupCommand : RolloutCommandBase
 
     /// <summary>Does not encrypt the backup.</summary>
     [Parameter(ParameterSetName = nameof(NoEncryption), Mandatory = true)]
+    [UnsetTransformation(false)]
     public SwitchParameter NoEncryption { get; set; }
 
     /// <summary>The access key for a bucket: its id as the user name, and its secret as the password. All

@@ -35,6 +35,7 @@ public sealed class NewKvClientCertificateCommand : MachineCommandBase
 
     /// <summary>Overwrites existing files.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     private protected override object? Run(Fleet fleet, Inspection inspection)

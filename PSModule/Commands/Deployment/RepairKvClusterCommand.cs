@@ -11,6 +11,7 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
 {
     /// <summary>Continues even if a majority of the members has data, for example because some of it is damaged.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>The destination for the backup of the recovered cluster. By default, the old one with the

@@ -40,6 +40,7 @@ public sealed class RestoreKvClusterCommand : SetupCommandBase
 
     /// <summary>If the backup is damaged, restores what is left. Warnings say what is missing or may be outdated.</summary>
     [Parameter(ParameterSetName = ByTime)]
+    [UnsetTransformation(false)]
     public SwitchParameter AllowPartial { get; set; }
 
     /// <summary>The file on this computer with the key of the backup, if the machines lack it. By default, that of Enable-KvBackup.</summary>

@@ -10,6 +10,7 @@ public sealed class UninstallKvClusterCommand : MachineCommandBase
 {
     /// <summary>Also deletes the data, the settings and the cluster key. Snapshots and backups are kept.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter RemoveData { get; set; }
 
     private protected override object? Run(Fleet fleet, Inspection inspection) =>

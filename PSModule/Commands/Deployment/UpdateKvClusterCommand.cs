@@ -22,6 +22,7 @@ public sealed class UpdateKvClusterCommand : CertificateCommandBase
 
     /// <summary>Saves no snapshot, for a cluster that has a continuous backup or is down.</summary>
     [Parameter(ParameterSetName = nameof(NoSnapshot), Mandatory = true)]
+    [UnsetTransformation(false)]
     public SwitchParameter NoSnapshot { get; set; }
 
     /// <summary>Also restarts the members that are up to date. They keep their programs unless you specify -NodePath.</summary>

@@ -32,6 +32,7 @@ public abstract class RegistryCommandBase : KvCommandBase
 
     /// <summary>Accepts any certificate of the registry.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter SkipCertificateCheck { get; set; }
 
     /// <summary>The default registry: the endpoint of the default connection, otherwise this machine.</summary>

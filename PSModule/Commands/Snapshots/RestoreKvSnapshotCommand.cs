@@ -71,6 +71,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>If the backup is damaged, restores what is left. Warnings say what is missing or may be outdated.</summary>
     [Parameter(ParameterSetName = BackupByNode)]
     [Parameter(ParameterSetName = BackupByDirectory)]
+    [UnsetTransformation(false)]
     public SwitchParameter AllowPartial { get; set; }
 
     /// <summary>The new destination for the backups of these nodes. The restored cluster cannot use that of the old one.</summary>
@@ -123,6 +124,7 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
 
     /// <summary>Renames a data directory that is not empty, by appending the time to its name.</summary>
     [Parameter]
+    [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
 
     /// <summary>Returns the nodes.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using Kv.PowerShell.Errors;
@@ -167,8 +168,15 @@ internal sealed class Rollout(Fleet fleet)
     {
         var founder = step.Founder;
         _console.Begin($"Restoring on {founder}");
-        string[] flags = [.. step.Flags, $"--bump-revision={step.Bump}"];
-        fleet.On([founder], m => m.BeginInitAsync([founder.Address], fleet.Timeout, string.Empty, flags));
+        List<string> flags = [.. step.Flags, $"--bump-revision={step.Bump}"];
+        if (fleet[founder].Facts.Version >= new Version(0, 7, 0))
+        {
+            // The plan has already asked before it restores data without authentication.
+            flags.Add("--allow-open");
+        }
+
+        fleet.On(
+            [founder], m => m.BeginInitAsync([founder.Address], fleet.Timeout, string.Empty, [.. flags]));
         fleet.WaitUntilReady([founder]);
         var (restored, warnings) = _console.Await(fleet[founder].EndInitAsync());
         foreach (var warning in warnings)

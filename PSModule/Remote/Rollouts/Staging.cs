@@ -90,7 +90,7 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
 
     private static IEnumerable<string> Problems(Installation next, CheckReport report)
     {
-        // The node itself only warns about a misspelled setting.
+        // A kvnode of the previous release only warns about a misspelled setting.
         foreach (var key in report.UnknownKeys.Intersect(next.Changes))
         {
             yield return $"{next}: unrecognized key \"{key}\" in kvnode.yaml. Correct it with -Setting.";
