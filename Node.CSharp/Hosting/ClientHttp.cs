@@ -8,6 +8,7 @@ using Kv.Node.Console;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.Node.V2;
+using Kv.Node.V2.Auth;
 using Microsoft.AspNetCore.Connections;
 
 namespace Kv.Node.Hosting;
@@ -116,7 +117,9 @@ internal sealed class ClientHttp(
             // GET /new creates a token.
             var isRead = (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method))
                 && context.Request.Path != DiscoveryService.CreateTokenPath;
-            calls.WriteV2(context, isRead, isAnswered, Stopwatch.GetElapsedTime(started));
+            calls.WriteV2(
+                context, V2Access.ClaimedName(context), V2Access.IsAdmitted(context), isRead, isAnswered,
+                Stopwatch.GetElapsedTime(started));
         }
     }
 }

@@ -16,7 +16,7 @@ namespace Kv.Node.V2;
 internal sealed class DiscoveryService(
     NodeContext node, ReplicatedStore store, V2Access access, ClusterClock clock)
 {
-    public const string CreateTokenPath = "/new";
+    public const string CreateTokenPath = AccessControl.WritingGetPath;
 
     private const int SizeDefault = 3;
 

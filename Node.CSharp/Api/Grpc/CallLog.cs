@@ -13,7 +13,6 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
-using Kv.Node.V2.Auth;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -95,8 +94,11 @@ internal sealed class CallLog : IDisposable
     }
 
     /// <summary>Writes a completed request to the v2 API or the discovery registry to the audit log.</summary>
+    /// <param name="user">The user name in the request; null if it was not read.</param>
+    /// <param name="isAdmitted">True if the request passed the check of its login.</param>
     /// <param name="isAnswered">False if the client disconnected before the response.</param>
-    public void WriteV2(HttpContext http, bool isRead, bool isAnswered, TimeSpan took)
+    public void WriteV2(
+        HttpContext http, string? user, bool isAdmitted, bool isRead, bool isAnswered, TimeSpan took)
     {
         var isRefused = http.Response.StatusCode == StatusCodes.Status401Unauthorized;
         if (_audit is null || (isRead && !_includesReads && !isRefused))
@@ -104,7 +106,6 @@ internal sealed class CallLog : IDisposable
             return;
         }
 
-        var user = V2Access.ClaimedName(http);
         var json = Begin();
         WriteWho(json, isRefused ? null : user, CallOrigin.OfGateway(http));
         // "/v2/keys/a/b" is the key "/a/b" of "/v2/keys".
@@ -125,7 +126,7 @@ internal sealed class CallLog : IDisposable
 
         json.WriteString("result", isAnswered ? http.Response.StatusCode.ToString(CultureInfo.InvariantCulture) : nameof(StatusCode.Cancelled));
         var isClientError = http.Response.StatusCode is >= 400 and < 500;
-        End(json, took, isRefused: isClientError || !(isRead || V2Access.IsAdmitted(http)));
+        End(json, took, isRefused: isClientError || !(isRead || isAdmitted));
     }
 
     /// <summary>Writes a membership change for a join to the audit log.</summary>

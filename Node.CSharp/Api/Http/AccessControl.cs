@@ -1,7 +1,6 @@
 using System.Net;
 using Kv.Node.Net;
 using Kv.Node.Options;
-using Kv.Node.V2;
 
 namespace Kv.Node.Api.Http;
 
@@ -10,6 +9,9 @@ namespace Kv.Node.Api.Http;
 /// are limited to known host names.</summary>
 internal sealed class AccessControl(NodeOptions options)
 {
+    /// <summary>The only path at which a GET writes: it creates a token in the discovery registry.</summary>
+    public const string WritingGetPath = "/new";
+
     private const string Any = "*";
 
     private readonly HashSet<string> _origins = [.. options.Cors];
@@ -50,8 +52,9 @@ internal sealed class AccessControl(NodeOptions options)
         return HttpMethods.IsOptions(context.Request.Method) ? Task.CompletedTask : null;
     }
 
-    private static string WithoutBrackets(string host) =>
-        host is ['[', .. var address, ']'] ? address : host;
+    private static bool IsConsoleScript(HttpRequest request) =>
+        request.Path.StartsWithSegments("/console")
+        && request.Path.Value!.EndsWith(".js", StringComparison.Ordinal);
 
     private bool IsHostKnown(HttpRequest request)
     {
@@ -61,12 +64,13 @@ internal sealed class AccessControl(NodeOptions options)
         }
 
         var host = request.Host.Host;
-        if (_hosts.Count > 0)
+        if (_ownHosts.Contains(host) || _hosts.Contains(host) || IPAddress.TryParse(host, out _))
         {
-            return _hosts.Contains(host) || _hosts.Contains(WithoutBrackets(host));
+            return true;
         }
 
-        return _ownHosts.Contains(host) || IPAddress.TryParse(host, out _) || !BrowserRequest.Is(request);
+        // As in etcd, a list also applies to clients other than browsers.
+        return _hosts.Count == 0 && !BrowserRequest.Is(request);
     }
 
     /// <summary>True if a page of another origin sends a request that --cors does not allow. Without a
@@ -84,12 +88,18 @@ internal sealed class AccessControl(NodeOptions options)
         var origin = request.Headers.Origin.ToString();
         if (origin.Length == 0)
         {
-            // Links and images send no origin, and this is the only GET that writes.
-            return request.Path == DiscoveryService.CreateTokenPath && BrowserRequest.Is(request);
+            // Links and images send no origin.
+            return request.Path == WritingGetPath && BrowserRequest.Is(request);
         }
 
         var isRead = !context.WebSockets.IsWebSocketRequest
             && (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method));
+        if (isRead && IsConsoleScript(request))
+        {
+            // Behind a proxy that changes the Host header, the console must load to show the refusal.
+            return false;
+        }
+
         return !IsOwn(origin, request) && (!IsAllowed(origin) || (!isRead && IsForm(request)));
     }
 

@@ -82,16 +82,29 @@ public sealed class WebAccessTests
     public async Task A_host_that_is_not_on_the_list_is_refused_before_anything_is_served()
     {
         await using var node = await RunningNode.StartAsync(
-            configure: options => options with { HostWhitelist = ["kv.example", "127.0.0.1"] });
+            configure: options => options with { HostWhitelist = ["kv.example"] });
 
         using var stranger = await SendAsync(node, HttpMethod.Get, "health", origin: null, "rebound.example:2379");
         Assert.Equal(HttpStatusCode.MisdirectedRequest, stranger.StatusCode);
         Assert.Contains("CVE-2018-5702", await stranger.Content.ReadAsStringAsync(), StringComparison.Ordinal);
-        foreach (var host in new[] { "kv.example", "KV.example:99", "127.0.0.1:1" })
+        foreach (var host in new[] { "kv.example", "KV.example:99", "127.0.0.1:1", "[::1]:1", "localhost" })
         {
             using var known = await SendAsync(node, HttpMethod.Get, "health", origin: null, host);
             Assert.Equal(HttpStatusCode.OK, known.StatusCode);
         }
+    }
+
+    [Theory]
+    [InlineData("console/api.js", HttpStatusCode.OK)]
+    [InlineData("console/api/settings", HttpStatusCode.Forbidden)]
+    public async Task Only_the_scripts_of_the_console_load_for_another_origin(
+        string path, HttpStatusCode status)
+    {
+        await using var node = await RunningNode.StartAsync();
+
+        using var response = await SendAsync(node, HttpMethod.Get, path, "http://proxy.example");
+
+        Assert.Equal(status, response.StatusCode);
     }
 
     [Theory]
