@@ -69,9 +69,10 @@ internal static class ConfigFile
                     .Select(row => row.Name);
                 RefuseUnknown(keyNode, value, names.Concat(Sections.Keys), fileName);
             }
-            else if (TextOf(flag, value, fileName) is { Length: > 0 } given)
+            else if (TextOf(flag, value, fileName) is var given
+                && (given is { Length: > 0 } || flag.Name == FlagTable.BackupKeyFile))
             {
-                settings.Add(new Setting(flag, given, $"{key} in {fileName}"));
+                settings.Add(new Setting(flag, given ?? "", $"{key} in {fileName}"));
             }
         }
 

@@ -9,6 +9,8 @@ internal static class EnvironmentSettings
 
     private static readonly string[] Prefixes = ["ETCD_", "KV_"];
 
+    public static IEnumerable<string> NamesOf(OptionFlag flag) => Prefixes.Select(flag.EnvironmentName);
+
     /// <summary>Reads the variables of all flags. Empty variables count as unset.</summary>
     /// <param name="warnings">Receives a warning for each variable that has one of the prefixes but an unknown name.</param>
     /// <exception cref="OptionsException">Both variables of a flag are set, but to different values.</exception>
@@ -18,7 +20,7 @@ internal static class EnvironmentSettings
         var known = new HashSet<string>(StringComparer.Ordinal) { ClusterHome };
         foreach (var flag in FlagTable.Rows)
         {
-            known.UnionWith(Prefixes.Select(flag.EnvironmentName));
+            known.UnionWith(NamesOf(flag));
             if (flag.Name is not (FlagTable.Help or FlagTable.Version) && ReadOne(flag, environment) is { } setting)
             {
                 settings.Add(setting);
@@ -63,7 +65,7 @@ internal static class EnvironmentSettings
     private static Setting? ReadOne(OptionFlag flag, IReadOnlyDictionary<string, string> environment)
     {
         Setting? found = null;
-        foreach (var name in Prefixes.Select(flag.EnvironmentName))
+        foreach (var name in NamesOf(flag))
         {
             var value = environment.GetValueOrDefault(name, "");
             if (value.Length == 0)

@@ -2,6 +2,8 @@ namespace Kv.Node.Options;
 
 internal static partial class FlagTable
 {
+    public const string BackupKeyFile = "backup-key-file";
+
     private static IEnumerable<OptionFlag> BackupRows() =>
     [
         Text("backup-to", Storage, "DIR|s3://BUCKET/PREFIX", "Back up the cluster continuously to this directory or object store.",
@@ -10,7 +12,7 @@ internal static partial class FlagTable
             "Earlier destinations of the cluster's backup, oldest first. Double a comma within a path.",
             (o, v) => o with { Backup = o.Backup with { Earlier = BackupList.Parse(v) } },
             o => BackupList.Format(o.Backup.Earlier.Select(UrlCredentials.Hide))),
-        Text("backup-key-file", Storage, "PATH", "Encrypt the backup with the first key in this file.",
+        Text(BackupKeyFile, Storage, "PATH", "Encrypt the backup with the first key in this file.",
             (o, v) => o with { Backup = o.Backup with { KeyFile = v } }, o => o.Backup.KeyFile),
         Period("backup-snapshot-interval", "Minimum time between two snapshots in the backup.",
             (o, v) => o with { Backup = o.Backup with { SnapshotInterval = v } }, o => o.Backup.SnapshotInterval),

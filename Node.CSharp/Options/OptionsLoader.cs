@@ -37,8 +37,9 @@ internal static class OptionsLoader
 
         var warnings = new List<string>();
         var variables = EnvironmentSettings.Read(environment, warnings);
+        var merged = Merge(commandLine.Settings, variables, environment, warnings, isCheck);
         // An empty value, which a template may leave, means the default. For booleans it is an error, as in etcd.
-        var settings = Merge(commandLine.Settings, variables, environment, warnings, isCheck)
+        var settings = merged
             .FindAll(setting => setting.Text.Length > 0 || setting.Flag.IsBoolean || setting.Flag.NeedsValue);
         var tuning = environment.GetValueOrDefault("KVNODE_SMALL_FILES") == "1" ? StorageTuning.Small : StorageTuning.Default;
         var options = new NodeOptions { DataDir = "", Tuning = tuning };
@@ -47,6 +48,7 @@ internal static class OptionsLoader
             options = setting.ApplyTo(options);
         }
 
+        RefuseEmptyKeyFile(options, merged, environment);
         warnings.AddRange(settings
             .Where(setting => setting.Flag.Kind == FlagKind.Legacy)
             .Select(setting => $"{setting.Source} no longer has an effect and is ignored"));
@@ -59,6 +61,23 @@ internal static class OptionsLoader
         warnings.AddRange(FeatureGates.Notices(options.FeatureGates));
         var given = settings.Select(setting => setting.Flag.Name).ToHashSet(StringComparer.Ordinal);
         return new LoadedOptions(StartAction.Run, OptionsValidator.Complete(options, given, warnings), warnings);
+    }
+
+    /// <summary>The default of this setting is no encryption, so an unset variable must not select
+    /// it.</summary>
+    private static void RefuseEmptyKeyFile(
+        NodeOptions options, List<Setting> settings, IReadOnlyDictionary<string, string> environment)
+    {
+        var flag = FlagTable.Find(FlagTable.BackupKeyFile)!;
+        var source = settings.Find(setting => setting.Flag == flag)?.Source
+            ?? EnvironmentSettings.NamesOf(flag)
+                .FirstOrDefault(name => environment.GetValueOrDefault(name) is "");
+        if (source is not null && options.Backup is { To.Length: > 0, KeyFile.Length: 0 })
+        {
+            throw new OptionsException(
+                $"{source} is empty, so the backup would not be encrypted: "
+                + "name a file, or remove the setting");
+        }
     }
 
     private static List<Setting> Merge(

@@ -171,7 +171,7 @@ internal sealed class YamlTarget() : OptionsTarget("yaml")
         "name: n1\ndata-dir: /d\nquota-backend-bytes: 0\nenable-v2: true\nwatch-progress-notify-interval: 5000000000\n",
         "initial-cluster: n1=http://127.0.0.1:1\nname: 'n1'\nclient-transport-security:\n  cert-file: /c\n  key-file: /k\n  allowed-cn: [a, b]\n",
         "{\"name\": \"n1\", \"initial-advertise-peer-urls\": \"http://10.0.0.1:2380\", \"discovery-config\": {\"endpoints\": [\"http://127.0.0.1:1\"], \"token\": \"t\", \"auth\": {\"username\": \"u\"}}}",
-        "x: &a {b: c}\ny: *a\nlog-level: ~\n", "");
+        "x: &a {cert-file: /c, key-file: /k}\nclient-transport-security: *a\nlog-level: ~\n", "");
 
     protected override Answer Load(string text) => Complete(ConfigFile.Parse(text, "node.yml", []));
 }

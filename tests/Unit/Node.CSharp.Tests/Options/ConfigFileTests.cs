@@ -87,6 +87,28 @@ public sealed class ConfigFileTests : IDisposable
     [InlineData("---\n")]
     public void An_empty_file_sets_nothing(string text) => Assert.Empty(ConfigFile.Parse(text, "node.yml", []));
 
+    [Fact]
+    public void An_empty_key_file_stops_the_start_only_if_there_is_a_backup()
+    {
+        Dictionary<string, string> none = [];
+        File.WriteAllText(_path, "backup-to: /backup\nbackup-key-file:\n");
+        Action[] starts =
+        [
+            () => OptionsLoader.Load(["--config-file", _path], none),
+            () => OptionsLoader.Load(["--backup-to=/backup", "--backup-key-file="], none),
+            () => OptionsLoader.Load(
+                ["--backup-to=/backup"], new Dictionary<string, string> { ["KV_BACKUP_KEY_FILE"] = "" }),
+        ];
+
+        Assert.All(
+            starts,
+            start => Assert.Contains(
+                "would not be encrypted",
+                Assert.Throws<OptionsException>(start).Message,
+                StringComparison.Ordinal));
+        Assert.Empty(OptionsLoader.Load(["--backup-key-file="], none).Options.Backup.KeyFile);
+    }
+
     [Theory]
     [InlineData("backup_key_file: /k", 1, "backup_key_file", "did you mean backup-key-file?")]
     [InlineData("name: x\ndata_dir: /d", 2, "data_dir", "did you mean data-dir?")]
