@@ -31,7 +31,7 @@ Describe 'A continuous backup' -Tag Extended {
     }
 
     It 'restores a new cluster to any second' {
-        Invoke-Expression $restore 6>&1 | Out-String -Width 999 | Should -Match 'restored .* as of .*Z into .*: revision 1000000002'
+        Invoke-Expression $restore 6>&1 | Out-String -Width 999 | Should -Match 'restored .* as of .*Z into .*: revision \d{14,}'
         $other = Get-KvNode again* | Connect-KvCluster -NoDefault
         Get-KvKey -Connection $other | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'app/color=blue'
         Disconnect-KvCluster $other

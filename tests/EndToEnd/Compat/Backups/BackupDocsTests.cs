@@ -26,7 +26,8 @@ public sealed partial class BackupDocsTests : IDisposable
         var commands = Shell().Matches(page).SelectMany(block => block.Groups[1].Value.Split('\n')).Where(line => line.Length > 0).Select(Adapt).ToArray();
         var container = string.Join(' ', Argument().Matches(page[page.IndexOf("kind: Job", StringComparison.Ordinal)..]).Select(line => line.Groups[1].Value));
         Assert.StartsWith("snapshot restore --from=s3://bucket/kv ", container, StringComparison.Ordinal);
-        var restore = $"kvnode {Adapt(container).Replace("MEMBER", "kv-0", StringComparison.Ordinal)}";
+        var restore = $"kvnode {Adapt(container)}".Replace("MEMBER", "kv-0", StringComparison.Ordinal)
+            .Replace("=NOW", $"={DateTime.UtcNow:s}Z", StringComparison.Ordinal);
         var encryption = Array.FindIndex(commands, line => line.StartsWith("openssl", StringComparison.Ordinal));
         var script = Path.Combine(_directory, "page.sh");
         await File.WriteAllTextAsync(script, $$"""

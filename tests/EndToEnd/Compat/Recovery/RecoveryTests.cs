@@ -13,6 +13,9 @@ namespace Compat.Recovery;
 [Trait("Tier", "system")]
 public sealed class RecoveryTests : IAsyncLifetime
 {
+    /// <summary>The time that the operator sets on every machine before a restore.</summary>
+    private static readonly string Now = $"{DateTime.UtcNow:s}Z";
+
     private const string Before = "Prepare";
     private const string All = "http://n1:2379,http://n2:2379,http://n3:2379";
     private const int Keys = 200;
@@ -243,7 +246,7 @@ public sealed class RecoveryTests : IAsyncLifetime
 
     private async Task RunAsync(RecoveryBlock block)
     {
-        var result = await TypeAsync(block.Host, block.Commands);
+        var result = await TypeAsync(block.Host, $"NOW={Now}\n{block.Commands}");
         _played.Add($"n{block.Host + 1}$ {block.Commands}{result.Output}{result.Error}");
         Assert.True(result.ExitCode == 0, string.Join('\n', _played));
     }
