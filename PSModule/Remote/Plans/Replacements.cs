@@ -80,7 +80,8 @@ internal static class Replacements
         return dead;
     }
 
-    /// <summary>Returns null if an interrupted run has already removed the member.</summary>
+    /// <summary>Returns null if an interrupted run has already removed the member, or if the new machine has
+    /// the member's address and takes its place anyway.</summary>
     private static MemberFacts? Find(ClusterFacts facts, string name)
     {
         var members = Require.MemberList(facts);
@@ -92,6 +93,11 @@ internal static class Replacements
                 $"{name}: cluster '{facts.Name}' has no such member, only "
                 + $"{members.Select(m => m.Host).Names()}.",
                 KvErrorId.MemberNotFound);
+            return null;
+        }
+
+        if (Array.Exists(facts.Machines, machine => machine.Address == found.Address && !machine.HasData))
+        {
             return null;
         }
 

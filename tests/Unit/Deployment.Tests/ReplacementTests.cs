@@ -13,6 +13,7 @@ public sealed class ReplacementTests
     [InlineData("ready ready ready ready lost new", "", "^Install f; Start f$")]
     [InlineData("ready ready ready wiped lost", "", "^Install d; Start d$")]
     [InlineData("ready stopped lost", "", "^Start b$")]
+    [InlineData("ready ready wiped", "c", "^Install c; Start c$")]
     [InlineData("ready ready away new", "c", "^refused c: the machine responds")]
     [InlineData("ready ready stopped new", "c", "^refused c: the machine responds")]
     [InlineData("ready ready lost", "c", "^refused c: no new machine")]
