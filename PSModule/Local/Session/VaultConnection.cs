@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using Kv.Node.Options;
+using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
 
@@ -90,6 +91,7 @@ public static class VaultConnection
             var profile = new ClusterProfile(connection.Endpoint, connection.ClusterId, null);
             AtomicFile.Write(part, profile.Format([]));
             File.Move(part, path);
+            DiskSync.Directory(Path.GetDirectoryName(path));
         }
         catch (IOException) when (File.Exists(path))
         {
