@@ -311,6 +311,9 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         _ => false,
     };
 
+    private static KvConnectionException Invalid(string message) =>
+        new(KvErrorId.ArgumentInvalid, ErrorCategory.InvalidArgument, message) { EndsCommand = true };
+
     private void RequireValues(IEnumerable<string> parameters)
     {
         foreach (var name in parameters)
@@ -332,7 +335,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     {
         if (value < minimum || value > maximum)
         {
-            End(LoginChoice.Conflict($"-{name} must be between {minimum} and {maximum}."), value);
+            End(Invalid($"-{name} must be between {minimum} and {maximum}."), value);
         }
     }
 
@@ -350,12 +353,12 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
         if (Drive?.IndexOfAny([':', ';', '~', '/', '\\', '.']) >= 0)
         {
-            throw LoginChoice.Conflict("The name of a drive cannot contain any of : ; ~ / \\ or a dot.");
+            throw Invalid("The name of a drive cannot contain any of : ; ~ / \\ or a dot.");
         }
 
         if (Proxy is { IsAbsoluteUri: false })
         {
-            throw LoginChoice.Conflict("-Proxy needs a URL such as http://proxy.example:3128.");
+            throw Invalid("-Proxy needs a URL such as http://proxy.example:3128.");
         }
     }
 

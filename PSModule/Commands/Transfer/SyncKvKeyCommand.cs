@@ -22,7 +22,6 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     /// <summary>The prefix to add to each key. Other keys are never changed.</summary>
     [Parameter(Position = 1)]
-    [ValidateNotNullOrEmpty]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
     [KeyTransformation]
     public string Prefix { get; set; } = string.Empty;
@@ -45,6 +44,11 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     protected override void BeginProcessing()
     {
         base.BeginProcessing();
+        if (string.IsNullOrEmpty(Prefix) && IsTyped(nameof(Prefix)))
+        {
+            End(KvValueException.InvalidArgument("The prefix is empty. Omit it to use none."), null);
+        }
+
         if (Delete && !Prefix.EndsWith(Separator, StringComparison.Ordinal))
         {
             End(

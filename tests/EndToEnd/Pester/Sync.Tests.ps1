@@ -37,7 +37,7 @@ Describe 'Sync-KvKey' {
         $lock.IsHeld | Should -BeTrue
         Sync-KvKey $config app/ -Delete -IncludeLeased -PassThru 6> $null | ForEach-Object { "$_" } |
             Should -Be 'Changed app/db/host', "Removed $($lock.LockKey)"
-        $lock | Unlock-KvResource 3> $null
+        $lock | Unlock-KvResource -ErrorAction Ignore
     }
 
     It 'applies them in one transaction, and nothing the second time' {
