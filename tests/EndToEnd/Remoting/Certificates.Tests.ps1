@@ -77,7 +77,7 @@ Describe 'A cluster with the certificates of a company' {
         foreach ($name in 'a', 'b', 'c') {
             curl -s -o /dev/null -w '%{http_code}' --cacert "$pki/root.crt" -H 'Origin: https://other.example' -d '{}' "https://${name}:2379/v3/auth/status" | Should -Be 403
             $null = curl -s --cacert "$pki/root.crt" -d '{"name":"nobody","password":"x"}' "https://${name}:2379/v3/auth/authenticate"
-            ssh $name 'timeout 120 sh -c "until grep -q Auth/Authenticate /var/lib/kvnode/audit.log; do sleep 0.1; done"'
+            ssh $name 'timeout 120 sh -c "until grep -q Auth/Authenticate /var/lib/kvnode/audit-refused.log; do sleep 0.1; done"'
         }
     }
 

@@ -34,7 +34,7 @@ public sealed class StopTests
     [InlineData("Get-KvClusterStatus", "/v3/cluster/member/list")]
     [InlineData("Copy-KvKey a b", "/v3/kv/txn")]
     [InlineData("$f = [System.IO.Path]::GetTempFileName(); [System.IO.File]::WriteAllLines($f, [string[]]('{\"format\":\"kv-export\",\"version\":1}', "
-        + "'{\"key\":\"a\",\"value\":\"b\"}', '{\"count\":1}')); Import-KvKey $f", "/v3/kv/put")]
+        + "'{\"key\":\"a\",\"value\":\"b\"}', '{\"count\":1}')); Import-KvKey $f", "/v3/kv/txn")]
     public async Task A_request_without_answer_is_given_up(string script, string path)
     {
         await using var gateway = new FakeGateway(request =>

@@ -43,7 +43,9 @@ public sealed class BatchTests
             }
 
             written += count;
-            return FakeGateway.Healthy(r);
+            return count > 0
+                ? FakeReply.Json($"{{{FakeGateway.Header},\"succeeded\":true}}")
+                : FakeGateway.Healthy(r);
         });
         var file = Path.Combine(Directory.CreateDirectory(TestPaths.NewFolder()).FullName, "keys.jsonl");
         File.WriteAllLines(file, ["{\"format\":\"kv-export\",\"version\":1}", .. Enumerable.Range(1, 500).Select(static i => $"{{\"key\":\"k{i}\",\"value\":\"1\"}}"), "{\"count\":500}"]);

@@ -39,7 +39,7 @@ public sealed class ViewTests
     [Theory]
     [InlineData("""{"id":"10276657743932975437","stage":"log","entriesBehind":12}""", "Joining +12 entries behind")]
     [InlineData("""{"id":"10276657743932975437","stage":"snapshot"}""", "Joining +receiving a snapshot")]
-    [InlineData("", "NotStarted")]
+    [InlineData("", "NotStarted +.+")]
     public async Task A_learner_shows_the_progress_of_its_join(string join, string status)
     {
         await using var gateway = new FakeGateway(r => r.Path switch
