@@ -266,7 +266,7 @@ Describe 'The files of New-KvCluster' {
         $plan = New-KvCluster secure -HostName b, c -Tls -Path "$TestDrive/plan" -ClientPort 4001
         cp -r $plan[0].ConfigurationPath "$env:MACHINES/b/var/lib/kvnode"
         Copy-Program b
-        ssh b 'ln -s ../lib/kvnode/kvnode /usr/local/bin && cp /var/lib/kvnode/kvnode.service /etc/systemd/system && systemctl enable -q --now kvnode'
+        ssh b 'ln -s kvnode.d/kvnode /usr/local/bin && cp /var/lib/kvnode/kvnode.service /etc/systemd/system && systemctl enable -q --now kvnode'
         cp -r $plan[1].ConfigurationPath "$env:MACHINES/c/root"
         Invoke-Command (Get-Machine c) { Install-KvService /root/c }
         $root.GetNetworkCredential().Password | & "$repository/artifacts/kvnode/kvnode" init --cluster-key-file "$TestDrive/plan/kv.key" 'b,c'
