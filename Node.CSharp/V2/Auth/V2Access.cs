@@ -22,8 +22,8 @@ internal sealed class V2Access(
         HttpContext context, string key, bool isRecursive, bool isWrite) =>
         Admit(context, await HasKeyAsync(context, key, isRecursive, isWrite));
 
-    /// <summary>True if the caller may manage users and members. While v2 authentication is disabled, v3 authentication applies
-    /// if it is enabled, because a new member receives all data.</summary>
+    /// <summary>True if the caller may manage users and members. While v2 authentication is disabled, v3
+    /// authentication applies if it is enabled, because a new member receives all data.</summary>
     public async ValueTask<bool> IsRootAsync(HttpContext context)
     {
         var isRoot = users.IsEnabled

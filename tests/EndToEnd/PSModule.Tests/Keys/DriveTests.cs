@@ -25,5 +25,7 @@ public sealed class DriveTests
     [InlineData("[ab]c", "")]
     [InlineData("abcde*", "ABCD", "ABCd", "ABcD", "ABcd", "AbCD", "AbCd", "AbcD", "Abcd", "aBCD", "aBCd", "aBcD", "aBcd", "abCD", "abCd", "abcD", "abcd")]
     public void A_pattern_ignores_case_and_knows_how_its_keys_begin(string pattern, params string[] beginnings) =>
-        Assert.Equal(beginnings, Kv.PowerShell.Model.KvPath.Beginnings(pattern).ConvertAll(System.Text.Encoding.UTF8.GetString));
+        Assert.Equal(
+            beginnings,
+            Kv.PowerShell.Model.KvPath.Beginnings(pattern).ConvertAll(System.Text.Encoding.UTF8.GetString));
 }
