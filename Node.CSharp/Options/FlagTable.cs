@@ -47,7 +47,7 @@ internal static partial class FlagTable
         .. LimitRows(),
         .. TracingRows(),
         .. TuningRows(),
-        Control(ConfigFile, "PATH", "YAML file with all settings. All other flags and variables are ignored."),
+        Control(ConfigFile, "PATH", "YAML file with all settings. Flags and variables must match it."),
         Control(CloudConfig, "PATH", "#cloud-config user-data file with all settings in its etcd map."),
         Control(Version, "", "Print the version and exit."),
         Control(Help, "", "Print this help and exit."),
