@@ -1,11 +1,7 @@
-using System.Runtime.CompilerServices;
-
 namespace Kv.Client;
 
 /// <summary>The calls of a <see cref="KvClient"/>, for code whose unit tests substitute it. <see cref="KvFakes"/> creates their
 /// results.</summary>
-/// <remarks>Members that a release adds have a default implementation, so existing implementations still
-/// compile. Most of these defaults throw <see cref="NotSupportedException"/>.</remarks>
 public interface IKvClient
 {
     /// <summary>Checks that the client can log in, and that a majority of the members responds. It needs no permissions.</summary>
@@ -25,18 +21,17 @@ public interface IKvClient
     /// <summary>Reads a key as it was at a revision, and returns null if it did not exist then.</summary>
     /// <exception cref="KvHistoryLostException">The revision was compacted.</exception>
     Task<KvEntry?> GetAtRevisionAsync(
-        string key, long revision, CancellationToken cancellationToken = default) => throw Missing();
+        string key, long revision, CancellationToken cancellationToken = default);
 
     /// <summary>Reads the keys with a prefix as they were at a revision.</summary>
     /// <exception cref="KvHistoryLostException">The revision was compacted.</exception>
     Task<KvSnapshot> GetAllAtRevisionAsync(
-        string prefix, long revision, CancellationToken cancellationToken = default) => throw Missing();
+        string prefix, long revision, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the stored writes and deletions of a key, oldest first. Of compacted history, only
     /// the key's state at the compaction remains.</summary>
     /// <exception cref="KvHistoryLostException">A compaction or restore interrupted the read.</exception>
-    IAsyncEnumerable<KvChange> GetHistoryAsync(string key, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    IAsyncEnumerable<KvChange> GetHistoryAsync(string key, CancellationToken cancellationToken = default);
 
     /// <summary>Writes a key, detaches it from any lease, and returns the revision of the write.</summary>
     Task<long> PutAsync(string key, KvValue value, CancellationToken cancellationToken = default);
@@ -65,8 +60,7 @@ public interface IKvClient
 
     /// <summary>Deletes all keys with a prefix atomically, and returns their number. The prefix must not be
     /// empty.</summary>
-    Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default);
 
     /// <summary>Starts to build a transaction.</summary>
     KvTransaction Transaction();
@@ -90,8 +84,7 @@ public interface IKvClient
     Task<KvLock> LockAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Waits for a lock, and tells other clients who needs it and why.</summary>
-    Task<KvLock> LockAsync(string name, KvLockHolder holder, CancellationToken cancellationToken = default) =>
-        LockAsync(name, cancellationToken);
+    Task<KvLock> LockAsync(string name, KvLockHolder holder, CancellationToken cancellationToken = default);
 
     /// <summary>Waits for a lock, and returns null if the time runs out behind another holder. With zero, it acquires only a free
     /// lock.</summary>
@@ -100,14 +93,13 @@ public interface IKvClient
 
     /// <inheritdoc cref="TryLockAsync(string, TimeSpan, CancellationToken)"/>
     Task<KvLock?> TryLockAsync(
-        string name, TimeSpan timeout, KvLockHolder holder, CancellationToken cancellationToken = default) =>
-        TryLockAsync(name, timeout, cancellationToken);
+        string name, TimeSpan timeout, KvLockHolder holder, CancellationToken cancellationToken = default);
 
     /// <summary>Waits for a lock that may have several holders. Disposing the result releases it.</summary>
     /// <exception cref="KvLockTimeoutException">The time ran out behind other holders.</exception>
     /// <exception cref="KvException">The lock is in use with another limit of holders.</exception>
     Task<KvLock> AcquireLockAsync(
-        string name, KvLockOptions options, CancellationToken cancellationToken = default) => throw Missing();
+        string name, KvLockOptions options, CancellationToken cancellationToken = default);
 
     /// <summary>Waits for a lock, and keeps it for a time even if this program ends. If the owner already
     /// holds the lock, its time starts again.</summary>
@@ -117,29 +109,26 @@ public interface IKvClient
     /// <exception cref="KvLockLostException">Another client released the owner's waiting claim.</exception>
     Task<KvOwnedLock> LockForOwnerAsync(
         string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
-        CancellationToken cancellationToken = default) => throw Missing();
+        CancellationToken cancellationToken = default);
 
     /// <summary>Checks that an owner still holds a lock, and starts its time again. It never waits.</summary>
     /// <param name="options">May replace the reason, and check the limit of holders.</param>
     /// <exception cref="KvLockLostException">The lock has expired or was released.</exception>
     Task<KvOwnedLock> ResumeLockAsync(
         string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
-        CancellationToken cancellationToken = default) => throw Missing();
+        CancellationToken cancellationToken = default);
 
     /// <summary>Releases an owner's lock or its place in the queue, and returns whether it had one.</summary>
     /// <exception cref="KvLockLostException">The owner had acquired the lock, but it has expired or was taken
     /// away. Only the first release reports the loss.</exception>
-    Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default);
 
     /// <summary>Releases the claim of any client, and returns false if the claim has already ended. A holder
     /// may keep working until it notices the loss.</summary>
-    Task<bool> UnlockAsync(KvLockClaim claim, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    Task<bool> UnlockAsync(KvLockClaim claim, CancellationToken cancellationToken = default);
 
     /// <summary>Lists the holders and waiters of a lock or election, and the keys that block it.</summary>
-    Task<KvLockState> GetLockAsync(string name, CancellationToken cancellationToken = default) =>
-        throw Missing();
+    Task<KvLockState> GetLockAsync(string name, CancellationToken cancellationToken = default);
 
     /// <summary>Waits to become the leader of an election: a lock with a value, such as the leader's address.</summary>
     Task<KvLock> CampaignAsync(string name, KvValue value, CancellationToken cancellationToken = default);
@@ -151,7 +140,4 @@ public interface IKvClient
     /// <summary>Returns an election's leader now and whenever it changes; null while there is none. It may skip a brief
     /// leadership.</summary>
     IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default);
-
-    private NotSupportedException Missing([CallerMemberName] string member = "") =>
-        new($"{GetType().Name} does not implement {nameof(IKvClient)}.{member}");
 }

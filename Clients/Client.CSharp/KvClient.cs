@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using Google.Protobuf;
+using Kv.Client.Core.Messages;
 using Kv.Client.Transport;
-using Kv.Node.Protos;
 
 namespace Kv.Client;
 
@@ -32,7 +31,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public KvClient(KvClientOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        _lockSeconds = Seconds(options.LockTimeToLive);
+        _lockSeconds = Durations.WholeSeconds(options.LockTimeToLive);
         try
         {
             _connection = new Connection(options.ToSettings(), Telemetry.Shared);
@@ -46,9 +45,11 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Blockers.Current"/>
     internal IEnumerable<string> BlockedWaits => _connection.Blockers.Current;
 
+    private ClusterClient Core => _connection.Core;
+
     /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellationToken = default) =>
-        _connection.ReadAsync(Rpc.MemberList, new MemberListRequest { Linearizable = true }, stop: cancellationToken);
+        Core.SendAsync(new MemberListRequest { Linearizable = true }, cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvEntry?> GetAsync(string key, CancellationToken cancellationToken = default) =>
@@ -57,9 +58,10 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     /// <inheritdoc/>
     public async IAsyncEnumerable<KvEntry> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
-        await foreach (var page in Ranges.ReadPagesAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), 0, cancellationToken).ConfigureAwait(false))
+        var pager = new RangePager(Core, Ranges.OfPrefix(Ranges.Encode(prefix)));
+        while (await pager.NextAsync(cancellationToken).ConfigureAwait(false) is { } page)
         {
-            foreach (var row in page.Kvs)
+            foreach (var row in page)
             {
                 yield return new KvEntry(row);
             }
@@ -68,7 +70,7 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public Task<KvSnapshot> GetAllAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvSnapshot.LoadAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), 0, cancellationToken);
+        LoadAsync(Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvEntry?> GetAtRevisionAsync(
@@ -83,14 +85,13 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         string prefix, long revision, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
-        var range = Ranges.OfPrefix(Ranges.Encode(prefix));
-        return KvSnapshot.LoadAsync(_connection, range, revision, cancellationToken);
+        return LoadAsync(Ranges.OfPrefix(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
     }
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChange> GetHistoryAsync(
         string key, CancellationToken cancellationToken = default) =>
-        new KeyHistory(_connection, Ranges.Key(key)).ReadAsync(cancellationToken);
+        ReadHistoryAsync(Ranges.Key(key), cancellationToken);
 
     /// <inheritdoc/>
     public Task<long> PutAsync(string key, KvValue value, CancellationToken cancellationToken = default) => PutAsync(key, value, null, cancellationToken);
@@ -99,12 +100,12 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public async Task<long> PutAsync(string key, KvValue value, KvLease? lease, CancellationToken cancellationToken = default)
     {
         var request = new PutRequest { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 };
-        return (await _connection.WriteAsync(Rpc.Put, request, stop: cancellationToken).ConfigureAwait(false)).Header.Revision;
+        return (await Core.SendAsync(request, cancellationToken).ConfigureAwait(false)).Header.Revision;
     }
 
     /// <inheritdoc/>
     public async Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
-        await Expiry(key, timeToLive).PutAsync(value.Wire, cancellationToken).ConfigureAwait(false);
+        (await Expiry(key, timeToLive).PutAsync(value.Wire, cancellationToken).ConfigureAwait(false)).Header.Revision;
 
     /// <inheritdoc/>
     public Task<bool> TryCreateAsync(string key, KvValue value, CancellationToken cancellationToken = default) => TryUpdateAsync(key, value, 0, cancellationToken);
@@ -134,42 +135,38 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public async Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default) =>
-        (await _connection.WriteAsync(Rpc.DeleteRange, new DeleteRangeRequest { Key = Ranges.Key(key) }, stop: cancellationToken).ConfigureAwait(false)).Deleted > 0;
+        (await Core.SendAsync(new DeleteRangeRequest { Key = Ranges.Key(key) }, cancellationToken).ConfigureAwait(false)).Deleted > 0;
 
     /// <inheritdoc/>
     public async Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default)
     {
-        var (key, end) = Ranges.OfPrefix(Ranges.Key(prefix));
-        var request = new DeleteRangeRequest { Key = key, RangeEnd = end };
-        var deleting = _connection.WriteAsync(Rpc.DeleteRange, request, stop: cancellationToken);
-        return (await deleting.ConfigureAwait(false)).Deleted;
+        var key = Ranges.Key(prefix);
+        var request = new DeleteRangeRequest { Key = key, RangeEnd = KeyBytes.PrefixEnd(key) };
+        return (await Core.SendAsync(request, cancellationToken).ConfigureAwait(false)).Deleted;
     }
 
     /// <inheritdoc/>
-    public KvTransaction Transaction() => new(_connection);
+    public KvTransaction Transaction() => new(Core);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<KvChangeBatch> WatchAsync(string prefix, long fromRevision = 0, CancellationToken cancellationToken = default)
-    {
-        var bytes = Ranges.Encode(prefix);
-        return WatchRangeAsync(Ranges.PrefixStart(bytes), Ranges.PrefixEnd(bytes), fromRevision, cancellationToken);
-    }
+    public IAsyncEnumerable<KvChangeBatch> WatchAsync(string prefix, long fromRevision = 0, CancellationToken cancellationToken = default) =>
+        WatchRangeAsync(Ranges.OfPrefix(Ranges.Encode(prefix)), fromRevision, cancellationToken);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvChangeBatch> WatchKeyAsync(string key, long fromRevision = 0, CancellationToken cancellationToken = default) =>
-        WatchRangeAsync(Ranges.Key(key), ByteString.Empty, fromRevision, cancellationToken);
+        WatchRangeAsync(new() { Key = Ranges.Key(key) }, fromRevision, cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvView> OpenViewAsync(string prefix, CancellationToken cancellationToken = default) =>
-        KvView.OpenAsync(_connection, Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
+        KvView.OpenAsync(Core, Ranges.OfPrefix(Ranges.Encode(prefix)), cancellationToken);
 
     /// <inheritdoc/>
     public Task<KvLease> GrantLeaseAsync(TimeSpan timeToLive, CancellationToken cancellationToken = default)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
-        return GrantAsync();
+        return GrantAsync(Life(timeToLive));
 
-        async Task<KvLease> GrantAsync() => new(await LeaseKeeper.GrantAsync(_connection, Seconds(timeToLive), cancellationToken).ConfigureAwait(false));
+        async Task<KvLease> GrantAsync(long seconds) =>
+            KvLease.Of(await LeaseKeeper.GrantAsync(Core, seconds, cancellationToken).ConfigureAwait(false), Core.Options.Timeout);
     }
 
     /// <inheritdoc/>
@@ -191,8 +188,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         string name, TimeSpan timeout, KvLockHolder holder, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(holder);
-        var wait = new LockWait(_connection, Ranges.Key(name), holder.ToValue(), _lockSeconds, timeout);
-        return wait.RunAsync(cancellationToken);
+        ArgumentOutOfRangeException.ThrowIfLessThan(timeout, Timeout.InfiniteTimeSpan);
+        return HoldAsync(new(Queue(name), holder.ToNote().ToBytes(), _lockSeconds, timeout), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -200,22 +197,26 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         string name, KvLockOptions options, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var note = (options.Holder ?? new()).ToValue(options.MaxHolders);
-        var wait = new LockWait(_connection, Ranges.Key(name), note, _lockSeconds, options.Timeout);
-        return wait.RequireAsync(cancellationToken);
+        var note = (options.Holder ?? new()).ToNote(options.MaxHolders);
+        return RequireAsync(new(Queue(name), note.ToBytes(), _lockSeconds, options.Timeout), cancellationToken);
     }
 
     /// <inheritdoc/>
     public Task<KvOwnedLock> LockForOwnerAsync(
         string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
-        CancellationToken cancellationToken = default) =>
-        Owned(name, owner).AcquireAsync(Life(timeToLive), options ?? new(), cancellationToken);
+        CancellationToken cancellationToken = default)
+    {
+        options ??= new();
+        var note = (options.Holder ?? new()).ToNote(options.MaxHolders);
+        return KvOwnedLock.OfAsync(Owned(name, owner).AcquireAsync(
+            note, Life(timeToLive), options.Timeout, wait => WaitAsync(wait, cancellationToken), cancellationToken));
+    }
 
     /// <inheritdoc/>
     public Task<KvOwnedLock> ResumeLockAsync(
         string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
-        CancellationToken cancellationToken = default) =>
-        Owned(name, owner).ResumeAsync(Life(timeToLive), options ?? new(), cancellationToken);
+        CancellationToken cancellationToken = default) => KvOwnedLock.OfAsync(
+        Owned(name, owner).ResumeAsync(Life(timeToLive), options?.MaxHolders, options?.Holder?.Reason, cancellationToken));
 
     /// <inheritdoc/>
     public Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
@@ -225,37 +226,36 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public Task<bool> UnlockAsync(KvLockClaim claim, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(claim);
-        return LockQueue.RemoveAsync(_connection, claim.Entry, cancellationToken);
+        return LockQueue.RemoveAsync(Core, claim.Entry, cancellationToken);
     }
 
     /// <inheritdoc/>
-    public async Task<KvLockState> GetLockAsync(string name, CancellationToken cancellationToken = default)
-    {
-        var reading = LockQueue.ReadAsync(_connection, Ranges.Key(name), cancellationToken);
-        return new(await reading.ConfigureAwait(false));
-    }
+    public async Task<KvLockState> GetLockAsync(string name, CancellationToken cancellationToken = default) =>
+        new(await Queue(name).ReadAsync(cancellationToken).ConfigureAwait(false));
 
     /// <inheritdoc/>
     public async Task<KvLock> CampaignAsync(
         string name, KvValue value, CancellationToken cancellationToken = default)
     {
-        var (key, endless) = (Ranges.Key(name), Timeout.InfiniteTimeSpan);
-        var wait = new LockWait(_connection, key, value.Wire, _lockSeconds, endless) { IsElection = true };
-        return await wait.RequireAsync(cancellationToken).ConfigureAwait(false);
+        var wait = new LockWait(Queue(name), value.Wire, _lockSeconds, Durations.Forever) { IsElection = true };
+        return await RequireAsync(wait, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public Task<KvEntry?> GetLeaderAsync(string name, CancellationToken cancellationToken = default)
     {
-        return ConvertAsync(Leaders.FindAsync(_connection, Ranges.Key(name), cancellationToken));
+        return FindAsync(Queue(name));
 
-        static async Task<KvEntry?> ConvertAsync(Task<KeyValue?> finding) =>
-            await finding.ConfigureAwait(false) is { } leader ? new(leader) : null;
+        async Task<KvEntry?> FindAsync(LockQueue queue)
+        {
+            var oldest = await queue.ReadFirstAsync(cancellationToken).ConfigureAwait(false);
+            return LeaderWatch.LeaderOf(queue, oldest, cancellationToken) is { } leader ? new(leader) : null;
+        }
     }
 
     /// <inheritdoc/>
     public IAsyncEnumerable<KvEntry?> WatchLeaderAsync(string name, CancellationToken cancellationToken = default) =>
-        Leaders.ObserveAsync(_connection, Ranges.Key(name), cancellationToken).Select(KvEntry.First);
+        FollowLeaderAsync(Queue(name), cancellationToken);
 
     /// <summary>Closes the connections. Remaining leases and locks are lost but not released, since their holders may still run: they
     /// expire.</summary>
@@ -269,32 +269,82 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <summary>Opens a view of exactly one key, which needs no permission for others.</summary>
-    internal Task<KvView> OpenKeyViewAsync(string key) => KvView.OpenAsync(_connection, (Ranges.Key(key), ByteString.Empty), CancellationToken.None);
-
-    private static long Seconds(TimeSpan time) => (long)Math.Ceiling(time.TotalSeconds);
+    internal Task<KvView> OpenKeyViewAsync(string key) => KvView.OpenAsync(Core, new() { Key = Ranges.Key(key) }, CancellationToken.None);
 
     private static long Life(TimeSpan timeToLive)
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeToLive, TimeSpan.Zero);
-        return Seconds(timeToLive);
+        return Durations.WholeSeconds(timeToLive);
     }
 
-    private KeyExpiry Expiry(string key, TimeSpan timeToLive) =>
-        new(_connection, Ranges.Key(key), Life(timeToLive));
+    private static async IAsyncEnumerable<KvEntry?> FollowLeaderAsync(LockQueue queue, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using var watch = new LeaderWatch(queue, stop, Durations.Forever);
+        while (true)
+        {
+            yield return (await watch.NextAsync().ConfigureAwait(false)).Key is { } leader ? new(leader) : null;
+        }
+    }
 
-    private OwnerLock Owned(string name, string owner) => new(_connection, Ranges.Key(name), owner);
+    private KeyExpiry Expiry(string key, TimeSpan timeToLive) => new(Core, Ranges.Key(key), Life(timeToLive));
+
+    private LockQueue Queue(string name) => new(Core, Ranges.Key(name));
+
+    private OwnerLock Owned(string name, string owner)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(owner);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(owner.Length, LockNote.LengthMax, nameof(owner));
+        return new(Queue(name), owner);
+    }
+
+    private Task<Claim?> WaitAsync(LockWait wait, CancellationToken stop) =>
+        Telemetry.Shared.WaitAsync(wait.IsElection ? "Campaign" : "Lock", _connection, () => wait.RunAsync(stop));
+
+    private async Task<KvLock> RequireAsync(LockWait wait, CancellationToken stop) =>
+        await HoldAsync(wait, stop).ConfigureAwait(false) ?? throw wait.Busy();
+
+    private async Task<KvLock?> HoldAsync(LockWait wait, CancellationToken stop)
+    {
+        if (await WaitAsync(wait, stop).ConfigureAwait(false) is not { } claim)
+        {
+            return null;
+        }
+
+        var lease = KvLease.Of(claim.Keeper!, Core.Options.Timeout);
+        _ = Core.Runtime.Run(() => claim.WhenLostAsync(CancellationToken.None)).Observed();
+        return new KvLock(lease, claim.Row.Key, claim.Row.CreateRevision) { Claim = claim };
+    }
 
     private async Task<KvEntry?> FirstAsync(RangeRequest request, CancellationToken stop) =>
-        KvEntry.First(await _connection.ReadAsync(Rpc.Range, request, stop: stop).ConfigureAwait(false));
+        KvEntry.First(await Core.SendAsync(request, stop).ConfigureAwait(false));
+
+    private async Task<KvSnapshot> LoadAsync(RangeRequest keys, CancellationToken stop)
+    {
+        var pager = new RangePager(Core, keys);
+        var rows = await pager.ReadAllAsync(stop).ConfigureAwait(false);
+        return KvSnapshot.Of(pager.Revision, rows);
+    }
+
+    private async IAsyncEnumerable<KvChange> ReadHistoryAsync(byte[] key, [EnumeratorCancellation] CancellationToken stop)
+    {
+        using var history = new KeyHistory(Core, key, stop);
+        while (await history.NextAsync().ConfigureAwait(false) is { } changes)
+        {
+            foreach (var change in changes)
+            {
+                yield return new(change);
+            }
+        }
+    }
 
     private async IAsyncEnumerable<KvChangeBatch> WatchRangeAsync(
-        ByteString key, ByteString end, long fromRevision, [EnumeratorCancellation] CancellationToken stop)
+        RangeRequest keys, long fromRevision, [EnumeratorCancellation] CancellationToken stop)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(fromRevision);
-        var watch = new WatchStream(_connection, new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = fromRevision });
-        await foreach (var response in watch.ReadAsync(stop).ConfigureAwait(false))
+        using var watch = new WatchStream(Core, keys.ToWatch(fromRevision), stop);
+        while (true)
         {
-            foreach (var batch in watch.BatchesOf(response))
+            foreach (var batch in KvChangeBatch.Of(await watch.NextChangesAsync().ConfigureAwait(false)))
             {
                 yield return batch;
             }

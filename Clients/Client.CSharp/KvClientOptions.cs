@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
 using Kv.Client.Transport;
-using Kv.Node.Net;
 using Kv.Node.Options;
 using Microsoft.Extensions.Logging;
 
@@ -148,7 +147,7 @@ public sealed class KvClientOptions
     }
 
     private static void RequireTime(TimeSpan time, string name) =>
-        Require(time.TotalMilliseconds >= 10 && time == Background.Clamp(time), $"{name} must be between 10 ms and 24 days");
+        Require(time.TotalMilliseconds >= 10 && time == Durations.Clamp(time), $"{name} must be between 10 ms and 24 days");
 
     private static void Require(bool condition, string message)
     {

@@ -3,19 +3,20 @@ using Grpc.Core;
 namespace Kv.Client;
 
 /// <summary>A call failed. This class itself reports a refusal, such as a denied permission.</summary>
-public class KvException(string message, StatusCode statusCode, Exception? innerException = null) : Exception(message, innerException)
+public class KvException(string message, StatusCode statusCode, Exception? innerException = null)
+    : Exception(message, innerException), IFailed
 {
     /// <summary>The gRPC status code of etcd's API.</summary>
     public StatusCode StatusCode { get; } = statusCode;
+
+    Failure IFailed.Failure => Failure ?? new(FailureKind.Refused, (RpcCode)StatusCode, Message);
+
+    internal Failure? Failure { get; set; }
 }
 
 /// <summary>No member could serve the call in time. Nothing was changed, so it is safe to try again.</summary>
 public sealed class KvUnavailableException(string message, Exception? innerException = null)
-    : KvException(message, StatusCode.Unavailable, innerException)
-{
-    /// <summary>Whether data was still arriving, so that a smaller response may succeed.</summary>
-    internal bool IsSlow { get; init; }
-}
+    : KvException(message, StatusCode.Unavailable, innerException);
 
 /// <summary>A write was sent, but its result did not arrive. It may have been applied, or may still be.</summary>
 public sealed class KvOutcomeUnknownException(string message, StatusCode statusCode, Exception? innerException = null)
@@ -27,13 +28,7 @@ public sealed class KvOutcomeUnknownException(string message, StatusCode statusC
 /// <summary>A watch or list cannot continue, because its revision was compacted or the cluster was restored. Read the keys
 /// again.</summary>
 public sealed class KvHistoryLostException(string message, Exception? innerException = null)
-    : KvException(message, StatusCode.OutOfRange, innerException)
-{
-    internal const string Compacted = "etcdserver: mvcc: required revision has been compacted";
-
-    internal const string Restored = "the cluster was restored or replaced, so the watch cannot continue: "
-        + "read the keys again, and start a new watch";
-}
+    : KvException(message, StatusCode.OutOfRange, innerException);
 
 /// <summary>The time ran out while a call waited for a lock. The message names the holders, and any key that
 /// blocks the lock.</summary>

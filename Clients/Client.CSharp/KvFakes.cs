@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Kv.Node.Protos;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client;
 
@@ -12,7 +12,7 @@ public static class KvFakes
 
     /// <summary>Creates a snapshot.</summary>
     public static KvSnapshot Snapshot(long revision, params KvEntry[] entries) =>
-        new(new ResponseHeader { Revision = revision }, entries.ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
+        new(revision, entries.ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
 
     /// <summary>Creates the changes of a revision.</summary>
     public static KvChangeBatch Batch(long revision, IEnumerable<KvEntry> written, params string[] deleted) =>
@@ -22,11 +22,11 @@ public static class KvFakes
 
     /// <summary>Creates a view that applies the changes as they arrive.</summary>
     public static KvView View(KvSnapshot first, IAsyncEnumerable<KvChangeBatch>? changes = null) =>
-        new(TimeProvider.System, first, TimeProvider.System.GetTimestamp(), async (view, stop) =>
+        new(first, StartClock(), async (view, stop) =>
         {
             await foreach (var batch in (changes ?? AsyncEnumerable.Empty<KvChangeBatch>()).WithCancellation(stop).ConfigureAwait(false))
             {
-                view.Publish(view.Current.After(batch));
+                view.Publish(view.Current.After(batch.Revision, batch.Changes));
             }
 
             await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(false);
@@ -44,19 +44,25 @@ public static class KvFakes
 
     /// <summary>Creates a lock that is lost when it is disposed or the token is canceled.</summary>
     public static KvLock Lock(string name, long fencingToken = 1, CancellationToken lost = default) =>
-        new(Lease(Timeout.InfiniteTimeSpan, lost), Ranges.Append(Ranges.Key(name), "/1"), fencingToken);
+        new(Lease(Timeout.InfiniteTimeSpan, lost), KeyBytes.Append(Ranges.Key(name), "/1"), fencingToken);
 
     /// <summary>Creates a lock that has an owner.</summary>
     public static KvOwnedLock OwnedLock(string name, long fencingToken = 1) =>
-        new(Ranges.Append(Ranges.Key(name), "/1"), fencingToken, 1);
+        new(KeyBytes.Append(Ranges.Key(name), "/1"), fencingToken, 1);
 
     /// <summary>Creates the state of a lock. The first owners hold the lock, and the others wait.</summary>
     public static KvLockState LockState(string name, int maxHolders, params string[] owners) =>
-        new(LockQueue.StateOf(Ranges.Key(name), owners.Select((owner, at) => new KeyValue
+        new(new LockState(Ranges.Key(name), owners.Select((owner, at) => LockQueue.EntryOf(new KeyValue
         {
-            Key = Ranges.Append(Ranges.Key(name), $"/{at + 1:x}"),
-            Value = new KvLockHolder().ToValue(maxHolders, owner),
+            Key = KeyBytes.Append(Ranges.Key(name), $"/{at + 1:x}"),
+            Value = new KvLockHolder().ToNote(maxHolders, owner).ToBytes(),
             Lease = at + 1,
             CreateRevision = at + 1,
-        })));
+        }))));
+
+    private static Func<TimeSpan> StartClock()
+    {
+        var begun = TimeProvider.System.GetTimestamp();
+        return () => TimeProvider.System.GetElapsedTime(begun);
+    }
 }

@@ -1,3 +1,4 @@
+using Kv.Client.Core;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
@@ -40,7 +41,9 @@ internal sealed class SettingsLoader(
             return;
         }
 
-        _following = Task.Run(() => FollowAsync(publish));
+        // The first read belongs to the caller's trace, but the listeners of later reloads do not.
+        var opening = Task.Run(OpenAsync);
+        _following = SystemRuntime.RunDetached(() => FollowAsync(opening, publish));
         var hasWaited = isOptional && Earlier.Exists(one => one.HasWaitedInVain(options, StartupTimeout));
         Earlier.Clear();
         var wait = hasWaited ? TimeSpan.Zero : StartupTimeout;
@@ -83,11 +86,11 @@ internal sealed class SettingsLoader(
         && time != Timeout.InfiniteTimeSpan && time <= StartupTimeout
         && cluster.Endpoints.SequenceEqual(options.Endpoints) && cluster.Profile == options.Profile;
 
-    private async Task FollowAsync(Action<IDictionary<string, string?>> publish)
+    private async Task FollowAsync(Task<KvView> opening, Action<IDictionary<string, string?>> publish)
     {
         try
         {
-            var view = await OpenAsync().ConfigureAwait(false);
+            var view = await opening.ConfigureAwait(false);
             for (var snapshot = view.Current; ;
                 snapshot = await view.WaitForChangeAsync(snapshot).ConfigureAwait(false))
             {

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
-using Google.Protobuf;
 
 namespace Kv.Client;
 
@@ -12,7 +11,7 @@ internal static class KeyText
     private const int Escape = 0xdc00;
 
     /// <summary>Returns a key for a log message.</summary>
-    public static string Printable(ByteString key) => Printable(key.ToStringUtf8());
+    public static string Printable(byte[] key) => Printable(Encoding.UTF8.GetString(key));
 
     /// <summary>Escapes control characters, so that text from other clients stays on one line.</summary>
     public static string Printable(string text) =>
@@ -45,11 +44,11 @@ internal static class KeyText
 
     public static bool HasSurrogates(string text) => text.AsSpan().ContainsAnyInRange('\ud800', '\udfff');
 
-    public static ByteString Encode(string text)
+    public static byte[] Encode(string text)
     {
         if (!HasSurrogates(text))
         {
-            return ByteString.CopyFromUtf8(text);
+            return Encoding.UTF8.GetBytes(text);
         }
 
         var bytes = new ArrayBufferWriter<byte>();
@@ -66,6 +65,6 @@ internal static class KeyText
             i += length - 1;
         }
 
-        return ByteString.CopyFrom(bytes.WrittenSpan);
+        return bytes.WrittenSpan.ToArray();
     }
 }

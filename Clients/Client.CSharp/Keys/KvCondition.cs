@@ -1,6 +1,4 @@
-using Google.Protobuf;
-using Kv.Node.Protos;
-using static Kv.Node.Protos.Compare.Types;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client;
 
@@ -19,11 +17,10 @@ public sealed class KvCondition
     public static KvCondition Missing(string key) => CreatedAt(Ranges.Key(key), 0);
 
     /// <summary>The key still has this <see cref="KvEntry.ModRevision"/>; 0 stands for a missing key.</summary>
-    public static KvCondition Unchanged(string key, long modRevision) =>
-        new(new() { Key = Ranges.Key(key), Target = CompareTarget.Mod, ModRevision = modRevision });
+    public static KvCondition Unchanged(string key, long modRevision) => new(Compare.ModifiedAt(Ranges.Key(key), modRevision));
 
     /// <summary>The key exists and has this value.</summary>
     public static KvCondition HasValue(string key, KvValue value) => new(new() { Key = Ranges.Key(key), Target = CompareTarget.Value, Value = value.Wire });
 
-    internal static KvCondition CreatedAt(ByteString key, long revision) => new(new() { Key = key, Target = CompareTarget.Create, CreateRevision = revision });
+    internal static KvCondition CreatedAt(byte[] key, long revision) => new(Compare.CreatedAt(key, revision));
 }

@@ -1,4 +1,4 @@
-using Kv.Node.Protos;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client;
 
@@ -10,7 +10,7 @@ public sealed class KvEntry
     internal KvEntry(KeyValue row) => _row = row;
 
     /// <summary>The whole key, decoded as UTF-8. Any other byte is the character U+DC00 plus its value, which all calls accept.</summary>
-    public string Key => field ??= KeyText.Decode(_row.Key.Span);
+    public string Key => field ??= KeyText.Decode(_row.Key);
 
     /// <summary>The value.</summary>
     public KvValue Value => new(_row.Value);
@@ -26,8 +26,6 @@ public sealed class KvEntry
 
     /// <summary>The lease with which the key ends; 0 for none.</summary>
     public long LeaseId => _row.Lease;
-
-    internal KeyValue Row => _row;
 
     internal static KvEntry? First(RangeResponse response) => response.Kvs is [var row, ..] ? new(row) : null;
 }

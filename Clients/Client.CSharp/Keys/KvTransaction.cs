@@ -1,5 +1,4 @@
-using Kv.Client.Transport;
-using Kv.Node.Protos;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client;
 
@@ -7,11 +6,12 @@ namespace Kv.Client;
 public sealed class KvTransaction
 {
     private readonly Func<KvTransaction, CancellationToken, Task<KvTransactionResult>> _commit;
-    private readonly TxnRequest _request = new();
+    private readonly List<Compare> _conditions = [];
+    private readonly List<RequestOp> _then = [];
+    private readonly List<RequestOp> _else = [];
     private bool _isElse;
-    private bool _writes;
 
-    internal KvTransaction(Connection connection) => _commit = (built, stop) => built.RunAsync(connection, stop);
+    internal KvTransaction(ClusterClient client) => _commit = (built, stop) => built.RunAsync(client, stop);
 
     internal KvTransaction(KvTransactionResult result) => _commit = (_, _) => Task.FromResult(result);
 
@@ -20,7 +20,7 @@ public sealed class KvTransaction
     public KvTransaction If(KvCondition condition)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        _request.Compare.Add(_isElse ? throw new InvalidOperationException("conditions must come before Else") : condition.Wire);
+        _conditions.Add(_isElse ? throw new InvalidOperationException("conditions must come before Else") : condition.Wire);
         return this;
     }
 
@@ -32,18 +32,18 @@ public sealed class KvTransaction
     }
 
     /// <summary>Reads a key into <see cref="KvTransactionResult.Entries"/>.</summary>
-    public KvTransaction Get(string key) => Add(new() { RequestRange = new() { Key = Ranges.Key(key) } });
+    public KvTransaction Get(string key) => Add(new() { Range = new() { Key = Ranges.Key(key) } });
 
     /// <summary>Writes a key, which ends with the lease if there is one.</summary>
     public KvTransaction Put(string key, KvValue value, KvLease? lease = null) =>
-        Add(new() { RequestPut = new() { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 } });
+        Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.Wire, Lease = lease?.Id ?? 0 } });
 
     /// <summary>Deletes a key.</summary>
-    public KvTransaction Delete(string key) => Add(new() { RequestDeleteRange = new() { Key = Ranges.Key(key) } });
+    public KvTransaction Delete(string key) => Add(new() { DeleteRange = new() { Key = Ranges.Key(key) } });
 
     /// <summary>Deletes all keys with a prefix, which must not be empty.</summary>
     public KvTransaction DeletePrefix(string prefix) =>
-        Add(new() { RequestDeleteRange = new() { Key = Ranges.Key(prefix), RangeEnd = Ranges.PrefixEnd(Ranges.Key(prefix)) } });
+        Add(new() { DeleteRange = new() { Key = Ranges.Key(prefix), RangeEnd = KeyBytes.PrefixEnd(Ranges.Key(prefix)) } });
 
     /// <summary>Runs the transaction. A condition that does not hold is no exception: check
     /// <see cref="KvTransactionResult.Succeeded"/>.</summary>
@@ -52,28 +52,26 @@ public sealed class KvTransaction
 
     /// <summary>Writes a key that must exist, and keeps its lease.</summary>
     internal KvTransaction Update(string key, KvValue value) =>
-        Add(new() { RequestPut = new() { Key = Ranges.Key(key), Value = value.Wire, IgnoreLease = true } });
+        Add(new() { Put = new() { Key = Ranges.Key(key), Value = value.Wire, IgnoreLease = true } });
 
-    private async Task<KvTransactionResult> RunAsync(Connection connection, CancellationToken stop)
+    private async Task<KvTransactionResult> RunAsync(ClusterClient client, CancellationToken stop)
     {
-        var request = _request.Clone();
-        if (request is { Success.Count: 0, Failure.Count: 0, Compare: [var first, ..] })
+        var request = new TxnRequest { Compare = [.. _conditions], Success = [.. _then], Failure = [.. _else] };
+        var counts = (Then: _then.Count, Else: _else.Count);
+        if (request is { Success: [], Failure: [], Compare: [var first, ..] })
         {
             // Without any operation, a member would check the conditions against its own copy, which may be stale.
-            request.Success.Add(new RequestOp { RequestRange = new() { Key = first.Key, CountOnly = true } });
+            request.Success = [new() { Range = new() { Key = first.Key, CountOnly = true } }];
         }
 
-        var response = await (_writes
-            ? connection.WriteAsync(Rpc.Txn, request, stop: stop)
-            : connection.ReadAsync(Rpc.Txn, request, stop: stop)).ConfigureAwait(false);
-        var reads = response.Responses.Take((response.Succeeded ? _request.Success : _request.Failure).Count).Where(one => one.ResponseRange is not null);
-        return new(response.Succeeded, response.Header.Revision, [.. reads.Select(one => KvEntry.First(one.ResponseRange))]);
+        var response = await client.SendAsync(request, stop).ConfigureAwait(false);
+        var reads = response.Responses.Take(response.Succeeded ? counts.Then : counts.Else).Select(one => one.Range);
+        return new(response.Succeeded, response.Header.Revision, [.. reads.OfType<RangeResponse>().Select(KvEntry.First)]);
     }
 
     private KvTransaction Add(RequestOp operation)
     {
-        (_isElse ? _request.Failure : _request.Success).Add(operation);
-        _writes |= operation.RequestRange is null;
+        (_isElse ? _else : _then).Add(operation);
         return this;
     }
 }

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Google.Protobuf;
 
 namespace Kv.Client;
 
@@ -14,26 +13,26 @@ public readonly struct KvValue : IEquatable<KvValue>
 
     private static readonly UTF8Encoding Strict = new(false, throwOnInvalidBytes: true);
 
-    private readonly ByteString? _bytes;
+    private readonly byte[]? _bytes;
 
-    internal KvValue(ByteString bytes) => _bytes = bytes;
+    internal KvValue(byte[] bytes) => _bytes = bytes;
 
     /// <summary>The bytes.</summary>
-    public ReadOnlyMemory<byte> Bytes => Wire.Memory;
+    public ReadOnlyMemory<byte> Bytes => Wire;
 
-    internal ByteString Wire => _bytes ?? ByteString.Empty;
+    internal byte[] Wire => _bytes ?? [];
 
     /// <summary>A file from Windows may begin with a byte order mark, which the serializer rejects.</summary>
-    private ReadOnlySpan<byte> JsonText => Wire.Span is [0xef, 0xbb, 0xbf, .. var rest] ? rest : Wire.Span;
+    private ReadOnlySpan<byte> JsonText => Wire.AsSpan() is [0xef, 0xbb, 0xbf, .. var rest] ? rest : Wire.AsSpan();
 
     /// <summary>Encodes text as UTF-8.</summary>
-    public static implicit operator KvValue(string text) => new(ByteString.CopyFrom(text ?? throw new ArgumentNullException(nameof(text)), Strict));
+    public static implicit operator KvValue(string text) => new(Strict.GetBytes(text ?? throw new ArgumentNullException(nameof(text))));
 
     /// <summary>Copies bytes.</summary>
-    public static implicit operator KvValue(byte[] bytes) => new(ByteString.CopyFrom(bytes ?? throw new ArgumentNullException(nameof(bytes))));
+    public static implicit operator KvValue(byte[] bytes) => new([.. bytes ?? throw new ArgumentNullException(nameof(bytes))]);
 
     /// <summary>Copies bytes.</summary>
-    public static implicit operator KvValue(ReadOnlySpan<byte> bytes) => new(ByteString.CopyFrom(bytes));
+    public static implicit operator KvValue(ReadOnlySpan<byte> bytes) => new(bytes.ToArray());
 
     /// <summary>Compares the bytes.</summary>
     public static bool operator ==(KvValue left, KvValue right) => left.Equals(right);
@@ -42,7 +41,7 @@ public readonly struct KvValue : IEquatable<KvValue>
     public static bool operator !=(KvValue left, KvValue right) => !left.Equals(right);
 
     /// <summary>Serializes an object as JSON.</summary>
-    public static KvValue Json<T>(T value, JsonTypeInfo<T> type) => new(UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(value, type)));
+    public static KvValue Json<T>(T value, JsonTypeInfo<T> type) => new(JsonSerializer.SerializeToUtf8Bytes(value, type));
 
     /// <summary>Serializes an object as JSON, with reflection and the serializer's defaults.</summary>
     [RequiresUnreferencedCode(Reflection)]
@@ -53,7 +52,7 @@ public readonly struct KvValue : IEquatable<KvValue>
     [RequiresUnreferencedCode(Reflection)]
     [RequiresDynamicCode(Reflection)]
     public static KvValue Json<T>(T value, JsonSerializerOptions options) =>
-        new(UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(value, options)));
+        new(JsonSerializer.SerializeToUtf8Bytes(value, options));
 
     /// <summary>Deserializes the value from JSON.</summary>
     /// <exception cref="JsonException">The value is not JSON of this type.</exception>
@@ -72,14 +71,19 @@ public readonly struct KvValue : IEquatable<KvValue>
     public T? ReadJson<T>(JsonSerializerOptions options) => JsonSerializer.Deserialize<T>(JsonText, options);
 
     /// <summary>Decodes the value as UTF-8.</summary>
-    public override string ToString() => Wire.ToStringUtf8();
+    public override string ToString() => Encoding.UTF8.GetString(Wire);
 
     /// <inheritdoc/>
-    public bool Equals(KvValue other) => Wire == other.Wire;
+    public bool Equals(KvValue other) => Wire.AsSpan().SequenceEqual(other.Wire);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is KvValue other && Equals(other);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => Wire.GetHashCode();
+    public override int GetHashCode()
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(Wire);
+        return hash.ToHashCode();
+    }
 }

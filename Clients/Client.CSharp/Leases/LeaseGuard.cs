@@ -44,7 +44,6 @@ internal sealed class LeaseGuard(Connection connection)
         var (probe, queued) = (Task.CompletedTask, 0L);
         while (Current() is { Length: > 0 } leases)
         {
-            Array.ForEach(leases, lease => lease.EndIfExpired());
             if (probe.IsCompleted)
             {
                 (probe, queued) = (Task.Run(static () => { }), Environment.TickCount64);
@@ -52,7 +51,7 @@ internal sealed class LeaseGuard(Connection connection)
 
             _isPoolBlocked = Environment.TickCount64 - queued > BlockedAfterMilliseconds;
             standby.Supervise(isNeeded: AtRisk().Length > 0);
-            Thread.Sleep(Background.Shorter(leases.Min(lease => lease.Remaining) + TimeSpan.FromMilliseconds(1), Interval));
+            Thread.Sleep(Durations.Min(leases.Min(lease => lease.Remaining) + TimeSpan.FromMilliseconds(1), Interval));
         }
     }
 
@@ -60,6 +59,7 @@ internal sealed class LeaseGuard(Connection connection)
     {
         lock (_leases)
         {
+            // Asking a lease also ends it if it has expired.
             _leases.RemoveWhere(lease => lease.HasEnded);
             _isRunning = _leases.Count > 0;
             return [.. _leases];

@@ -110,9 +110,9 @@ internal sealed class Standby(Connection connection) : IDisposable
 
     private void NoteProgress() => Volatile.Write(ref _progress, Environment.TickCount64);
 
-    private Headers HeadersOf(string token) => Headers.Of(token, connection.Settings.Cluster?.Id);
+    private Headers HeadersOf(string token) => Headers.Of(new(token, connection.Core.Cluster.ExpectedId));
 
-    /// <summary>etcd and Kv 0.5.0 also respond to calls for another cluster.</summary>
+    /// <summary>etcd also responds to calls for another cluster.</summary>
     private void RequireCluster(ResponseHeader header)
     {
         if (connection.Settings.Cluster is { } cluster && header.ClusterId != cluster.Id)
@@ -127,9 +127,9 @@ internal sealed class Standby(Connection connection) : IDisposable
         // A login also fails while authentication is disabled.
         if (settings.LogsIn
             && channel.Call(
-                Rpc.Authenticate, HeadersOf(""), Login.Request(settings, endpoint)) is [var login])
+                Rpc.Authenticate, HeadersOf(""), Credentials.Read(settings, endpoint)) is [var login])
         {
-            Login.Remember(settings, login.Token);
+            Login.Remember(connection.Core.Options, HeadersOf(login.Token).Session);
             return login.Token;
         }
 
@@ -144,7 +144,7 @@ internal sealed class Standby(Connection connection) : IDisposable
         tls?.AuthenticateAsClient(new Dialer(settings, endpoint).Tls());
         NoteProgress();
         var channel = new BlockingChannel(tls ?? (Stream)plain, endpoint.Url);
-        var token = (reusesLogin ? settings.Identity?.SharedLogin : null) ?? LogIn(channel, endpoint);
+        var token = (reusesLogin ? connection.Core.Options.SharedLogin?.Session?.Token : null) ?? LogIn(channel, endpoint);
         do
         {
             NoteProgress();
@@ -165,17 +165,14 @@ internal sealed class Standby(Connection connection) : IDisposable
             return;
         }
 
-        var reads = leases.Select(lease => new RequestOp { RequestRange = new() { Key = lease.Held!.Key } });
+        var reads = leases.Select(lease => new RequestOp { RequestRange = lease.Held!.Read.ToWire() });
         var response = channel.Call(Rpc.Txn, HeadersOf(token), new TxnRequest { Success = { reads } })
             .SingleOrDefault()
             ?? throw new IOException("read refused");
         RequireCluster(response.Header);
         foreach (var (lease, read) in leases.Zip(response.Responses))
         {
-            if (!lease.Held!.IsIn(read.ResponseRange))
-            {
-                lease.End(Claim.Deleted);
-            }
+            lease.Held!.Observe(read.ResponseRange.ToCore());
         }
 
         NoteProgress();
@@ -188,12 +185,13 @@ internal sealed class Standby(Connection connection) : IDisposable
             return;
         }
 
-        var sent = connection.Time.GetTimestamp();
+        var sent = connection.Core.Runtime.Now;
         var responses = channel.Call(
             Rpc.LeaseKeepAlive, HeadersOf(token),
             [.. leases.Select(lease => new LeaseKeepAliveRequest { ID = lease.Id })]);
         responses.ForEach(response => RequireCluster(response.Header));
-        responses.ForEach(response => leases.Single(lease => lease.Id == response.ID).Apply(response, sent));
+        responses.ForEach(response => leases.Single(lease => lease.Id == response.ID)
+            .Apply(new(new() { Ttl = response.TTL }, sent)));
         if (responses.Count < leases.Length)
         {
             throw new IOException("renewal refused");

@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace Kv.Client;
 
 /// <summary>A held lock, or the leadership of an election. Disposing it releases it.</summary>
@@ -7,8 +5,8 @@ public sealed class KvLock : IAsyncDisposable
 {
     private readonly KvLease _lease;
 
-    internal KvLock(KvLease lease, ByteString key, long created) =>
-        (_lease, Key, FencingToken, IsHeld) = (lease, KeyText.Decode(key.Span), created, KvCondition.CreatedAt(key, created));
+    internal KvLock(KvLease lease, byte[] key, long created) =>
+        (_lease, Key, FencingToken, IsHeld) = (lease, KeyText.Decode(key), created, KvCondition.CreatedAt(key, created));
 
     /// <summary>The key that exists while the lock is held.</summary>
     public string Key { get; }
@@ -32,5 +30,5 @@ public sealed class KvLock : IAsyncDisposable
     /// <summary>Returns whether the lock has been held until now. <see cref="Lost"/> may not have reported a
     /// recent deletion yet.</summary>
     internal async Task<bool> ConfirmAsync() =>
-        !Lost.IsCancellationRequested && (Claim is null || await Claim.ExistsAsync().ConfigureAwait(false));
+        !Lost.IsCancellationRequested && (Claim is null || await Claim.ConfirmAsync().ConfigureAwait(false));
 }

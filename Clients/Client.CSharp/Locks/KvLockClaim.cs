@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace Kv.Client;
 
 /// <summary>A client that holds a lock or waits for it. Each client describes itself, and nothing verifies
@@ -12,7 +10,7 @@ public sealed class KvLockClaim
     public string Key => KeyText.Decode(Entry.Key);
 
     /// <summary>The key's value. In an election, this is the candidate's value.</summary>
-    public KvValue Value => new(ByteString.CopyFrom(Entry.Value));
+    public KvValue Value => new(Entry.Value);
 
     /// <summary>The lease with which the claim ends.</summary>
     public long LeaseId => Entry.Lease;

@@ -33,7 +33,6 @@ public static class KvLockExtensions
     {
         ArgumentNullException.ThrowIfNull(client);
         ArgumentNullException.ThrowIfNull(work);
-        // Every implementation has LockAsync, but AcquireLockAsync is optional.
         var acquiring = options is null
             ? client.LockAsync(name, cancellationToken)
             : client.AcquireLockAsync(name, options, cancellationToken);

@@ -1,5 +1,3 @@
-using Google.Protobuf;
-
 namespace Kv.Client;
 
 /// <summary>What others see about a client that holds or waits for a lock. Each text is cut after 200
@@ -18,13 +16,13 @@ public sealed class KvLockHolder
     /// <summary>Why the client needs the lock. By default, the variable KV_LOCK_REASON.</summary>
     public string? Reason { get; init; }
 
-    internal ByteString ToValue(int? maxHolders = null, string? owner = null)
+    internal LockNote ToNote(int? maxHolders = null, string? owner = null)
     {
         var note = LockNote.OfProcess(Reason);
         note.Machine = Machine ?? note.Machine;
         note.User = User ?? note.User;
         note.Process = Process ?? note.Process;
         (note.MaxHolders, note.Owner) = (maxHolders, owner);
-        return ByteString.CopyFrom(note.ToBytes());
+        return note;
     }
 }

@@ -1,5 +1,3 @@
-using Kv.Client.Transport;
-
 namespace Kv.Client;
 
 /// <summary>How a call acquires a lock.</summary>
@@ -21,7 +19,7 @@ public sealed class KvLockOptions
     public TimeSpan Timeout
     {
         get;
-        init => field = value == System.Threading.Timeout.InfiniteTimeSpan || value == Background.Clamp(value)
+        init => field = value == System.Threading.Timeout.InfiniteTimeSpan || value == Durations.Clamp(value)
             ? value
             : throw new ArgumentOutOfRangeException(
                 nameof(Timeout), value, "Timeout must be between zero and 24 days, or infinite");

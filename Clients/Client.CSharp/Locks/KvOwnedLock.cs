@@ -1,14 +1,12 @@
-using Google.Protobuf;
-
 namespace Kv.Client;
 
 /// <summary>A lock that is held under an owner's name. Nothing renews or watches it: it lasts until its time
 /// is over or any client releases it, even if this program ends.</summary>
 public sealed class KvOwnedLock
 {
-    internal KvOwnedLock(ByteString key, long created, long lease)
+    internal KvOwnedLock(byte[] key, long created, long lease)
     {
-        (Key, FencingToken, LeaseId) = (KeyText.Decode(key.Span), created, lease);
+        (Key, FencingToken, LeaseId) = (KeyText.Decode(key), created, lease);
         IsHeld = KvCondition.CreatedAt(key, created);
     }
 
@@ -23,4 +21,10 @@ public sealed class KvOwnedLock
 
     /// <summary>The lease with which the lock ends, unless it is resumed.</summary>
     public long LeaseId { get; }
+
+    internal static async Task<KvOwnedLock> OfAsync(Task<Claim> acquiring)
+    {
+        var row = (await acquiring.ConfigureAwait(false)).Row;
+        return new(row.Key, row.CreateRevision, row.Lease);
+    }
 }

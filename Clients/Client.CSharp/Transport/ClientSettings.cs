@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
 using Microsoft.Extensions.Logging;
 
 namespace Kv.Client.Transport;
@@ -32,7 +31,7 @@ internal sealed record ClientSettings
     public required IReadOnlyList<string> Endpoints { get; init; }
 
     /// <summary>The cluster that a member must belong to in order to serve a call; null for any.</summary>
-    public ProfileCluster? Cluster { get; init; }
+    public ClusterTracker? Cluster { get; init; }
 
     public string AuthorityFile { get; init; } = "";
 
@@ -126,7 +125,12 @@ internal sealed record ClientSettings
     public Endpoint[] ParseEndpoints()
     {
         Endpoint[] endpoints = [.. Endpoints.Select(text => Endpoint.Parse(text, HasTls))];
-        // An identity has a stricter rule.
+        var refusals = endpoints.Select(one => LoginRules.RefuseIdentity(Identity, one.Text, one.IsTls));
+        if (refusals.FirstOrDefault(refusal => refusal is not null) is { } refusal)
+        {
+            throw new FormatException(refusal);
+        }
+
         if (Identity is null && User.Length + Token.Length > 0)
         {
             RequirePrivate(endpoints, Token.Length > 0 ? "the token" : $"the password of '{User}'");
@@ -139,7 +143,7 @@ internal sealed record ClientSettings
     /// <exception cref="FormatException">An endpoint must not get a secret.</exception>
     public void RequirePrivate(IEnumerable<Endpoint> endpoints, string secret)
     {
-        var exposed = endpoints.FirstOrDefault(endpoint => !endpoint.IsPrivate && PlainLogins switch
+        var exposed = endpoints.FirstOrDefault(endpoint => LoginRules.IsExposed(endpoint.Host, endpoint.IsTls) && PlainLogins switch
         {
             PlainLogins.Always => false,
             PlainLogins.ToUrls => !Endpoint.SaysHttp(endpoint.Text),

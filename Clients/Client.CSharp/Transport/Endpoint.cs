@@ -11,11 +11,6 @@ internal sealed record Endpoint(string Text, bool IsTls, string Host, int Port, 
     /// <summary>The address for gRPC and HTTP.</summary>
     public Uri Url => new($"{(IsTls ? "https" : "http")}://{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}");
 
-    /// <summary>Whether others on the network cannot read what is sent to this endpoint.</summary>
-    public bool IsPrivate => IsTls
-        || Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-        || (IPAddress.TryParse(Host, out var address) && IsThisMachine(address));
-
     public static bool SaysHttp(string text) =>
         text.StartsWith("http://", StringComparison.OrdinalIgnoreCase);
 
@@ -55,9 +50,6 @@ internal sealed record Endpoint(string Text, bool IsTls, string Host, int Port, 
 
         return new Endpoint(text, scheme == "https" || (scheme.Length == 0 && hasTls), host, port, null);
     }
-
-    private static bool IsThisMachine(IPAddress address) =>
-        IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     private static FormatException Invalid(string text, string reason) => new($"invalid endpoint \"{text}\": {reason}");
 }

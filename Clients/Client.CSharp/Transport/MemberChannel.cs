@@ -1,18 +1,18 @@
 using Grpc.Core;
 using Grpc.Net.Client;
+using Kv.Client.Core.Messages;
 using Kv.Node.Protos.Health;
+using Proto = Kv.Node.Protos;
 
 namespace Kv.Client.Transport;
 
-/// <summary>The result of checking a member.</summary>
-/// <param name="Responds">Whether the member responds, although it may have no leader.</param>
-/// <param name="Problem">Null if the member is ready.</param>
-/// <param name="Refusal">The member's response if it belongs to another cluster.</param>
-internal sealed record Probe(MemberChannel Member, bool Responds, string? Problem, Status? Refusal = null);
-
-/// <summary>The gRPC channel to one member. It connects at its first use, and again after a connection breaks.</summary>
-internal sealed class MemberChannel : IDisposable
+/// <summary>The gRPC channel to one member. It connects at its first use, and again after a connection
+/// breaks.</summary>
+internal sealed class MemberChannel : IMemberLink
 {
+    /// <summary>More than the responses to probes and renewals during one call.</summary>
+    private const int DownloadBytesMin = 64 * 1024;
+
     /// <summary>etcd closes connections that send pings more often.</summary>
     private static readonly TimeSpan KeepAliveMin = TimeSpan.FromSeconds(10);
 
@@ -20,28 +20,23 @@ internal sealed class MemberChannel : IDisposable
     private static readonly TimeSpan PingTimeoutMin = TimeSpan.FromSeconds(1);
 
     private readonly ClientSettings _settings;
+    private readonly Member _member;
     private readonly GrpcChannel _channel;
-    private readonly Lock _gate = new();
-    private CancellationTokenSource _left = new();
-    private CancellationTokenSource _abandoned = new();
-    private Task<Probe>? _probe;
+    private volatile Headers? _headers;
     private volatile bool _isDialing;
-    private bool _hasResponded;
-    private int _calls;
-    private long _requestBytes;
 
-    public MemberChannel(ClientSettings settings, Endpoint endpoint)
+    public MemberChannel(ClientSettings settings, Endpoint endpoint, Member member)
     {
-        (_settings, Endpoint, Login) = (settings, endpoint, new Login(settings, this));
-        Sockets = new(onClosed: () => Login.Forget());
+        (_settings, Endpoint, _member) = (settings, endpoint, member);
+        Sockets = new(onClosed: member.Login.Forget);
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
             AllowAutoRedirect = false,
             UseCookies = false,
             ConnectCallback = DialAsync,
-            KeepAlivePingDelay = settings.KeepAliveTime > KeepAliveMin ? settings.KeepAliveTime : KeepAliveMin,
-            KeepAlivePingTimeout = settings.KeepAliveTimeout > PingTimeoutMin ? settings.KeepAliveTimeout : PingTimeoutMin,
+            KeepAlivePingDelay = Durations.Max(settings.KeepAliveTime, KeepAliveMin),
+            KeepAlivePingTimeout = Durations.Max(settings.KeepAliveTimeout, PingTimeoutMin),
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
             EnableMultipleHttp2Connections = true,
         };
@@ -57,90 +52,145 @@ internal sealed class MemberChannel : IDisposable
 
     public Endpoint Endpoint { get; }
 
-    public Login Login { get; }
-
     public CallInvoker Invoker { get; }
 
     public MemberSockets Sockets { get; }
 
     public bool IsDialing => _isDialing;
 
-    public bool HasCalls => Volatile.Read(ref _calls) > 0;
-
-    /// <summary>The size of the writes that await their response.</summary>
-    public long RequestBytes => Volatile.Read(ref _requestBytes);
-
-    /// <summary>Canceled when the client switches to another member. Reads and watches follow it.</summary>
-    public CancellationToken Left => _left.Token;
-
-    /// <summary>Canceled when the member is silent while another one responds. Only then do writes stop waiting for their
-    /// outcome.</summary>
-    public CancellationToken Abandoned => _abandoned.Token;
-
-    /// <summary>Writes to a stream that the server may already have refused.</summary>
-    public static async Task SendAsync<TRequest, TResponse>(AsyncDuplexStreamingCall<TRequest, TResponse> call, TRequest message)
-    {
-        try
-        {
-            await call.RequestStream.WriteAsync(message).ConfigureAwait(false);
-        }
-        catch (Exception problem) when (problem is RpcException or InvalidOperationException or IOException or OperationCanceledException)
-        {
-            // Reading from the stream reports the reason.
-        }
-    }
+    public TimeSpan Silence => Sockets.Silence;
 
     public Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallOptions options)
         where TRequest : class
         where TResponse : class => Invoker.AsyncUnaryCall(method, null, options, request).ResponseAsync;
 
-    /// <summary>Gives a load balancer the chance to lead the next call to another member.</summary>
-    public async Task DisconnectAsync() => await Sockets.CloseAllAsync().WaitAsync(_settings.DialTimeout)
-        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
+        where T : Response => (T)await GuardAsync((_, options) => SendAsync(request, options), attempt).ConfigureAwait(false);
 
-    public void Leave() => _ = Interlocked.Exchange(ref _left, new()).CancelAsync();
-
-    public void Abandon() => _ = Interlocked.Exchange(ref _abandoned, new()).CancelAsync();
-
-    public void BeginCall(int bytes)
+    /// <summary>Runs a call of gRPC as an attempt of the core.</summary>
+    public async Task<T> GuardAsync<T>(Func<MemberChannel, CallOptions, Task<T>> call, Attempt attempt)
     {
-        Interlocked.Increment(ref _calls);
-        Interlocked.Add(ref _requestBytes, bytes);
-    }
-
-    public void EndCall(int bytes)
-    {
-        Interlocked.Decrement(ref _calls);
-        Interlocked.Add(ref _requestBytes, -bytes);
-    }
-
-    public void NoteResponse() => Volatile.Write(ref _hasResponded, true);
-
-    /// <summary>Returns whether calls are waiting, and none has succeeded since the last check.</summary>
-    public bool CheckSilence() => !Interlocked.Exchange(ref _hasResponded, false) && HasCalls;
-
-    /// <summary>Checks that the member responds and has a leader. A connection proves nothing: the kernel accepts it for a frozen
-    /// process, and with TLS 1.3 a server rejects a certificate only after the handshake.</summary>
-    public Task<Probe> ProbeAsync()
-    {
-        lock (_gate)
+        var received = Sockets.Received;
+        try
         {
-            return _probe is { IsCompleted: false } ? _probe : _probe = SendProbeAsync();
+            return await call(this, OptionsOf(attempt)).ConfigureAwait(false);
+        }
+        catch (RpcException problem) when (problem.StatusCode == StatusCode.DeadlineExceeded
+            && Sockets.Received - received > DownloadBytesMin && Silence < _settings.FailoverTimeout)
+        {
+            var reason = $"{Endpoint.Text} was still sending at the time limit; the link is too slow for this much data ({_settings.Names.Timeout})";
+            throw new AttemptException(AttemptFault.NoResponse, RpcCode.DeadlineExceeded, Endpoint.Text, reason, problem) { IsSlow = true };
+        }
+        catch (RpcException problem)
+        {
+            throw Explain(problem);
         }
     }
 
-    /// <summary>Returns the cause of a failed call.</summary>
-    public string Explain(Status status) => status.DialFailure() ?? status switch
+    public IWatchCall Watch(WatchCreateRequest request, Attempt attempt) =>
+        new WatchCall(this, Invoker.AsyncDuplexStreamingCall(Rpc.Watch, null, OptionsOf(attempt)), request);
+
+    public async Task ProbeAsync(Attempt attempt)
     {
-        { StatusCode: StatusCode.DeadlineExceeded } => MemberPool.NoResponse(_settings, Endpoint.Text),
-        { DebugException: OperationCanceledException } => $"{Endpoint.Text} stopped responding",
-        { DebugException: { } lost } => $"{Endpoint.Text} closed the connection: {lost.GetBaseException().Message}",
-        _ when status.IsWrongCluster() && _settings.Cluster is { } cluster =>
-            cluster.Explain(Endpoint, status),
-        _ => status.Describe(),
-    };
+        try
+        {
+            var health = await CallAsync(Rpc.Check, new HealthCheckRequest(), OptionsOf(attempt)).ConfigureAwait(false);
+            if (health.Status != HealthCheckResponse.Types.ServingStatus.Serving)
+            {
+                throw new AttemptException(AttemptFault.Refused, RpcCode.Unavailable, Endpoint.Text, "not serving");
+            }
+        }
+        catch (RpcException problem)
+        {
+            var error = Explain(problem);
+            var isLost = error is { Fault: AttemptFault.NoResponse, Code: not (RpcCode.DeadlineExceeded or RpcCode.Canceled) };
+            throw isLost ? _member.Unusable(await ExplainLossAsync(error.Message).ConfigureAwait(false)) : error;
+        }
+    }
+
+    public async Task<string> LogInAsync(Attempt attempt)
+    {
+        var request = await Credentials.GetAsync(_settings, Endpoint, attempt.Timeout).ConfigureAwait(false);
+        var login = GuardAsync((_, options) => CallAsync(Rpc.Authenticate, request, options), attempt);
+        return (await login.ConfigureAwait(false)).Token;
+    }
+
+    public async Task DisconnectAsync() => await Sockets.CloseAllAsync().WaitAsync(_settings.DialTimeout)
+        .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    public void CloseOlderThan(TimeSpan age) => Sockets.CloseOlderThan(age);
+
+    /// <summary>Returns the cause of a failed call. A server's error has the text of etcd's client.</summary>
+    public AttemptException Explain(RpcException problem)
+    {
+        var (status, code, address) = (problem.Status, (RpcCode)problem.StatusCode, Endpoint.Text);
+        for (var cause = status.DebugException; cause is not null; cause = cause.InnerException)
+        {
+            if (cause is DialException)
+            {
+                return new(AttemptFault.NotSent, code, address, cause.Message, problem);
+            }
+        }
+
+        var described = status.Detail.StartsWith("etcdserver: ", StringComparison.Ordinal)
+            ? status.Detail
+            : $"rpc error: code = {status.StatusCode} desc = {status.Detail}";
+        return status switch
+        {
+            { StatusCode: StatusCode.DeadlineExceeded } => _member.NoResponse(),
+            { DebugException: OperationCanceledException } => _member.StoppedResponding(problem),
+            { DebugException: { } lost } =>
+                new(AttemptFault.NoResponse, code, address, $"{address} closed the connection: {lost.GetBaseException().Message}", problem),
+            _ => new(AttemptFault.Refused, code, address, described, problem) { Detail = status.Detail },
+        };
+    }
 
     public void Dispose() => _channel.Dispose();
+
+    private CallOptions OptionsOf(Attempt attempt)
+    {
+        var headers = _headers is { } known && known.Session == attempt.Session ? known : _headers = Headers.Of(attempt.Session);
+        DateTime? deadline = attempt.Timeout == Durations.Forever ? null : DateTime.UtcNow + Durations.Clamp(attempt.Timeout);
+        return new(attempt.NeedsLeader ? headers.WithLeader : headers.Plain, deadline, attempt.Stop);
+    }
+
+    private Task<Response> SendAsync(object request, CallOptions options)
+    {
+        return request switch
+        {
+            RangeRequest read => Send(Rpc.Range, read.ToWire(), Wire.ToCore),
+            PutRequest put => Send(Rpc.Put, put.ToWire(), done => new() { Header = done.Header.ToCore() }),
+            DeleteRangeRequest delete => Send(Rpc.DeleteRange, delete.ToWire(), Wire.ToCore),
+            TxnRequest txn => Send(Rpc.Txn, txn.ToWire(), Wire.ToCore),
+            LeaseGrantRequest grant => Send(
+                Rpc.LeaseGrant, new() { TTL = grant.Ttl, ID = grant.Id }, lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),
+            LeaseKeepAliveRequest renewal => RenewAsync(renewal.Id, options),
+            LeaseRevokeRequest revoke => Send(Rpc.LeaseRevoke, new() { ID = revoke.Id }, done => new() { Header = done.Header.ToCore() }),
+            StatusRequest => Send(Rpc.Status, new(), Wire.ToCore),
+            AuthStatusRequest => Send(Rpc.AuthStatus, new(), status => new() { Header = status.Header.ToCore() }),
+            // This client does not follow the members.
+            MemberListRequest list => Send(
+                Rpc.MemberList, new() { Linearizable = list.Linearizable }, members => new MemberListResponse { Header = members.Header.ToCore() }),
+            _ => throw new ArgumentOutOfRangeException(nameof(request)),
+        };
+
+        async Task<Response> Send<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest sent, Func<TResponse, Response> convert)
+            where TRequest : class
+            where TResponse : class => convert(await CallAsync(method, sent, options).ConfigureAwait(false));
+    }
+
+    private static LeaseResponse LeaseOf(Proto.ResponseHeader header, long id, long seconds) =>
+        new() { Header = header.ToCore(), Id = id, Ttl = seconds };
+
+    private async Task<Response> RenewAsync(long lease, CallOptions options)
+    {
+        using var call = Invoker.AsyncDuplexStreamingCall(Rpc.LeaseKeepAlive, null, options);
+        await WatchCall.WriteAsync(call, new() { ID = lease }).ConfigureAwait(false);
+        var responses = call.ResponseStream;
+        return await responses.MoveNext(CancellationToken.None).ConfigureAwait(false)
+            ? LeaseOf(responses.Current.Header, responses.Current.ID, responses.Current.TTL)
+            : throw AttemptException.StreamEnded(Endpoint.Text);
+    }
 
     private async ValueTask<Stream> DialAsync(SocketsHttpConnectionContext context, CancellationToken stop)
     {
@@ -148,7 +198,7 @@ internal sealed class MemberChannel : IDisposable
         try
         {
             // The previous connection may still be open, if the server is shutting it down.
-            Login.Forget();
+            _member.Login.Forget();
             return await new Dialer(_settings, Endpoint).DialAsync(Sockets, stop).ConfigureAwait(false);
         }
         finally
@@ -157,44 +207,14 @@ internal sealed class MemberChannel : IDisposable
         }
     }
 
-    private async Task<Probe> SendProbeAsync()
+    private async Task<string> ExplainLossAsync(string reason)
     {
-        try
+        if (Endpoint.IsTls)
         {
-            var headers = Headers.Of("", _settings.Cluster?.Id).WithLeader;
-            var options = new CallOptions(headers, DateTime.UtcNow + _settings.SetupTimeout);
-            var health = await CallAsync(Rpc.Check, new HealthCheckRequest(), options).ConfigureAwait(false);
-            return new(this, true, health.Status == HealthCheckResponse.Types.ServingStatus.Serving ? null : "not serving");
+            return $"{reason.TrimEnd('.')}; the client certificate may be missing, revoked, expired or not trusted";
         }
-        catch (RpcException problem)
-            when (problem.Status.IsWrongCluster() && _settings.Cluster is { } cluster)
-        {
-            if (cluster.Follow(problem.Status, _settings.Logger))
-            {
-                return await SendProbeAsync().ConfigureAwait(false);
-            }
 
-            await DisconnectAsync().ConfigureAwait(false);
-            return new(this, true, Explain(problem.Status), problem.Status);
-        }
-        catch (RpcException problem) when (problem.Status is { DebugException: null, StatusCode: not StatusCode.DeadlineExceeded } status)
-        {
-            // A proxy may lack the health service, which is no reason to avoid it.
-            return new(this, true, status.IsTemporary() || status.IsWrongMember() ? status.Describe() : null);
-        }
-        catch (RpcException problem)
-        {
-            return new(this, false, await ExplainProbeAsync(problem.Status).ConfigureAwait(false));
-        }
-        catch (ObjectDisposedException)
-        {
-            return new(this, false, "the client is disposed");
-        }
+        var isTls = await PortProbe.IsTlsAsync(Endpoint, _settings.DialTimeout).ConfigureAwait(false);
+        return isTls ? $"{Endpoint.Text} uses TLS; use https:// for this endpoint" : reason;
     }
-
-    private async Task<string> ExplainProbeAsync(Status status) =>
-        status.StatusCode is StatusCode.DeadlineExceeded or StatusCode.Cancelled || status.DialFailure() is not null ? Explain(status)
-        : Endpoint.IsTls ? $"{Explain(status).TrimEnd('.')}; the client certificate may be missing, revoked, expired or not trusted"
-        : await PortProbe.IsTlsAsync(Endpoint, _settings.DialTimeout).ConfigureAwait(false) ? $"{Endpoint.Text} uses TLS; use https:// for this endpoint"
-        : Explain(status);
 }

@@ -33,13 +33,13 @@ internal sealed class Telemetry
     private static string? Version => typeof(Telemetry).Assembly.GetName().Version?.ToString(3);
 
     /// <summary>Runs a call with all its retries.</summary>
-    public Task<T> CallAsync<T>(string operation, Connection connection, Func<Task<T>> call) =>
+    public Task<T> CallAsync<T>(string operation, bool isBackground, Connection connection, Func<Task<T>> call) =>
         _calls.Enabled || _source.HasListeners()
-            ? RecordAsync(operation, ActivityKind.Client, _calls, connection, call)
+            ? RecordAsync(operation, isBackground ? null : ActivityKind.Client, _calls, connection, call)
             : call();
 
     /// <summary>Runs a wait whose result is null if its time runs out.</summary>
-    public Task<KvLock?> WaitAsync(string operation, Connection connection, Func<Task<KvLock?>> wait) =>
+    public Task<Claim?> WaitAsync(string operation, Connection connection, Func<Task<Claim?>> wait) =>
         RecordAsync(operation, ActivityKind.Internal, _waits, connection, wait);
 
     public void NoteMemberFailure(Endpoint endpoint) => _memberFailures.Add(1, TagsOf(endpoint));
@@ -56,14 +56,15 @@ internal sealed class Telemetry
         _ => [new("server.address", endpoint.Host), new("server.port", endpoint.Port)],
     };
 
+    /// <param name="kind">Null for a call without a span. Each renewal would be a trace of its own.</param>
     private async Task<T> RecordAsync<T>(
-        string operation, ActivityKind kind, Histogram<double> durations, Connection connection,
+        string operation, ActivityKind? kind, Histogram<double> durations, Connection connection,
         Func<Task<T>> call)
     {
-        // Each renewal would be a trace of its own.
-        using var activity = Background.IsCurrent ? null : _source.StartActivity(operation, kind);
+        using var activity = kind is null ? null : _source.StartActivity(operation, kind.Value);
         var begun = Stopwatch.GetTimestamp();
         string? error = null;
+        Grpc.Core.StatusCode? code = null;
         try
         {
             var result = await call().ConfigureAwait(false);
@@ -77,11 +78,11 @@ internal sealed class Telemetry
         }
         catch (Exception problem)
         {
-            error = problem.GetType().FullName;
+            (error, code) = (problem.GetType().FullName, (problem as KvException)?.StatusCode);
             // The messages of waits and denials name keys.
             var isSafe = kind == ActivityKind.Client && problem is KvException refusal
                 && refusal.StatusCode != Grpc.Core.StatusCode.PermissionDenied;
-            var description = isSafe ? problem.Message : (problem as KvException)?.StatusCode.ToString();
+            var description = isSafe ? problem.Message : code?.ToString();
             activity?.SetStatus(ActivityStatusCode.Error, description);
             throw;
         }
@@ -93,6 +94,11 @@ internal sealed class Telemetry
             if (error is not null)
             {
                 tags.Add("error.type", error);
+            }
+
+            if (code is not null && durations == _calls)
+            {
+                tags.Add("db.response.status_code", $"{(int)code}");
             }
 
             foreach (var (name, value) in tags)

@@ -1,4 +1,4 @@
-using Kv.Node.Protos;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client;
 
@@ -8,10 +8,10 @@ public sealed class KvChange
     internal KvChange(string key, KvEntry? entry, long revision) =>
         (Key, Entry, Revision) = (key, entry, revision);
 
-    internal KvChange(Event change)
+    internal KvChange(WatchEvent change)
     {
         var entry = new KvEntry(change.Kv);
-        (Key, Entry) = (entry.Key, change.Type == Event.Types.EventType.Put ? entry : null);
+        (Key, Entry) = (entry.Key, change.Type == EventType.Put ? entry : null);
         Revision = entry.ModRevision;
     }
 
@@ -35,4 +35,7 @@ public sealed class KvChangeBatch
 
     /// <summary>The changes, in the order of their transaction.</summary>
     public IReadOnlyList<KvChange> Changes { get; }
+
+    internal static IEnumerable<KvChangeBatch> Of(WatchEvent[] changes) => changes.GroupBy(
+        change => change.Kv.ModRevision, change => new KvChange(change), (revision, same) => new KvChangeBatch(revision, [.. same]));
 }

@@ -1,7 +1,4 @@
-using Google.Protobuf;
-using Kv.Client.Transport;
-using Kv.Node.Net;
-using Kv.Node.Protos;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client;
 
@@ -9,20 +6,17 @@ namespace Kv.Client;
 /// reloads them after a compaction or restore.</summary>
 public sealed class KvView : IAsyncDisposable
 {
-    private static readonly TimeSpan ReloadPause = TimeSpan.FromSeconds(1);
-
-    private readonly TimeProvider _time;
+    private readonly Func<TimeSpan> _age;
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _following;
     private volatile TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile KvSnapshot _current;
-    private long _confirmed;
 
     /// <param name="follow">Publishes the later snapshots until its token is canceled.</param>
-    internal KvView(TimeProvider time, KvSnapshot first, long read, Func<KvView, CancellationToken, Task> follow)
+    internal KvView(KvSnapshot first, Func<TimeSpan> age, Func<KvView, CancellationToken, Task> follow)
     {
-        (_time, _current, _confirmed) = (time, first, read);
-        _following = Background.Run(async () =>
+        (_current, _age) = (first, age);
+        _following = SystemRuntime.RunDetached(async () =>
         {
             try
             {
@@ -43,7 +37,7 @@ public sealed class KvView : IAsyncDisposable
     public KvSnapshot Current => _current;
 
     /// <summary>The time since the view was last known to be up to date. It is checked every five seconds.</summary>
-    public TimeSpan Age => _time.GetElapsedTime(Volatile.Read(ref _confirmed));
+    public TimeSpan Age => _age();
 
     /// <summary>Waits until <see cref="Current"/> is no longer the given snapshot, and returns it. A slow caller skips
     /// revisions.</summary>
@@ -71,51 +65,19 @@ public sealed class KvView : IAsyncDisposable
         await _following.ConfigureAwait(false);
     }
 
-    internal static async Task<KvView> OpenAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
+    internal static async Task<KvView> OpenAsync(ClusterClient client, RangeRequest keys, CancellationToken stop)
     {
-        var sent = connection.Time.GetTimestamp();
-        var first = await KvSnapshot.LoadAsync(connection, range, 0, stop).ConfigureAwait(false);
-        return new(connection.Time, first, sent, (view, end) => view.FollowAsync(connection, range, end));
-    }
-
-    private async Task FollowAsync(Connection connection, (ByteString Key, ByteString End) range, CancellationToken stop)
-    {
-        var history = new WatchHistory();
-        _current.Begin(history);
-        for (var needsLoad = false; ; needsLoad = true)
+        var watch = new StateWatch(client, keys.ToWatch(), ReloadAfter.AnyFailure);
+        var first = await NextAsync(watch, null, stop).ConfigureAwait(false);
+        return new(first, () => watch.Age, async (view, end) =>
         {
-            try
+            using var closing = watch;
+            while (true)
             {
-                if (needsLoad)
-                {
-                    var sent = _time.GetTimestamp();
-                    var loaded = await KvSnapshot.LoadAsync(connection, range, 0, stop).ConfigureAwait(false);
-                    // If an old cluster has responded, the watch moves the client to another member.
-                    if (!history.IsReplaced(loaded.Header.ClusterId))
-                    {
-                        loaded.Begin(history);
-                        Publish(loaded);
-                        Confirm(sent);
-                    }
-                }
-
-                var request = new WatchCreateRequest { Key = range.Key, RangeEnd = range.End, StartRevision = _current.Revision + 1 };
-                var watch = new WatchStream(connection, request, history) { OnCurrent = Confirm };
-                await foreach (var response in watch.ReadAsync(stop).ConfigureAwait(false))
-                {
-                    Publish(watch.BatchesOf(response)
-                        .Aggregate(_current, (snapshot, batch) => snapshot.After(batch)));
-                }
+                view.Publish(await NextAsync(watch, view.Current, new(end) { IsBackground = true }).ConfigureAwait(false));
             }
-            catch (KvException problem)
-            {
-                connection.Settings.Logger?.ViewReloading(problem.Message);
-                await Task.Delay(ReloadPause, _time, stop).ConfigureAwait(false);
-            }
-        }
+        });
     }
-
-    private void Confirm(long time) => Volatile.Write(ref _confirmed, time);
 
     internal void Publish(KvSnapshot snapshot)
     {
@@ -123,5 +85,26 @@ public sealed class KvView : IAsyncDisposable
         _current = snapshot;
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
         changed.SetResult();
+    }
+
+    /// <summary>Returns the keys after the next changes, or after a whole read.</summary>
+    private static async Task<KvSnapshot> NextAsync(StateWatch watch, KvSnapshot? current, Call call)
+    {
+        List<KeyValue> rows = [];
+        while (true)
+        {
+            var update = await watch.NextAsync(call).ConfigureAwait(false);
+            if (update.Changes is [.., var last])
+            {
+                return current!.After(last.Kv.ModRevision, update.Changes.Select(change => new KvChange(change)));
+            }
+
+            rows = update.IsFirstPage ? [] : rows;
+            rows.AddRange(update.Page ?? []);
+            if (update.IsLastPage)
+            {
+                return KvSnapshot.Of(update.Header.Revision, rows);
+            }
+        }
     }
 }

@@ -32,7 +32,7 @@ internal abstract class Flag : Option<string>
         new(name, help, value, GoText.ParseInteger, $"{value}", null);
 
     public static Flag<TimeSpan> Duration(string name, string help, TimeSpan value) =>
-        new(name, help, value, text => Background.Clamp(GoDuration.Parse(text)), GoDuration.Show(value), null);
+        new(name, help, value, text => Durations.Clamp(GoDuration.Parse(text)), GoDuration.Show(value), null);
 
     /// <summary>Returns whether the flag is on the command line.</summary>
     public bool IsGiven(ParseResult parsed) => parsed.GetResult(this) is { Implicit: false };

@@ -34,5 +34,5 @@ internal static class RawText
         return [.. words.TakeLast(arguments.Length)];
     }
 
-    public static ByteString Encode(string text) => KeyText.Encode(text);
+    public static ByteString Encode(string text) => KeyText.Encode(text).ToWire();
 }

@@ -344,7 +344,7 @@ internal static class RoleReply
             var (key, end) = (permission.Key, permission.RangeEnd);
             output.Line(
                 end.IsEmpty ? $"\t{key.ToStringUtf8()}"
-                : $"\t{Describe(key, end)}{(Ranges.PrefixEnd(key) == end && !(key.IsEmpty && output.Is36) ? $" (prefix {key.ToStringUtf8()})" : "")}");
+                : $"\t{Describe(key, end)}{(KeyBytes.PrefixEnd(key.ToCore()).ToWire() == end && !(key.IsEmpty && output.Is36) ? $" (prefix {key.ToStringUtf8()})" : "")}");
         }
     }
 }

@@ -75,15 +75,7 @@ internal sealed class DiffCommand : CtlCommand
 
     private static async Task<Dictionary<ByteString, KeyValue>> ReadAsync(Connection connection, string prefix, long revision)
     {
-        var found = new Dictionary<ByteString, KeyValue>();
-        await foreach (var page in Ranges.ReadPagesAsync(connection, Ranges.OfPrefix(RawText.Encode(prefix)), revision))
-        {
-            foreach (var pair in page.Kvs)
-            {
-                found.Add(pair.Key, pair);
-            }
-        }
-
-        return found;
+        var pager = new RangePager(connection.Core, Ranges.OfPrefix(KeyText.Encode(prefix)) with { Revision = revision });
+        return (await pager.ReadAllAsync(CancellationToken.None)).Select(Wire.ToWire).ToDictionary(pair => pair.Key);
     }
 }

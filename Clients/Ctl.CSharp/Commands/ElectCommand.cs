@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -22,36 +21,36 @@ internal sealed class ElectCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1 || !isListening, "proposal given but -l is set");
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        var name = RawText.Encode(run.Words[0]);
+        var queue = new LockQueue(connection.Core, KeyText.Encode(run.Words[0]));
         try
         {
-            await (isListening
-                ? ObserveAsync(run, connection, name, stop.Token)
-                : CampaignAsync(run, connection, name, stop.Token));
+            await (isListening ? ObserveAsync(run, queue, stop.Token) : CampaignAsync(run, queue, stop.Token));
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
         }
     }
 
-    private static async Task ObserveAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
+    private static async Task ObserveAsync(Invocation run, LockQueue queue, CancellationToken stop)
     {
-        await foreach (var leader in Leaders.ObserveAsync(connection, name, stop).Where(leader => leader.Kvs.Count > 0))
+        using var watch = new LeaderWatch(queue, stop, Durations.Forever);
+        while (true)
         {
-            run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header, Kvs = { leader.Kvs } }));
+            if (await watch.NextAsync() is { Key: { } key } leader)
+            {
+                run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header.ToWire(), Kvs = { key.ToWire() } }));
+            }
         }
     }
 
-    private static async Task CampaignAsync(Invocation run, Connection connection, ByteString name, CancellationToken stop)
+    private static async Task CampaignAsync(Invocation run, LockQueue queue, CancellationToken stop)
     {
-        await using var lease = await LeaseKeeper.GrantAsync(connection, LifeSeconds, CancellationToken.None);
-        var claim = new Claim(connection, lease, name);
-        if (await claim.AcquireAsync(RawText.Encode(run.Words[1]), stop) is { } won)
+        var expired = new CtlException(ExitCode.Error, "elect: session expired");
+        await LockCommand.HoldAsync(queue, KeyText.Encode(run.Words[1]), LifeSeconds, expired, async claim =>
         {
-            run.Print(KeyReplies.Of(won));
+            run.Print(KeyReplies.Of(LockCommand.ResponseOf(claim)));
             await claim.WhenLostAsync(stop);
-        }
-
-        throw new CtlException(ExitCode.Error, "elect: session expired");
+            throw expired;
+        }, stop);
     }
 }

@@ -103,13 +103,12 @@ internal sealed class GetCommand : CtlCommand
     private Task<RangeResponse> StreamAsync(Invocation run, Connection connection, RangeRequest request)
     {
         var printsParts = run.Format == OutputFormat.Simple && !run.Get(_raw);
-        var policy = new CallPolicy(IsRepeatable: true, run.Unlimited);
-        return connection.RunAsync(request, ReceiveAsync, policy, CancellationToken.None);
+        return connection.RunAsync(ReceiveAsync, isRepeatable: true, run.Unlimited);
 
-        async Task<RangeResponse> ReceiveAsync(RangeRequest range, MemberChannel member, CallOptions options)
+        async Task<RangeResponse> ReceiveAsync(MemberChannel member, CallOptions options)
         {
             var (rest, hasPrinted) = (new RangeResponse(), false);
-            using var call = member.Invoker.AsyncServerStreamingCall(Rpc.RangeStream, null, options, range);
+            using var call = member.Invoker.AsyncServerStreamingCall(Rpc.RangeStream, null, options, request);
             try
             {
                 await foreach (var part in call.ResponseStream.ReadAllAsync())
@@ -128,7 +127,7 @@ internal sealed class GetCommand : CtlCommand
             {
                 // Another attempt would print the first keys again.
                 var reason = problem is RpcException failure
-                    ? member.Explain(failure.Status)
+                    ? member.Explain(failure).Message
                     : problem.Message;
                 throw new CtlException(ExitCode.Error, $"the output is incomplete: {reason}", problem);
             }

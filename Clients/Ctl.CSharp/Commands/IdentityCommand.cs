@@ -16,7 +16,7 @@ internal sealed class IdentityCommand() : CtlCommand("identity", "Prints the cla
         var source = run.Global.Identity(run.Parsed) ?? throw new CtlException(ExitCode.BadArguments, "specify --identity github, env:NAME or file:PATH");
         Invocation.Require(
             !source.IsKerberos, "a domain account has no token to print; klist shows its tickets");
-        var token = await Login.GetTokenAsync(source, run.Global.CommandTimeout(run.Parsed));
+        var token = await GetTokenAsync(source, run.Global.CommandTimeout(run.Parsed));
         var text = new ArrayBufferWriter<byte>();
         try
         {
@@ -31,5 +31,17 @@ internal sealed class IdentityCommand() : CtlCommand("identity", "Prints the cla
 
         run.Output.Write(text.WrittenSpan);
         run.Output.Line();
+    }
+
+    private static async Task<string> GetTokenAsync(IdentitySource source, TimeSpan timeout)
+    {
+        try
+        {
+            return await source.GetAsync(endpoint: "", timeout);
+        }
+        catch (AttemptException problem)
+        {
+            throw new CtlException(ExitCode.Error, problem.Message, problem);
+        }
     }
 }

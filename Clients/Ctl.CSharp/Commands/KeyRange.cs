@@ -9,9 +9,12 @@ internal static class KeyRange
     /// <summary>Returns the first key and the range end for the given words and flags.</summary>
     public static (ByteString Key, ByteString End) Of(string key, string? end, bool isPrefix, bool isFromKey)
     {
-        var first = RawText.Encode(key);
-        return isPrefix ? (Ranges.PrefixStart(first), Ranges.PrefixEnd(first))
-            : isFromKey ? (Ranges.PrefixStart(first), Ranges.Open)
-            : (first, end is null ? ByteString.Empty : RawText.Encode(end));
+        var first = KeyText.Encode(key);
+        if (!isPrefix && !isFromKey)
+        {
+            return (first.ToWire(), RawText.Encode(end ?? ""));
+        }
+
+        return (KeyBytes.PrefixStart(first).ToWire(), (isPrefix ? KeyBytes.PrefixEnd(first) : KeyBytes.Open).ToWire());
     }
 }

@@ -115,9 +115,10 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1, "lease keep-alive command needs lease ID as argument");
         var id = LeaseId.Parse(run.Words[0]);
         using var connection = await run.ConnectAsync();
-        var (response, _) = await LeaseCalls.RenewAsync(connection, id);
+        var renewal = await connection.Core.RenewAsync(id, CancellationToken.None);
         while (true)
         {
+            var response = new LeaseKeepAliveResponse { Header = renewal.Response.Header.ToWire(), ID = id, TTL = renewal.Response.Ttl };
             if (response.TTL <= 0)
             {
                 if (run.Get(_once))
@@ -143,23 +144,7 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
                 return;
             }
 
-            response = await RenewLaterAsync(connection, id, LeaseCalls.Life(response.TTL));
-        }
-    }
-
-    /// <summary>Renews a lease after a third of its life, and retries for the rest of it.</summary>
-    private static async Task<LeaseKeepAliveResponse> RenewLaterAsync(Connection connection, long id, TimeSpan life)
-    {
-        await Task.Delay(life / 3);
-        using var expired = new CancellationTokenSource(life * 2 / 3);
-        try
-        {
-            return (await connection.PersistAsync(() => LeaseCalls.RenewAsync(connection, id, life, expired.Token), expired.Token)).Response;
-        }
-        catch (OperationCanceledException)
-        {
-            // A new leader extends all leases, so a last attempt may succeed. Otherwise it reports the cause.
-            return (await LeaseCalls.RenewAsync(connection, id)).Response;
+            renewal = await connection.Core.RenewLaterAsync(renewal, CancellationToken.None);
         }
     }
 }

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
-using Kv.Node.Net;
+using Kv.Node.Protos;
 
 namespace Kv.Ctl.Commands;
 
@@ -45,22 +45,47 @@ internal sealed class LockCommand : CtlCommand
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length > 0, "lock takes a lock name argument and an optional command to execute");
-        var name = RawText.Encode(run.Words[0]);
+        var name = KeyText.Encode(run.Words[0]);
         var options = ReadOptions(run);
         await (run.Get(_list) ? ListAsync(run, name)
             : _owner.IsGiven(run.Parsed) ? ActForOwnerAsync(run, name, options)
             : HoldAsync(run, name, options));
     }
 
-    private static async Task ListAsync(Invocation run, ByteString name)
+    /// <summary>Waits for a lock, runs an action and releases the lock. Like etcdctl, a waiter that loses
+    /// its place does not join the queue again.</summary>
+    public static async Task HoldAsync(
+        LockQueue queue, byte[] value, long seconds, CtlException expired, Func<Claim, Task> act, CancellationToken stop)
+    {
+        Claim claim;
+        try
+        {
+            claim = (await new LockWait(queue, value, seconds, Durations.Forever) { Rejoins = Rejoin.Never }.RunAsync(stop))!;
+        }
+        catch (KvLockLostException)
+        {
+            throw expired;
+        }
+
+        try
+        {
+            await act(claim);
+        }
+        finally
+        {
+            await claim.ReleaseAsync(queue.Client.Options.Timeout);
+        }
+    }
+
+    public static RangeResponse ResponseOf(Claim claim) =>
+        new() { Header = claim.Header.ToWire(), Kvs = { claim.Row.ToWire() }, Count = 1 };
+
+    private static async Task ListAsync(Invocation run, byte[] name)
     {
         using var connection = await run.ConnectAsync();
-        var state = await LockQueue.ReadAsync(connection, name, CancellationToken.None);
+        var state = await new LockQueue(connection.Core, name).ReadAsync(CancellationToken.None);
         run.Print(LockReplies.Of(state));
-        if (state.Blockers is [var blocker, ..])
-        {
-            connection.Blockers.NoteQuery(name, state, blocker);
-        }
+        connection.Blockers.NoteQuery(state);
     }
 
     /// <exception cref="CtlException">The flags do not fit together.</exception>
@@ -92,18 +117,19 @@ internal sealed class LockCommand : CtlCommand
         };
     }
 
-    private async Task ActForOwnerAsync(Invocation run, ByteString name, KvLockOptions options)
+    private async Task ActForOwnerAsync(Invocation run, byte[] name, KvLockOptions options)
     {
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        var owned = new OwnerLock(connection, name, run.Get(_owner));
+        var owned = new OwnerLock(new(connection.Core, name), run.Get(_owner));
+        var (note, seconds) = (options.Holder!.ToNote(options.MaxHolders), run.Get(_life));
         try
         {
             if (!run.Get(_release))
             {
-                run.Print(LockReplies.Of(await (run.Get(_resume)
-                    ? owned.ResumeAsync(run.Get(_life), options, stop.Token)
-                    : owned.AcquireAsync(run.Get(_life), options, stop.Token))));
+                run.Print(LockReplies.Of(await KvOwnedLock.OfAsync(run.Get(_resume)
+                    ? owned.ResumeAsync(seconds, options.MaxHolders, options.Holder.Reason, stop.Token)
+                    : owned.AcquireAsync(note, seconds, Durations.Forever, wait => wait.RunAsync(stop.Token), stop.Token))));
             }
             else
             {
@@ -116,29 +142,15 @@ internal sealed class LockCommand : CtlCommand
         }
     }
 
-    private async Task HoldAsync(Invocation run, ByteString name, KvLockOptions options)
+    private async Task HoldAsync(Invocation run, byte[] name, KvLockOptions options)
     {
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        await using var lease = await LeaseKeeper.GrantAsync(connection, run.Get(_life), CancellationToken.None);
-        var claim = new Claim(connection, lease, name);
-        var isHeld = false;
+        var note = options.Holder!.ToNote(options.MaxHolders).ToBytes();
+        var (expired, isHeld) = (new CtlException(ExitCode.Error, "session expired"), false);
         try
         {
-            var note = options.Holder!.ToValue(options.MaxHolders);
-            var held = await claim.AcquireAsync(note, stop.Token) ?? throw Expired();
-            isHeld = true;
-            if (run.Words.Length > 1)
-            {
-                await RunProgramAsync(run.Words[1..], claim, held.Header.Revision, lease.TimeToLive);
-                return;
-            }
-
-            // Scripts expect etcdctl's output, which has no value.
-            held.Kvs[0].Value = ByteString.Empty;
-            run.Print(KeyReplies.Of(held));
-            await claim.WhenLostAsync(stop.Token);
-            throw Expired();
+            await HoldAsync(new(connection.Core, name), note, run.Get(_life), expired, UseAsync, stop.Token);
         }
         catch (OperationCanceledException problem) when (stop.Token.IsCancellationRequested)
         {
@@ -147,22 +159,38 @@ internal sealed class LockCommand : CtlCommand
                 throw Canceled(problem);
             }
         }
+
+        async Task UseAsync(Claim claim)
+        {
+            isHeld = true;
+            if (run.Words.Length > 1)
+            {
+                await RunProgramAsync(run.Words[1..], claim);
+                return;
+            }
+
+            // Scripts expect etcdctl's output, which has no value.
+            var held = ResponseOf(claim);
+            held.Kvs[0].Value = ByteString.Empty;
+            run.Print(KeyReplies.Of(held));
+            await claim.WhenLostAsync(stop.Token);
+            throw expired;
+        }
     }
 
     private static CtlException Canceled(Exception cause) => new(ExitCode.Error, "context canceled", cause);
 
-    private static CtlException Expired() => new(ExitCode.Error, "session expired");
-
-    private static async Task RunProgramAsync(string[] program, Claim claim, long revision, TimeSpan life)
+    private static async Task RunProgramAsync(string[] program, Claim claim)
     {
+        var life = claim.Keeper!.TimeToLive;
         using var end = new CancellationTokenSource();
         var variables = new Dictionary<string, string>
         {
-            ["ETCD_LOCK_KEY"] = claim.Key.ToStringUtf8(),
-            ["ETCD_LOCK_REV"] = $"{revision}",
+            ["ETCD_LOCK_KEY"] = claim.Row.Key.ToWire().ToStringUtf8(),
+            ["ETCD_LOCK_REV"] = $"{claim.Header.Revision}",
         };
         // Half of the time between the loss and the end of the lease remains for SIGKILL.
-        var grace = Background.Shorter((life - ClientRules.SafeLife(life)) / 2, GraceMax);
+        var grace = Durations.Min((life - LeaseState.SafeLife(life)) / 2, GraceMax);
         var running = OperatingSystem.IsLinux()
             ? LockGuard.RunAsync(program, variables, grace, end.Token)
             : Subprocess.RunAsync(program, variables, hasInput: true, end.Token);
@@ -177,7 +205,7 @@ internal sealed class LockCommand : CtlCommand
 
         var code = await running;
         // The watch may not have reported a recent deletion yet.
-        if (isLost || !await claim.ExistsAsync())
+        if (isLost || !await claim.ConfirmAsync())
         {
             throw new CtlException(ExitCode.Error, $"the lock was lost while {program[0]} was running");
         }

@@ -97,38 +97,31 @@ internal sealed class MirrorCommand : CtlCommand
         }
 
         await FollowAsync(run, source, destination, revision);
-        throw new CtlException(ExitCode.Error, "the source canceled the watch");
     }
 
     /// <summary>Copies all keys as they are at one revision, and returns that revision.</summary>
     private async Task<long> CopyAsync(Invocation run, Connection source, Connection destination)
     {
-        long revision = 0;
-        await foreach (var page in Ranges.ReadPagesAsync(source, Ranges.OfPrefix(RawText.Encode(run.Get(_prefix))), revision: 0))
+        var pager = new RangePager(source.Core, Ranges.OfPrefix(KeyText.Encode(run.Get(_prefix))));
+        while (await pager.NextAsync(CancellationToken.None) is { } page)
         {
-            revision = revision == 0 ? page.Header.Revision : revision;
-            _history.NoteHeader(page.Header.ClusterId, page.Header.Revision);
-            await WriteAsync(run, destination, page.Kvs.Where(Admit).Select(pair => Put(run, pair)));
+            await WriteAsync(run, destination, page.Select(Wire.ToWire).Where(Admit).Select(pair => Put(run, pair)));
         }
 
+        _history.NoteHeader(pager.Header!.ClusterId, pager.Revision);
         ReportSkipped();
-        return revision;
+        return pager.Revision;
     }
 
     /// <summary>Copies changes. Those of one revision are one transaction at the destination, unless it would be too large.</summary>
     private async Task FollowAsync(Invocation run, Connection source, Connection destination, long revision)
     {
-        var (key, end) = KeyRange.Of(run.Get(_prefix), null, isPrefix: true, isFromKey: false);
-        var request = new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = revision };
-        var watch = new WatchStream(source, request, _history);
-        await foreach (var response in watch.ReadAsync())
+        var request = Ranges.OfPrefix(KeyText.Encode(run.Get(_prefix))).ToWatch(revision);
+        using var watch = new WatchStream(source.Core, request, CancellationToken.None, _history);
+        while (true)
         {
-            if (response.CompactRevision != 0)
-            {
-                throw new CtlException(ExitCode.Error, "etcdserver: mvcc: required revision has been compacted");
-            }
-
-            foreach (var transaction in response.Events.GroupBy(change => change.Kv.ModRevision))
+            var changes = await watch.NextChangesAsync();
+            foreach (var transaction in changes.Select(Wire.ToWire).GroupBy(change => change.Kv.ModRevision))
             {
                 var operations = transaction.Select(change => Translate(run, change)).OfType<RequestOp>();
                 await WriteAsync(run, destination, operations);

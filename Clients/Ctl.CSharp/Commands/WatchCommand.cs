@@ -3,6 +3,7 @@ using System.Text;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
+using WatchCreateRequest = Kv.Client.Core.Messages.WatchCreateRequest;
 
 namespace Kv.Ctl.Commands;
 
@@ -38,7 +39,8 @@ internal sealed class WatchCommand : CtlCommand
 
         var (request, program) = Request(run);
         using var connection = await run.ConnectAsync();
-        await PrintAsync(run, new WatchStream(connection, request), program, run.Get(_oneLine));
+        using var watch = new WatchStream(connection.Core, request, CancellationToken.None);
+        await PrintAsync(run, watch, program, run.Get(_oneLine));
         throw new CtlException(ExitCode.Interrupted, "watch is canceled by the server");
     }
 
@@ -57,8 +59,8 @@ internal sealed class WatchCommand : CtlCommand
         var (first, last) = KeyRange.Of(words[0], words.Length == 2 ? words[1] : null, run.Get(_prefix), isFromKey: false);
         var request = new WatchCreateRequest
         {
-            Key = first,
-            RangeEnd = last,
+            Key = first.ToCore(),
+            RangeEnd = last.ToCore(),
             StartRevision = run.Get(_revision),
             PrevKv = run.Get(_previous),
             ProgressNotify = run.Get(_progress),
@@ -85,12 +87,12 @@ internal sealed class WatchCommand : CtlCommand
                     var inner = Application.Read(CommandTree.Create(global, ["watch"]), global, words, run.Output);
                     var typed = (WatchCommand)inner.Parsed.CommandResult.Command;
                     var (request, program) = typed.Request(inner);
-                    var watch = new WatchStream(connection, request);
+                    var watch = new WatchStream(connection.Core, request, CancellationToken.None);
                     watches.Add(watch);
                     _ = PrintInBackgroundAsync(run, watch, program, run.Get(_oneLine) || inner.Get(typed._oneLine), end.Token);
                     break;
                 case ["progress"]:
-                    await Task.WhenAll(watches.Select(watch => watch.RequestProgressAsync()));
+                    watches.ToList().ForEach(watch => watch.RequestProgress());
                     break;
                 case []:
                     await Console.Error.WriteLineAsync($"Invalid command: {line} (watch and progress supported)");
@@ -123,9 +125,11 @@ internal sealed class WatchCommand : CtlCommand
 
     private static async Task PrintAsync(Invocation run, WatchStream watch, string[] program, bool isOneLine)
     {
-        await foreach (var response in watch.ReadAsync())
+        for (var isCanceled = false; !isCanceled;)
         {
-            if (response.Canceled)
+            var response = ToWire(await watch.NextAsync());
+            isCanceled = response.Canceled;
+            if (isCanceled)
             {
                 var reason = response.CompactRevision != 0 ? "etcdserver: mvcc: required revision has been compacted" : response.CancelReason;
                 await Console.Error.WriteLineAsync($"watch was canceled ({reason})");
@@ -157,6 +161,17 @@ internal sealed class WatchCommand : CtlCommand
             }
         }
     }
+
+    private static WatchResponse ToWire(Client.Core.Messages.WatchResponse response) => new()
+    {
+        Header = response.Header.ToWire(),
+        WatchId = response.WatchId,
+        Created = response.Created,
+        Canceled = response.Canceled,
+        CompactRevision = response.CompactRevision,
+        CancelReason = response.CancelReason,
+        Events = { response.Events.Select(Wire.ToWire) },
+    };
 
     private static void PrintLines(Out output, WatchResponse response)
     {

@@ -41,7 +41,7 @@ internal static class Connector
         {
             using var connection = Checked(() => new Connection(settings));
             // The command reports the failure of each endpoint.
-            await connection.FindClusterAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await connection.Core.Members.SearchAsync();
         }
     }
 

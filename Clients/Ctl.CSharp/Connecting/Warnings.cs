@@ -12,7 +12,7 @@ internal sealed class Warnings : ILogger
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (eventId.Name is nameof(Client.Log.LockBlocked) or nameof(Client.Log.RevokeDelayed))
+        if (eventId.Name is nameof(Blockers.LockBlocked) or nameof(ClientObserver.RevokeDelayed))
         {
             Console.Error.WriteLine($"Warning: {formatter(state, exception)}");
         }

@@ -28,7 +28,7 @@ internal static class LockReplies
             : "waiter";
 
         string ClientOf(LockEntry entry) => !state.IsClaim(entry) ? ""
-            : entry.Use == LockUse.Election ? KeyText.Printable(ByteString.CopyFrom(entry.Value))
+            : entry.Use == LockUse.Election ? KeyText.Printable(entry.Value)
             : KeyText.Printable(entry.ToString());
 
         void WriteFields(GoJson json, LockEntry entry)
@@ -51,7 +51,7 @@ internal static class LockReplies
 
     public static Reply Of(KvOwnedLock held)
     {
-        var key = KeyText.Encode(held.Key);
+        var key = KeyText.Encode(held.Key).ToWire();
         return new()
         {
             Simple = output =>
@@ -61,13 +61,13 @@ internal static class LockReplies
             },
             Table = new(
                 ["KEY", "CREATE REVISION", "LEASE"],
-                [[KeyText.Printable(key), $"{held.FencingToken}", $"{held.LeaseId:x}"]]),
+                [[KeyText.Printable(key.ToCore()), $"{held.FencingToken}", $"{held.LeaseId:x}"]]),
             Json = json => json.Object(() => json.Name("key").Value(key)
                 .Name("create_revision").Value(held.FencingToken).Name("lease").Value(held.LeaseId)),
         };
     }
 
-    private static string KeyOf(LockEntry entry) => KeyText.Printable(ByteString.CopyFrom(entry.Key));
+    private static string KeyOf(LockEntry entry) => KeyText.Printable(entry.Key);
 
     private static string? Since(LockEntry entry) =>
         entry.Note?.Since?.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);

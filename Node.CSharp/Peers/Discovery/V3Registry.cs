@@ -35,7 +35,7 @@ internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
         var key = Bytes($"/members/{memberId}");
         var request = new TxnRequest
         {
-            Compare = { KvCondition.CreatedAt(key, 0).Wire },
+            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 } },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = ByteString.CopyFromUtf8(value) } } },
         };
         return AskAsync(_connection.WriteAsync(Rpc.Txn, request, stop: token));
@@ -43,9 +43,10 @@ internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
 
     public async Task WaitAsync(ulong revision, CancellationToken token)
     {
-        var request = new WatchCreateRequest { Key = Bytes("/members/"), RangeEnd = Bytes("/members0"), StartRevision = (long)revision + 1 };
+        var request = Ranges.OfPrefix(Bytes("/members/").ToByteArray()).ToWatch((long)revision + 1);
         // The caller limits the retries.
-        await AskAsync(new Client.WatchStream(_connection, request) { OutlastsOutages = false }.ReadAsync(token).AnyAsync(token).AsTask());
+        using var watch = new Client.Core.WatchStream(_connection.Core, request, token) { OutageLimit = TimeSpan.Zero };
+        await AskAsync(watch.NextAsync());
     }
 
     public void Dispose() => _connection.Dispose();

@@ -1,0 +1,42 @@
+namespace Kv.Client.Core;
+
+/// <summary>The caller's part of a call.</summary>
+internal readonly record struct Call(CancellationToken Stop)
+{
+    /// <summary>The time limit of each request, if it is not the client's. May be infinite.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>Receives the events of this call instead of the client's observer.</summary>
+    public ClientObserver? Observer { get; init; }
+
+    /// <summary>Whether the core makes the call for itself, so that it belongs to no trace.</summary>
+    public bool IsBackground { get; init; }
+
+    public static implicit operator Call(CancellationToken stop) => new(stop);
+
+    /// <summary>Returns the context for work that this call starts, and that outlives it.</summary>
+    public Call InBackground(CancellationToken stop) => new(stop) { Observer = Observer, IsBackground = true };
+}
+
+/// <summary>How a kind of request is sent.</summary>
+/// <param name="IsRepeatable">Whether running the request twice is harmless.</param>
+internal readonly record struct CallPolicy(bool IsRepeatable)
+{
+    /// <summary>The time after which another member is tried.</summary>
+    public TimeSpan? AttemptLimit { get; init; }
+
+    /// <summary>Whether a member without a leader also rejects the request of a command.</summary>
+    public bool NeedsLeader { get; init; }
+
+    /// <summary>Whether the request needs no login.</summary>
+    public bool IsAnonymous { get; init; }
+
+    /// <summary>The only member that gets the request; null for the one that the client has chosen.</summary>
+    public Member? Member { get; init; }
+
+    /// <summary>The size of a write.</summary>
+    public int Bytes { get; init; }
+
+    /// <inheritdoc cref="Failure.Request"/>
+    public object? Request { get; init; }
+}

@@ -1,0 +1,71 @@
+namespace Kv.Client.Core;
+
+internal enum FailureKind
+{
+    /// <summary>A member has refused the request, or the client's credentials are invalid.</summary>
+    Refused,
+
+    /// <summary>No member has served the call, and a write had no effect.</summary>
+    Unavailable,
+
+    /// <summary>A write may have been applied, or may still be.</summary>
+    OutcomeUnknown,
+    Compacted,
+
+    /// <summary>The cluster no longer has the history that a watch or a paged read continues.</summary>
+    Restored,
+
+    /// <summary>All members belong to unrelated clusters.</summary>
+    WrongCluster,
+
+    /// <summary>The time ran out behind the holders of a lock.</summary>
+    LockBusy,
+    LockLost,
+
+    /// <summary>A lock is in use with another limit of holders.</summary>
+    LimitConflict,
+
+    /// <summary>The client was disposed.</summary>
+    Closed,
+}
+
+/// <summary>Why a call has failed. Each client turns it into its own exception.</summary>
+internal sealed record Failure(FailureKind Kind, RpcCode Code, string Message)
+{
+    /// <summary>The last error of each endpoint, with the newest at the end.</summary>
+    public IReadOnlyList<AttemptException> Errors { get; init; } = [];
+
+    public AttemptException? LastError => Errors.Count > 0 ? Errors[Errors.Count - 1] : null;
+
+    public bool IsSlow => Errors.Any(error => error.IsSlow);
+
+    /// <summary>The request, whose keys a denial names.</summary>
+    public object? Request { get; init; }
+
+    /// <summary>Whether any attempt may have reached a member.</summary>
+    public bool WasSent { get; init; }
+
+    /// <summary>Whether the call was for one member, so that others may still work.</summary>
+    public bool IsForOneMember { get; init; }
+
+    /// <summary>The oldest revision that a watch can start at; 0 if unknown.</summary>
+    public long CompactRevision { get; init; }
+
+    public bool IsHistoryLost => Kind is FailureKind.Compacted or FailureKind.Restored;
+}
+
+/// <summary>The exceptions of a client, so that the core can recognize them.</summary>
+internal interface IFailed
+{
+    Failure Failure { get; }
+}
+
+internal static class FailedExtensions
+{
+    public static Failure? AsFailure(this Exception problem) => (problem as IFailed)?.Failure;
+
+    public static bool Is(this Exception problem, FailureKind kind) => problem.AsFailure()?.Kind == kind;
+
+    public static bool IsRefusal(this Exception problem, RpcCode code) =>
+        problem.AsFailure() is { Kind: FailureKind.Refused } failure && failure.Code == code;
+}

@@ -1,0 +1,55 @@
+using System.Text;
+
+namespace Kv.Client.Core;
+
+/// <summary>Keys and ranges of keys in etcd's encoding.</summary>
+internal static class KeyBytes
+{
+    /// <summary>The first key, and also the end of a range that has none.</summary>
+    public static readonly byte[] Open = [0];
+
+    /// <summary>Compares in the store's order of keys: byte by byte, unsigned.</summary>
+    public static int Compare(byte[] left, byte[] right)
+    {
+        var common = Math.Min(left.Length, right.Length);
+        for (var i = 0; i < common; i++)
+        {
+            if (left[i] != right[i])
+            {
+                return left[i] - right[i];
+            }
+        }
+
+        return left.Length - right.Length;
+    }
+
+    public static byte[] Append(byte[] key, string suffix) => [.. key, .. Encoding.UTF8.GetBytes(suffix)];
+
+    /// <summary>Returns the first key with a prefix.</summary>
+    public static byte[] PrefixStart(byte[] prefix) => prefix.Length == 0 ? Open : prefix;
+
+    /// <summary>Returns the first key after all keys with a prefix.</summary>
+    public static byte[] PrefixEnd(byte[] prefix)
+    {
+        var last = Array.FindLastIndex(prefix, part => part != 0xff);
+        return last < 0 ? Open : [.. prefix.Take(last), (byte)(prefix[last] + 1)];
+    }
+
+    /// <summary>Returns a text for messages, such as "prefix 'job/'".</summary>
+    public static string Describe(byte[] start, byte[]? end, Func<byte[], string> decode)
+    {
+        if (end is null || end.Length == 0)
+        {
+            return $"key '{decode(start)}'";
+        }
+
+        if (Compare(end, Open) == 0)
+        {
+            return Compare(start, Open) <= 0 ? "all keys" : $"keys from '{decode(start)}'";
+        }
+
+        return Compare(PrefixEnd(start), end) == 0
+            ? $"prefix '{decode(start)}'"
+            : $"keys from '{decode(start)}' to '{decode(end)}'";
+    }
+}
