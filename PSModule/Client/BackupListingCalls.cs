@@ -15,22 +15,18 @@ internal static class BackupListingCalls
 
     private const string Path = "/kv/backup/periods";
 
-    /// <summary>Returns the backups, oldest first; null if the members run etcd or Kv before 0.6.0.</summary>
+    /// <summary>Returns the backups, oldest first; null if the members run etcd.</summary>
     /// <exception cref="KvException">The user is not root, or no member responded.</exception>
     public static async Task<BackupListing[]?> ListBackupsAsync(this KvClient client, KvCall call)
     {
-        var (deadline, left) = (new KvDeadline(call.Timeout, call.Stop), client.Endpoints.Count);
         BackupListing[]? incomplete = null;
         KvException? failure = null;
         var isUnsupported = false;
-        foreach (var endpoint in client.Endpoints.InOrder())
+        foreach (var (endpoint, share) in client.Each(call))
         {
-            using var limit = deadline.Slice(left--);
             try
             {
-                var response = await client.Http
-                    .GetWithLoginAsync<Response>(endpoint, Path, call.Verbose, limit.Token, call.Stop)
-                    .ConfigureAwait(false);
+                var response = await client.SendToAsync<Listing>(endpoint, Path, null, share).ConfigureAwait(false);
 
                 // One member may lack the share that the others have.
                 if (response.Backups?.Any(backup => backup.IsCurrent && backup.Periods.Length == 0) != true)
@@ -42,7 +38,6 @@ internal static class BackupListingCalls
             }
             catch (KvException problem) when (problem is not KvAuthorizationException)
             {
-                call.Verbose(problem.Message);
                 isUnsupported |= problem.Code == KvStatusCode.Unimplemented;
                 failure ??= problem;
             }
@@ -51,7 +46,7 @@ internal static class BackupListingCalls
         return incomplete is not null || isUnsupported ? incomplete : throw failure!;
     }
 
-    private sealed class Response
+    private sealed class Listing
     {
         public BackupListing[]? Backups { get; set; }
     }

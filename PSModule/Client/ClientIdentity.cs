@@ -33,13 +33,21 @@ internal sealed class ClientIdentity
 
     public X509Certificate2Collection Issuers { get; private set; }
 
-    /// <summary>Loads the files if the certificate has changed, and returns whether it has. Not
-    /// thread-safe.</summary>
-    public bool Reload()
+    /// <summary>Loads the files if the certificate has changed, and returns the certificate.</summary>
+    public X509Certificate2 Reload()
+    {
+        lock (_sinceCheck)
+        {
+            LoadIfChanged();
+            return Certificate;
+        }
+    }
+
+    private void LoadIfChanged()
     {
         if (_path is null || (_sinceCheck.IsRunning && _sinceCheck.Elapsed < CheckInterval))
         {
-            return false;
+            return;
         }
 
         _sinceCheck.Restart();
@@ -49,17 +57,15 @@ internal sealed class ClientIdentity
             var content = File.ReadAllBytes(_path);
             if (content.SequenceEqual(_content))
             {
-                return false;
+                return;
             }
 
             var renewed = new ClientIdentity(_path, _keyPath);
             (Certificate, Issuers, _content) = (renewed.Certificate, renewed.Issuers, content);
-            return true;
         }
         catch (Exception problem) when (problem is KvException or IOException or UnauthorizedAccessException)
         {
             // The files need not outlive the connection, and a renewal may have replaced only one so far.
-            return false;
         }
     }
 }

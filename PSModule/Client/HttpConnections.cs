@@ -1,9 +1,10 @@
-// The HTTP connections to a cluster. Behind a load balancer, each stays with one member. A silent one is closed with its
+// The HTTP connections to an endpoint. Behind a load balancer, each stays with one member. A silent one is closed with its
 // request, and all are replaced when a member reports that it is unavailable, or when the client certificate
 // is renewed.
 
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http;
 using System.Net.Http.Headers;
@@ -17,42 +18,20 @@ namespace Kv.PowerShell.Client;
 
 internal sealed class HttpConnections(KvClientOptions options) : IDisposable
 {
-    private const int CopiesMax = 4;
-
     /// <summary>The number of running requests of each client. Disposing a client would cancel them.</summary>
     private readonly Dictionary<HttpPool, int> _requests = [];
     private HttpPool? _current;
+    private X509Certificate2? _certificate;
     private bool _isDisposed;
-
-    /// <summary>Sends a repeatable request again, on another connection, each time that no response has begun after a delay. The first
-    /// result counts. Without a delay, sends it once.</summary>
-    public static async Task<HttpResponseMessage> RaceAsync(
-        Func<CancellationToken, Task<HttpResponseMessage>> send, TimeSpan? delay, CancellationToken stop, int copies = CopiesMax)
-    {
-        if (delay is null || copies == 1)
-        {
-            return await send(stop).ConfigureAwait(false);
-        }
-
-        using var own = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var others = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var first = send(own.Token);
-        var later = Task.Delay(delay.Value, others.Token).ContinueWith(
-            _ => RaceAsync(send, delay, others.Token, copies - 1), others.Token, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default).Unwrap();
-        var winner = await Task.WhenAny(first, later).ConfigureAwait(false);
-        var (loser, end) = winner == first ? (later, others) : (first, own);
-        end.Cancel();
-        _ = loser.ContinueWith(static late => late.Result.Dispose(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
-        return await winner.ConfigureAwait(false);
-    }
 
     public async Task<T> UseAsync<T>(Func<HttpPool, Task<T>> send)
     {
         HttpPool client;
         lock (_requests)
         {
-            if (options.ClientIdentity?.Reload() == true)
+            if (options.ClientIdentity?.Reload() is var certificate && !ReferenceEquals(certificate, _certificate))
             {
+                _certificate = certificate;
                 Replace();
             }
 
@@ -76,16 +55,23 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         }
     }
 
+    /// <summary>Gets the response of any address, regardless of the HTTP status.</summary>
+    public async Task<(int Status, string Text)> GetAsync(Uri uri, CancellationToken stop)
+    {
+        using var response = await UseAsync(client => client.GetAsync(uri, stop)).ConfigureAwait(false);
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync().ConfigureAwait(false));
+    }
+
     /// <summary>Returns a separate client that responds to a request for a Kerberos ticket. The caller
     /// disposes the client.</summary>
     public HttpPool CreateForTickets() => Create(sendsTickets: true);
 
-    /// <summary>Makes later requests open new connections.</summary>
-    public void Replace()
+    /// <summary>Makes later requests open new connections, if the current ones have this age.</summary>
+    public void Replace(TimeSpan age = default)
     {
         lock (_requests)
         {
-            if (_current is { } previous)
+            if (_current is { } previous && previous.Age.Elapsed >= age)
             {
                 _current = null;
                 DisposeIfUnused(previous);
@@ -192,4 +178,6 @@ internal sealed class HttpPool(HttpMessageHandler handler, string? proof) : Http
 {
     /// <summary>The <see cref="CertificateProof"/>; null unless the certificate is the login.</summary>
     public string? Proof => proof;
+
+    public Stopwatch Age { get; } = Stopwatch.StartNew();
 }

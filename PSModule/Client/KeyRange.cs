@@ -55,7 +55,7 @@ internal sealed class KeyRange
 
     public static KeyRange Prefix(byte[] prefix) => prefix.Length == 0
         ? new KeyRange(Zero, Zero, null, "all keys")
-        : new KeyRange(prefix, AfterPrefix(prefix), null, $"prefix '{KvText.Decode(prefix)}'");
+        : new KeyRange(prefix, KeyBytes.PrefixEnd(prefix), null, $"prefix '{KvText.Decode(prefix)}'");
 
     /// <summary>Selects the keys with a prefix from an argument. A typed prefix may end in *, as in app* or
     /// *, to state that it means every key with this beginning. A piped prefix is exact.</summary>
@@ -73,7 +73,7 @@ internal sealed class KeyRange
         }
 
         var bytes = KvText.Encode(isTyped ? WithoutEscape(prefix) : prefix);
-        return new(bytes, AfterPrefix(bytes), null, Prefix(bytes).Description)
+        return new(bytes, KeyBytes.PrefixEnd(bytes), null, Prefix(bytes).Description)
         {
             FolderName = IsFolderName(prefix) ? prefix : null,
         };
@@ -98,12 +98,7 @@ internal sealed class KeyRange
             return Single(start);
         }
 
-        var isEndless = ByteOrder.Compare(end, Zero) == 0;
-        var description = isEndless && ByteOrder.Compare(start, Zero) <= 0 ? "all keys"
-            : isEndless ? $"keys from '{KvText.Decode(start)}'"
-            : ByteOrder.Compare(AfterPrefix(start), end) == 0 ? $"prefix '{KvText.Decode(start)}'"
-            : $"keys from '{KvText.Decode(start)}' to '{KvText.Decode(end)}'";
-        return new KeyRange(start, end, null, description);
+        return new KeyRange(start, end, null, KeyBytes.Describe(start, end, KvText.Decode));
     }
 
     /// <summary>Selects keys from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.</summary>
@@ -143,23 +138,4 @@ internal sealed class KeyRange
     private static string Escaped(string part) => part is "[" or "]" or "`" ? "`" + part : part;
 
     private static string Unescaped(string part) => part.Length == 2 ? part.Substring(1) : part;
-
-    private static byte[] AfterPrefix(byte[] prefix)
-    {
-        var length = prefix.Length;
-        while (length > 0 && prefix[length - 1] == 0xff)
-        {
-            length--;
-        }
-
-        if (length == 0)
-        {
-            return Zero;
-        }
-
-        var end = new byte[length];
-        Array.Copy(prefix, end, length);
-        end[length - 1]++;
-        return end;
-    }
 }

@@ -1,31 +1,115 @@
-// The context of one request: its time limit, its cancellation, and its messages for the verbose, debug and warning streams,
-// which only the pipeline thread can write.
-
-using System;
 using System.Collections.Concurrent;
-using System.Threading;
+using System.Text;
+using System.Text.RegularExpressions;
+using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
-internal sealed class KvCall(TimeSpan timeout, CancellationToken stop)
+/// <summary>The context of a request: its time limit, its cancellation, and its messages for the verbose,
+/// debug and warning streams, which only the pipeline thread can write.</summary>
+/// <param name="timeout">The time limit of each request.</param>
+/// <param name="stop">Canceled when the user stops the command, but not at the deadline.</param>
+/// <param name="forward">Receives the messages at once, if given.</param>
+internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<KvNote>? forward = null)
+    : ClientObserver
 {
-    private ConcurrentQueue<KvNote> _notes = new();
+    /// <summary>Nobody reads the messages of a lease until its end.</summary>
+    private const int NotesMax = 1000;
 
-    public TimeSpan Timeout { get; } = timeout;
+    private readonly ConcurrentQueue<KvNote> _notes = new();
+    private long _reportedBlocker;
 
-    /// <summary>Canceled when the user stops the command, but not at the deadline.</summary>
-    public CancellationToken Stop { get; } = stop;
+    public TimeSpan Timeout => timeout;
+
+    public CancellationToken Stop => stop;
+
+    public static implicit operator Call(KvCall call) => new(call.Stop) { Timeout = call.Timeout, Observer = call };
 
     /// <summary>Returns a part of this call, with its own time limit.</summary>
-    public KvCall Within(TimeSpan limit) => new(limit, Stop) { _notes = _notes };
+    public KvCall Within(TimeSpan limit) => new(limit, Stop, Add);
 
-    public void Verbose(string text) => _notes.Enqueue(new KvNote(KvNoteKind.Verbose, text));
+    public void Verbose(string text) => Add(new(KvNoteKind.Verbose, text));
 
-    public void Debug(string text) => _notes.Enqueue(new KvNote(KvNoteKind.Debug, text));
+    public void Warn(string text) => Add(new(KvNoteKind.Warning, text));
 
-    public void Warn(string text) => _notes.Enqueue(new KvNote(KvNoteKind.Warning, text));
+    /// <summary>Shows keys on the debug stream, but no values, which may be secret.</summary>
+    public void NoteRequest(string path, byte[]? body) => Add(new(KvNoteKind.Debug,
+        path.StartsWith("/v3/auth/", StringComparison.Ordinal)
+            ? $"{path} (secret)"
+            : $"{path} {Regex.Replace(Encoding.UTF8.GetString(body ?? []), "\"value\":\"[^\"]+\"", "\"value\":\"***\"")}"));
 
     public bool TryTakeNote(out KvNote note) => _notes.TryDequeue(out note);
+
+    public override void MemberChosen(string endpoint, string? reason)
+    {
+        if (reason is not null)
+        {
+            Warn($"{reason}; now using {endpoint}.");
+        }
+    }
+
+    public override void LoginRepeated(string endpoint, string reason) =>
+        Verbose($"{endpoint} no longer accepts the login ({reason}); logging in again.");
+
+    public override void SearchRepeated(string reason) => Verbose($"No endpoint could be used: {reason}. Retrying.");
+
+    public override void RenewalFailed(long lease, string reason) =>
+        Verbose($"The lease {lease:x16} could not be renewed: {reason}");
+
+    public override void RenewalRecovered(long lease) => Verbose($"The lease {lease:x16} is renewed again.");
+
+    public override void LeaseLost(long lease, string reason) => Verbose($"The lease {lease:x16} has ended: {reason}.");
+
+    public override void WatchOpened(string endpoint, long revision) =>
+        Verbose($"POST {endpoint}{HttpMember.WatchPath}: watching from revision {revision}");
+
+    public override void WatchResuming(string endpoint, string reason, long revision) =>
+        Verbose($"Watch lost {endpoint}: {reason}; resuming at revision {revision}.");
+
+    public override void WatchWaiting(string reason) => Warn($"The watch is waiting for an available endpoint: {reason}");
+
+    public override void KeysReloading(Failure cause)
+    {
+        if (cause.Kind == FailureKind.Restored)
+        {
+            Warn("The cluster was restored or replaced, so the watch reads the keys again.");
+        }
+        else
+        {
+            Verbose($"The watch reads the keys again: {cause.Message}");
+        }
+    }
+
+    public override void LockDelayed(string reason) => Verbose($"The wait was interrupted; retrying: {reason}");
+
+    public override void ElectionBlocked(LockState queue)
+    {
+        var blocker = queue.Blockers[0];
+        if (Interlocked.Exchange(ref _reportedBlocker, blocker.CreateRevision) != blocker.CreateRevision)
+        {
+            Warn(Printable.Line(queue.DescribeBlocker(blocker)));
+        }
+    }
+
+    public override void LockWaiting(LockWait wait, LockState? queue)
+    {
+        if (queue is { Blockers.Count: > 0 })
+        {
+            ElectionBlocked(queue);
+        }
+    }
+
+    private void Add(KvNote note)
+    {
+        if (forward is not null)
+        {
+            forward(note);
+        }
+        else if (_notes.Count < NotesMax)
+        {
+            _notes.Enqueue(note);
+        }
+    }
 }
 
 internal enum KvNoteKind
@@ -35,12 +119,8 @@ internal enum KvNoteKind
     Warning,
 }
 
-internal readonly struct KvNote(KvNoteKind kind, string text)
+internal readonly record struct KvNote(KvNoteKind Kind, string Text)
 {
-    public KvNoteKind Kind { get; } = kind;
-
-    public string Text { get; } = text;
-
     /// <summary>Writes the message to its stream.</summary>
     public void Write(Action<string> verbose, Action<string> debug, Action<string> warning)
     {

@@ -7,7 +7,6 @@ using System.Net.Security;
 using System.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -21,10 +20,6 @@ internal sealed class KvClientOptions
 
     /// <summary>The time limit for one connection attempt.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
-
-    /// <summary>How long a member may be silent before it is checked, and may then ignore that
-    /// check.</summary>
-    public TimeSpan FailoverTimeout => TimeSpan.FromTicks(ConnectTimeout.Ticks / 3);
 
     /// <summary>The time limit for one request, including all its attempts.</summary>
     public TimeSpan OperationTimeout { get; init; } = TimeSpan.FromSeconds(10);
@@ -74,6 +69,28 @@ internal sealed class KvClientOptions
 
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     public bool AllowsUnencryptedLogin { get; init; }
+
+    /// <exception cref="KvConnectionException">The password or token would be sent unencrypted.</exception>
+    public void RequirePrivate(KvEndpoint endpoint)
+    {
+        var refusal = LoginRules.RefuseIdentity(Identity, endpoint.Text, endpoint.IsTls);
+        var hasSecret = Credential is not null || Token is not null;
+        if (hasSecret && !AllowsUnencryptedLogin && LoginRules.IsExposed(endpoint.Uri.DnsSafeHost, endpoint.IsTls))
+        {
+            var secret = Credential is { } user ? $"the password of '{user.UserName}'" : "the token";
+            refusal ??= $"{secret} would be sent to {endpoint.Text} unencrypted";
+        }
+
+        if (refusal is not null)
+        {
+            throw new KvConnectionException(KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, ClientError.Sentence(refusal))
+            {
+                Endpoint = endpoint.Text,
+                EndsCommand = true,
+                RecommendedAction = Identity is null ? "Use https endpoints, or add -AllowUnencryptedAuthentication." : null,
+            };
+        }
+    }
 
     /// <summary>Reads the authorities again, because a key rotation changes their file. The file need not outlive the connection.</summary>
     public X509Certificate2Collection CurrentAuthorities()

@@ -1,12 +1,10 @@
-// One URL of the cluster and the state of its connections.
+// One URL of the cluster.
 
 using System;
-using System.Diagnostics;
 using System.Management.Automation;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.RegularExpressions;
-using System.Threading;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -15,43 +13,14 @@ internal sealed class KvEndpoint(Uri uri)
 {
     private static readonly Regex HasPort = new(@":\d+$", RegexOptions.CultureInvariant);
 
-    private volatile bool _proven;
-    private volatile bool _needsCheck;
-    private volatile Stopwatch? _sinceResponse;
-
     public Uri Uri { get; } = uri;
 
     public string Text { get; } = uri.GetLeftPart(UriPartial.Authority);
 
-    /// <summary>True if passwords can be sent safely: the endpoint uses TLS or is on this machine.</summary>
-    public bool IsPrivate { get; } = uri.Scheme == "https" || uri.IsLoopback;
-
-    /// <summary>True after a successful connection, until one fails. While false, a request is preceded by a connection attempt
-    /// with its own short time limit.</summary>
-    public bool Proven
-    {
-        get => _proven;
-        set => _proven = value;
-    }
+    public bool IsTls => Uri.Scheme == "https";
 
     /// <summary>True after the first response.</summary>
-    public bool HasAnswered => _sinceResponse is not null;
-
-    /// <summary>The time since the last response.</summary>
-    public TimeSpan Silence => _sinceResponse?.Elapsed ?? TimeSpan.MaxValue;
-
-    /// <summary>True if the endpoint must show that it belongs to the connection's cluster before its next
-    /// use.</summary>
-    public bool NeedsCheck
-    {
-        get => _needsCheck;
-        set => _needsCheck = value;
-    }
-
-    /// <summary>Lets concurrent requests share one login.</summary>
-    public SemaphoreSlim LoginGate { get; } = new(1, 1);
-
-    public void NoteResponse() => _sinceResponse = Stopwatch.StartNew();
+    public bool HasResponded { get; set; }
 
     /// <summary>Parses "host", "host:port" or an http(s) URL. The default port is etcd's, 2379.</summary>
     /// <exception cref="KvConnectionException">The text has none of these forms.</exception>

@@ -23,15 +23,13 @@ internal static class KvPathCalls
     public static async Task<(JObject? Response, string Errors)> GetFirstAsync(
         this KvClient client, string path, string unsupported, KvCall call)
     {
-        var deadline = new KvDeadline(call.Timeout, call.Stop);
         var errors = new List<string>();
         var failures = new List<KvException>();
-        foreach (var endpoint in client.Endpoints.InOrder())
+        foreach (var (endpoint, share) in client.Each(call))
         {
-            using var limit = deadline.Slice(client.Endpoints.Count - errors.Count);
             try
             {
-                var (status, text) = await client.Http.GetAsync(endpoint, path, limit.Token, call.Stop).ConfigureAwait(false);
+                var (status, text) = await client.GetAsync(endpoint, path, share).ConfigureAwait(false);
                 call.Verbose($"GET {endpoint.Text}{path}: {text.Trim()}");
                 if (status == Ok)
                 {
@@ -50,7 +48,7 @@ internal static class KvPathCalls
         return failures.Count < errors.Count ? (null, string.Join("; ", errors)) : throw failures[0];
     }
 
-    /// <summary>Returns the members that are joining. etcd and older releases have none.</summary>
+    /// <summary>Returns the members that are joining. etcd has none.</summary>
     public static async Task<MemberJoin[]> JoinsAsync(this KvClient client, KvCall call)
     {
         var (response, _) = await client.GetFirstAsync("/kv/joins", "it does not support joins", call).ConfigureAwait(false);
@@ -60,8 +58,7 @@ internal static class KvPathCalls
     /// <summary>Returns the version of a kvnode; null for any other server.</summary>
     public static async Task<string?> KvVersionAsync(this KvClient client, KvEndpoint endpoint, KvCall call)
     {
-        using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
-        var (_, text) = await client.Http.GetAsync(endpoint, "/version", limit.Token, call.Stop).ConfigureAwait(false);
+        var (_, text) = await client.GetAsync(endpoint, "/version", call).ConfigureAwait(false);
         return (string?)ObjectIn(text)?["kvnode"];
     }
 

@@ -9,8 +9,7 @@ using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
-/// <summary>Makes the writes of a script conditional on its lock. The cluster checks the condition together
-/// with the write, so a holder that was paused cannot write after its successor.</summary>
+/// <summary>Makes the writes of a script conditional on its lock.</summary>
 /// <remarks>The guard flows with the execution context. So it also covers writes that are queued, and the
 /// parallel iterations and thread jobs that the script starts.</remarks>
 internal sealed class LockGuard : IDisposable
@@ -32,16 +31,6 @@ internal sealed class LockGuard : IDisposable
         Innermost.Value = this;
     }
 
-    /// <summary>A key that was created again has another place in the queue, and a key that was written
-    /// without its lease has none.</summary>
-    private Compare[] Conditions =>
-    [
-        new() { Target = "CREATE", Key = _claim.Entry.Key, CreateRevision = _claim.Entry.CreateRevision },
-        new() { Target = "LEASE", Key = _claim.Entry.Key, Result = "NOT_EQUAL", Lease = 0 },
-    ];
-
-    private RequestOp Read => new() { Range = new() { Key = _claim.Entry.Key } };
-
     /// <summary>Returns the guards that the current code must add to its writes through a client.</summary>
     public static LockGuard[] For(KvClient client)
     {
@@ -57,41 +46,10 @@ internal sealed class LockGuard : IDisposable
         return [.. guards];
     }
 
-    /// <summary>Runs a transaction if all locks are still held, and returns the response that it would have
-    /// had without the guards.</summary>
     /// <exception cref="KvConnectionException">A lock was lost, and nothing was written.</exception>
-    public static async Task<TxnResponse> RunAsync(
-        LockGuard[] guards, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send)
-    {
-        if (RequestOp.AnyWrites(request.Failure))
-        {
-            // A lost lock selects the failure branch, so that branch must not write. Other transactions are
-            // not nested, because nesting lowers the server's limit for their operations.
-            var nested = new TxnRequest { Success = [new() { Txn = request }] };
-            var outer = await RunAsync(guards, nested, send).ConfigureAwait(false);
-            var inner = outer.Responses[0].Txn!;
-            inner.Header = outer.Header;
-            return inner;
-        }
-
-        var response = await send(new TxnRequest
-        {
-            Compare = [.. request.Compare ?? [], .. guards.SelectMany(static guard => guard.Conditions)],
-            Success = request.Success,
-            Failure = [.. guards.Select(static guard => guard.Read), .. request.Failure ?? []],
-        }).ConfigureAwait(false);
-        if (!response.Succeeded)
-        {
-            for (var i = 0; i < guards.Length; i++)
-            {
-                guards[i].RequireHeld(response.Responses[i].Range!);
-            }
-
-            response.Responses = [.. response.Responses.Skip(guards.Length)];
-        }
-
-        return response;
-    }
+    public static Task<TxnResponse> RunAsync(
+        LockGuard[] guards, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send) => Claim.GuardAsync(
+        [.. guards.Select(guard => guard._claim)], request, send, lost => guards.First(guard => guard._claim == lost).Lose());
 
     /// <summary>Call this on the thread that created the guard, before the lock is released. After a loss,
     /// the guard stays in force for the thread jobs that outlive the script.</summary>
@@ -101,15 +59,10 @@ internal sealed class LockGuard : IDisposable
         Innermost.Value = _outer;
     }
 
-    private void RequireHeld(RangeResponse found)
+    private KvConnectionException Lose()
     {
-        if (_claim.Observe(found))
-        {
-            return;
-        }
-
         _onLoss();
-        throw new KvConnectionException(
+        return new(
             KvErrorId.LeaseLost,
             ErrorCategory.ResourceUnavailable,
             $"The lock '{KvText.Decode(_claim.Entry.Name)}' was lost, so nothing was written.")

@@ -17,8 +17,8 @@ internal static class MaintenanceCalls
         client.SendAsync<AlarmResponse>(
             Path + "alarm", new AlarmRequest { Action = "DEACTIVATE", MemberId = member, Alarm = alarm }, false, call);
 
-    public static Task<PlainResponse> DefragmentAsync(this KvClient client, KvEndpoint member, KvCall call) =>
-        client.SendToAsync<PlainResponse>(member, Path + "defragment", EmptyRequest.Instance, call);
+    public static Task<Response> DefragmentAsync(this KvClient client, KvEndpoint member, KvCall call) =>
+        client.SendToAsync<Response>(member, Path + "defragment", EmptyRequest.Instance, call);
 
     /// <summary>etcd 3.4 serves this hash at the path that later versions use for a different one.</summary>
     public static async Task<HashKvResponse> HashKvAsync(this KvClient client, KvEndpoint member, long revision, KvCall call)
@@ -35,11 +35,11 @@ internal static class MaintenanceCalls
     }
 
     /// <summary>Only the leader accepts this call.</summary>
-    public static Task<PlainResponse> MoveLeaderAsync(this KvClient client, KvEndpoint leader, ulong target, KvCall call) =>
-        client.SendToAsync<PlainResponse>(leader, Path + "transfer-leadership", new MoveLeaderRequest { TargetId = target }, call);
+    public static Task<Response> MoveLeaderAsync(this KvClient client, KvEndpoint leader, ulong target, KvCall call) =>
+        client.SendToAsync<Response>(leader, Path + "transfer-leadership", new MoveLeaderRequest { TargetId = target }, call);
 
-    public static Task<PlainResponse> CompactAsync(this KvClient client, long revision, bool isPhysical, KvCall call) =>
-        client.SendAsync<PlainResponse>(
+    public static Task<Response> CompactAsync(this KvClient client, long revision, bool isPhysical, KvCall call) =>
+        client.SendAsync<Response>(
             "/v3/kv/compaction", new CompactionRequest { Revision = revision, Physical = isPhysical }, false, call);
 
     /// <summary>Gets the progress of the cluster's backup.</summary>
@@ -58,13 +58,11 @@ internal static class MaintenanceCalls
     /// <summary>Gets the status as root sees it. Returns null for other users, and if no login is possible, as without a quorum.</summary>
     private static async Task<BackupStatus?> BackupDetailsAsync(KvClient client, KvCall call)
     {
-        var (deadline, left) = (new KvDeadline(call.Timeout, call.Stop), client.Endpoints.Count);
-        foreach (var endpoint in client.Endpoints.InOrder())
+        foreach (var (endpoint, share) in client.Each(call))
         {
-            using var limit = deadline.Slice(left--);
             try
             {
-                return await client.Http.GetWithLoginAsync<BackupStatus>(endpoint, "/kv/backup?details", call.Verbose, limit.Token, call.Stop).ConfigureAwait(false);
+                return await client.SendToAsync<BackupStatus>(endpoint, "/kv/backup?details", null, share).ConfigureAwait(false);
             }
             catch (KvException failure)
             {

@@ -127,7 +127,7 @@ internal sealed class PutQueue(
     {
         var request = new TxnRequest
         {
-            Compare = [.. part.Select(static p => new Compare { Target = "LEASE", Key = p.Key, Lease = 0 })],
+            Compare = [.. part.Select(static p => new Compare { Target = CompareTarget.Lease, Key = p.Key, Lease = 0 })],
             Success = [.. part.Select(static p => new RequestOp { Put = p })],
         };
         if ((await client.TxnAsync(request, call).ConfigureAwait(false)).Succeeded)
@@ -202,7 +202,7 @@ internal sealed class PutQueue(
     /// <summary>True if the server refused the whole request, so that nothing was written, and smaller requests may
     /// succeed.</summary>
     private static bool IsRefusal(KvException failure) =>
-        !failure.EndsCommand && failure is not (KvConnectionException or KvTimeoutException or KvProtocolException);
+        !failure.EndsCommand && failure.Failure?.Kind == FailureKind.Refused;
 }
 
 /// <summary>Collects writes for one transaction up to its limits.</summary>

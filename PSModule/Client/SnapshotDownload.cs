@@ -3,123 +3,76 @@
 
 using System;
 using System.IO;
-using System.Management.Automation;
-using System.Net.Http;
 using System.Security.Cryptography;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
-using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Client;
 
-internal sealed class SnapshotDownload : IDisposable
+internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
 {
     private const string Path = "/v3/maintenance/snapshot";
     private const int HashSize = 32;
 
-    private readonly KvHttp _http;
-    private readonly KvEndpoint _endpoint;
-    private readonly HttpResponseMessage _response;
-    private readonly StreamReader _lines;
     private readonly SHA256 _sha = SHA256.Create();
     private readonly byte[] _tail = new byte[HashSize];
     private int _tailSize;
 
-    private SnapshotDownload(KvHttp http, KvEndpoint endpoint, HttpResponseMessage response, StreamReader lines)
-    {
-        _http = http;
-        _endpoint = endpoint;
-        _response = response;
-        _lines = lines;
-    }
-
     /// <summary>The total size in bytes, known after the first part.</summary>
     public long Total { get; private set; }
 
-    /// <summary>Requests the snapshot from the member.</summary>
-    public static async Task<SnapshotDownload> OpenAsync(KvClient client, KvEndpoint endpoint, KvCall call)
+    /// <summary>Requests the snapshot. An interrupted download cannot continue at another member, since the
+    /// bytes of their snapshots differ.</summary>
+    /// <param name="endpoint">The member; null for any that responds.</param>
+    public static async Task<SnapshotDownload> OpenAsync(KvClient client, KvEndpoint? endpoint, KvCall call)
     {
-        var response = await client.OpenStreamAsync(
-            endpoint, Path, EmptyRequest.Instance, call.Timeout, call.Verbose, call.Stop).ConfigureAwait(false);
-        call.Verbose($"POST {endpoint.Text}{Path}: receiving");
-        return new SnapshotDownload(
-            client.Http, endpoint, response, new StreamReader(await response.Content.ReadAsStreamAsync().ConfigureAwait(false), Encoding.UTF8));
+        var stream = await client.RunAsync(
+            (member, attempt) => member.OpenStreamAsync(Path, EmptyRequest.Instance, attempt), client.Only(endpoint), call)
+            .ConfigureAwait(false);
+        call.Verbose($"POST {stream.Endpoint.Text}{Path}: receiving");
+        return new(stream);
     }
 
     public void Dispose()
     {
-        _lines.Dispose();
-        _response.Dispose();
+        stream.Dispose();
         _sha.Dispose();
     }
 
     /// <summary>Writes the next part and returns its size, or 0 after the last part, once the checksum is verified.</summary>
     /// <exception cref="KvException">The stream failed, stalled, or contained invalid data.</exception>
-    public Task<int> CopyNextAsync(Stream file, KvCall call) => _http.GuardAsync(
-        _endpoint,
-        async () =>
-        {
-            // On .NET Standard 2.0 a read cannot be canceled, so the stream is closed instead.
-            using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
-            using var closing = limit.Token.Register(static s => ((HttpResponseMessage)s!).Dispose(), _response);
-            if (await ReadLineAsync(limit.Token).ConfigureAwait(false) is not { } line)
-            {
-                Check();
-                return 0;
-            }
-
-            var piece = Parse(line);
-            Total = Total == 0 ? piece.RemainingBytes + piece.Blob.Length : Total;
-            Hash(piece.Blob);
-            file.Write(piece.Blob, 0, piece.Blob.Length);
-            return piece.Blob.Length;
-        },
-        call.Stop);
-
-    private async Task<string?> ReadLineAsync(CancellationToken limit)
+    public async Task<int> CopyNextAsync(Stream file, KvCall call)
     {
-        try
+        if (await ReadAsync(call).ConfigureAwait(false) is not { } piece)
         {
-            string? line;
-            do
-            {
-                line = await _lines.ReadLineAsync().ConfigureAwait(false);
-            }
-            while (line is { Length: 0 });
-            limit.ThrowIfCancellationRequested();
-            return line;
+            Check();
+            return 0;
         }
-        catch (Exception exception) when (TransportError.Is(exception) && limit.IsCancellationRequested)
-        {
-            throw new OperationCanceledException("The stream was closed because no data arrived.", exception, limit);
-        }
+
+        Total = Total == 0 ? piece.RemainingBytes + piece.Blob.Length : Total;
+        Hash(piece.Blob);
+        file.Write(piece.Blob, 0, piece.Blob.Length);
+        return piece.Blob.Length;
     }
 
-    private SnapshotResponse Parse(string line)
+    private async Task<SnapshotResponse?> ReadAsync(KvCall call)
     {
-        StreamMessage<SnapshotResponse> message;
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+        limit.CancelAfter(call.Timeout);
         try
         {
-            message = GatewayJson.Read<StreamMessage<SnapshotResponse>>(new StringReader(line));
+            return await stream.ReadAsync<SnapshotResponse>(limit.Token).ConfigureAwait(false);
         }
-        catch (JsonException exception)
+        catch (AttemptException error)
         {
-            throw new KvProtocolException(
-                $"{_endpoint.Text} sent invalid JSON in its snapshot: {exception.Message}", exception)
-            {
-                Endpoint = _endpoint.Text,
-            };
+            throw ClientError.ToException(error);
         }
-
-        return message switch
+        catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
         {
-            { Error: { } error } => throw ServerError.ToException(error.Status, error.Message ?? "the snapshot failed", _endpoint.Text),
-            { Result: { } result } => result,
-            _ => throw new KvProtocolException($"{_endpoint.Text} sent an empty message in its snapshot.") { Endpoint = _endpoint.Text },
-        };
+            throw new KvTimeoutException($"{stream.Endpoint.Text} did not respond in time") { Endpoint = stream.Endpoint.Text };
+        }
     }
 
     /// <summary>Hashes all received bytes except the last 32, which may be the checksum.</summary>
@@ -136,12 +89,12 @@ internal sealed class SnapshotDownload : IDisposable
     private void Check()
     {
         _sha.TransformFinalBlock([], 0, 0);
-        if (_tailSize < HashSize || ByteOrder.Compare(_sha.Hash, _tail) != 0)
+        if (_tailSize < HashSize || KeyBytes.Compare(_sha.Hash, _tail) != 0)
         {
             throw new KvProtocolException(
-                $"The snapshot of {_endpoint.Text} is incomplete or damaged: the checksum does not match. No file was saved.")
+                $"The snapshot of {stream.Endpoint.Text} is incomplete or damaged: the checksum does not match. No file was saved.")
             {
-                Endpoint = _endpoint.Text,
+                Endpoint = stream.Endpoint.Text,
                 RecommendedAction = "Save it again. If this fails again, use another member.",
             };
         }

@@ -3,7 +3,6 @@
 
 using System;
 using System.IO;
-using System.Management.Automation;
 using System.Net.Http;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -11,20 +10,44 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
-using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
 
 internal static class TransportError
 {
-    /// <summary>Returns the exception for a request that failed after this time.</summary>
-    public static async Task<KvException> ExplainAsync(
-        Exception exception, KvEndpoint endpoint, KvClientOptions options, TimeSpan elapsed, CancellationToken stop)
+    /// <summary>Makes one connection attempt with its own time limit, which HttpClient on .NET Standard 2.0
+    /// does not support. A host that drops packets then costs a few seconds instead of the whole time limit,
+    /// and a write is known not to have been sent.</summary>
+    /// <exception cref="SocketException">No connection was accepted within the limit.</exception>
+    public static async Task ConnectAsync(Uri uri, IRuntime runtime, TimeSpan limit, CancellationToken stop)
     {
-        if (!endpoint.HasAnswered && options.Proxy is null && IsLost(Innermost(exception)))
+        using var client = NewTcpClient();
+        var connecting = client.ConnectAsync(uri.DnsSafeHost, uri.Port).Observed();
+        if (!await runtime.EndsWithinAsync(connecting, limit, stop).ConfigureAwait(false))
         {
-            using var limit = new KvDeadline(options.ConnectTimeout, stop).Slice(1);
-            if (endpoint.Uri.Scheme == "https" && await AsksForCertificateAsync(endpoint.Uri, options.SslProtocols, limit.Token).ConfigureAwait(false))
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+
+        await connecting.ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the error for a request that failed after this time.</summary>
+    public static async Task<AttemptException> ExplainAsync(
+        Exception exception, KvEndpoint endpoint, KvClientOptions options, bool wasConnected, TimeSpan elapsed,
+        CancellationToken stop)
+    {
+        if (exception is NotSupportedException)
+        {
+            // A proxy with TLS needs PowerShell 7.4, and Windows PowerShell lacks SOCKS.
+            var reason = $"this version of PowerShell cannot use a proxy with the scheme '{options.Proxy?.Scheme}'";
+            return Unavailable(exception, endpoint, reason, "Pass an http:// URL to -Proxy.");
+        }
+
+        if (!endpoint.HasResponded && options.Proxy is null && IsLost(Innermost(exception)))
+        {
+            using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            limit.CancelAfter(options.ConnectTimeout);
+            if (endpoint.IsTls && await AsksForCertificateAsync(endpoint.Uri, options.SslProtocols, limit.Token).ConfigureAwait(false))
             {
                 return CertificateWanted(exception, endpoint, options.ClientIdentity?.Certificate);
             }
@@ -37,60 +60,49 @@ internal static class TransportError
             stop.ThrowIfCancellationRequested();
         }
 
+        if (exception is not OperationCanceledException)
+        {
+            return ToError(exception, endpoint);
+        }
+
         var problem = exception is SlowResponseException ? "did not finish sending a large response" : "did not respond";
-        return exception is OperationCanceledException
-            ? new KvTimeoutException(FormattableString.Invariant($"{endpoint.Text} {problem} within {elapsed.TotalSeconds:0.#} s"))
-            {
-                Code = KvStatusCode.DeadlineExceeded,
-                IsSlow = exception is SlowResponseException,
-                Endpoint = endpoint.Text,
-            }
-            : ToException(exception, endpoint);
+        var message = FormattableString.Invariant($"{endpoint.Text} {problem} within {elapsed.TotalSeconds:0.#} s");
+        var fault = wasConnected ? AttemptFault.NoResponse : AttemptFault.NotSent;
+        return new(fault, RpcCode.DeadlineExceeded, endpoint.Text, message) { IsSlow = exception is SlowResponseException };
     }
 
-    public static bool Is(Exception exception) =>
-        exception is HttpRequestException or IOException or SocketException or ObjectDisposedException;
+    public static bool Is(Exception exception, KvClientOptions? options = null) =>
+        exception is HttpRequestException or IOException or SocketException or ObjectDisposedException
+        || (exception is NotSupportedException && options?.Proxy is { Scheme: not "http" });
 
-    public static KvConnectionException ToException(Exception exception, KvEndpoint endpoint)
+    public static AttemptException ToError(Exception exception, KvEndpoint endpoint)
     {
         var cause = Innermost(exception);
         return Unavailable(exception, endpoint, Describe(cause), (cause as CertificateRefusedException)?.RecommendedAction);
     }
 
     /// <summary>The error for http on a TLS port, or https on a port without TLS.</summary>
-    public static KvConnectionException WrongScheme(KvEndpoint endpoint, Exception? exception) => new(
-        KvErrorId.EndpointUnavailable,
-        ErrorCategory.ConnectionError,
-        $"{endpoint.Text}: the server {(endpoint.Uri.Scheme == "https" ? "does not use TLS" : "requires TLS")}",
-        exception)
+    public static AttemptException WrongScheme(KvEndpoint endpoint, Exception? exception) => new(
+        AttemptFault.NotSent, RpcCode.Unavailable, endpoint.Text,
+        $"{endpoint.Text}: the server {(endpoint.IsTls ? "does not use TLS" : "requires TLS")}", exception)
     {
-        Code = KvStatusCode.Unavailable,
-        Endpoint = endpoint.Text,
-        NotSent = true,
-        RecommendedAction = $"Connect to {OtherScheme(endpoint.Uri).GetLeftPart(UriPartial.Authority)}.",
+        Advice = $"Connect to {OtherScheme(endpoint.Uri).GetLeftPart(UriPartial.Authority)}.",
     };
 
-    /// <summary>The error for a proxy with TLS before PowerShell 7.4, or with SOCKS in Windows
-    /// PowerShell.</summary>
-    public static KvConnectionException UnsupportedProxy(
-        NotSupportedException exception, KvEndpoint endpoint, Uri proxy) => Unavailable(
-        exception,
-        endpoint,
-        $"this version of PowerShell cannot use a proxy with the scheme '{proxy.Scheme}'",
-        "Pass an http:// URL to -Proxy.");
+    /// <summary>In Windows PowerShell, the default TcpClient supports only IPv4.</summary>
+    private static TcpClient NewTcpClient() =>
+        Socket.OSSupportsIPv6 ? new TcpClient(AddressFamily.InterNetworkV6) { Client = { DualMode = true } } : new TcpClient();
 
-    private static KvConnectionException Unavailable(Exception exception, KvEndpoint endpoint, string reason, string? action) => new(
-        KvErrorId.EndpointUnavailable, ErrorCategory.ConnectionError, $"{endpoint.Text}: {reason}", exception)
+    private static AttemptException Unavailable(Exception exception, KvEndpoint endpoint, string reason, string? advice)
     {
-        Code = KvStatusCode.Unavailable,
-        Endpoint = endpoint.Text,
-        // If the client was disposed before the request, this exception is the outermost one. Otherwise it is wrapped in another.
-        NotSent = exception is ObjectDisposedException or NotSupportedException
-            || IsNotSent(Innermost(exception)),
-        RecommendedAction = action,
-    };
+        // If the client was disposed before the request, this exception is the outermost one. Otherwise it is
+        // wrapped in another.
+        var isNotSent = exception is ObjectDisposedException or NotSupportedException || IsNotSent(Innermost(exception));
+        var fault = isNotSent ? AttemptFault.NotSent : AttemptFault.NoResponse;
+        return new(fault, RpcCode.Unavailable, endpoint.Text, $"{endpoint.Text}: {reason}", exception) { Advice = advice };
+    }
 
-    private static KvConnectionException CertificateWanted(Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => Unavailable(
+    private static AttemptException CertificateWanted(Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => Unavailable(
         exception,
         endpoint,
         sent switch
@@ -107,7 +119,7 @@ internal static class TransportError
     private static async Task<bool> AsksForCertificateAsync(Uri uri, SslProtocols protocols, CancellationToken limit)
     {
         var selections = 0;
-        using var client = KvHttp.NewTcpClient();
+        using var client = NewTcpClient();
         using var closing = limit.Register(client.Dispose);
         try
         {

@@ -4,7 +4,7 @@ using System.Management.Automation;
 namespace Kv.PowerShell.Errors;
 
 /// <summary>A failed operation on a cluster or a node, with the properties for its ErrorRecord and for scripts.</summary>
-public abstract class KvException : Exception
+public abstract class KvException : Exception, IFailed
 {
     private protected KvException(string errorId, ErrorCategory category, string message, Exception? inner = null)
         : base(UrlText.WithoutCredentials(Printable.Text(message)), inner)
@@ -36,7 +36,7 @@ public abstract class KvException : Exception
     public string? Endpoint { get; init; }
 
     /// <summary>The recommended action for the user, if there is one.</summary>
-    public string? RecommendedAction { get; init; }
+    public string? RecommendedAction { get; internal set; }
 
     /// <summary>The subject of the request, if the server's message does not name it.</summary>
     internal string? Subject { get; set; }
@@ -47,8 +47,10 @@ public abstract class KvException : Exception
     /// <summary>True if all later items of the same command would also fail.</summary>
     internal bool EndsCommand { get; init; }
 
-    /// <summary>True if the time ran out while a large response was arriving, so that a smaller one may succeed.</summary>
-    internal bool IsSlow { get; init; }
+    /// <summary>The cause in the client core, if the error comes from there.</summary>
+    internal Failure? Failure { get; set; }
+
+    Failure IFailed.Failure => Failure ?? new(FailureKind.Refused, (RpcCode)Code, Message);
 
     /// <summary>True if the cluster was not reached or could not serve the request. The failure then says
     /// nothing about the keys, unlike a missing key or a missing permission.</summary>

@@ -20,9 +20,6 @@ public sealed class KvConnectionException : KvException
         : base(errorId, category, message, inner)
     {
     }
-
-    /// <summary>True if the request was certainly not sent to a server.</summary>
-    internal bool NotSent { get; init; }
 }
 
 /// <summary>A limit of the server was reached: its space quota, the size of a request, or the number of requests.</summary>

@@ -3,19 +3,14 @@
 
 using System;
 using System.Management.Automation;
-using Kv.Node.Net;
 
 namespace Kv.PowerShell.Errors;
 
 internal static class ServerError
 {
-    public const string CertificateIsNoLogin = "is not used as a user name over HTTP";
-
     /// <summary>Creates the exception for this status and message.</summary>
     public static KvException ToException(KvStatusCode code, string message, string endpoint) => code switch
     {
-        // The lock and election services report every error as Unknown.
-        KvStatusCode.Unknown when CodeOf(message) is { } actual => ToException(actual, message, endpoint),
         KvStatusCode.Unavailable => Unavailable(message, endpoint),
         KvStatusCode.DeadlineExceeded => new KvTimeoutException(message) { Code = code, Endpoint = endpoint },
         KvStatusCode.Unauthenticated => AuthFailed(code, message, endpoint),
@@ -38,12 +33,6 @@ internal static class ServerError
         _ => new KvRequestException(CategoryOf(code, message), message) { Code = code, Endpoint = endpoint },
     };
 
-    private static KvStatusCode? CodeOf(string message) =>
-        Has(message, "etcdserver: permission denied") ? KvStatusCode.PermissionDenied
-        : Has(message, "etcdserver: invalid auth token") ? KvStatusCode.Unauthenticated
-        : Has(message, "etcdserver: no leader") || Has(message, "etcdserver: leader changed") || Has(message, "etcdserver: request timed out") ? KvStatusCode.Unavailable
-        : null;
-
     private static KvException Unavailable(string message, string endpoint)
     {
         if (Has(message, "unhealthy cluster"))
@@ -57,14 +46,13 @@ internal static class ServerError
             };
         }
 
-        if (ClientRules.IsDiskFull(message))
+        if (Has(message, "disk is full"))
         {
             return new KvConnectionException(
                 KvErrorId.EndpointUnavailable, ErrorCategory.ResourceUnavailable, message)
             {
                 Code = KvStatusCode.Unavailable,
                 Endpoint = endpoint,
-                NotSent = true,
                 RecommendedAction =
                     "Connect with the addresses of all members, and free space on this member's disk.",
             };
@@ -140,8 +128,8 @@ internal static class ServerError
     }
 
     private static bool IsAuthText(string message) =>
-        Has(message, "authentication failed") || Has(message, "user name is empty")
-        || Has(message, "revision of auth store is old") || Has(message, CertificateIsNoLogin);
+        Has(message, "authentication failed") || Has(message, "invalid auth token") || Has(message, "user name is empty")
+        || Has(message, "revision of auth store is old") || Has(message, "is not used as a user name over HTTP");
 
     private static ErrorCategory CategoryOf(KvStatusCode code, string message) => code switch
     {

@@ -39,6 +39,6 @@ public sealed class KvAlarm : KvClusterItem, IEquatable<KvAlarm>
     /// <summary>The alarm and the member.</summary>
     public override string ToString() => $"{Type} of {(MemberName.Length > 0 ? MemberName : HexMemberId)}";
 
-    internal static KvAlarm[] From(AlarmMember[] alarms, Member[] members) =>
+    internal static KvAlarm[] From(AlarmMember[] alarms, ListedMember[] members) =>
         [.. alarms.Select(a => new KvAlarm(a, members.FirstOrDefault(m => m.Id == a.MemberId)?.Name ?? string.Empty))];
 }

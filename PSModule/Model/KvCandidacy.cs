@@ -33,7 +33,7 @@ public sealed class KvCandidacy : KvClusterItem
     public DateTime ElectedAt { get; }
 
     /// <summary>False after resigning or losing the leadership. Reads the leader's key from the cluster each time.</summary>
-    public bool IsLeader => Claim.IsHeld;
+    public bool IsLeader => Claim.IsHeldNow();
 
     internal Claim Claim { get; }
 

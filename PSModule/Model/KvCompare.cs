@@ -19,12 +19,8 @@ public sealed class KvCompare
         {
             Key = keys.Start,
             RangeEnd = keys.End,
-            Target = target.ToUpperInvariant(),
-            Result = compareOperator switch
-            {
-                KvCompareOperator.NotEqual => "NOT_EQUAL",
-                _ => compareOperator.ToString().ToUpperInvariant(),
-            },
+            Target = (CompareTarget)Enum.Parse(typeof(CompareTarget), target),
+            Result = (CompareResult)Enum.Parse(typeof(CompareResult), compareOperator.ToString()),
             Value = operand as byte[],
             Version = target == "Version" ? number : null,
             CreateRevision = target == "Create" ? number : null,

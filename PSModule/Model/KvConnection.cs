@@ -39,7 +39,7 @@ public sealed class KvConnection : IDisposable
     public string? CACertificateFile => _client.Options.AuthorityFile;
 
     /// <summary>The preferred endpoint: the last one that worked.</summary>
-    public string CurrentEndpoint => _client.Endpoints.Preferred.Text;
+    public string CurrentEndpoint => _client.Current.Text;
 
     /// <summary>The name of the local cluster or of the profile, or null. -Connection accepts it.</summary>
     public string? ClusterName { get; internal set; }
@@ -74,7 +74,7 @@ public sealed class KvConnection : IDisposable
     /// restore.</summary>
     internal string FirstHexClusterId { get; }
 
-    private string[] Urls => _client.Endpoints.Urls;
+    private string[] Urls => _client.Endpoints.All;
 
     private string? Login => UserName ?? _client.Options.ClientIdentity?.Certificate.Subject;
 

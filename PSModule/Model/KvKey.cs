@@ -37,7 +37,7 @@ public sealed class KvKey : KvRow, IEquatable<KvKey>, IComparable<KvKey>, ICompa
 
     /// <inheritdoc/>
     public bool Equals(KvKey? other) =>
-        other is not null && ModRevision == other.ModRevision && ByteOrder.Compare(RawKey, other.RawKey) == 0;
+        other is not null && ModRevision == other.ModRevision && KeyBytes.Compare(RawKey, other.RawKey) == 0;
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as KvKey);
@@ -58,7 +58,7 @@ public sealed class KvKey : KvRow, IEquatable<KvKey>, IComparable<KvKey>, ICompa
             return left is null ? (right is null ? 0 : -1) : 1;
         }
 
-        var byKey = ByteOrder.Compare(left.RawKey, right.RawKey);
+        var byKey = KeyBytes.Compare(left.RawKey, right.RawKey);
         return byKey != 0 ? byKey : left.ModRevision.CompareTo(right.ModRevision);
     }
 }

@@ -13,8 +13,8 @@ public sealed class KvLease : KvClusterItem, IEquatable<KvLease>
     {
         LeaseId = answer.Id;
         Remaining = TimeSpan.FromSeconds(answer.Ttl);
-        TimeToLive = TimeSpan.FromSeconds(answer.GrantedTtl > 0 ? answer.GrantedTtl : answer.Ttl);
-        AttachedKey = [.. answer.Keys.Select(KvText.Decode)];
+        TimeToLive = TimeSpan.FromSeconds((answer as LeaseDetails)?.GrantedTtl ?? answer.Ttl);
+        AttachedKey = [.. ((answer as LeaseDetails)?.Keys ?? []).Select(KvText.Decode)];
     }
 
     /// <summary>The id of the lease. etcdctl shows it in hexadecimal, see <see cref="HexId"/>.</summary>

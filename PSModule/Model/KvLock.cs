@@ -10,7 +10,7 @@ public sealed class KvLock : KvClusterItem
     internal KvLock(string name, Claim claim)
     {
         (Name, Claim, AcquiredAt) = (name, claim, DateTime.Now);
-        (LockKey, LeaseId, Revision) = (KvText.Decode(claim.Entry.Key), claim.Entry.Lease, claim.Revision);
+        (LockKey, LeaseId, Revision) = (KvText.Decode(claim.Entry.Key), claim.Entry.Lease, claim.Header.Revision);
     }
 
     /// <summary>The name of the lock.</summary>
@@ -33,7 +33,7 @@ public sealed class KvLock : KvClusterItem
     public DateTime AcquiredAt { get; }
 
     /// <summary>False after the lock was released or lost. Reads the lock's key from the cluster each time.</summary>
-    public bool IsHeld => Claim.IsHeld;
+    public bool IsHeld => Claim.IsHeldNow();
 
     internal Claim Claim { get; }
 

@@ -8,7 +8,7 @@ namespace Kv.PowerShell.Model;
 /// <summary>A member of a cluster, with its status.</summary>
 public sealed class KvMember : KvClusterItem, IEquatable<KvMember>
 {
-    internal KvMember(Member member)
+    internal KvMember(ListedMember member)
     {
         Id = member.Id;
         Name = member.Name ?? string.Empty;

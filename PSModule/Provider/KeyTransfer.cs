@@ -78,9 +78,9 @@ internal sealed class KeyTransfer(KvClient client, IReadOnlyList<(byte[] From, b
     private TxnRequest Request((KeyValue Row, byte[] To)[] sources)
     {
         var unchanged = sources.Select(
-            static s => new Compare { Target = "MOD", Key = s.Row.Key, ModRevision = s.Row.ModRevision });
+            static s => Compare.ModifiedAt(s.Row.Key, s.Row.ModRevision));
         var free = sources.Select(
-            static s => new Compare { Target = "CREATE", Key = s.To, CreateRevision = 0 });
+            static s => Compare.CreatedAt(s.To, 0));
         var puts = sources.Select(static s => new RequestOp
         {
             Put = new PutRequest { Key = s.To, Value = s.Row.Value, Lease = s.Row.Lease },

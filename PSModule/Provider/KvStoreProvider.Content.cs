@@ -66,7 +66,7 @@ public sealed partial class KvStoreProvider
             byte[] between = isLine && before.Length > 0 && before[before.Length - 1] != '\n' ? [(byte)'\n'] : [];
             var request = new TxnRequest
             {
-                Compare = [new Compare { Target = "MOD", Key = key, ModRevision = row?.ModRevision ?? 0 }],
+                Compare = [Compare.ModifiedAt(key, row?.ModRevision ?? 0)],
                 Success = [new RequestOp { Put = new PutRequest { Key = key, Value = [.. before, .. between, .. added], Lease = row?.Lease ?? 0 } }],
                 Failure = [new RequestOp { Range = new RangeRequest { Key = key } }],
             };

@@ -88,7 +88,7 @@ public sealed partial class KvStoreProvider
         var read = new RequestOp { Range = new RangeRequest { Key = key } };
         var request = !mustBeNew ? TxnRequest.KeepingLease(key, value, read) : new TxnRequest
         {
-            Compare = [new Compare { Target = "CREATE", Key = key, CreateRevision = 0 }],
+            Compare = [Compare.CreatedAt(key, 0)],
             Success = [new RequestOp { Put = new PutRequest { Key = key, Value = value } }, read],
             Failure = [read],
         };

@@ -6,7 +6,7 @@ using System.Management.Automation;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Model;
-using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
+using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.Client.Core.Messages.KeyValue? Row);
 
 namespace Kv.PowerShell.Provider;
 

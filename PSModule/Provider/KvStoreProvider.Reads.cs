@@ -7,7 +7,7 @@ using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Model;
-using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.PowerShell.Client.Json.KeyValue? Row);
+using Entry = (Kv.PowerShell.Model.ItemPath Item, Kv.Client.Core.Messages.KeyValue? Row);
 
 namespace Kv.PowerShell.Provider;
 
@@ -63,9 +63,9 @@ public sealed partial class KvStoreProvider
         for (var hasMore = true; hasMore;)
         {
             var page = Read(folder, (client, call) => client.RangeAsync(request, call));
-            request.Revision = request.Revision > 0 ? request.Revision : page.Header?.Revision ?? 0;
+            request.Revision = request.Revision > 0 ? request.Revision : page.Header.Revision;
             hasMore = page.More && page.Kvs.Length > 0;
-            foreach (var row in page.Kvs.Where(row => ByteOrder.Compare(row.Key, request.Key) >= 0))
+            foreach (var row in page.Kvs.Where(row => KeyBytes.Compare(row.Key, request.Key) >= 0))
             {
                 var slash = System.Array.IndexOf(row.Key, (byte)'/', prefix.Length);
                 byte[] name = slash < 0 ? row.Key : [.. row.Key.Take(slash)];
@@ -99,7 +99,7 @@ public sealed partial class KvStoreProvider
     private IEnumerable<KeyValue> Scan(ItemPath folder, bool keysOnly)
     {
         var client = Read(folder, static (client, _) => Task.FromResult(client));
-        var pager = new RangePager(client, Range(folder.Folder, keysOnly), 0);
+        var pager = new RangePager(client.Core, Range(folder.Folder, keysOnly));
         while (Read(folder, (_, call) => pager.NextAsync(call)) is { } page)
         {
             foreach (var row in page)

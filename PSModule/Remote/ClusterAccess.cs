@@ -62,11 +62,9 @@ internal sealed class ClusterAccess : IDisposable
     {
         byte[] presented = [];
         using var client = Connect([], credential: null, certificate => presented = certificate.RawData);
-        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
         try
         {
-            await client.Http.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/version", limit.Token, _stop)
-                .ConfigureAwait(false);
+            await client.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/version", Call()).ConfigureAwait(false);
             return presented.SequenceEqual(expected) ? null : "it presents another certificate";
         }
         catch (KvException failure)
@@ -90,7 +88,7 @@ internal sealed class ClusterAccess : IDisposable
         try
         {
             var endpoint = KvEndpoint.Parse(machine.Endpoint);
-            var header = (await _client.StatusAsync(endpoint, Call()).ConfigureAwait(false)).Header!;
+            var header = (await _client.StatusAsync(endpoint, Call()).ConfigureAwait(false)).Header;
             var list = await _client.SendToAsync<MemberListResponse>(
                 endpoint, "/v3/cluster/member/list", new MemberListRequest(), Call()).ConfigureAwait(false);
             return machine with
@@ -129,13 +127,10 @@ internal sealed class ClusterAccess : IDisposable
 
     public async Task<BackupStatus> BackupAsync(MachineFacts machine)
     {
-        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
         try
         {
             var endpoint = KvEndpoint.Parse(machine.Endpoint);
-            return await _client.Http
-                .GetWithLoginAsync<BackupStatus>(endpoint, "/kv/backup", _ => { }, limit.Token, _stop)
-                .ConfigureAwait(false);
+            return await _client.SendToAsync<BackupStatus>(endpoint, "/kv/backup", null, Call()).ConfigureAwait(false);
         }
         catch (KvException failure)
         {
@@ -146,12 +141,10 @@ internal sealed class ClusterAccess : IDisposable
     /// <summary>Adds the inventory of a running member, or the reason why it cannot be read.</summary>
     public async Task<MachineFacts> WithInventoryAsync(MachineFacts machine)
     {
-        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
         try
         {
             var endpoint = KvEndpoint.Parse(machine.Endpoint);
-            var inventory = await _client.Http
-                .GetWithLoginAsync<Inventory>(endpoint, "/kv/inventory", _ => { }, limit.Token, _stop)
+            var inventory = await _client.SendToAsync<Inventory>(endpoint, "/kv/inventory", null, Call())
                 .ConfigureAwait(false);
             return machine with { Data = machine.Data with { Inventory = inventory } };
         }
@@ -185,7 +178,7 @@ internal sealed class ClusterAccess : IDisposable
     public KvClient Connect(IEnumerable<string> endpoints, PSCredential? credential = null) =>
         Connect(endpoints, credential, _ => { });
 
-    private static MemberFacts FactsOf(Member member) =>
+    private static MemberFacts FactsOf(ListedMember member) =>
         new(new JoinHost(new Uri(member.PeerUrls![0])), member.ClientUrls?.FirstOrDefault())
         {
             Id = member.Id,
@@ -214,10 +207,6 @@ internal sealed class ClusterAccess : IDisposable
 
     private KvCall Call() => new(RequestTimeout, _stop);
 
-    private async Task<(int Status, string Text)> GetAsync(string endpoint, string path)
-    {
-        using var limit = new KvDeadline(RequestTimeout, _stop).Slice(1);
-        return await _client.Http.GetAsync(KvEndpoint.Parse(endpoint), path, limit.Token, _stop)
-            .ConfigureAwait(false);
-    }
+    private Task<(int Status, string Text)> GetAsync(string endpoint, string path) =>
+        _client.GetAsync(KvEndpoint.Parse(endpoint), path, Call());
 }

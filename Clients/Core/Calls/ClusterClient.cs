@@ -6,6 +6,8 @@ namespace Kv.Client.Core;
 /// on it.</summary>
 internal sealed class ClusterClient : IDisposable
 {
+    private const int ReadsMax = 5;
+
     /// <summary>The pause of a lease, lock or watch after a failure.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -75,6 +77,22 @@ internal sealed class ClusterClient : IDisposable
             }
 
             await PauseAsync(stop).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Repeats a read that a compaction or restore has interrupted.</summary>
+    public static async Task<T> RereadAsync<T>(Func<Task<T>> read)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await read().ConfigureAwait(false);
+            }
+            catch (Exception problem) when (attempt < ReadsMax && problem.AsFailure() is { IsHistoryLost: true })
+            {
+                // The next attempt reads a newer revision.
+            }
         }
     }
 

@@ -14,6 +14,20 @@ internal sealed class KeyHistory(ClusterClient client, byte[] key, Call call) : 
     private long _end;
     private bool _hasBegun;
 
+    /// <summary>Starts again if a compaction removes changes that are still needed.</summary>
+    public static Task<List<WatchEvent>> ReadAllAsync(ClusterClient client, byte[] key, Call call) =>
+        ClusterClient.RereadAsync(async () =>
+        {
+            using var history = new KeyHistory(client, key, call);
+            List<WatchEvent> all = [];
+            while (await history.NextAsync().ConfigureAwait(false) is { } changes)
+            {
+                all.AddRange(changes);
+            }
+
+            return all;
+        });
+
     /// <summary>Returns the next changes, oldest first; null after the last. After a compaction, the first
     /// change is the key's state at the compaction.</summary>
     public async Task<WatchEvent[]?> NextAsync()

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
 
-namespace Kv.Client.Core;
+// The server also uses this file, for the console and the inventory.
+namespace Kv;
 
 /// <summary>What a claim is for, as far as its value shows.</summary>
 internal enum LockUse

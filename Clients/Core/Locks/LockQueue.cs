@@ -7,8 +7,6 @@ namespace Kv.Client.Core;
 /// what they mean. All these calls are safe to repeat.</summary>
 internal sealed class LockQueue(ClusterClient client, byte[] name)
 {
-    private const int AttemptsMax = 5;
-
     public ClusterClient Client => client;
 
     public byte[] Name => name;
@@ -28,7 +26,7 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
 
     /// <summary>Reads the whole queue at one revision.</summary>
     public Task<LockState> ReadAsync(Call call) =>
-        RepeatAsync(async () => StateOf(await ReadQueuedAsync(revision: 0, call).ConfigureAwait(false)));
+        ClusterClient.RereadAsync(async () => StateOf(await ReadQueuedAsync(revision: 0, call).ConfigureAwait(false)));
 
     /// <summary>Returns the first key in the queue; null if there is none.</summary>
     public async Task<KeyValue?> ReadFirstAsync(Call call)
@@ -40,7 +38,7 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
     /// <summary>Runs a transaction with reads that have a limit, and returns the keys of all reads. Adds the
     /// queued keys that data has pushed out of them.</summary>
     public Task<(List<KeyValue> Rows, ResponseHeader Header)> RunAsync(TxnRequest request, Call call) =>
-        RepeatAsync(async () =>
+        ClusterClient.RereadAsync(async () =>
         {
             var response = await client.SendAsync(request, new(IsRepeatable: true), call).ConfigureAwait(false);
             var reads = response.Responses.Select(one => one.Range).OfType<RangeResponse>().ToList();
@@ -85,22 +83,6 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
     }
 
     public Exception Lost(string message) => client.Fail(FailureKind.LockLost, RpcCode.FailedPrecondition, message);
-
-    /// <summary>Repeats a read that a compaction or restore has interrupted.</summary>
-    private static async Task<T> RepeatAsync<T>(Func<Task<T>> read)
-    {
-        for (var attempt = 1; ; attempt++)
-        {
-            try
-            {
-                return await read().ConfigureAwait(false);
-            }
-            catch (Exception problem) when (attempt < AttemptsMax && problem.AsFailure() is { IsHistoryLost: true })
-            {
-                // The next attempt reads a newer revision.
-            }
-        }
-    }
 
     private Task<List<KeyValue>> ReadQueuedAsync(long revision, Call call) =>
         new RangePager(client, Range with { Revision = revision }).ReadAllAsync(call, row => LockState.IsQueued(row.Lease));

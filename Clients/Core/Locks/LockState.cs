@@ -1,6 +1,7 @@
 using System.Text;
 
-namespace Kv.Client.Core;
+// The server also uses this file, for the console and the inventory.
+namespace Kv;
 
 /// <summary>What a client does after it has read the queue.</summary>
 internal enum LockStep

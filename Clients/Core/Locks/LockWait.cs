@@ -38,7 +38,7 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
         ? $"The election '{queue.Text}' was not won in time."
         : $"The lock '{queue.Text}' could not be acquired in time.";
 
-    public string Outcome => $"{Late} {_ahead?.DescribeWait()}";
+    public string Outcome => $"{(timeout == TimeSpan.Zero ? null : Late)} {_ahead?.DescribeWait()}".Trim();
 
     private ClusterClient Client => queue.Client;
 

@@ -14,7 +14,7 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
     private ClusterClient Client => queue.Client;
 
     /// <summary>Deletes a claim on behalf of its client, so that its owner's release reports no loss.</summary>
-    public static async Task ReleaseAsync(ClusterClient client, LockEntry claim, Call call)
+    public static async Task<bool> ReleaseAsync(ClusterClient client, LockEntry claim, Call call)
     {
         if (claim.Note?.Owner is { } owner)
         {
@@ -27,7 +27,7 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
             }
         }
 
-        await LockQueue.RemoveAsync(client, claim, call).ConfigureAwait(false);
+        return await LockQueue.RemoveAsync(client, claim, call).ConfigureAwait(false);
     }
 
     /// <summary>Extends the lock if the owner holds it, and otherwise waits for it.</summary>

@@ -63,7 +63,7 @@ internal sealed class EndpointList : IDisposable
     }
 
     /// <summary>True if an endpoint is a client URL of one of these members.</summary>
-    public bool IncludesAny(MemberInfo[] members) => members.SelectMany(UrlsOf).Intersect(All).Any();
+    public bool IncludesAny(ListedMember[] members) => members.SelectMany(UrlsOf).Intersect(All).Any();
 
     /// <summary>Records that these URLs have belonged to members.</summary>
     public void RememberMembers(IEnumerable<string> urls)
@@ -77,7 +77,7 @@ internal sealed class EndpointList : IDisposable
     /// <summary>Applies the changes since the previous list of members. The first list changes
     /// nothing.</summary>
     /// <param name="mayChange">False to keep the endpoints as they are.</param>
-    public void Update(MemberInfo[] members, bool mayChange)
+    public void Update(ListedMember[] members, bool mayChange)
     {
         lock (_gate)
         {
@@ -112,7 +112,7 @@ internal sealed class EndpointList : IDisposable
         Array.ForEach(all, member => member.Dispose());
     }
 
-    private static string[] UrlsOf(MemberInfo member) => [.. Normalize(member.ClientUrls ?? [])];
+    private static string[] UrlsOf(ListedMember member) => [.. Normalize(member.ClientUrls ?? [])];
 
     private static IEnumerable<string> Normalize(IEnumerable<string> urls) => urls
         .Select(url => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? uri : null)

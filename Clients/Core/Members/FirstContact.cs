@@ -37,13 +37,14 @@ internal static class FirstContact
     /// <summary>Makes the client use a healthy member, and returns the status of that member. The endpoints
     /// that have not responded must show their cluster before their first use.</summary>
     /// <param name="contacts">At least one has a status, and all of those belong to one cluster.</param>
-    public static T Choose<T>(ClusterClient client, Contact<T>[] contacts)
+    public static async Task<T> ChooseAsync<T>(ClusterClient client, Contact<T>[] contacts, Call call)
         where T : MemberStatus
     {
-        foreach (var contact in contacts.Where(contact => contact.Status is null))
+        var silent = contacts.Where(contact => contact.Status is null).Select(contact => contact.Member).ToList();
+        foreach (var one in silent)
         {
-            contact.Member.Leave();
-            contact.Member.Login.RequireClusterCheck();
+            one.Leave();
+            one.Login.RequireClusterCheck();
         }
 
         var (member, status, _) = contacts.Where(contact => contact.Status is not null)
@@ -51,13 +52,35 @@ internal static class FirstContact
         client.Cluster.Admit(status!.Header.ClusterId, status.ReplacedClusters);
         client.Cluster.IsSurveyed = true;
         client.Members.Prefer(member);
+        await ReadMembersAsync(client, silent.Select(one => one.Address), call).ConfigureAwait(false);
         return status;
+    }
+
+    /// <summary>Lets a member of a restored cluster redirect the client, without a login. The client stays as
+    /// it is if that fails.</summary>
+    public static async Task FollowAsync(ClusterClient client, string address, ulong? restoredId, Call call)
+    {
+        var member = client.Members.Endpoints.At(address);
+        var policy = new CallPolicy(IsRepeatable: true) { Member = member, IsAnonymous = true };
+        try
+        {
+            var id = (await client.SendAsync(new AuthStatusRequest(), policy, call).ConfigureAwait(false)).Header.ClusterId;
+            // A member that ignores the id of a profile proves nothing.
+            if (id == restoredId && client.Members.Endpoints.All.Contains(address) && client.Cluster.Observe(id))
+            {
+                client.Members.Prefer(member);
+            }
+        }
+        catch (Exception problem) when (problem is IFailed)
+        {
+            // The next call reports the reason.
+        }
     }
 
     /// <summary>Finds out which endpoints are URLs of members, so that the client can follow later changes
     /// of the members.</summary>
     /// <param name="silent">The endpoints that have not responded.</param>
-    public static async Task ReadMembersAsync(ClusterClient client, IEnumerable<string> silent, Call call)
+    private static async Task ReadMembersAsync(ClusterClient client, IEnumerable<string> silent, Call call)
     {
         var (pool, cluster) = (client.Members, client.Cluster);
         if ((pool.IsSingle && !cluster.HasProfile)

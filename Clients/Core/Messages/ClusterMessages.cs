@@ -64,10 +64,10 @@ internal sealed class MemberListRequest : IRequest<MemberListResponse>
 
 internal sealed class MemberListResponse : Response
 {
-    public MemberInfo[] Members { get; set; } = [];
+    public ListedMember[] Members { get; set; } = [];
 }
 
-internal sealed class MemberInfo
+internal sealed class ListedMember
 {
     public ulong Id { get; set; }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Kv.Client;
+using Kv.Client.Core;
 using Kv.Client.Transport;
 using Kv.Node.Net;
 using Kv.Node.Options;

@@ -78,7 +78,7 @@ internal sealed class Permission
 internal sealed class AuthenticateResponse
 {
     [JsonProperty("token")]
-    public string? Token { get; set; }
+    public string Token { get; set; } = "";
 }
 
 internal sealed class AuthStatusResponse : Response

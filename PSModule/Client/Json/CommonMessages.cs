@@ -1,5 +1,6 @@
-// Message types shared by all services.
+// The gateway's errors, and the messages that only the module needs for watches and leases.
 
+using System.Net;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
@@ -12,32 +13,27 @@ internal sealed class EmptyRequest
     public static readonly EmptyRequest Instance = new();
 }
 
-/// <summary>The common part of all responses.</summary>
-internal interface IResponse
+internal sealed record WatchRequest([property: JsonProperty("create_request")] WatchCreateRequest Create);
+
+internal sealed class LeaseTimeToLiveRequest : LeaseRequest
 {
-    ResponseHeader? Header { get; }
+    [JsonProperty("keys")]
+    public bool Keys { get; set; }
 }
 
-internal abstract class Response : IResponse
+internal sealed class LeaseDetails : LeaseResponse
 {
-    [JsonProperty("header")]
-    public ResponseHeader? Header { get; set; }
+    [JsonProperty("grantedTTL")]
+    public long GrantedTtl { get; set; }
+
+    [JsonProperty("keys")]
+    public byte[][] Keys { get; set; } = [];
 }
 
-/// <summary>The header of every response: the member that responded, and the store's revision.</summary>
-internal sealed class ResponseHeader
+internal sealed class LeaseListResponse : Response
 {
-    [JsonProperty("cluster_id")]
-    public ulong ClusterId { get; set; }
-
-    [JsonProperty("member_id")]
-    public ulong MemberId { get; set; }
-
-    [JsonProperty("revision")]
-    public long Revision { get; set; }
-
-    [JsonProperty("raft_term")]
-    public ulong RaftTerm { get; set; }
+    [JsonProperty("leases")]
+    public LeaseResponse[] Leases { get; set; } = [];
 }
 
 /// <summary>One line of a streamed response: a result or an error.</summary>
@@ -48,12 +44,20 @@ internal sealed class StreamMessage<T>
     public T? Result { get; set; }
 
     [JsonProperty("error")]
-    public StreamError? Error { get; set; }
+    public GatewayError? Error { get; set; }
+
+    /// <exception cref="AttemptException">The line has an error.</exception>
+    public T Unwrap(KvEndpoint endpoint) => Result
+        ?? throw (Exception?)Error?.ToError(endpoint)
+        ?? new KvProtocolException($"{endpoint.Text} sent an empty message.") { Endpoint = endpoint.Text };
 }
 
-/// <summary>An error inside a stream. etcd up to 3.5 writes grpc_code, later versions code.</summary>
-internal sealed class StreamError
+/// <summary>An error of the gateway. etcd up to 3.5 writes grpc_code in streams, and repeats the message in
+/// the field error. For a streaming call, that field is an error itself.</summary>
+internal sealed class GatewayError
 {
+    private const int ShownLength = 200;
+
     [JsonProperty("grpc_code")]
     public int GrpcCode { get; set; }
 
@@ -63,20 +67,52 @@ internal sealed class StreamError
     [JsonProperty("message")]
     public string? Message { get; set; }
 
-    [JsonIgnore]
-    public KvStatusCode Status => (KvStatusCode)(GrpcCode != 0 ? GrpcCode : Code);
-}
-
-/// <summary>The body of an error response. etcd up to 3.5 writes error and message, later versions only message. For a streaming
-/// call, error is an object in the form of a stream's error.</summary>
-internal sealed class ErrorBody
-{
     [JsonProperty("error")]
     public JToken? Error { get; set; }
 
-    [JsonProperty("code")]
-    public int Code { get; set; }
+    /// <summary>Returns the exception for a response with an error status.</summary>
+    public static Exception Parse(KvEndpoint endpoint, string path, HttpStatusCode status, string text)
+    {
+        // etcd's plain-text response to HTTP on a TLS port.
+        if (text.Contains("HTTP request to an HTTPS server"))
+        {
+            return TransportError.WrongScheme(endpoint, null);
+        }
 
-    [JsonProperty("message")]
-    public string? Message { get; set; }
+        // etcd's plain-text response to a certificate with a common name while authentication is on, even
+        // with a token.
+        if (text.StartsWith("CommonName of client", StringComparison.Ordinal))
+        {
+            var message = $"{endpoint.Text} runs etcd, which has no login by certificate over JSON. "
+                + "Use -Credential and a certificate without a common name.";
+            return new AttemptException(AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint.Text, message);
+        }
+
+        try
+        {
+            var outer = GatewayJson.Read<GatewayError>(new StringReader(text));
+            var error = (outer.Error as JObject)?.ToObject<GatewayError>() ?? outer;
+            error.Message ??= (string?)(error.Error as JValue);
+            if (error.Message is not null)
+            {
+                return error.ToError(endpoint);
+            }
+        }
+        catch (JsonException)
+        {
+            // Not an error of the gateway. The text is reported unchanged below.
+        }
+
+        var line = text.Trim();
+        var shown = line.Length <= ShownLength ? line : line.Substring(0, ShownLength) + "...";
+        return new KvProtocolException($"{endpoint.Text} returned HTTP {(int)status} for {path}: {shown}")
+        {
+            // Older etcd versions also return 404 for calls they do not support.
+            Code = status == HttpStatusCode.NotFound ? KvStatusCode.Unimplemented : KvStatusCode.Unknown,
+            Endpoint = endpoint.Text,
+        };
+    }
+
+    public AttemptException ToError(KvEndpoint endpoint) =>
+        new(AttemptFault.Refused, (RpcCode)(GrpcCode != 0 ? GrpcCode : Code), endpoint.Text, Message ?? "unknown error");
 }

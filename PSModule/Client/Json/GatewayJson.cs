@@ -4,6 +4,7 @@ using System;
 using System.Globalization;
 using System.IO;
 using System.Text;
+using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Client.Json;
@@ -39,12 +40,30 @@ internal static class GatewayJson
         }
     }
 
+    /// <exception cref="KvProtocolException">The response is not valid.</exception>
+    public static T ReadResponse<T>(TextReader text, KvEndpoint endpoint, string path)
+        where T : class
+    {
+        try
+        {
+            return Read<T>(text);
+        }
+        catch (JsonException exception)
+        {
+            var message = $"{endpoint.Text} returned an invalid response for {path}: {exception.Message}";
+            throw new KvProtocolException(message, exception) { Endpoint = endpoint.Text };
+        }
+    }
+
     private static JsonSerializer CreateSerializer()
     {
         var serializer = new JsonSerializer
         {
             NullValueHandling = NullValueHandling.Ignore,
             DefaultValueHandling = DefaultValueHandling.Ignore,
+            // The default header is shared.
+            ObjectCreationHandling = ObjectCreationHandling.Replace,
+            ContractResolver = new CoreNames(),
             MissingMemberHandling = MissingMemberHandling.Ignore,
         };
         serializer.Converters.Add(new Int64TextConverter());

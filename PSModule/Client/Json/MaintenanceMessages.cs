@@ -70,16 +70,13 @@ internal sealed class CompactionRequest
     public bool Physical { get; set; }
 }
 
-internal sealed class StatusResponse : Response
+internal sealed class StatusResponse : MemberStatus
 {
     [JsonProperty("version")]
     public string? Version { get; set; }
 
     [JsonProperty("dbSize")]
     public long DbSize { get; set; }
-
-    [JsonProperty("leader")]
-    public ulong Leader { get; set; }
 
     [JsonProperty("raftIndex")]
     public ulong RaftIndex { get; set; }
@@ -89,9 +86,6 @@ internal sealed class StatusResponse : Response
 
     [JsonProperty("raftAppliedIndex")]
     public ulong RaftAppliedIndex { get; set; }
-
-    [JsonProperty("isLearner")]
-    public bool IsLearner { get; set; }
 
     [JsonProperty("leaderPriority")]
     public int LeaderPriority { get; set; }
@@ -104,10 +98,6 @@ internal sealed class StatusResponse : Response
 
     [JsonProperty("warnings")]
     public string[]? Warnings { get; set; }
-
-    /// <summary>The ids that the cluster had before restores and repairs, oldest first.</summary>
-    [JsonProperty("replacedClusters")]
-    public ulong[] ReplacedClusters { get; set; } = [];
 
     /// <summary>Null without errors, and from etcd and from Kv 0.5.0 and earlier.</summary>
     [JsonProperty("verdict")]

@@ -4,25 +4,6 @@ using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Client.Json;
 
-/// <summary>One member in the response of /v3/cluster/member/list.</summary>
-internal sealed class Member
-{
-    [JsonProperty("ID")]
-    public ulong Id { get; set; }
-
-    [JsonProperty("name")]
-    public string? Name { get; set; }
-
-    [JsonProperty("peerURLs")]
-    public string[]? PeerUrls { get; set; }
-
-    [JsonProperty("clientURLs")]
-    public string[]? ClientUrls { get; set; }
-
-    [JsonProperty("isLearner")]
-    public bool IsLearner { get; set; }
-}
-
 /// <summary>One joining member in the response of /kv/joins.</summary>
 internal sealed class MemberJoin
 {
@@ -34,18 +15,6 @@ internal sealed class MemberJoin
 
     [JsonProperty("entriesBehind")]
     public long? EntriesBehind { get; set; }
-}
-
-internal sealed class MemberListRequest
-{
-    [JsonProperty("linearizable")]
-    public bool Linearizable { get; set; }
-}
-
-internal sealed class MemberListResponse : Response
-{
-    [JsonProperty("members")]
-    public Member[] Members { get; set; } = [];
 }
 
 internal sealed class MemberAddRequest
@@ -70,5 +39,5 @@ internal sealed class MemberChangeRequest
 internal sealed class MemberAddResponse : Response
 {
     [JsonProperty("member")]
-    public Member Member { get; set; } = new();
+    public ListedMember Member { get; set; } = new();
 }

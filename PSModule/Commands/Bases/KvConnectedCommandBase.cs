@@ -247,7 +247,7 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     /// <param name="limit">The maximum number of keys, or 0 for no limit.</param>
     private protected IEnumerable<KeyValue> Rows(RangeRequest request, long limit = 0)
     {
-        var pager = new RangePager(Used.Client, request, limit);
+        var pager = new RangePager(Used.Client.Core, request with { Limit = limit });
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
             foreach (var row in page)
@@ -263,13 +263,22 @@ public abstract class KvConnectedCommandBase : KvCommandBase
     {
         try
         {
-            var isLost = Send((_, call) => claim.IsLostAsync(call));
-            Send((client, call) => client.LeaveQueueAsync(claim.Entry, call));
-            return !isLost;
+            var wasHeld = claim.IsReleased || Send((_, call) => claim.IsHeldAsync(call));
+            Send((client, call) => OwnerLock.ReleaseAsync(client.Core, claim.Entry, call));
+            return wasHeld;
         }
         finally
         {
             claim.Release(WriteVerbose, Stop);
+        }
+    }
+
+    /// <summary>Warns about the oldest key in a queue that is not a claim.</summary>
+    private protected void WarnOfBlocker(LockState queue)
+    {
+        if (queue.Blockers.Count > 0)
+        {
+            WriteWarning(Printable.Line(queue.DescribeBlocker(queue.Blockers[0])));
         }
     }
 

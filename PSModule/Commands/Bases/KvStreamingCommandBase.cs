@@ -29,6 +29,9 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string? JobName { get; set; }
 
+    /// <summary>How long a watch waits for an unavailable cluster.</summary>
+    private protected TimeSpan OutageLimit => GivenTimeout ?? Durations.Forever;
+
     /// <inheritdoc/>
     protected sealed override void BeginProcessing()
     {
@@ -100,29 +103,25 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     {
     }
 
-    /// <summary>Reads keys and then watches their changes, for callers that need the current state and not every change: if the
-    /// changes were compacted, or the cluster was restored, the keys are read again.</summary>
-    /// <param name="range">The keys.</param>
-    /// <param name="read">Handles the current keys; returns false to end.</param>
-    /// <param name="take">Handles a change, or an item of another producer; returns false to end.</param>
-    /// <param name="others">Additional producers.</param>
-    private protected void Follow(
-        KeyRange range, Func<KeyValue[], bool> read, Func<object, bool> take, params Func<OutputQueue, CancellationToken, Task>[] others)
+    /// <summary>Returns a producer that adds the items of a watch to the output until it is stopped.</summary>
+    /// <param name="next">Reads the next items.</param>
+    private protected Func<OutputQueue, CancellationToken, Task> Produce<T>(
+        Func<KvCall, T> open, Func<T, KvCall, Task<IEnumerable<object>>> next)
+        where T : IDisposable
     {
-        WatchCreateRequest request = new() { Key = range.Start, RangeEnd = range.End, ProgressNotify = true };
-        var watch = new StateWatch(Used.Client, request, 0, GivenTimeout) { ReloadsAfterCompaction = true };
-        List<KeyValue> first = [];
-        while (Send((_, call) => watch.NextPageAsync(call)) is { } page)
+        var client = Used.Client;
+        return async (queue, _) =>
         {
-            first.AddRange(page);
-        }
-
-        if (read([.. first]))
-        {
-            Pump(
-                [(queue, stop) => watch.RunAsync(new WholeStateSink(queue, range), stop), .. others],
-                item => item is KeyValue[] rows ? read(rows) : take(item));
-        }
+            var call = queue.CallOf(client);
+            using var watch = open(call);
+            while (true)
+            {
+                foreach (var item in await next(watch, call).ConfigureAwait(false))
+                {
+                    queue.Add(item);
+                }
+            }
+        };
     }
 
     /// <summary>Runs the producers and handles their items, until all producers have ended, the handler returns false, or the

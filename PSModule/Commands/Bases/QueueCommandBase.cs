@@ -11,11 +11,7 @@ namespace Kv.PowerShell.Commands;
 /// wait is canceled, and wait without a time limit by default.</summary>
 public abstract class QueueCommandBase : KvConnectedCommandBase
 {
-    /// <summary>A waiter that has died does not wake the next one, and a waiter does not watch its own
-    /// key.</summary>
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);
-
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long the lock or leadership remains if the session ends unexpectedly, as a time span, text like 5m, or
     /// seconds.</summary>
@@ -41,8 +37,8 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
 
     private protected override bool IsPrecondition => true;
 
-    /// <summary>The time to live of the lease that this session renews.</summary>
-    private protected virtual TimeSpan SessionLife => TimeToLive;
+    /// <summary>How long to wait behind other clients.</summary>
+    private protected TimeSpan WaitTime => NoWait ? TimeSpan.Zero : GivenTimeout ?? Durations.Forever;
 
     /// <inheritdoc/>
     protected override void BeginProcessing()
@@ -90,51 +86,48 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         }
     }
 
-    /// <summary>Waits until this client holds a lock or leads an election. It keeps its place through
-    /// failures, and joins the queue again only if an outage or a restore has ended its lease.</summary>
-    /// <param name="name">The name of the lock or election.</param>
+    /// <summary>Waits until this client holds a lock or leads an election.</summary>
     /// <param name="value">The value of this client's key.</param>
-    /// <param name="limit">The maximum number of holders; null for an election.</param>
     /// <param name="lease">The user's lease, or 0 for a new one that this session renews.</param>
-    private protected Claim Acquire(string name, byte[] value, int? limit, long lease = 0)
+    private protected Claim Acquire(string name, byte[] value, bool isElection, long lease = 0)
     {
-        var late = limit is null
-            ? $"The election '{name}' was not won in time."
-            : $"The lock '{name}' could not be acquired in time.";
-        var deadline = new KvDeadline(GivenTimeout ?? TimeSpan.MaxValue, Stop);
+        var wait = new LockWait(Used.Client.Queue(name), value, Durations.WholeSeconds(TimeToLive), WaitTime)
+        {
+            IsElection = isElection,
+            Rejoins = Rejoin.UnlessReleased,
+            Lease = lease,
+        };
+        return Acquire(name, async (run, _) => await run(wait).ConfigureAwait(false) ?? throw wait.Busy());
+    }
+
+    /// <summary>Runs an acquisition, and shows what it waits for.</summary>
+    /// <param name="acquire">Gets the function that runs its wait.</param>
+    private protected Claim Acquire(string name, Func<Func<LockWait, Task<Claim?>>, Call, Task<Claim>> acquire)
+    {
+        Session.FlushWrites();
+        using var end = new Scope(Stop);
         using var notice = new WaitNotice(this, name);
-        LockTurn? turn = null;
+        var call = new KvCall(Used.OperationTimeout, end.Token);
+        LockWait? running = null;
+        var acquiring = acquire(wait => (running = wait).RunAsync(call), call);
         Claim? won = null;
         try
         {
-            // Without a time limit, a cluster that is unavailable from the start is an error.
-            for (var mayRetry = GivenTimeout is not null; ; Pause(RetryPause))
+            while (Task.WaitAny([acquiring], ProgressInterval) < 0)
             {
-                try
+                WriteNotes(call);
+                if (running?.Ahead is { } queue)
                 {
-                    var keeper = turn is not null || lease > 0 ? null : Send(
-                        (client, call) => LeaseKeeper.GrantAsync(client, SessionLife, call),
-                        Shorter(Used.OperationTimeout, deadline.Left));
-                    turn ??= new LockTurn(Used.Client, name, value, limit, keeper?.Lease.Id ?? lease, keeper);
-                    mayRetry |= !NoWait && keeper is not null;
-                    return won = Await(turn, deadline, notice, late);
-                }
-                catch (KvException failure) when (IsTransient(failure, turn) && deadline.Left > RetryPause
-                    && (mayRetry || (!NoWait && turn?.Queue is not null)))
-                {
-                    WriteVerbose($"The wait for '{Printable.Line(name)}' was interrupted; retrying: "
-                        + failure.Message);
-                    if (failure is KvNotFoundException || turn?.Keeper is { IsLost: true })
-                    {
-                        turn!.Leave(WriteVerbose, Stop);
-                        turn = null;
-                    }
+                    notice.Show(queue);
                 }
             }
+
+            WriteNotes(call);
+            return won = Wait(acquiring);
         }
-        catch (KvTimeoutException failure) when (failure is not KvBusyException)
+        catch (KvTimeoutException failure) when (failure is not KvBusyException && running is not null)
         {
-            throw new KvTimeoutException($"{late} The cluster did not respond.", failure)
+            throw new KvTimeoutException($"{running.Late} The cluster did not respond.", failure)
             {
                 Code = failure.Code,
                 Endpoint = failure.Endpoint,
@@ -142,45 +135,12 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
         }
         finally
         {
-            (won is null ? turn : null)?.Leave(WriteVerbose, Stop);
-        }
-    }
-
-    private static TimeSpan Shorter(TimeSpan one, TimeSpan other) => one < other ? one : other;
-
-    private bool IsTransient(KvException failure, LockTurn? turn) => !Used.Client.IsClosed
-        && failure.ErrorId != KvErrorId.LeaseLost
-        && (failure is KvConnectionException or (KvTimeoutException and not KvBusyException)
-            || (failure is KvNotFoundException && turn?.Keeper is not null));
-
-    private Claim Await(LockTurn turn, KvDeadline deadline, WaitNotice notice, string late)
-    {
-        while (true)
-        {
-            // When the time is up, one brief read distinguishes a busy lock from an unavailable cluster.
-            var brief = TimeSpan.FromTicks(turn.Queue is null ? 0 : Used.OperationTimeout.Ticks / 5);
-            var time = Shorter(Used.OperationTimeout, deadline.Left > brief ? deadline.Left : brief);
-            if (Send((_, call) => turn.AdvanceAsync(!NoWait, call), time) is { } claim)
+            // Writing a message may have stopped the command, just as the lock became free.
+            end.Cancel();
+            if (won is null && Task.WaitAny(acquiring) == 0 && acquiring.HasSucceeded())
             {
-                return claim;
+                acquiring.Result.Release(static _ => { }, Stop);
             }
-
-            notice.Warn(turn.Queue!);
-            if (NoWait || deadline.Left <= TimeSpan.Zero)
-            {
-                var text = Printable.Line((NoWait ? null : late + " ") + turn.Queue!.DescribeWait());
-                throw new KvBusyException(text) { Endpoint = Used.CurrentEndpoint };
-            }
-
-            var call = new KvCall(Shorter(CheckInterval, deadline.Left), Stop);
-            var watching = turn.WatchAsync(call);
-            if (Task.WaitAny([watching], RetryPause) < 0)
-            {
-                notice.Show(turn.Queue!);
-            }
-
-            Wait(watching);
-            WriteNotes(call);
         }
     }
 }

@@ -66,7 +66,7 @@ public sealed class AddKvClusterNodeCommand : LocalClusterCommandBase
     }
 
     /// <summary>A member that has never started has not reported its name yet, but the cluster file contains it.</summary>
-    private static string NameOf(Member member, string url, Dictionary<string, string> names) =>
+    private static string NameOf(ListedMember member, string url, Dictionary<string, string> names) =>
         member.Name is { Length: > 0 } name ? name
         : names.TryGetValue(url, out var filed) ? filed
         : FormattableString.Invariant($"member-{member.Id:x}");

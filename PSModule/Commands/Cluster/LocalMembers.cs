@@ -43,7 +43,7 @@ internal sealed class LocalMembers : IDisposable
 
     /// <summary>Returns the current members, as confirmed by a majority.</summary>
     /// <exception cref="KvException">The request failed, or the connection belongs to another cluster.</exception>
-    public Member[] List()
+    public ListedMember[] List()
     {
         var members = _command.Wait(_client.CurrentMembersAsync(NewCall())).Members;
         return _cluster.Nodes().Select(static n => n.PeerUrl).Intersect(members.SelectMany(static m => m.PeerUrls ?? [])).Any()

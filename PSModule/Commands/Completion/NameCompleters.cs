@@ -88,7 +88,7 @@ public sealed class KvLockCompleter : NameCompleterBase
             request.Key = KvText.Encode(slash < 0 ? last + "\0" : last.Substring(0, slash) + "0");
         }
 
-        return [.. rows.Select(QueueCalls.EntryOf).Where(static entry => entry.IsClaim)
+        return [.. rows.Select(LockQueue.EntryOf).Where(static entry => entry.IsClaim)
             .Select(static claim => KvText.Decode(claim.Name)).Distinct()];
     }
 }

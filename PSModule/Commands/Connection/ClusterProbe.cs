@@ -15,66 +15,31 @@ namespace Kv.PowerShell.Commands;
 /// <param name="command">Supplies the time limits, and receives the messages.</param>
 internal sealed class ClusterProbe(ConnectKvClusterCommand command)
 {
-    /// <summary>The additional connections to a single endpoint, which may be a load balancer.</summary>
-    private const int BalancerProbes = 5;
-
-    /// <summary>Gets the status of all endpoints in parallel, and makes the client prefer a healthy one.
-    /// Returns the status of that endpoint.</summary>
+    /// <summary>Gets the status of all endpoints in parallel, and makes the client use a healthy one. Returns
+    /// the status of that endpoint.</summary>
     public StatusResponse Ask(KvClient client)
     {
-        var order = client.Endpoints.InOrder();
-        var results = AskUntilOneResponds(client, order);
-        var responding = order.Zip(results, static (endpoint, result) => (Endpoint: endpoint, result.Answer))
-            .Where(static one => one.Answer is not null)
-            .OrderBy(static one => one.Answer is { Leader: 0 } or { IsLearner: true })
-            .ToList();
-        var failures = results.Select(static r => r.Failure).OfType<KvException>().ToList();
-        if (responding.Count == 0)
+        var contacts = AskUntilOneResponds(client);
+        var failures = contacts.Select(static one => one.Error).OfType<KvException>().ToList();
+        if (failures.Count == contacts.Length)
         {
             throw NoResponse(failures, client);
         }
 
-        RequireOneCluster(responding.ConvertAll(static one => one.Answer!));
+        RequireOneCluster([.. contacts.Select(static one => one.Status).OfType<StatusResponse>()]);
         foreach (var failure in failures)
         {
-            var effect = ClusterMismatch.Is(failure)
+            var effect = IsMismatch(failure)
                 ? "the connection does not use this member"
                 : "it will be tried again when needed";
             command.WriteWarning(Printable.Text($"{failure.Message}; {effect}."));
         }
 
-        client.Endpoints.Prefer(responding[0].Endpoint);
-        foreach (var endpoint in order)
-        {
-            endpoint.NeedsCheck = !responding.Exists(one => one.Endpoint == endpoint);
-        }
-
-        return responding[0].Answer!;
+        var call = new KvCall(client.Options.OperationTimeout, command.Stop);
+        return command.Wait(FirstContact.ChooseAsync(client.Core, contacts, call));
     }
 
-    /// <summary>Finds out which endpoints are URLs of members, so that the connection can follow later
-    /// changes of the members.</summary>
-    /// <param name="client">The new client.</param>
-    /// <param name="isProfileOld">True if the cluster was restored after its profile was written.</param>
-    public void ReadMembers(KvClient client, bool isProfileOld)
-    {
-        var (endpoints, call) = (client.Endpoints, new KvCall(client.Options.OperationTimeout, command.Stop));
-        if ((endpoints.Count == 1 && !client.Cluster.HasProfile)
-            || command.Wait(client.FindMembersAsync(endpoints.Preferred, call)) is not { } members)
-        {
-            return;
-        }
-
-        if (isProfileOld && endpoints.IncludesAny(members))
-        {
-            // The members before the restore are unknown. A load balancer or a tunnel would have responded.
-            endpoints.RememberMembers(
-                endpoints.InOrder().Where(static e => e.NeedsCheck).Select(static e => e.Text));
-        }
-
-        client.Cluster.TakeChange();
-        client.NoteMembers(members);
-    }
+    private static bool IsMismatch(KvException? failure) => failure?.ErrorId == KvErrorId.ClusterMismatch;
 
     private static bool HasResponded(KvException? failure) => failure is null or KvAuthorizationException;
 
@@ -85,26 +50,21 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
             return refusal;
         }
 
-        if (client.Options.Identity?.Problem is { } identityProblem)
-        {
-            return KvLogin.WithoutToken(identityProblem);
-        }
-
         // The advice for a missing ticket is long, and the same for all members.
         if (failures.TrueForAll(static f => f.Category == ErrorCategory.AuthenticationError))
         {
             var first = failures[0];
             return new KvConnectionException(
-                first.ErrorId, first.Category, $"{first.Endpoint}: {first.Message}.", first)
+                first.ErrorId, first.Category, $"{first.Endpoint}: cannot log in: {first.Message}.", first)
             {
                 Code = first.Code,
                 EndsCommand = true,
             };
         }
 
-        if (failures.Exists(ClusterMismatch.Is))
+        if (failures.Exists(IsMismatch))
         {
-            return ClusterMismatch.Everywhere(client.Cluster.Id, failures);
+            return ClientError.OtherClusters(client.Cluster.Id, failures);
         }
 
         return new KvConnectionException(
@@ -123,7 +83,7 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
 
     private static void RequireOneCluster(List<StatusResponse> answers)
     {
-        if (answers.Select(static a => a.Header?.ClusterId).Distinct().Count() > 1)
+        if (answers.Select(static a => a.Header.ClusterId).Distinct().Count() > 1)
         {
             throw new KvConnectionException(
                 KvErrorId.ClusterMismatch,
@@ -136,67 +96,35 @@ internal sealed class ClusterProbe(ConnectKvClusterCommand command)
         }
     }
 
-    /// <summary>Gets the status of all endpoints, and again whenever a successor has redirected the client.
-    /// With a profile, a status from another cluster counts as a failure.</summary>
-    private static async Task<(StatusResponse? Answer, KvException? Failure)[]> SurveyAsync(
-        KvClient client, KvEndpoint[] order, KvCall call)
-    {
-        while (true)
-        {
-            var expected = client.Cluster.Id;
-            var results = await client.SurveyAsync(order, call).ConfigureAwait(false);
-            if (!client.Cluster.HasProfile)
-            {
-                return results;
-            }
-
-            if (order.Length == 1 && HasResponded(results[0].Failure) && client.Cluster.Id == expected)
-            {
-                await Task.WhenAll(Enumerable.Range(0, BalancerProbes).Select(_ =>
-                {
-                    client.Http.Connections.Replace();
-                    return client.Http.IdentifyAsync(order[0], client.Options.FailoverTimeout, call.Stop);
-                })).ConfigureAwait(false);
-            }
-
-            if (client.Cluster.Id == expected)
-            {
-                return [.. results.Select((result, i) =>
-                    result.Answer is { } status && status.Header?.ClusterId != expected
-                        ? (null, ClusterMismatch.Found(order[i], status.Header?.ClusterId, expected))
-                        : result)];
-            }
-        }
-    }
-
-    private (StatusResponse? Answer, KvException? Failure)[] AskUntilOneResponds(
-        KvClient client, KvEndpoint[] order)
+    private Contact<StatusResponse>[] AskUntilOneResponds(KvClient client)
     {
         using var progress = new ProgressBar(command, "Waiting for the cluster", 0);
         var (elapsed, options) = (Stopwatch.StartNew(), client.Options);
         for (var retry = 0; ; retry++)
         {
             var call = new KvCall(options.OperationTimeout, command.Stop);
-            var results = command.Wait(SurveyAsync(client, order, call));
+            var contacts = command.Wait(FirstContact.AskAllAsync(
+                client.Core, (member, part) => client.StatusAsync(KvClient.EndpointOf(member), part), call));
+            var results = contacts.Select(static one => one.Error as KvException).ToList();
             while (call.TryTakeNote(out var note))
             {
-                command.WriteVerbose(note.Text);
+                note.Write(command.WriteVerbose, command.WriteDebug, command.WriteVerbose);
             }
 
             // Waiting cannot fix a wrong cluster, password, scheme or certificate. Only the last two errors
             // of an unavailable endpoint recommend an action.
-            var isFinal = results.Any(static r => HasResponded(r.Failure))
+            var isFinal = results.Any(HasResponded)
                 || (options.Identity?.Problem is null && results.All(static r =>
-                    ClusterMismatch.Is(r.Failure)
-                    || r.Failure is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
+                    IsMismatch(r)
+                    || r is { ErrorId: KvErrorId.EndpointUnavailable, RecommendedAction: not null }));
             var retryTime = retry < options.RetryCount ? options.OperationTimeout.TotalSeconds : 0;
             var left = Math.Max(command.WaitSec, retryTime) - elapsed.Elapsed.TotalSeconds;
             if (isFinal || left <= 0)
             {
-                return results;
+                return contacts;
             }
 
-            progress.Show(results[0].Failure!.Message);
+            progress.Show(results[0]!.Message);
             command.Pause(TimeSpan.FromSeconds(Math.Min(left, options.RetryInterval.TotalSeconds)));
         }
     }

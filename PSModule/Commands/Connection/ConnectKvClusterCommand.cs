@@ -256,16 +256,17 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
             _target = FindTarget();
             var profileId = _clusterId = _target.Profile?.ClusterId ?? _pipedId?.Invoke();
             client = Open(UsesTls() ? "https" : "http");
-            var probe = new ClusterProbe(this);
-            var status = probe.Ask(client);
+            var status = new ClusterProbe(this).Ask(client);
             if (DiscoverMember)
             {
                 _clusterId = profileId is null ? null : client.Cluster.Id;
                 client = Discover(client);
+                // Only the first endpoint is known to belong to the cluster.
+                var contacts = client.Core.Members.InOrder()
+                    .Select((member, at) => new Contact<MemberStatus>(member, at == 0 ? status : null, null));
+                Wait(FirstContact.ChooseAsync(client.Core, [.. contacts], Stop));
             }
 
-            client.Cluster.Admit(client.Endpoints.Preferred, status);
-            probe.ReadMembers(client, profileId is not null && profileId != client.Cluster.Id);
             var connection = new KvConnection(client, status.Version);
             client = null;
             connection.ClusterName = _target.Name ?? _pipedName ?? KnownClusters.NameOf(Session, connection);
@@ -459,7 +460,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
         var client = new KvClient(Options(endpoints));
         try
         {
-            client.Options.Endpoints.ToList().ForEach(client.Http.Login.Check);
+            client.Options.Endpoints.ToList().ForEach(client.Options.RequirePrivate);
             return client;
         }
         catch (KvException)
@@ -531,7 +532,7 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
     {
         var call = new KvCall(client.Options.OperationTimeout, Stop);
         var members = Wait(client.MemberListAsync(call)).Members;
-        var known = client.Endpoints.InOrder();
+        var known = client.Core.Members.InOrder().Select(KvClient.EndpointOf).ToList();
         var found = members.SelectMany(static m => m.ClientUrls ?? []).Select(KvEndpoint.Parse).ToList();
         // A failover must not take a connection from TLS to plain HTTP.
         if (known.All(IsHttps) && found.FindAll(static url => !IsHttps(url)) is { Count: > 0 } plain)

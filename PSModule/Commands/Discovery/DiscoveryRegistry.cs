@@ -15,7 +15,7 @@ using Newtonsoft.Json.Linq;
 
 namespace Kv.PowerShell.Commands;
 
-internal sealed class DiscoveryRegistry(KvHttp http)
+internal sealed class DiscoveryRegistry(HttpConnections http)
 {
     private const string ConfigName = "_config";
 

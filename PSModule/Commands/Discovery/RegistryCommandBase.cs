@@ -45,15 +45,25 @@ public abstract class RegistryCommandBase : KvCommandBase
     /// <summary>Sends a request to the registry at this address.</summary>
     private protected T Ask<T>(Uri address, Func<DiscoveryRegistry, CancellationToken, Task<T>> request)
     {
-        using var http = new KvHttp(new KvClientOptions
+        var options = new KvClientOptions
         {
             ClientIdentity = Certificate is null ? null : new(Certificate),
             Authorities = new X509Certificate2Collection(CACertificate ?? []),
             SkipCertificateCheck = SkipCertificateCheck,
-        });
+        };
+        using var http = new HttpConnections(options);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Stop);
         limit.CancelAfter(TimeSpan.FromSeconds(TimeoutSec));
         WriteVerbose($"GET {address}");
-        return Wait(http.GuardAsync(new KvEndpoint(address), () => request(new DiscoveryRegistry(http), limit.Token), Stop));
+        try
+        {
+            return Wait(request(new DiscoveryRegistry(http), limit.Token));
+        }
+        catch (Exception problem) when (problem is OperationCanceledException || TransportError.Is(problem))
+        {
+            var elapsed = TimeSpan.FromSeconds(TimeoutSec);
+            throw ClientError.ToException(
+                Wait(TransportError.ExplainAsync(problem, new(address), options, wasConnected: true, elapsed, Stop)));
+        }
     }
 }

@@ -38,7 +38,7 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
 
         Require(Name, () =>
         {
-            var candidacy = new KvCandidacy(Name, Value, Acquire(Name, KvText.Encode(Value), limit: null));
+            var candidacy = new KvCandidacy(Name, Value, Acquire(Name, KvText.Encode(Value), isElection: true));
             ClaimOwner.Monitor(candidacy.Claim);
             WriteObject(candidacy);
         });

@@ -22,9 +22,9 @@ public sealed class GetKvElectionCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
-        var queue = Send((client, call) => client.ReadFirstAsync(name, call));
-        using var notice = new WaitNotice(this, name);
-        notice.Warn(queue);
+        var keys = Used.Client.Queue(name);
+        var queue = keys.StateOf(Send((_, call) => keys.ReadFirstAsync(call)) is { } first ? [first] : []);
+        WarnOfBlocker(queue);
         if (queue.Holders.Count == 0)
         {
             var text = Printable.Line($"The election '{name}' has no leader. {queue.DescribeWait()}".Trim());

@@ -32,7 +32,7 @@ public sealed class GetKvKeyHistoryCommand : KvConnectedCommandBase
     protected override void ProcessRecord() => ForEach(Key, key =>
     {
         var form = AsJson ? ValueForm.Json : AsByteStream ? ValueForm.Bytes : ValueForm.Text;
-        var history = Send((client, call) => new KeyHistory(client, KvText.Encode(key), call).ReadAsync());
+        var history = Send((client, call) => KeyHistory.ReadAllAsync(client.Core, KvText.Encode(key), call));
         if (history.Count == 0 && KeyAdvice.ForOne(key) is { } advice)
         {
             WriteWarning(advice);

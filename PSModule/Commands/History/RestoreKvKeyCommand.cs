@@ -209,6 +209,6 @@ public sealed class RestoreKvKeyCommand : KvConnectedCommandBase
             ["backup", "keys", address, "--prefix=" + KvText.Decode(range.Beginning), .. point.Flags()]);
         _point = output.Point;
         var rows = GatewayJson.Read<RangeResponse>(new StringReader(output.Text)).Kvs;
-        return range.IsSingle ? [.. rows.Where(row => ByteOrder.Compare(row.Key, range.Start) == 0)] : rows;
+        return range.IsSingle ? [.. rows.Where(row => KeyBytes.Compare(row.Key, range.Start) == 0)] : rows;
     }
 }

@@ -150,7 +150,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     private void Read(KeyRange range)
     {
         // With a filter, the server does not know which keys match, so the limit applies here.
-        var pager = new RangePager(Used.Client, Request(range), range.Filter is null ? First : 0);
+        var pager = new RangePager(Used.Client.Core, Request(range) with { Limit = range.Filter is null ? First : 0 });
         var written = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {
@@ -199,8 +199,8 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
         }
 
         request.KeysOnly = true;
-        request.SortOrder = null;
-        request.SortTarget = null;
+        request.SortOrder = default;
+        request.SortTarget = default;
         return Rows(request).LongCount(row => range.Matches(row.Key));
     }
 
@@ -208,6 +208,7 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     {
         // The store is already in ascending key order; requesting this order would prevent paging.
         var isSorted = SortBy != KvSortKey.Key || Descending;
+        var order = Descending ? SortOrder.Descend : SortOrder.Ascend;
         return new RangeRequest
         {
             Key = range.Start,
@@ -215,14 +216,14 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
             Revision = _revision,
             Serializable = Serializable,
             KeysOnly = KeysOnly,
-            SortOrder = !isSorted ? null : Descending ? "DESCEND" : "ASCEND",
-            SortTarget = !isSorted ? null : SortBy switch
+            SortOrder = isSorted ? order : SortOrder.None,
+            SortTarget = SortBy switch
             {
-                KvSortKey.Version => "VERSION",
-                KvSortKey.CreateRevision => "CREATE",
-                KvSortKey.ModRevision => "MOD",
-                KvSortKey.Value => "VALUE",
-                _ => "KEY",
+                KvSortKey.Version => SortTarget.Version,
+                KvSortKey.CreateRevision => SortTarget.Create,
+                KvSortKey.ModRevision => SortTarget.Mod,
+                KvSortKey.Value => SortTarget.Value,
+                _ => SortTarget.Key,
             },
         };
     }

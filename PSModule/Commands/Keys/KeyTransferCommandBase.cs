@@ -124,7 +124,7 @@ public abstract class KeyTransferCommandBase : KvConnectedCommandBase
             return false;
         }
 
-        if (ByteOrder.Compare(from, to) != 0
+        if (KeyBytes.Compare(from, to) != 0
             && ShouldProcess($"key '{KvText.Decode(from)}'", $"{_action} to '{KvText.Decode(to)}'"))
         {
             var written = Send((_, call) => transfer.WriteAsync(call));

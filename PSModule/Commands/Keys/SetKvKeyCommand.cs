@@ -362,9 +362,9 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
         var read = new RequestOp { Range = new RangeRequest { Key = put.Key } };
         var request = new TxnRequest
         {
-            Compare = IsGuarded ? [Guard(put.Key)] : null,
+            Compare = IsGuarded ? [Guard(put.Key)] : [],
             Success = PassThru ? [new RequestOp { Put = put }, read] : [new RequestOp { Put = put }],
-            Failure = IsGuarded ? [read] : null,
+            Failure = IsGuarded ? [read] : [],
         };
         var response = Send((client, call) => client.TxnAsync(request, call));
         if (response.Succeeded)
@@ -382,8 +382,8 @@ public sealed class SetKvKeyCommand : KvConnectedCommandBase
     }
 
     private Compare Guard(byte[] key) => IfAbsent
-        ? new Compare { Target = "CREATE", Key = key, CreateRevision = 0 }
-        : new Compare { Target = "MOD", Key = key, ModRevision = IfModRevision };
+        ? Compare.CreatedAt(key, 0)
+        : Compare.ModifiedAt(key, IfModRevision);
 
     private static KvKey? Row(TxnResponse response, int index, ValueForm form) =>
         index < response.Responses.Length && response.Responses[index].Range is { Kvs.Length: > 0 } range

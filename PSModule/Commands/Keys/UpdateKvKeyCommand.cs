@@ -74,7 +74,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
     private KeyValue Update()
     {
         var read = new RangeRequest { Key = KvText.Encode(Key) };
-        var deadline = new KvDeadline(GivenTimeout ?? Patience, Stop);
+        var deadline = new Deadline(Used.Client.Core.Runtime, GivenTimeout ?? Patience);
         for (var pause = 4; ; pause = Math.Min(2 * pause, PauseMaxMs))
         {
             var current = Send((client, call) => client.RangeAsync(read, call)).Kvs.FirstOrDefault();
@@ -93,7 +93,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
             var put = new PutRequest { Key = read.Key, Value = value, IgnoreLease = current is not null };
             var request = new TxnRequest
             {
-                Compare = [new() { Target = "MOD", Key = read.Key, ModRevision = current?.ModRevision ?? 0 }],
+                Compare = [Compare.ModifiedAt(read.Key, current?.ModRevision ?? 0)],
                 Success = [new() { Put = put }, new() { Range = read }],
             };
 
@@ -104,7 +104,7 @@ public sealed class UpdateKvKeyCommand : KvConnectedCommandBase
                 return response.Responses[1].Range!.Kvs[0];
             }
 
-            if (deadline.Left <= TimeSpan.Zero)
+            if (deadline.IsOver)
             {
                 throw new KvConflictException(
                     $"The key '{Key}' changed during every attempt. Nothing was written.", null);

@@ -59,31 +59,38 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
             WriteWarning(advice);
         }
 
-        Follow(
-            KeyRange.Single(Key),
-            rows => !IsMet(rows.FirstOrDefault()),
-            item =>
-            {
-                isLate = ReferenceEquals(item, TooLate);
-                return !isLate && !IsMet(item is WatchEvent { Type: not "DELETE" } change ? change.Kv : null);
-            },
-            async (queue, stop) =>
-            {
-                if (GivenTimeout is not { } time)
-                {
-                    return;
-                }
+        var request = new WatchCreateRequest { Key = KvText.Encode(Key), ProgressNotify = true };
+        using var watch = new StateWatch(Used.Client.Core, request, ReloadAfter.Compaction) { OutageLimit = OutageLimit };
+        if (IsMet(Send((_, call) => watch.NextAsync(call))))
+        {
+            return;
+        }
 
-                var left = time - elapsed.Elapsed;
-                await Task.Delay(left > TimeSpan.Zero ? left : TimeSpan.Zero, stop).ConfigureAwait(false);
-                queue.Add(TooLate);
-            });
+        var updates = Produce(_ => watch, async (keys, call) => [await keys.NextAsync(call).ConfigureAwait(false)]);
+        Pump([updates, LimitAsync], item =>
+        {
+            isLate = ReferenceEquals(item, TooLate);
+            return !isLate && !IsMet((StateUpdate)item);
+        });
         if (isLate)
         {
             throw new KvTimeoutException(FormattableString.Invariant(
                 $"The key '{Key}' did not reach the expected state within {TimeoutSec} s."));
         }
+
+        async Task LimitAsync(OutputQueue queue, CancellationToken stop)
+        {
+            if (GivenTimeout is { } time)
+            {
+                await Task.Delay(Durations.Clamp(time - elapsed.Elapsed), stop).ConfigureAwait(false);
+                queue.Add(TooLate);
+            }
+        }
     });
+
+    private bool IsMet(StateUpdate update) => update.Page is { } rows
+        ? IsMet(rows.FirstOrDefault())
+        : update.Changes.Any(change => IsMet(change.Type == EventType.Put ? change.Kv : null));
 
     /// <summary>Tests the condition. If it is met, emits the key, if any.</summary>
     private bool IsMet(KeyValue? row)

@@ -132,7 +132,7 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         if (FromRevision == 0 && !IncludeSnapshot && _ranges.Count > 0)
         {
             var probe = new RangeRequest { Key = _ranges[0].Start, RangeEnd = _ranges[0].End, CountOnly = true };
-            parameters[nameof(FromRevision)] = (Send((client, call) => client.RangeAsync(probe, call)).Header?.Revision ?? 0) + 1;
+            parameters[nameof(FromRevision)] = (Send((client, call) => client.RangeAsync(probe, call)).Header.Revision) + 1;
         }
     }
 
@@ -171,29 +171,31 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
     private Func<OutputQueue, CancellationToken, Task> WatchChanges(KeyRange range)
     {
-        var request = Request(range);
-        (request.StartRevision, request.Filters) = (FromRevision, Filters());
-        var source = new WatchSource(Used.Client, request, GivenTimeout);
-        return (queue, stop) => source.RunAsync(new OutputSink(queue, range), stop);
+        var (client, request) = (Used.Client.Core, Request(range));
+        return Produce(
+            call => new WatchStream(client, request, call) { OutageLimit = OutageLimit },
+            async (watch, _) => (await watch.NextChangesAsync().ConfigureAwait(false))
+                .Where(change => range.Matches(change.Kv.Key) && IsWanted(change)));
     }
 
-    /// <summary>Emits the current keys, and returns the producer of their changes. The server sends all
-    /// types of changes, because the command must know which keys a restore removes.</summary>
+    /// <summary>Emits the current keys, and returns the producer of their changes.</summary>
     private Func<OutputQueue, CancellationToken, Task> WriteSnapshot(KeyRange range)
     {
-        var watch = new StateWatch(Used.Client, Request(range), FromRevision, GivenTimeout);
-        HashSet<string> known = [];
-        var needsMore = true;
-        while (needsMore && Send((_, call) => watch.NextPageAsync(call)) is { } page)
+        var watch = new StateWatch(Used.Client.Core, Request(range), ReloadAfter.Restore) { OutageLimit = OutageLimit };
+        var output = new SnapshotOutput(range);
+        for (var needsMore = true; needsMore;)
         {
-            var rows = Array.FindAll(page, row => range.Matches(row.Key));
-            known.UnionWith(rows.Select(static row => SnapshotSink.NameOf(row.Key)));
-            needsMore = rows.All(EmitSnapshot);
+            var update = Send((_, call) => watch.NextAsync(call));
+            needsMore = output.ItemsOf(update).Cast<KeyValue>().All(EmitSnapshot) && !update.IsLastPage;
         }
 
-        var types = Event;
-        return (queue, stop) => watch.RunAsync(new SnapshotSink(queue, range, known, types), stop);
+        return Produce(
+            _ => watch,
+            async (keys, call) => output.ItemsOf(await keys.NextAsync(call).ConfigureAwait(false)).Where(IsWanted));
     }
+
+    private bool IsWanted(object item) => item is not WatchEvent change
+        || Event.Contains(change.Type == EventType.Delete ? KvChangeType.Delete : KvChangeType.Put);
 
     private bool EmitSnapshot(KeyValue row) =>
         Emit(() => new KvChange(KvChangeType.Snapshot, row, null, Form));
@@ -227,23 +229,8 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     {
         Key = range.Start,
         RangeEnd = range.End,
+        StartRevision = FromRevision,
         PrevKv = IncludePrevious,
         ProgressNotify = true,
     };
-
-    private string[]? Filters()
-    {
-        var filters = new List<string>();
-        if (!Event.Contains(KvChangeType.Put))
-        {
-            filters.Add("NOPUT");
-        }
-
-        if (!Event.Contains(KvChangeType.Delete))
-        {
-            filters.Add("NODELETE");
-        }
-
-        return filters.Count == 0 ? null : [.. filters];
-    }
 }

@@ -47,7 +47,7 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
                 LeasedScript.RequireStoppable();
             }
 
-            keeper = Send((client, call) => LeaseKeeper.GrantAsync(client, TimeToLive, call));
+            keeper = Send((client, call) => LeaseKeeper.GrantAsync(client.Core, Durations.WholeSeconds(TimeToLive), call));
         }
         catch (KvException failure)
         {
@@ -59,13 +59,13 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         var wasKept = false;
         try
         {
-            new LeasedScript(this, () => keeper.IsLost, CheckAsync)
+            new LeasedScript(this, () => keeper.HasEnded, CheckAsync)
                 .Run(ScriptBlock!, lease, StopOnLoss, $"The lease {lease}");
-            wasKept = !keeper.IsLost && Send((_, call) => keeper.IsKeptAsync(call));
+            wasKept = !keeper.HasEnded && Send((_, call) => keeper.ConfirmAsync(call));
         }
         finally
         {
-            keeper.End(WriteVerbose, Stop);
+            keeper.Release(WriteVerbose, Stop);
         }
 
         if (!wasKept)
@@ -83,6 +83,6 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
 
         // For a warning, the next renewal is early enough.
         Task CheckAsync() =>
-            StopOnLoss ? keeper.IsKeptAsync(new KvCall(Used.OperationTimeout, Stop)) : Task.CompletedTask;
+            StopOnLoss ? keeper.ConfirmAsync(new KvCall(Used.OperationTimeout, Stop)) : Task.CompletedTask;
     }
 }

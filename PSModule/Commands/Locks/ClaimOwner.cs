@@ -29,17 +29,17 @@ internal static class ClaimOwner
         var mayBeReturned = job.WatchOutput();
         // ForEach-Object -Parallel reuses its runspaces. In others, a later command may release the claim.
         var isIteration = runspace.Name.StartsWith("PSTask:", StringComparison.Ordinal) && !job.IsNested;
-        while (!keeper.IsLost && !HasEnded())
+        while (!keeper.HasEnded && !HasEnded())
         {
             await Task.Delay(CheckInterval).ConfigureAwait(false);
         }
 
         // This method ends here, because its references to the job would keep the claim reachable.
-        if (!keeper.IsLost)
+        if (!keeper.HasEnded)
         {
             _ = job.State == PSInvocationState.Completed && mayBeReturned()
                 ? AbandonWhenUnreachableAsync(claim, keeper)
-                : keeper.AbandonAsync();
+                : keeper.ReleaseAsync(TimeSpan.Zero);
         }
 
         bool HasEnded() =>
@@ -53,12 +53,12 @@ internal static class ClaimOwner
         while (claim.IsAlive)
         {
             await Task.Delay(CheckInterval).ConfigureAwait(false);
-            if (keeper.IsLost)
+            if (keeper.HasEnded)
             {
                 return;
             }
         }
 
-        await keeper.AbandonAsync().ConfigureAwait(false);
+        await keeper.ReleaseAsync(TimeSpan.Zero).ConfigureAwait(false);
     }
 }

@@ -23,14 +23,13 @@ public sealed class GetKvLockCommand : KvConnectedCommandBase
     /// <inheritdoc/>
     protected override void ProcessRecord() => ForEach(Name, name =>
     {
-        var queue = Send((client, call) => client.ReadQueueAsync(name, call));
+        var queue = Send((client, call) => client.Queue(name).ReadAsync(call));
         if (queue.Entries.Count == 0 && name.Contains("*"))
         {
             WriteWarning($"No lock has the exact name '{name}'. The web console lists all locks.");
         }
 
-        using var notice = new WaitNotice(this, name);
-        notice.Warn(queue);
+        WarnOfBlocker(queue);
         foreach (var entry in queue.Entries)
         {
             WriteObject(new KvLockClaim(name, entry, queue.IsClaim(entry), queue.Holders.Contains(entry)));

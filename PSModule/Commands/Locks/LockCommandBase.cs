@@ -36,11 +36,12 @@ public abstract class LockCommandBase : QueueCommandBase
     }
 
     /// <summary>Acquires the lock with the given lease, or with a new one if that is 0.</summary>
-    private protected KvLock Take(long lease, string? owner = null)
+    private protected KvLock Take(long lease) => new(Name, Acquire(Name, CreateNote().ToBytes(), isElection: false, lease));
+
+    private protected LockNote CreateNote()
     {
         var note = LockNote.OfProcess(Reason);
-        (note.MaxHolders, note.Owner) = (MaxHolders, owner);
-        var value = LockNote.WithPrincipal(note.ToBytes(), Used.Principal);
-        return new KvLock(Name, Acquire(Name, value, MaxHolders, lease));
+        note.MaxHolders = MaxHolders;
+        return note;
     }
 }

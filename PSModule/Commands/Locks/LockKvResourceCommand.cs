@@ -13,10 +13,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvLock))]
 public sealed class LockKvResourceCommand : LockCommandBase
 {
-    /// <summary>A pipeline that is canceled while it waits must not block others for its whole
-    /// time.</summary>
-    private static readonly TimeSpan WaitingLife = TimeSpan.FromSeconds(60);
-
     /// <summary>An existing lease for the lock, which this cmdlet does not renew. By default, a new lease that is renewed until
     /// the lock is released.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true)]
@@ -33,9 +29,6 @@ public sealed class LockKvResourceCommand : LockCommandBase
     /// again.</summary>
     [Parameter]
     public SwitchParameter Resume { get; set; }
-
-    private protected override TimeSpan SessionLife =>
-        Owner is not null && TimeToLive > WaitingLife ? WaitingLife : TimeToLive;
 
     /// <inheritdoc/>
     protected override void ProcessRecord()
@@ -74,58 +67,10 @@ public sealed class LockKvResourceCommand : LockCommandBase
                 "A lock that outlives its process needs -Owner and -TimeToLive, and takes no -LeaseId.");
         }
 
-        if (Extend() is { } resumed)
-        {
-            return resumed;
-        }
-
-        // Unless its key has moved to the owner's lease, it ends with this one.
-        var waited = Resume ? null : Take(0, Owner);
-        try
-        {
-            if (waited is not null && Extend() is { } held)
-            {
-                return held;
-            }
-        }
-        finally
-        {
-            waited?.Claim.Release(WriteVerbose, Stop);
-        }
-
-        throw new KvValueException(
-            KvErrorId.LeaseLost,
-            ErrorCategory.ResourceUnavailable,
-            $"'{Owner}' does not hold the lock '{Name}'. It may have expired or been released.");
-    }
-
-    /// <summary>Moves the owner's key to a new lease. Returns null if the owner is no holder.</summary>
-    private KvLock? Extend()
-    {
-        var queue = Send((client, call) => client.ReadQueueAsync(Name, call));
-        if (queue.OwnedBy(Owner!).Intersect(queue.Holders).FirstOrDefault() is not { } own)
-        {
-            return null;
-        }
-
-        if (!Resume || MyInvocation.BoundParameters.ContainsKey(nameof(MaxHolders)))
-        {
-            queue.RequireLimit(MaxHolders);
-        }
-
-        var note = own.Note!;
-        note.Reason = Reason ?? note.Reason;
-        var lease = Send((client, call) => client.LeaseGrantAsync(TimeToLive, 0, call)).Id;
-        var put = new RequestOp { Put = new() { Key = own.Key, Value = note.ToBytes(), Lease = lease } };
-        var moved = Send((client, call) => client.IfQueuedAsync(own, put, call));
-        var revision = moved.Header?.Revision ?? 0;
-        var entry = new LockEntry(own.Key, put.Put.Value, lease, own.CreateRevision, revision);
-        if (!moved.Succeeded)
-        {
-            return null;
-        }
-
-        Send((client, call) => client.RenewReceiptAsync(Name, Owner!, TimeToLive, call));
-        return new KvLock(Name, new Claim(Used.Client, entry, revision, null));
+        var (owned, seconds) = (new OwnerLock(Used.Client.Queue(Name), Owner), Durations.WholeSeconds(TimeToLive));
+        int? limit = MyInvocation.BoundParameters.ContainsKey(nameof(MaxHolders)) ? MaxHolders : null;
+        return new(Name, Resume
+            ? Send((_, call) => owned.ResumeAsync(seconds, limit, Reason, call))
+            : Acquire(Name, (run, call) => owned.AcquireAsync(CreateNote(), seconds, WaitTime, run, call)));
     }
 }

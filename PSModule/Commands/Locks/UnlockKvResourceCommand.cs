@@ -60,7 +60,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         ForEach(Claim, ReleaseClaim);
         if (Owner is not null && ShouldProcess($"lock '{Name}' of '{Owner}'", "Release"))
         {
-            Try(Name, ReleaseOwned);
+            Try(Name, () => Send((client, call) => new OwnerLock(client.Queue(Name!), Owner).ReleaseAsync(call)));
         }
     }
 
@@ -75,18 +75,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
             return;
         }
 
-        var wasHeld = Release(held.Claim);
-        if (held.Claim.Entry.Note?.Owner is { } owner)
-        {
-            // A later acquisition by the same owner needs its receipt.
-            var queue = Send((client, call) => client.ReadQueueAsync(held.Name, call));
-            if (!queue.OwnedBy(owner).Any())
-            {
-                Send((client, call) => client.TakeReceiptAsync(held.Name, owner, call));
-            }
-        }
-
-        if (!wasHeld)
+        if (!Release(held.Claim))
         {
             throw Lost($"The lock '{held.Name}' was lost before it was released.");
         }
@@ -106,13 +95,7 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
             throw Lost($"No client has a claim with the key '{key}'. The lock was lost or already released.");
         }
 
-        var entry = QueueCalls.EntryOf(row);
-        if (entry.Note?.Owner is { } owner)
-        {
-            Send((client, call) => client.TakeReceiptAsync(KvText.Decode(entry.Name), owner, call));
-        }
-
-        Send((client, call) => client.LeaveQueueAsync(entry, call));
+        Send((client, call) => OwnerLock.ReleaseAsync(client.Core, LockQueue.EntryOf(row), call));
     }
 
     private void ReleaseClaim(KvLockClaim claim)
@@ -126,27 +109,9 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
             return;
         }
 
-        if (!Send((client, call) => client.LeaveQueueAsync(claim.Row, call)).Succeeded)
+        if (!Send((client, call) => LockQueue.RemoveAsync(client.Core, claim.Row, call)))
         {
             WriteWarning($"Nothing was released, because {claim} has already ended.");
-        }
-    }
-
-    private void ReleaseOwned()
-    {
-        var queue = Send((client, call) => client.ReadQueueAsync(Name!, call));
-        var owned = queue.OwnedBy(Owner!).ToList();
-        var hadLock = Send((client, call) => client.TakeReceiptAsync(Name!, Owner!, call));
-        foreach (var row in owned)
-        {
-            Send((client, call) => client.LeaveQueueAsync(row, call));
-        }
-
-        if (hadLock && !owned.Intersect(queue.Holders).Any())
-        {
-            throw Lost(
-                $"'{Owner}' lost the lock '{Name}' before this release. "
-                + "The lock expired, or another client removed it.");
         }
     }
 }

@@ -44,12 +44,9 @@ public sealed class GetKvClusterStatusCommand : KvClusterCommandBase
     private static async Task<KvBackup?> FindBackupAsync(KvClient client, KvCall call)
     {
         // Only this member is known to respond, and a cluster without a backup must not wait for the others.
-        using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
         try
         {
-            var (code, _) = await client.Http
-                .GetAsync(client.Endpoints.Preferred, "/kv/backup", limit.Token, call.Stop)
-                    .ConfigureAwait(false);
+            var (code, _) = await client.GetAsync(client.Current, "/kv/backup", call).ConfigureAwait(false);
             return code == (int)HttpStatusCode.OK
                 ? await GetKvBackupCommand.ReadAsync(client, call).ConfigureAwait(false)
                 : null;

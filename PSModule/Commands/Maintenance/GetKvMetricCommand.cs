@@ -40,8 +40,7 @@ public sealed class GetKvMetricCommand : KvReadCommandBase
 
     private static async Task<string> ReadAsync(KvClient client, KvEndpoint endpoint, KvCall call)
     {
-        using var limit = new KvDeadline(call.Timeout, call.Stop).Slice(1);
-        var (status, text) = await client.Http.GetAsync(endpoint, "/metrics", limit.Token, call.Stop).ConfigureAwait(false);
+        var (status, text) = await client.GetAsync(endpoint, "/metrics", call).ConfigureAwait(false);
         return status == Ok ? text : throw new KvProtocolException($"{endpoint.Text} returned HTTP {status} for /metrics.")
         {
             Endpoint = endpoint.Text,

@@ -20,7 +20,8 @@ internal sealed class OutputQueue(CancellationToken stop) : IDisposable
 
     public void Add(object item) => _queue.Add(item, stop);
 
-    public void Note(KvNoteKind kind, string text) => _queue.Add(new KvNote(kind, text), stop);
+    /// <summary>Returns the context of a producer, whose messages pass through this queue.</summary>
+    public KvCall CallOf(KvClient client) => new(client.Options.OperationTimeout, stop, note => Add(note));
 
     public void Fail(KvException failure) => _queue.Add(failure, stop);
 
@@ -29,24 +30,4 @@ internal sealed class OutputQueue(CancellationToken stop) : IDisposable
     /// <summary>Waits for the next item. Returns false if there are no more.</summary>
     /// <exception cref="System.OperationCanceledException">The command was stopped.</exception>
     public bool TryTake(out object item) => _queue.TryTake(out item, Timeout.Infinite, stop);
-}
-
-/// <summary>Receives the events of a watch and passes those that match to the pipeline thread, in order.</summary>
-internal class OutputSink(OutputQueue queue, KeyRange range) : IWatchSink
-{
-    protected OutputQueue Queue => queue;
-
-    protected KeyRange Range => range;
-
-    public virtual void Change(WatchEvent change)
-    {
-        if (range.Matches(change.Kv.Key))
-        {
-            queue.Add(change);
-        }
-    }
-
-    public void Verbose(string text) => queue.Note(KvNoteKind.Verbose, text);
-
-    public void Warn(string text) => queue.Note(KvNoteKind.Warning, text);
 }

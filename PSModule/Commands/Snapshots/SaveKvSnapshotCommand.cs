@@ -46,7 +46,7 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
 
     private void Receive(string path, string part)
     {
-        using var download = Open();
+        using var download = Send((client, call) => SnapshotDownload.OpenAsync(client, null, call));
         using var file = new FileStream(part, FileMode.Create, FileAccess.Write, FileShare.None);
         ProgressBar? progress = null;
         try
@@ -68,26 +68,5 @@ public sealed class SaveKvSnapshotCommand : KvReadCommandBase
         {
             progress?.Dispose();
         }
-    }
-
-    /// <summary>Opens a snapshot from the first member that responds. An interrupted download cannot continue at another member,
-    /// since the bytes of their snapshots differ.</summary>
-    private SnapshotDownload Open()
-    {
-        KvException? last = null;
-        foreach (var endpoint in Used.Client.Endpoints.InOrder())
-        {
-            try
-            {
-                return Send((client, call) => SnapshotDownload.OpenAsync(client, endpoint, call));
-            }
-            catch (KvException failure) when (failure is KvConnectionException or KvTimeoutException)
-            {
-                WriteVerbose(failure.Message);
-                last = failure;
-            }
-        }
-
-        throw last ?? throw new InvalidOperationException("The connection has no endpoints.");
     }
 }

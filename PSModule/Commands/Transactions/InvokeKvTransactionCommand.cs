@@ -115,7 +115,7 @@ public sealed class InvokeKvTransactionCommand : KvConnectedCommandBase
         var done = answer.Succeeded ? then : otherwise;
         WriteObject(new KvTransactionResult(
             answer.Succeeded,
-            answer.Header?.Revision ?? 0,
+            answer.Header.Revision,
             [.. done.Select((o, i) => new KvOperationResult(o, answer.Responses.ElementAtOrDefault(i) ?? new ResponseOp(), Form))]));
     }
 }

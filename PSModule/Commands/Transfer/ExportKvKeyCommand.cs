@@ -183,7 +183,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     }
 
     private RangePager Pager(KeyRange range, long revision) =>
-        new(Used.Client, new RangeRequest { Key = range.Start, RangeEnd = range.End, Revision = revision }, 0);
+        new(Used.Client.Core, new() { Key = range.Start, RangeEnd = range.End, Revision = revision });
 
     private long RevisionOf(RangePager pager) => Revision > 0 ? Revision : pager.Revision;
 

@@ -75,7 +75,7 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
     private bool TryCreate(PutRequest put) => Send((client, call) => client.TxnAsync(
         new TxnRequest
         {
-            Compare = [new Compare { Target = "CREATE", Key = put.Key, CreateRevision = 0 }],
+            Compare = [Compare.CreatedAt(put.Key, 0)],
             Success = [new RequestOp { Put = put }],
         },
         call)).Succeeded;

@@ -34,7 +34,7 @@ internal sealed class KeySync(Func<TxnRequest, TxnResponse> send, Action<KeyValu
                 throw Conflict(part, answer, done, differences.Count);
             }
 
-            part.ForEach(d => emit(d.Before, Written(d.Before, d.After, answer.Header?.Revision ?? 0)));
+            part.ForEach(d => emit(d.Before, Written(d.Before, d.After, answer.Header.Revision)));
             done += part.Count;
         }
     }
@@ -63,7 +63,7 @@ internal sealed class KeySync(Func<TxnRequest, TxnResponse> send, Action<KeyValu
         {
             return send(new TxnRequest
             {
-                Compare = [.. part.Select(static d => new Compare { Target = "MOD", Key = KeyOf(d), ModRevision = d.Before?.ModRevision ?? 0 })],
+                Compare = [.. part.Select(static d => Compare.ModifiedAt(KeyOf(d), d.Before?.ModRevision ?? 0))],
                 Success = [.. part.Select(static d => d.After is { } row
                     ? new RequestOp { Put = Put(d.Before, row) }
                     : new RequestOp { DeleteRange = new DeleteRangeRequest { Key = KeyOf(d) } })],

@@ -137,7 +137,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     /// wins.</summary>
     private KeyValue[] ReadFiles()
     {
-        var rows = new SortedDictionary<byte[], KeyValue>(Comparer<byte[]>.Create(ByteOrder.Compare));
+        var rows = new SortedDictionary<byte[], KeyValue>(Comparer<byte[]>.Create(KeyBytes.Compare));
         foreach (var path in _paths)
         {
             foreach (var row in ReadFile(path))

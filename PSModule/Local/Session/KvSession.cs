@@ -84,7 +84,7 @@ internal sealed class KvSession
 
             foreach (var earlier in _connections.FindAll(connection.Repeats))
             {
-                earlier.Client.Http.Connections.Replace();
+                Array.ForEach(earlier.Client.Endpoints.Members, member => member.Link.DisconnectAsync());
                 _transient.Add(new(earlier));
             }
 

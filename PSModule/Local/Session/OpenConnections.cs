@@ -36,28 +36,25 @@ internal sealed class OpenConnections(ClusterProfile? before, ClusterProfile aft
         var hasNewId = before?.ClusterId != after.ClusterId;
         if (hasNewId && client.Cluster.Id != after.ClusterId && FindWitness(client) is { } witness)
         {
-            var header = await client.Http.IdentifyAsync(witness, client.Options.OperationTimeout, stop)
-                .ConfigureAwait(false);
-            // A member that ignores the header proves nothing about a connection that does not use it.
-            if (client.Endpoints.InOrder().Contains(witness) && header?.ClusterId == after.ClusterId)
-            {
-                client.Cluster.Observe(header);
-                client.Endpoints.Prefer(witness);
-            }
+            await FirstContact.FollowAsync(client.Core, witness, after.ClusterId, stop).ConfigureAwait(false);
         }
 
         if (client.Cluster.Id == after.ClusterId)
         {
             client.Endpoints.RememberMembers(before?.Endpoints ?? after.Endpoints);
-            client.NoteMembers([.. after.Endpoints.Select(static url => new Member { ClientUrls = [url] })]);
+            client.Core.NoteMembers(new()
+            {
+                Header = new() { ClusterId = client.Cluster.Id },
+                Members = [.. after.Endpoints.Select(static url => new ListedMember { ClientUrls = [url] })],
+            });
         }
     }
 
     /// <summary>Returns an endpoint that can confirm the new id, or null if the connection has nothing to do
     /// with the changed cluster.</summary>
-    private KvEndpoint? FindWitness(KvClient client)
+    private string? FindWitness(KvClient client)
     {
-        if (Array.Find(client.Endpoints.InOrder(), e => after.Endpoints.Contains(e.Text)) is { } member)
+        if (client.Core.Members.InOrder().Select(one => one.Address).FirstOrDefault(after.Endpoints.Contains) is { } member)
         {
             return member;
         }
@@ -67,9 +64,11 @@ internal sealed class OpenConnections(ClusterProfile? before, ClusterProfile aft
             return null;
         }
 
-        var usesOwnEndpoints = !before.Endpoints.Intersect(client.Endpoints.Urls).Any();
-        return usesOwnEndpoints ? client.Endpoints.Preferred
-            : client.Cluster.HasProfile ? KvEndpoint.Parse(after.Endpoints[0])
-            : null;
+        if (!before.Endpoints.Intersect(client.Endpoints.All).Any())
+        {
+            return client.Current.Text;
+        }
+
+        return client.Cluster.HasProfile ? after.Endpoints[0] : null;
     }
 }

@@ -75,7 +75,7 @@ internal static class NetworkChecks
     {
         try
         {
-            await KvHttp.ConnectAsync(url, ConnectTimeout, stop).ConfigureAwait(false);
+            await TransportError.ConnectAsync(url, new SystemRuntime(), ConnectTimeout, stop).ConfigureAwait(false);
             return null;
         }
         catch (SocketException failure)

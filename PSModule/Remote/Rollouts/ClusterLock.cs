@@ -55,7 +55,7 @@ internal sealed class ClusterLock(KvClient client, LeaseKeeper keeper) : IDispos
         try
         {
             // A late or repeated request could revoke the lease of the next command.
-            if (!keeper.IsLost)
+            if (!keeper.HasEnded)
             {
                 var call = new KvCall(TimeSpan.FromSeconds(5), CancellationToken.None);
                 client.LeaseRevokeAsync(LeaseId, call).GetAwaiter().GetResult();
@@ -67,7 +67,7 @@ internal sealed class ClusterLock(KvClient client, LeaseKeeper keeper) : IDispos
         }
         finally
         {
-            keeper.Dispose();
+            keeper.End(null);
             client.Dispose();
         }
     }
@@ -81,7 +81,7 @@ internal sealed class ClusterLock(KvClient client, LeaseKeeper keeper) : IDispos
             try
             {
                 var call = new KvCall(RequestTimeout, fleet.Console.Stop);
-                return fleet.Console.Await(LeaseKeeper.GrantAsync(client, Life, call, LeaseId));
+                return fleet.Console.Await(LeaseKeeper.GrantAsync(client.Core, Durations.WholeSeconds(Life), call, LeaseId));
             }
             catch (KvException failure) when (elapsed.Elapsed < fleet.Timeout
                 && (IsTaken(failure) || failure is KvConnectionException or KvTimeoutException))

@@ -75,7 +75,9 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         using var connection = new Transport.Connection(
             KvClientOptions.Parse(Patient.Settings(Original.Profile(clusters.Copy.Url, address.Url)))
                 .ToSettings());
-        await Assert.ThrowsAsync<KvUnavailableException>(connection.FindClusterAsync);
+        var (member, errors) = await connection.Core.Members.SearchAsync();
+        Assert.Null(member);
+        Assert.False(errors.All(connection.Core.Cluster.IsUnrelated));
         address.Redirect(Original.Port);
         Assert.Equal(address.Url, (await connection.ConnectAsync()).Text);
     }

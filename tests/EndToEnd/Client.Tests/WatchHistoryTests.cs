@@ -1,5 +1,6 @@
 using System.Text;
-using Kv.Node.Net;
+using Kv.Client.Core;
+using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Tests;
 
@@ -75,12 +76,12 @@ public sealed class WatchHistoryTests
     public void Replaced_clusters_are_listed_once_for_each_cluster_and_never_forgotten()
     {
         var history = new WatchHistory();
-        history.Begin(2, 10, 0, null, 0);
+        history.Begin(2, 10, 0, null);
         Assert.True(history.NeedsReplacedClusters);
         history.NoteReplacedClusters([1]);
-        history.Begin(2, 20, 0, null, 0);
+        history.Begin(2, 20, 0, null);
         Assert.False(history.NeedsReplacedClusters);
-        history.Begin(3, 5, 0, null, 0);
+        history.Begin(3, 5, 0, null);
         Assert.True(history.NeedsReplacedClusters);
         history.NoteReplacedClusters([]);
         Assert.Equal((true, false), (history.IsReplaced(1), history.IsReplaced(3)));
@@ -93,8 +94,7 @@ public sealed class WatchHistoryTests
         if (hasRead)
         {
             var keys = start.At(start.Revision);
-            WatchedKey? newest = keys.Length > 0 ? keys.MaxBy(key => key.ModRevision) : null;
-            history.Begin(1, start.Revision, keys.Length, newest, newest?.ModRevision ?? 0);
+            history.Begin(1, start.Revision, keys.Length, keys.MaxBy(key => key.ModRevision));
         }
 
         history.NoteStart(start.Revision + 1);
@@ -117,7 +117,7 @@ public sealed class WatchHistoryTests
                     if (change[1] != '-' || version > 0)
                     {
                         version = change[1] == '-' ? 0 : version + 1;
-                        Changes.Add(new(bytes[..1], bytes[1..], Revision, version));
+                        Changes.Add(new() { Key = bytes[..1], Value = bytes[1..], ModRevision = Revision, Version = version });
                     }
                 }
             }
@@ -125,22 +125,22 @@ public sealed class WatchHistoryTests
 
         public long Revision { get; }
 
-        public List<WatchedKey> Changes { get; } = [];
+        public List<KeyValue> Changes { get; } = [];
 
-        public WatchedKey[] At(long revision) => revision > Revision
+        public KeyValue[] At(long revision) => revision > Revision
             ? throw new ArgumentOutOfRangeException(nameof(revision))
             : [.. Changes.Where(key => key.ModRevision <= revision).GroupBy(key => key.Key.Single())
-                .Select(versions => versions.Last()).Where(key => !key.IsDeleted)];
+                .Select(versions => versions.Last()).Where(key => key.Version != 0)];
 
         public Task<long> CountAsync(long revision) => Task.FromResult(At(revision).LongLength);
 
         public Task<bool> HasPutAfterAsync(long after, long revision) =>
             Task.FromResult(At(revision).Any(key => key.ModRevision > after));
 
-        public Task<WatchedKey?> GetAsync(IEnumerable<byte> key, long revision) =>
+        public Task<KeyValue?> GetAsync(byte[] key, long revision) =>
             Task.FromResult(Find(key, revision));
 
-        private WatchedKey? Find(IEnumerable<byte> key, long revision) =>
-            At(revision).Where(one => one.Key.SequenceEqual(key)).Cast<WatchedKey?>().FirstOrDefault();
+        private KeyValue? Find(byte[] key, long revision) =>
+            At(revision).FirstOrDefault(one => one.Key.SequenceEqual(key));
     }
 }

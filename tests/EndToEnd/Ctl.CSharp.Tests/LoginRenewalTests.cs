@@ -1,5 +1,6 @@
 using Harness;
 using Kv.Client;
+using Kv.Client.Core;
 using Kv.Client.Transport;
 using Kv.Ctl.Connecting;
 using Kv.Ctl.Tests.Comparison;
@@ -58,10 +59,10 @@ public sealed class LoginRenewalTests
         var lease = Convert.ToInt64((await ctl.RunAsync(Root, "lease", "grant", "600")).Split(' ')[1], 16);
 
         await InvalidateTokensAsync(cluster);
-        Assert.Equal(600, (await LeaseCalls.RenewAsync(connection, lease)).Response.TTL);
+        Assert.Equal(600, (await connection.Core.RenewAsync(lease, default)).Response.Ttl);
 
         await InvalidateTokensAsync(cluster, "other");
-        var refusal = await Assert.ThrowsAsync<KvException>(() => LeaseCalls.RenewAsync(connection, lease));
+        var refusal = await Assert.ThrowsAsync<KvException>(() => connection.Core.RenewAsync(lease, default));
         Assert.Contains("authentication failed", refusal.Message, StringComparison.Ordinal);
     }
 

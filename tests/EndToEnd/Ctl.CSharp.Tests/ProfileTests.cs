@@ -112,8 +112,8 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         var url = new Uri(servers.KvUrl);
         using var socket = new TcpClient(url.Host, url.Port);
         var channel = new BlockingChannel(socket.GetStream(), url);
-        Assert.Single(channel.Call(Rpc.MemberList, Headers.Of("", id), [new()]));
-        Assert.Empty(channel.Call(Rpc.MemberList, Headers.Of("", id + 1), [new()]));
+        Assert.Single(channel.Call(Rpc.MemberList, Headers.Of(new("", id)), [new()]));
+        Assert.Empty(channel.Call(Rpc.MemberList, Headers.Of(new("", id + 1)), [new()]));
     }
 
     [Theory]
@@ -144,18 +144,16 @@ public sealed class ProfileTests(TwoStores servers) : IDisposable
         await node.Start("--initial-cluster-token=another").WhenReadyAsync();
         var refusal = await Assert.ThrowsAsync<Kv.Client.KvException>(
             () => connection.RunAsync(
-                probeOpensIt,
-                async (probesFirst, member, options) =>
+                async (member, options) =>
                 {
-                    if (probesFirst)
+                    if (probeOpensIt)
                     {
-                        await member.ProbeAsync();
+                        await connection.Core.Members.Current.ProbeAsync();
                     }
 
                     return await member.CallAsync(Rpc.MemberList, new(), options);
                 },
-                new(IsRepeatable: true),
-                CancellationToken.None));
+                isRepeatable: true));
         Assert.Contains(WayOut, refusal.Message, StringComparison.Ordinal);
     }
 

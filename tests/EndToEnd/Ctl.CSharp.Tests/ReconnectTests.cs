@@ -26,20 +26,19 @@ public sealed class ReconnectTests
 
         var member = await CallAsync();
         await member.Sockets.CloseAllAsync();
-        await Eventually.Holds(async () => (await member.ProbeAsync()).Responds, "a probe has connected");
+        await Eventually.Holds(
+            async () => (await connection.Core.Members.Current.ProbeAsync()).Responds, "a probe has connected");
         await CallAsync();
 
         Assert.NotEqual(tokens[0], tokens[^1]);
 
         Task<MemberChannel> CallAsync() => connection.RunAsync(
-            0,
-            async (_, chosen, options) =>
+            async (chosen, options) =>
             {
                 tokens.Add(options.Headers!.GetValue("token"));
                 await chosen.CallAsync(Rpc.MemberList, new(), options);
                 return chosen;
             },
-            new(IsRepeatable: false),
-            CancellationToken.None);
+            isRepeatable: false);
     }
 }

@@ -1,8 +1,8 @@
 using Harness;
+using Kv.Client.Core.Messages;
 using Kv.Node.Net;
 using Kv.Node.Options;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using PSModule.Tests.Hosting;
@@ -30,7 +30,8 @@ public sealed class RestoredClusterTests
     public void Endpoints_follow_the_members_but_keep_the_addresses_of_the_user(
         string given, string before, string after, string expected)
     {
-        var endpoints = new KvEndpoints([.. Urls(given).Select(KvEndpoint.Parse)]);
+        using var client = Open(null, Urls(given));
+        var endpoints = client.Endpoints;
         endpoints.Update(Members(before), true);
         endpoints.Update(Members(after), true);
         Assert.Equal(Urls(expected), endpoints.Listed);
@@ -39,10 +40,11 @@ public sealed class RestoredClusterTests
     [Fact]
     public void A_removed_member_is_tried_last_and_is_listed_again_when_it_returns()
     {
-        var endpoints = new KvEndpoints([.. Urls("a b c").Select(KvEndpoint.Parse)]);
+        using var client = Open(null, Urls("a b c"));
+        var endpoints = client.Endpoints;
         endpoints.Update(Members("a b c"), true);
         endpoints.Update(Members("c"), true);
-        Assert.Equal(Urls("c a b"), endpoints.InOrder().Select(static endpoint => endpoint.Text));
+        Assert.Equal(Urls("c a b"), client.Core.Members.InOrder().Select(static member => member.Address));
         endpoints.Update(Members("a b c"), true);
         Assert.Equal(Urls("a b c"), endpoints.Listed);
     }
@@ -60,21 +62,25 @@ public sealed class RestoredClusterTests
         var failure = await Assert.ThrowsAsync<KvConnectionException>(
             () => client.PutAsync(new PutRequest { Key = [1] }, Call));
 
-        Assert.Contains($"{old.Url} belongs to another cluster", failure.Message);
-        Assert.All(old.Requests, static request => Assert.Equal(KvClient.StatusPath, request.Path));
+        Assert.Contains($"{old.Url} belongs to cluster 1, which cluster 2 has replaced", failure.Message);
+        Assert.DoesNotContain(old.Requests, static request => request.Path.StartsWith("/v3/kv/"));
     }
 
     [Fact]
-    public async Task An_open_connection_continues_after_a_restore_of_members_that_ignore_the_header()
+    public async Task A_profile_does_not_lead_to_a_restored_cluster_that_ignores_the_header()
     {
-        await using var restored = new FakeGateway(static _ => Reply(NewId));
+        var id = OldId;
+        await using var restored = new FakeGateway(_ => Reply(id));
         using var client = Open(OldId, restored.Url);
-        await client.PutAsync(new PutRequest { Key = [1] }, Call);
-        Assert.Equal(NewId, client.Cluster.Id);
-
-        // The members check the header once they are upgraded.
         await client.RevisionAsync(Call);
-        Assert.Equal(ExpectedCluster.Format(NewId), restored.Requests.Last().ClusterId);
+        id = NewId;
+        await client.RevisionAsync(Call);
+
+        var failure = await Assert.ThrowsAsync<KvConnectionException>(
+            () => client.PutAsync(new PutRequest { Key = [1] }, Call));
+
+        Assert.Equal(KvErrorId.ClusterMismatch, failure.ErrorId);
+        Assert.DoesNotContain(restored.Requests, static request => request.Path == "/v3/kv/put");
     }
 
     [Theory]
@@ -94,7 +100,7 @@ public sealed class RestoredClusterTests
 
         Assert.Equal(NewId, client.Cluster.Id);
         Assert.Equal([successor.Url], client.Endpoints.Listed);
-        Assert.Equal(successor.Url, client.Endpoints.Preferred.Text);
+        Assert.Equal(successor.Url, client.Current.Text);
     }
 
     [Fact]
@@ -109,7 +115,7 @@ public sealed class RestoredClusterTests
             .UpdateAsync(client, CancellationToken.None);
 
         Assert.Equal(OldId, client.Cluster.Id);
-        Assert.Equal([original.Url], client.Endpoints.Urls);
+        Assert.Equal([original.Url], client.Endpoints.All);
     }
 
     private static string[] Urls(string hosts) =>
@@ -118,8 +124,8 @@ public sealed class RestoredClusterTests
             .Select(static host => host.Contains(':') ? $"{host}:2379" : $"https://{host}:2379"),
     ];
 
-    private static Member[] Members(string hosts) =>
-        [.. Urls(hosts).Select(static url => new Member { ClientUrls = [url] })];
+    private static ListedMember[] Members(string hosts) =>
+        [.. Urls(hosts).Select(static url => new ListedMember { ClientUrls = [url] })];
 
     private static KvClient Open(ulong? profileId, params string[] urls) => new(new()
     {

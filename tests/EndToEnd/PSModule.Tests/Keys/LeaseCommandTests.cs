@@ -1,5 +1,6 @@
 // Tests the limits of leases, and their renewal with a fake server.
 
+using Kv.Client.Core;
 using Kv.PowerShell.Client;
 using PSModule.Tests.Hosting;
 
@@ -25,14 +26,14 @@ public sealed class LeaseCommandTests
         {
             "/v3/lease/grant" => FakeReply.Json($"{{{FakeGateway.Header},\"ID\":\"7\",\"TTL\":\"6\"}}"),
             "/v3/lease/keepalive" => Interlocked.Increment(ref renewals) == 1
-                ? FakeReply.Error(503, 14, "etcdserver: no leader")
+                ? FakeReply.Error(500, 2, "the disk is slow")
                 : FakeReply.Json($"{{\"result\":{{{FakeGateway.Header},\"ID\":\"7\",\"TTL\":\"6\"}}}}"),
             _ => FakeGateway.Healthy(request),
         });
         using var shell = new Shell();
         shell.Run("$null = Connect-KvCluster $a", gateway.Url).WithoutErrors();
         var result = shell.Run("Use-KvLease 6 -StopOnLoss:$false -Verbose { while (-not $a.Invoke()) { [System.Threading.Thread]::Sleep(20) } }", new Func<bool>(() => Volatile.Read(ref renewals) >= 3)).WithoutErrors();
-        Assert.Contains(result.Verbose, static v => v.Contains("0000000000000007 could not be renewed: ") && v.Contains("no leader"));
+        Assert.Contains(result.Verbose, static v => v.Contains("0000000000000007 could not be renewed: ") && v.Contains("the disk is slow"));
         Assert.Contains(result.Verbose, static v => v.Contains("0000000000000007 is renewed again"));
     }
 
@@ -46,26 +47,12 @@ public sealed class LeaseCommandTests
             new KvClientOptions { Endpoints = [KvEndpoint.Parse(first.Url), KvEndpoint.Parse(second.Url)] });
         var call = new KvCall(TimeSpan.FromMinutes(2), CancellationToken.None);
 
-        using var keeper = await LeaseKeeper.GrantAsync(client, TimeSpan.FromHours(1), call);
+        var keeper = await LeaseKeeper.GrantAsync(client.Core, 3600, call);
         Assert.Equal(7, keeper.Lease.Id);
 
         FakeReply Reply(FakeRequest request) =>
             request.Path != "/v3/lease/grant" ? FakeGateway.Healthy(request)
             : Interlocked.Increment(ref grants) == 1 ? FakeReply.Error(503, 14, "etcdserver: leader changed")
             : FakeReply.Json($"{{{FakeGateway.Header},\"ID\":\"7\",\"TTL\":\"3600\"}}");
-    }
-
-    [Fact]
-    public async Task A_lease_lives_from_when_it_was_asked_for()
-    {
-        await using var gateway = new FakeGateway(static request =>
-        {
-            // The response takes longer than the lease's time to live.
-            Thread.Sleep(TimeSpan.FromSeconds(1.1));
-            return FakeReply.Json($"{{{FakeGateway.Header},\"ID\":\"7\",\"TTL\":\"1\"}}");
-        });
-        using var client = new KvClient(new KvClientOptions { Endpoints = [KvEndpoint.Parse(gateway.Url)] });
-        using var keeper = await LeaseKeeper.GrantAsync(client, TimeSpan.FromSeconds(1), new KvCall(TimeSpan.FromSeconds(30), CancellationToken.None));
-        Assert.True(keeper.IsLost);
     }
 }

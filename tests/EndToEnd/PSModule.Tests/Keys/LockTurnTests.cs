@@ -1,4 +1,5 @@
 using Harness;
+using Kv.Client.Core;
 using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using PSModule.Tests.Hosting;
@@ -12,14 +13,10 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
     private const string Holder = """{"key":"YS8x","lease":"1","create_revision":"3","mod_revision":"3"}""";
     private const string Waiter = """{"key":"YS8y","lease":"2","create_revision":"4","mod_revision":"4"}""";
 
-    private static readonly FakeReply LeaseNotFound =
-        FakeReply.Json($$$"""{"result":{{{{FakeGateway.Header}}},"ID":"2"}}""");
-
     private readonly FakeGateway _gateway;
     private readonly KvClient _client;
     private volatile string _queue = $"{Holder},{Waiter}";
     private volatile FakeReply _watch = FakeReply.Silence();
-    private volatile FakeReply _renewal = LeaseNotFound;
     private volatile FakeReply _past = Reply("\"count\":\"1\"");
 
     public LockTurnTests()
@@ -32,7 +29,6 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
                 "succeeded":true,"responses":[{"response_range":{"kvs":[{{{_queue}}}]}}]
                 """),
             "/v3/lease/grant" => Reply("\"ID\":\"2\",\"TTL\":\"3600\""),
-            "/v3/lease/keepalive" => _renewal,
             _ => FakeGateway.Healthy(request),
         });
         _client = new(new()
@@ -54,36 +50,30 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_waiter_behind_a_proxy_that_buffers_the_watch_notices_its_turn()
     {
-        var turn = await JoinAsync();
-        var watching = turn.WatchAsync(Endless);
+        var waiting = await JoinAsync();
         _queue = Waiter;
 
-        await watching.WaitAsync(Eventually.Patience);
-
-        Assert.NotNull(await turn.AdvanceAsync(waits: true, Endless));
+        Assert.NotNull(await waiting);
     }
 
     [Fact]
-    public async Task A_waiter_stops_watching_when_its_connection_is_closed()
+    public async Task A_wait_ends_when_its_connection_is_closed()
     {
         _watch = FakeReply.Stream($$$"""{"result":{{{{FakeGateway.Header}}},"created":true}}""");
-        var call = Endless;
-        var watching = (await JoinAsync()).WatchAsync(call);
-        await Eventually.Holds(
-            () => call.TryTakeNote(out var note) && note.Text.Contains("watching from"), "the watch is open");
+        var waiting = await JoinAsync();
 
         _client.Dispose();
 
-        await Eventually.Holds(() => watching.IsCompleted, "the watch has ended");
+        await Assert.ThrowsAsync<KvConnectionException>(() => waiting);
     }
 
     [Fact]
     public async Task A_revoked_lease_ends_the_wait()
     {
-        var turn = await JoinAsync();
+        var waiting = await JoinAsync();
         _queue = Holder;
 
-        var failure = await Assert.ThrowsAsync<KvValueException>(() => turn.AdvanceAsync(true, Endless));
+        var failure = await Assert.ThrowsAsync<KvValueException>(() => waiting);
 
         Assert.Equal(KvErrorId.LeaseLost, failure.ErrorId);
     }
@@ -92,36 +82,25 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
     [InlineData(null)]
     [InlineData("etcdserver: mvcc: required revision is a future revision")]
     [InlineData("etcdserver: mvcc: required revision has been compacted")]
-    public async Task A_lease_that_a_restore_has_removed_is_a_transient_failure(string? refusal)
+    public async Task A_waiter_joins_again_if_a_restore_has_removed_its_lease(string? refusal)
     {
-        var turn = await JoinAsync();
-        _queue = Holder;
+        var waiting = await JoinAsync();
         _past = refusal is null ? Reply("\"count\":\"0\"") : FakeReply.Error(400, 11, refusal);
+        _queue = Holder;
+        await Eventually.Holds(
+            () => _gateway.Requests.Count(static r => r.Path == "/v3/lease/grant") > 1, "it has a new lease");
 
-        await Assert.ThrowsAsync<KvTimeoutException>(() => turn.AdvanceAsync(true, Endless));
-    }
-
-    [Fact]
-    public async Task A_renewal_that_times_out_after_a_restore_is_a_transient_failure()
-    {
-        var turn = await JoinAsync();
-        (_queue, _past, _renewal) = (Holder, Reply("\"count\":\"0\""), FakeReply.Silence());
-        var brief = new KvCall(TimeSpan.FromSeconds(1), CancellationToken.None);
-        await Assert.ThrowsAsync<KvTimeoutException>(() => turn.AdvanceAsync(true, brief));
-
-        _renewal = LeaseNotFound;
-
-        await Assert.ThrowsAsync<KvTimeoutException>(() => turn.AdvanceAsync(true, Endless));
-        Assert.True(turn.Keeper!.IsLost);
+        Assert.False(waiting.IsCompleted);
     }
 
     private static FakeReply Reply(string fields) => FakeReply.Json($"{{{FakeGateway.Header},{fields}}}");
 
-    private async Task<LockTurn> JoinAsync()
+    /// <summary>Returns the wait once its key is in the queue.</summary>
+    private async Task<Task<Claim?>> JoinAsync()
     {
-        var keeper = await LeaseKeeper.GrantAsync(_client, TimeSpan.FromHours(1), Endless);
-        var turn = new LockTurn(_client, "a", [], 1, keeper.Lease.Id, keeper);
-        Assert.Null(await turn.AdvanceAsync(waits: true, Endless));
-        return turn;
+        var wait = new LockWait(_client.Queue("a"), [], 3600, Durations.Forever) { Rejoins = Rejoin.UnlessReleased };
+        var waiting = wait.RunAsync(Endless).WaitAsync(Eventually.Patience);
+        await Eventually.Holds(() => wait.Ahead is not null, "the client waits");
+        return waiting;
     }
 }

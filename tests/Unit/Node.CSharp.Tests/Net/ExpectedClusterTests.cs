@@ -1,3 +1,4 @@
+using Kv.Client.Core;
 using Kv.Node.Api.Auth;
 using Kv.Node.Net;
 using Xunit;
@@ -27,7 +28,7 @@ public sealed class ExpectedClusterTests
     [InlineData("xyxy", "xy-y")]
     public void A_client_follows_successors_and_never_returns(string visits, string expected)
     {
-        var client = new ExpectedCluster(0xa);
+        var client = new ClusterTracker(0xa);
         var served = visits.Select(member => IsServed(client, member) ? member : '-');
         Assert.Equal(expected, string.Concat(served));
     }
@@ -35,13 +36,13 @@ public sealed class ExpectedClusterTests
     [Fact]
     public void A_call_is_repeated_if_another_call_has_already_moved_the_client()
     {
-        var client = new ExpectedCluster(0xa);
+        var client = new ClusterTracker(0xa);
         var (fromB, fromC) = (RefusalOf('b', "a"), RefusalOf('c', "a"));
-        Assert.True(client.Follow(fromB!));
-        Assert.True(client.Follow(fromB!));
-        Assert.True(client.Follow(fromC!));
+        Assert.True(Follow(client, fromB!));
+        Assert.True(Follow(client, fromB!));
+        Assert.True(Follow(client, fromC!));
         Assert.True(IsServed(client, 'c'));
-        Assert.False(client.Follow(fromB!));
+        Assert.False(Follow(client, fromB!));
         Assert.Equal(0xcUL, client.Id);
     }
 
@@ -58,17 +59,17 @@ public sealed class ExpectedClusterTests
     [Fact]
     public void Other_errors_move_no_client()
     {
-        var client = new ExpectedCluster(0xa);
-        Assert.False(client.Follow("etcdserver: no leader"));
-        Assert.Equal("a", client.HeaderValue);
+        var client = new ClusterTracker(0xa);
+        Assert.False(Follow(client, "etcdserver: no leader"));
+        Assert.Equal(0xaUL, client.Id);
     }
 
-    private static bool IsServed(ExpectedCluster client, char member)
+    private static bool IsServed(ClusterTracker client, char member)
     {
-        while (RefusalOf(member, client.HeaderValue) is { } refusal)
+        while (RefusalOf(member, ExpectedCluster.Format(client.Id)) is { } refusal)
         {
             Assert.True(ExpectedCluster.IsRefusal(refusal));
-            if (!client.Follow(refusal))
+            if (!Follow(client, refusal))
             {
                 return false;
             }
@@ -76,6 +77,9 @@ public sealed class ExpectedClusterTests
 
         return true;
     }
+
+    private static bool Follow(ClusterTracker client, string refusal) =>
+        client.Follow(new(AttemptFault.Refused, RpcCode.FailedPrecondition, "member", refusal), new());
 
     private static string? RefusalOf(char member, string? header) =>
         Members[member].RefusalOf(header)?.Message;

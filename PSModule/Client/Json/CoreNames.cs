@@ -1,0 +1,35 @@
+using System.Reflection;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Serialization;
+
+namespace Kv.PowerShell.Client.Json;
+
+/// <summary>Gives the properties of the core's messages their names in the gateway.</summary>
+internal sealed class CoreNames : DefaultContractResolver
+{
+    private static readonly SnakeCaseNamingStrategy SnakeCase = new();
+
+    protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
+    {
+        var property = base.CreateProperty(member, memberSerialization);
+        if (member.DeclaringType.Namespace != typeof(Response).Namespace)
+        {
+            return property;
+        }
+
+        var snake = SnakeCase.GetPropertyName(member.Name, hasSpecifiedName: false);
+        property.Ignored = !property.Writable;
+        property.PropertyName = member.Name switch
+        {
+            _ when member.DeclaringType == typeof(RequestOp) => "request_" + snake,
+            _ when member.DeclaringType == typeof(ResponseOp) => "response_" + snake,
+            "Id" or "Ttl" => member.Name.ToUpperInvariant(),
+            "IsLearner" => "isLearner",
+            "ReplacedClusters" => "replacedClusters",
+            "PeerUrls" => "peerURLs",
+            "ClientUrls" => "clientURLs",
+            _ => snake,
+        };
+        return property;
+    }
+}
