@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Kv.Client.Core;
 using Microsoft.Extensions.Configuration.Json;
 
 namespace Kv.Client.Hosting;
@@ -43,7 +44,7 @@ internal abstract record SettingsLayout(string Name)
             return settings.ToDictionary(pair => pair.Key, string? (pair) => pair.Value.Value.ToString(), StringComparer.OrdinalIgnoreCase);
         }
 
-        private static string Shown(string key) => KeyText.Printable(KeyText.Encode(key));
+        private static string Shown(string key) => KeyText.Printable(KvText.Encode(key));
     }
 
     /// <summary>One key with a whole JSON file. Microsoft's provider parses it, so it binds like the file.</summary>

@@ -98,7 +98,7 @@ internal sealed class KeyRange
             return Single(start);
         }
 
-        return new KeyRange(start, end, null, KeyBytes.Describe(start, end, KvText.Decode));
+        return new KeyRange(start, end, null, KeyBytes.Describe(start, end));
     }
 
     /// <summary>Selects keys from <paramref name="from"/> up to, but excluding, <paramref name="to"/>.</summary>

@@ -147,7 +147,7 @@ internal static class ClientError
         UserGrantRequest grant => [$"user '{grant.User}'", $"role '{grant.Role}'"],
         RoleNameRequest role => [$"role '{role.Name}'"],
         RoleRequest role => [$"role '{role.Role}'"],
-        _ => RequestSubject.Of(request, KvText.Decode).Select(Printable.Line),
+        _ => RequestSubject.Of(request).Select(Printable.Line),
     };
 
     private static long RevisionOf(object? request) => request switch

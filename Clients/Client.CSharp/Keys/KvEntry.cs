@@ -10,7 +10,7 @@ public sealed class KvEntry
     internal KvEntry(KeyValue row) => _row = row;
 
     /// <summary>The whole key, decoded as UTF-8. Any other byte is the character U+DC00 plus its value, which all calls accept.</summary>
-    public string Key => field ??= KeyText.Decode(_row.Key);
+    public string Key => field ??= KvText.Decode(_row.Key);
 
     /// <summary>The value.</summary>
     public KvValue Value => new(_row.Value);

@@ -10,8 +10,8 @@ internal static class Ranges
     /// <summary>Rejects unpaired surrogates that no key decodes to, since different strings would then be the same key.</summary>
     public static byte[] Encode(string text, [CallerArgumentExpression(nameof(text))] string? name = null)
     {
-        var bytes = KeyText.Encode(text ?? throw new ArgumentNullException(name));
-        return !KeyText.HasSurrogates(text) || KeyText.Decode(bytes) == text
+        var bytes = KvText.Encode(text ?? throw new ArgumentNullException(name));
+        return !text.AsSpan().ContainsAnyInRange('\ud800', '\udfff') || KvText.Decode(bytes) == text
             ? bytes
             : throw new EncoderFallbackException($"{name} contains an unpaired surrogate");
     }

@@ -7,7 +7,7 @@ public sealed class KvLockClaim
     internal KvLockClaim(LockEntry entry) => Entry = entry;
 
     /// <summary>The claim's key.</summary>
-    public string Key => KeyText.Decode(Entry.Key);
+    public string Key => KvText.Decode(Entry.Key);
 
     /// <summary>The key's value. In an election, this is the candidate's value.</summary>
     public KvValue Value => new(Entry.Value);

@@ -10,7 +10,7 @@ public sealed class KvLockState
         _state = state;
         Holders = [.. state.Holders.Select(entry => new KvLockClaim(entry))];
         Waiters = [.. state.Waiters.Select(entry => new KvLockClaim(entry))];
-        BlockingKeys = [.. state.Blockers.Select(entry => KeyText.Decode(entry.Key))];
+        BlockingKeys = [.. state.Blockers.Select(entry => KvText.Decode(entry.Key))];
     }
 
     /// <summary>The clients that hold the lock, oldest first.</summary>

@@ -6,7 +6,7 @@ public sealed class KvOwnedLock
 {
     internal KvOwnedLock(byte[] key, long created, long lease)
     {
-        (Key, FencingToken, LeaseId) = (KeyText.Decode(key), created, lease);
+        (Key, FencingToken, LeaseId) = (KvText.Decode(key), created, lease);
         IsHeld = KvCondition.CreatedAt(key, created);
     }
 

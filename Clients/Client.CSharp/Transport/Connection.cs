@@ -114,7 +114,7 @@ internal sealed class Connection : IDisposable
     }
 
     private string ExplainDenial(Failure failure) =>
-        RequestSubject.Join(Credentials.UserOf(Settings), RequestSubject.Of(failure.Request, key => KeyText.Decode(key))) is { } subject
+        RequestSubject.Join(Credentials.UserOf(Settings), RequestSubject.Of(failure.Request)) is { } subject
             ? $"{failure.Message} ({KeyText.Printable(subject)})"
             : failure.Message;
 

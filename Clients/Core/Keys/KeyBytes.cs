@@ -36,20 +36,20 @@ internal static class KeyBytes
     }
 
     /// <summary>Returns a text for messages, such as "prefix 'job/'".</summary>
-    public static string Describe(byte[] start, byte[]? end, Func<byte[], string> decode)
+    public static string Describe(byte[] start, byte[]? end)
     {
         if (end is null || end.Length == 0)
         {
-            return $"key '{decode(start)}'";
+            return $"key '{KvText.Decode(start)}'";
         }
 
         if (Compare(end, Open) == 0)
         {
-            return Compare(start, Open) <= 0 ? "all keys" : $"keys from '{decode(start)}'";
+            return Compare(start, Open) <= 0 ? "all keys" : $"keys from '{KvText.Decode(start)}'";
         }
 
         return Compare(PrefixEnd(start), end) == 0
-            ? $"prefix '{decode(start)}'"
-            : $"keys from '{decode(start)}' to '{decode(end)}'";
+            ? $"prefix '{KvText.Decode(start)}'"
+            : $"keys from '{KvText.Decode(start)}' to '{KvText.Decode(end)}'";
     }
 }

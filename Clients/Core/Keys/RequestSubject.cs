@@ -19,14 +19,14 @@ internal static class RequestSubject
     }
 
     /// <summary>Names the keys or the lease of a request.</summary>
-    public static IEnumerable<string> Of(object? request, Func<byte[], string> decode) => request switch
+    public static IEnumerable<string> Of(object? request) => request switch
     {
-        RangeRequest range => [KeyBytes.Describe(range.Key, range.RangeEnd, decode)],
-        PutRequest put => [KeyBytes.Describe(put.Key, null, decode)],
-        DeleteRangeRequest delete => [KeyBytes.Describe(delete.Key, delete.RangeEnd, decode)],
-        WatchCreateRequest watch => [KeyBytes.Describe(watch.Key, watch.RangeEnd, decode)],
-        TxnRequest txn => Operations(txn).SelectMany(one => Of(one, decode))
-            .Concat(txn.Compare.Select(compare => KeyBytes.Describe(compare.Key, compare.RangeEnd, decode))),
+        RangeRequest range => [KeyBytes.Describe(range.Key, range.RangeEnd)],
+        PutRequest put => [KeyBytes.Describe(put.Key, null)],
+        DeleteRangeRequest delete => [KeyBytes.Describe(delete.Key, delete.RangeEnd)],
+        WatchCreateRequest watch => [KeyBytes.Describe(watch.Key, watch.RangeEnd)],
+        TxnRequest txn => Operations(txn).SelectMany(Of)
+            .Concat(txn.Compare.Select(compare => KeyBytes.Describe(compare.Key, compare.RangeEnd))),
         LeaseGrantRequest { Id: not 0 } grant => [Lease(grant.Id)],
         LeaseRequest lease => [Lease(lease.Id)],
         _ => [],

@@ -138,11 +138,13 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
         try
         {
             await BeginAsync(JoinAsync, call, hasLease: keeper is not null).ConfigureAwait(false);
-            while (turn.Step is LockStep.WatchPrevious or LockStep.WatchDeletions)
+
+            // Without a key, the client has found the lock in use and has not joined.
+            while (turn.Own is null || turn.Step is LockStep.WatchPrevious or LockStep.WatchDeletions)
             {
                 _ahead = turn.Ahead;
                 Client.ObserverOf(call).LockWaiting(this, _ahead);
-                if (_deadline.IsOver)
+                if (turn.Own is null || _deadline.IsOver)
                 {
                     return true;
                 }
@@ -156,8 +158,7 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
                 await turn.AnnounceAsync(call).ConfigureAwait(false);
             }
 
-            // Without a key, the client has found the lock in use and has not joined.
-            return turn.Step == LockStep.Hold || turn.Own is null;
+            return turn.Step == LockStep.Hold;
         }
         catch (OperationCanceledException) when (!outer.Stop.IsCancellationRequested)
         {

@@ -35,7 +35,7 @@ internal sealed class IdentitySource
                 : "the identity must be github, env:NAME, file:PATH or kerberos");
         }
 
-        _gitHub = IsGitHub ? new GitHubTokens(audience!) : null;
+        _gitHub = IsGitHub ? new GitHubTokens(audience!, new SystemRuntime()) : null;
         _file = source.StartsWith(FilePrefix, StringComparison.OrdinalIgnoreCase) ? (fullPath ?? Path.GetFullPath)(source.Substring(FilePrefix.Length)) : null;
     }
 
@@ -73,10 +73,9 @@ internal sealed class IdentitySource
     /// <exception cref="AttemptException">The job has none, or the platform kept failing.</exception>
     public async Task<string> GetAsync(string endpoint, TimeSpan timeout)
     {
-        using var limit = new CancellationTokenSource(Durations.Clamp(timeout));
         try
         {
-            return _gitHub is null ? Read() : Checked(await _gitHub.GetAsync(limit.Token).ConfigureAwait(false));
+            return _gitHub is null ? Read() : Checked(await _gitHub.GetAsync(timeout).ConfigureAwait(false));
         }
         catch (Exception problem) when (problem is IOException or AuthenticationException)
         {

@@ -2,7 +2,7 @@ using Google.Protobuf;
 
 namespace Kv.Ctl.CommandLine;
 
-/// <summary>Arguments that may contain bytes that are not UTF-8, in the form of <see cref="KeyText"/>.</summary>
+/// <summary>Arguments that may contain bytes that are not UTF-8, in the form of <see cref="KvText"/>.</summary>
 internal static class RawText
 {
     private const char Invalid = '\ufffd';
@@ -28,11 +28,11 @@ internal static class RawText
         var words = new List<string>();
         foreach (var range in bytes.Split((byte)0))
         {
-            words.Add(KeyText.Decode(bytes[range]));
+            words.Add(KvText.Decode(bytes[range].ToArray()));
         }
 
         return [.. words.TakeLast(arguments.Length)];
     }
 
-    public static ByteString Encode(string text) => KeyText.Encode(text).ToWire();
+    public static ByteString Encode(string text) => KvText.Encode(text).ToWire();
 }

@@ -21,7 +21,7 @@ internal sealed class ElectCommand : CtlCommand
         Invocation.Require(run.Words.Length == 1 || !isListening, "proposal given but -l is set");
         using var connection = await run.ConnectAsync();
         using var stop = new StopSignal();
-        var queue = new LockQueue(connection.Core, KeyText.Encode(run.Words[0]));
+        var queue = new LockQueue(connection.Core, KvText.Encode(run.Words[0]));
         try
         {
             await (isListening ? ObserveAsync(run, queue, stop.Token) : CampaignAsync(run, queue, stop.Token));
@@ -46,7 +46,7 @@ internal sealed class ElectCommand : CtlCommand
     private static async Task CampaignAsync(Invocation run, LockQueue queue, CancellationToken stop)
     {
         var expired = new CtlException(ExitCode.Error, "elect: session expired");
-        await LockCommand.HoldAsync(queue, KeyText.Encode(run.Words[1]), LifeSeconds, expired, async claim =>
+        await LockCommand.HoldAsync(queue, KvText.Encode(run.Words[1]), LifeSeconds, expired, async claim =>
         {
             run.Print(KeyReplies.Of(LockCommand.ResponseOf(claim)));
             await claim.WhenLostAsync(stop);

@@ -9,7 +9,7 @@ internal static class KeyRange
     /// <summary>Returns the first key and the range end for the given words and flags.</summary>
     public static (ByteString Key, ByteString End) Of(string key, string? end, bool isPrefix, bool isFromKey)
     {
-        var first = KeyText.Encode(key);
+        var first = KvText.Encode(key);
         if (!isPrefix && !isFromKey)
         {
             return (first.ToWire(), RawText.Encode(end ?? ""));

@@ -45,7 +45,7 @@ internal sealed class LockCommand : CtlCommand
     public override async Task RunAsync(Invocation run)
     {
         Invocation.Require(run.Words.Length > 0, "lock takes a lock name argument and an optional command to execute");
-        var name = KeyText.Encode(run.Words[0]);
+        var name = KvText.Encode(run.Words[0]);
         var options = ReadOptions(run);
         await (run.Get(_list) ? ListAsync(run, name)
             : _owner.IsGiven(run.Parsed) ? ActForOwnerAsync(run, name, options)

@@ -19,7 +19,7 @@ internal static class TypedLine
                 try
                 {
                     (var bytes, length) = GoText.Unquote(rest);
-                    words.Add(KeyText.Decode(bytes));
+                    words.Add(KvText.Decode(bytes));
                 }
                 catch (FormatException problem)
                 {

@@ -51,7 +51,7 @@ internal static class LockReplies
 
     public static Reply Of(KvOwnedLock held)
     {
-        var key = KeyText.Encode(held.Key).ToWire();
+        var key = KvText.Encode(held.Key).ToWire();
         return new()
         {
             Simple = output =>

@@ -8,19 +8,14 @@ namespace Kv.PowerShell.Client.Json;
 /// <summary>For authenticate, and user/add, get, delete, changepw and revoke.</summary>
 internal sealed class UserRequest
 {
-    [JsonProperty("name")]
     public string Name { get; set; } = string.Empty;
 
-    [JsonProperty("password")]
     public string? Password { get; set; }
 
-    [JsonProperty("mustTakeEffect")]
     public bool? MustTakeEffect { get; set; }
 
-    [JsonProperty("options")]
     public UserOptions? Options { get; set; }
 
-    [JsonProperty("role")]
     public string? Role { get; set; }
 }
 
@@ -32,17 +27,14 @@ internal sealed class UserOptions
 
 internal sealed class UserGrantRequest
 {
-    [JsonProperty("user")]
     public string User { get; set; } = string.Empty;
 
-    [JsonProperty("role")]
     public string Role { get; set; } = string.Empty;
 }
 
 /// <summary>For role/add and role/grant.</summary>
 internal sealed class RoleNameRequest
 {
-    [JsonProperty("name")]
     public string Name { get; set; } = string.Empty;
 
     [JsonProperty("perm")]
@@ -52,10 +44,8 @@ internal sealed class RoleNameRequest
 /// <summary>For role/get, role/delete and role/revoke.</summary>
 internal sealed class RoleRequest
 {
-    [JsonProperty("role")]
     public string Role { get; set; } = string.Empty;
 
-    [JsonProperty("key")]
     public byte[]? Key { get; set; }
 
     [JsonProperty("range_end")]
@@ -68,7 +58,6 @@ internal sealed class Permission
     [JsonProperty("permType")]
     public string? Type { get; set; }
 
-    [JsonProperty("key")]
     public byte[] Key { get; set; } = [];
 
     [JsonProperty("range_end")]
@@ -77,26 +66,21 @@ internal sealed class Permission
 
 internal sealed class AuthenticateResponse
 {
-    [JsonProperty("token")]
     public string Token { get; set; } = "";
 }
 
 internal sealed class AuthStatusResponse : Response
 {
-    [JsonProperty("enabled")]
     public bool Enabled { get; set; }
 
-    [JsonProperty("authRevision")]
     public long AuthRevision { get; set; }
 }
 
 /// <summary>The response of user/get, user/list, role/get and role/list; each sets some of the fields.</summary>
 internal sealed class AuthListResponse : Response
 {
-    [JsonProperty("users")]
     public string[] Users { get; set; } = [];
 
-    [JsonProperty("roles")]
     public string[] Roles { get; set; } = [];
 
     [JsonProperty("perm")]

@@ -17,7 +17,6 @@ internal sealed record WatchRequest([property: JsonProperty("create_request")] W
 
 internal sealed class LeaseTimeToLiveRequest : LeaseRequest
 {
-    [JsonProperty("keys")]
     public bool Keys { get; set; }
 }
 
@@ -26,13 +25,11 @@ internal sealed class LeaseDetails : LeaseResponse
     [JsonProperty("grantedTTL")]
     public long GrantedTtl { get; set; }
 
-    [JsonProperty("keys")]
     public byte[][] Keys { get; set; } = [];
 }
 
 internal sealed class LeaseListResponse : Response
 {
-    [JsonProperty("leases")]
     public LeaseResponse[] Leases { get; set; } = [];
 }
 
@@ -40,10 +37,8 @@ internal sealed class LeaseListResponse : Response
 internal sealed class StreamMessage<T>
     where T : class
 {
-    [JsonProperty("result")]
     public T? Result { get; set; }
 
-    [JsonProperty("error")]
     public GatewayError? Error { get; set; }
 
     /// <exception cref="AttemptException">The line has an error.</exception>
@@ -61,13 +56,10 @@ internal sealed class GatewayError
     [JsonProperty("grpc_code")]
     public int GrpcCode { get; set; }
 
-    [JsonProperty("code")]
     public int Code { get; set; }
 
-    [JsonProperty("message")]
     public string? Message { get; set; }
 
-    [JsonProperty("error")]
     public JToken? Error { get; set; }
 
     /// <summary>Returns the exception for a response with an error status.</summary>

@@ -63,7 +63,7 @@ internal static class GatewayJson
             DefaultValueHandling = DefaultValueHandling.Ignore,
             // The default header is shared.
             ObjectCreationHandling = ObjectCreationHandling.Replace,
-            ContractResolver = new CoreNames(),
+            ContractResolver = new GatewayNames(),
             MissingMemberHandling = MissingMemberHandling.Ignore,
         };
         serializer.Converters.Add(new Int64TextConverter());

@@ -8,13 +8,11 @@ namespace Kv.PowerShell.Client.Json;
 /// <summary>For alarm. GET is the default and is omitted.</summary>
 internal sealed class AlarmRequest
 {
-    [JsonProperty("action")]
     public string? Action { get; set; }
 
     [JsonProperty("memberID")]
     public ulong MemberId { get; set; }
 
-    [JsonProperty("alarm")]
     public string? Alarm { get; set; }
 }
 
@@ -24,27 +22,23 @@ internal sealed class AlarmMember
     [JsonProperty("memberID")]
     public ulong MemberId { get; set; }
 
-    [JsonProperty("alarm")]
     public string? Alarm { get; set; }
 }
 
 internal sealed class AlarmResponse : Response
 {
-    [JsonProperty("alarms")]
     public AlarmMember[] Alarms { get; set; } = [];
 }
 
 /// <summary>For hashkv. Revision 0 means the newest.</summary>
 internal sealed class HashKvRequest
 {
-    [JsonProperty("revision")]
     public long Revision { get; set; }
 }
 
 /// <summary>The response of hashkv. etcd before 3.6 does not report the hashed revision.</summary>
 internal sealed class HashKvResponse : Response
 {
-    [JsonProperty("hash")]
     public uint Hash { get; set; }
 
     [JsonProperty("compact_revision")]
@@ -63,50 +57,37 @@ internal sealed class MoveLeaderRequest
 
 internal sealed class CompactionRequest
 {
-    [JsonProperty("revision")]
     public long Revision { get; set; }
 
-    [JsonProperty("physical")]
     public bool Physical { get; set; }
 }
 
 internal sealed class StatusResponse : MemberStatus
 {
-    [JsonProperty("version")]
     public string? Version { get; set; }
 
-    [JsonProperty("dbSize")]
     public long DbSize { get; set; }
 
-    [JsonProperty("raftIndex")]
     public ulong RaftIndex { get; set; }
 
-    [JsonProperty("raftTerm")]
     public ulong RaftTerm { get; set; }
 
-    [JsonProperty("raftAppliedIndex")]
     public ulong RaftAppliedIndex { get; set; }
 
-    [JsonProperty("leaderPriority")]
     public int LeaderPriority { get; set; }
 
-    [JsonProperty("equalToEtcdAt")]
     public long EqualToEtcdAt { get; set; }
 
-    [JsonProperty("errors")]
     public string[]? Errors { get; set; }
 
-    [JsonProperty("warnings")]
     public string[]? Warnings { get; set; }
 
     /// <summary>Null without errors, and from etcd and from Kv 0.5.0 and earlier.</summary>
-    [JsonProperty("verdict")]
     public HealthVerdict? Verdict { get; set; }
 }
 
 internal sealed class HealthVerdict
 {
-    [JsonProperty("problems")]
     public string[]? Problems { get; set; }
 }
 
@@ -117,7 +98,6 @@ internal sealed class SnapshotResponse
     [JsonProperty("remaining_bytes")]
     public long RemainingBytes { get; set; }
 
-    [JsonProperty("blob")]
     public byte[] Blob { get; set; } = [];
 }
 
@@ -125,26 +105,19 @@ internal sealed class SnapshotResponse
 internal sealed class BackupStatus
 {
     /// <summary>Empty for users other than root.</summary>
-    [JsonProperty("destination")]
     public string Destination { get; set; } = string.Empty;
 
     /// <summary>The id of the uploading member in hexadecimal; empty if unknown.</summary>
-    [JsonProperty("uploader")]
     public string Uploader { get; set; } = string.Empty;
 
-    [JsonProperty("latest")]
     public DateTime? Latest { get; set; }
 
     /// <summary>In seconds.</summary>
-    [JsonProperty("age")]
     public double Age { get; set; }
 
-    [JsonProperty("checked")]
     public DateTime? Checked { get; set; }
 
-    [JsonProperty("damaged")]
     public int Damaged { get; set; }
 
-    [JsonProperty("problem")]
     public string Problem { get; set; } = string.Empty;
 }

@@ -7,13 +7,10 @@ namespace Kv.PowerShell.Client.Json;
 /// <summary>One joining member in the response of /kv/joins.</summary>
 internal sealed class MemberJoin
 {
-    [JsonProperty("id")]
     public ulong Id { get; set; }
 
-    [JsonProperty("stage")]
     public string? Stage { get; set; }
 
-    [JsonProperty("entriesBehind")]
     public long? EntriesBehind { get; set; }
 }
 
@@ -22,7 +19,6 @@ internal sealed class MemberAddRequest
     [JsonProperty("peerURLs")]
     public string[] PeerUrls { get; set; } = [];
 
-    [JsonProperty("isLearner")]
     public bool IsLearner { get; set; }
 }
 
@@ -38,6 +34,5 @@ internal sealed class MemberChangeRequest
 
 internal sealed class MemberAddResponse : Response
 {
-    [JsonProperty("member")]
     public ListedMember Member { get; set; } = new();
 }

@@ -1,6 +1,7 @@
 // Tests the conversion of selections to byte ranges.
 
 using System.Text;
+using Kv.Client.Core;
 using Kv.PowerShell.Client;
 
 namespace PSModule.Tests.Values;

@@ -1,6 +1,7 @@
 // Tests the lossless conversion between text and bytes.
 
 using System.Text;
+using Kv.Client.Core;
 using Kv.PowerShell.Client;
 
 namespace PSModule.Tests.Values;

@@ -4,10 +4,13 @@ using Newtonsoft.Json.Serialization;
 
 namespace Kv.PowerShell.Client.Json;
 
-/// <summary>Gives the properties of the core's messages their names in the gateway.</summary>
-internal sealed class CoreNames : DefaultContractResolver
+/// <summary>Gives the properties of messages their names in the gateway. Those of the module are in camel
+/// case, unless they have an attribute.</summary>
+internal sealed class GatewayNames : DefaultContractResolver
 {
     private static readonly SnakeCaseNamingStrategy SnakeCase = new();
+
+    public GatewayNames() => NamingStrategy = new CamelCaseNamingStrategy();
 
     protected override JsonProperty CreateProperty(MemberInfo member, MemberSerialization memberSerialization)
     {
@@ -24,8 +27,7 @@ internal sealed class CoreNames : DefaultContractResolver
             _ when member.DeclaringType == typeof(RequestOp) => "request_" + snake,
             _ when member.DeclaringType == typeof(ResponseOp) => "response_" + snake,
             "Id" or "Ttl" => member.Name.ToUpperInvariant(),
-            "IsLearner" => "isLearner",
-            "ReplacedClusters" => "replacedClusters",
+            "IsLearner" or "ReplacedClusters" => property.PropertyName,
             "PeerUrls" => "peerURLs",
             "ClientUrls" => "clientURLs",
             _ => snake,
