@@ -60,7 +60,6 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     /// <summary>Keeps the current default connection.</summary>
     [Parameter]
-    [Alias("N")]
     [UnsetTransformation(false)]
     public SwitchParameter NoDefault { get; set; }
 
@@ -177,7 +176,6 @@ public sealed class ConnectKvClusterCommand : KvCommandBase
 
     /// <summary>Allows sending passwords and tokens to other machines without TLS.</summary>
     [Parameter]
-    [Alias("A")]
     [UnsetTransformation(false)]
     public SwitchParameter AllowUnencryptedAuthentication { get; set; }
 

@@ -12,7 +12,6 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
 {
     /// <summary>The name of the election.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
-    [Alias("N")]
     [AllowNull]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvLockCompleter))]

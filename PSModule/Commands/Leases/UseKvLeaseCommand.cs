@@ -20,7 +20,6 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
 
     /// <summary>The script to run. It receives the lease as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1)]
-    [Alias("S")]
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 

@@ -8,7 +8,6 @@ public abstract class LockCommandBase : QueueCommandBase
 {
     /// <summary>The name of the lock.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
-    [Alias("N")]
     [AllowNull]
     [AllowEmptyString]
     [ArgumentCompleter(typeof(KvLockCompleter))]

@@ -12,7 +12,6 @@ public sealed class UseKvLockCommand : LockCommandBase
 {
     /// <summary>The script to run. It receives the lock as its first parameter.</summary>
     [Parameter(Mandatory = true, Position = 1)]
-    [Alias("S")]
     [ValidateNotNull]
     public ScriptBlock? ScriptBlock { get; set; }
 

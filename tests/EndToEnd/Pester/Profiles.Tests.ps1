@@ -48,7 +48,7 @@ Describe 'A cluster' -Tag Extended {
     It 'is found if it is both local and imported, and completed next to a damaged profile' {
         $null = Import-KvProfile $file named
         $null = New-Item "$env:KV_CLUSTER_HOME/_installed/damaged/cluster.kvprofile" -Force
-        (Connect-KvCluster named -N).ClusterId | Should -Be $named.ClusterId
+        (Connect-KvCluster named -NoDefault).ClusterId | Should -Be $named.ClusterId
         (TabExpansion2 'Connect-KvCluster sha').CompletionMatches.CompletionText | Should -Be shared
     }
 
