@@ -1,4 +1,3 @@
-using System;
 using System.Threading.Tasks;
 using Kv.PowerShell.Client;
 
@@ -16,11 +15,6 @@ internal sealed partial class Machine
 
     public async Task<(string[] Addresses, string? Problem)> FindNeighborsAsync(BackupTarget backup)
     {
-        if (Facts.Version < new Version(0, 6))
-        {
-            return ([], "that needs Kv 0.6.0 or later on the machines");
-        }
-
         // The command reads only names, and takes no key.
         string[] find = ["backup", "find", backup.Destination!, "-w", "json"];
         var run = await RunAsServiceAsync(find, backup with { Key = null }, isProbe: true)

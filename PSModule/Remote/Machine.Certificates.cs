@@ -24,7 +24,7 @@ internal sealed partial class Machine
 
     /// <summary>After an edit, a running member still has the certificate of the applied settings.</summary>
     private async Task<CertificateFacts?> ReadCertificateAsync() =>
-        Facts.Version >= CertificateSettings.FirstRelease
+        Facts.Version >= Require.OldestRelease
         && new[] { Facts.Settings, Facts.Applied }.FirstOrDefault(one => one.HasOwnCertificate()) is { } own
             ? await CheckCertificateAsync(own, input: null, stages: false).ConfigureAwait(false)
             : null;

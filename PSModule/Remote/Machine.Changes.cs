@@ -60,13 +60,12 @@ internal sealed partial class Machine
     /// <summary>Prepares a destination, and returns why that failed, or null.</summary>
     public async Task<string?> InitBackupAsync(BackupTarget backup, bool mayExist)
     {
-        var output = new NodeOutput(Facts.Version);
-        string[] init = ["backup", "init", backup.Destination!, .. output.Flags];
+        string[] init = ["backup", "init", backup.Destination!, "-w", "json"];
         var run = await RunAsServiceAsync(init, backup with { Key = null }, isProbe: true)
             .ConfigureAwait(false);
 
         // The members check that an existing backup is their own.
-        return mayExist && output.HasBackup(run.Lines) ? null : run.Problem;
+        return mayExist && NodeOutput.HasBackup(run.Lines) ? null : run.Problem;
     }
 
     /// <summary>Starts kvnode init. <see cref="RefreshAsync"/> reports its failure.</summary>
@@ -76,14 +75,14 @@ internal sealed partial class Machine
             Hosts = JoinHost.List(hosts),
             Timeout = $"{2 * (long)timeout.TotalSeconds}s",
             Line = Encoding.UTF8.GetBytes(input),
-            Flags = flags.Concat(new NodeOutput(Facts.Version).Flags).ToArray(),
+            Flags = flags.Concat(["-w", "json"]).ToArray(),
             Facts.DataDirectory,
         });
 
     public async Task<(string? Restored, string[] Warnings)> EndInitAsync()
     {
         var lines = await GetAsync<string[]>("EndInit", "Lines").ConfigureAwait(false);
-        return (new NodeOutput(Facts.Version).Restored(lines), NodeOutput.Warnings(lines));
+        return (NodeOutput.Restored(lines), NodeOutput.Warnings(lines));
     }
 
     /// <summary>Saves a snapshot of the running member on its machine, and returns its path.</summary>
@@ -140,7 +139,6 @@ internal sealed partial class Machine
             PreviousPackage = Facts.Package ?? "unknown",
             WasReady = next.Machine.IsReady == Answer.Yes,
             NeedsConfirmation = next.ChangesCertificate,
-            UnreadableDataLine = new NodeOutput(Facts.Version).IsJson ? null : NodeOutput.UnreadableDataLine,
         }),
     });
 

@@ -14,6 +14,8 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
 {
     private static readonly int ConnectMilliseconds = (int)NetworkChecks.ConnectTimeout.TotalMilliseconds;
 
+    private bool _hasUnpackedTools;
+
     /// <summary>The service and the files, without the state of the member.</summary>
     public MachineFacts Facts { get; private set; } = facts;
 
@@ -21,9 +23,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     public Version? StagedVersion { get; private set; }
 
     /// <summary>Whether the machine has programs that can describe and repair its data.</summary>
-    public bool HasTools => ToolVersion is not null && new NodeOutput(ToolVersion).IsJson;
-
-    private Version? ToolVersion { get => field ?? Facts.Version; set; }
+    public bool HasTools => _hasUnpackedTools || Facts.Version is not null;
 
     /// <summary>Gets the rights of an administrator, and reads the settings, whose host takes precedence.
     /// Unless it is read-only, it also locks and inspects the machine.</summary>
@@ -133,7 +133,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     {
         var run = await RunProgramAsync("CheckData", new { Facts.DataDirectory, Facts.LogDirectory })
             .ConfigureAwait(false);
-        var data = new NodeOutput(ToolVersion).Check(run.Lines).ToData();
+        var data = NodeOutput.Check(run.Lines).ToData();
         return data with { ClusterId = Facts.Data.ClusterId };
     }
 
@@ -142,7 +142,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     {
         var run = await RunProgramAsync("CheckSnapshot").ConfigureAwait(false);
         var data = run.Problem is null ? NodeOutput.Snapshot(run.Lines) : new() { Problem = run.Problem };
-        if (data.Revision is null || Facts.Version < Inventory.FirstRelease)
+        if (data.Revision is null)
         {
             return data;
         }
@@ -155,10 +155,9 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
 
     public async Task<DataFacts> ReadBackupAsync(BackupTarget backup, string[] point)
     {
-        var output = new NodeOutput(Facts.Version);
-        var run = await RunAsServiceAsync([.. output.BackupStatus, backup.Destination!, .. point], backup)
-            .ConfigureAwait(false);
-        return run.Problem is null ? output.Backup(run.Lines) : new() { Problem = run.Problem };
+        string[] status = ["backup", "status", "-w", "json", backup.Destination!, .. point];
+        var run = await RunAsServiceAsync(status, backup).ConfigureAwait(false);
+        return run.Problem is null ? NodeOutput.Backup(run.Lines) : new() { Problem = run.Problem };
     }
 
     /// <summary>Returns whether the service can use a destination that was prepared or has a
@@ -174,10 +173,9 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
                 : Answer.Yes;
         }
 
-        var output = new NodeOutput(Facts.Version);
-        string[] check = ["check", .. output.Flags, "--backup-to=" + backup.Destination];
+        string[] check = ["check", "-w", "json", "--backup-to=" + backup.Destination];
         var run = await RunAsServiceAsync(check, backup, isProbe: true).ConfigureAwait(false);
-        return output.Check(run.Lines).Backup switch
+        return NodeOutput.Check(run.Lines).Backup switch
         {
             null => Answer.Unknown,
             "unreadable" => Answer.No,
@@ -196,18 +194,22 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     public Task ReceiveAsync(string name, byte[] part) => session.RunAsync("Receive", new { name, part });
 
     /// <summary>Unpacks the uploaded programs, either for their installation or as tools.</summary>
-    public async Task UnpackAsync(ProgramPackage package, bool asTools)
+    /// <returns>The release of the programs.</returns>
+    public async Task<Version?> UnpackAsync(ProgramPackage package, bool asTools)
     {
         var with = new { Files = package.Hashes, Folder = asTools ? "tools" : "programs" };
         var text = await GetAsync<string>("Unpack", "Version", with).ConfigureAwait(false);
+        var release = ProgramPackage.VersionIn(text);
         if (asTools)
         {
-            ToolVersion = ProgramPackage.VersionIn(text);
+            _hasUnpackedTools = true;
         }
         else
         {
-            StagedVersion = ProgramPackage.VersionIn(text);
+            StagedVersion = release;
         }
+
+        return release;
     }
 
     public Task KeepProgramsAsync() => session.RunAsync("KeepPrograms");
@@ -215,10 +217,8 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     /// <summary>Copies settings and key to the temporary folder, and checks a variant of them.</summary>
     public async Task<CheckReport> StageAsync(Installation next, byte[] key, SettingsText toCheck)
     {
-        var output = new NodeOutput(StagedVersion ?? Facts.Version);
         var lines = await GetAsync<string[]>("Configure", "Lines", new
         {
-            output.Flags,
             IdentityFiles = new Hashtable(next.IdentityFiles),
             Files = new Hashtable
             {
@@ -228,7 +228,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
                     .With("cluster-key-file", "kv.key").ToBytes(),
             },
         }).ConfigureAwait(false);
-        return output.Check(lines);
+        return NodeOutput.Check(lines);
     }
 
     public Task<byte[]> NewKeyAsync() => GetAsync<byte[]>("NewKey", "Key");

@@ -247,7 +247,9 @@ public abstract class MachineCommandBase : KvCommandBase, IConsole
         else
         {
             fleet.Machines.AddRange(fleet.OnAll(opening, task => task, KvErrorId.MachineUnfit));
-            Require.Ownership(new Inspection(fleet).OfFiles());
+            var facts = new Inspection(fleet).OfFiles();
+            Require.Ownership(facts);
+            Require.SupportedRelease(facts);
         }
     }
 }

@@ -30,11 +30,7 @@ public sealed class RepairKvClusterCommand : SetupCommandBase
             return Execute(fleet, RecoveryPlan.Repair(facts, request))?.Cluster;
         }
 
-        // -NodePath may select the cluster's older release for new machines.
-        Require.That(
-            new Staging(fleet, Programs).AddTools()
-            || new Staging(fleet, () => Wait(ProgramSource.FindAsync(Stop))).AddTools(),
-            "A repair needs Kv 0.5.0 or later on this computer. Specify it with -NodePath.");
+        new Staging(fleet, Programs).AddTools();
         return Recover(fleet, PlanNow(), PlanNow);
 
         Plan PlanNow()

@@ -8,7 +8,6 @@ using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
-using Kv.PowerShell.Remote;
 
 namespace Kv.PowerShell.Commands;
 
@@ -27,9 +26,6 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
     /// <summary>The flags that identify a node and its cluster.</summary>
     private static readonly string[] Kept =
         ["--name", "--data-dir", "--initial-cluster-token", "--initial-advertise-peer-urls"];
-
-    /// <summary>Earlier releases of kvnode do not start with the flag --replaces-clusters.</summary>
-    private static readonly Version FirstWithSuccessors = new(0, 6, 0);
 
     private readonly List<KvNode> _nodes = [];
     private readonly DateTime _started = DateTime.UtcNow;
@@ -212,7 +208,8 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
             LocalCluster.ClearState(node);
             if (previous is not null && NodeLog.ClusterIdIn(report) is { } next && next != previous)
             {
-                KeepProfiles(cluster, previous, next);
+                // Profiles of the cluster that ran on these nodes keep working.
+                cluster.ChangeId(previous, next);
             }
 
             if (BackupTo is not null)
@@ -235,22 +232,6 @@ public sealed class RestoreKvSnapshotCommand : NodeProgramCommandBase
         return !HasBump && restored > 1 && restored == members.Split(',').Length
             ? ["--bump-time=" + _started.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture)]
             : [];
-    }
-
-    /// <summary>Makes the restored cluster the successor of the one that ran on the same nodes.</summary>
-    private void KeepProfiles(LocalCluster cluster, string previous, string next)
-    {
-        var version = RunProgram("Checking the release of kvnode", KvErrorId.RestoreFailed, ["--version"]);
-        if (ProgramPackage.VersionIn(version) >= FirstWithSuccessors)
-        {
-            cluster.ChangeId(previous, next);
-        }
-        else
-        {
-            WriteWarning(
-                "The cluster has a new id, and this kvnode is too old to accept existing profiles. "
-                + "Run Export-KvProfile again.");
-        }
     }
 
     private static IEnumerable<string> NodeArguments(KvNode node) =>

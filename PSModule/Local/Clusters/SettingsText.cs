@@ -13,7 +13,6 @@ namespace Kv.PowerShell.Local;
 internal sealed class SettingsText(string text)
 {
     private const string ClusterComment = "# Cluster: ";
-    private const string BackupComment = "# Backup before the last restore: ";
     private const string ReplacesKey = "replaces-clusters";
     private const string ReplacedComment = "# Clusters that this one replaces: ";
     private const string RecoveryComment = "# A restore or repair is in progress.\n";
@@ -28,9 +27,6 @@ internal sealed class SettingsText(string text)
 
     /// <summary>The name in the comment that marks the machine as a part of a cluster, or null.</summary>
     public string? Cluster => Regex.Match(text, $@"^{ClusterComment}(\S+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
-
-    /// <summary>The earlier backup in a comment of Kv 0.5.0, or null.</summary>
-    public string? PreviousBackup => Regex.Match(text, $"^{BackupComment}(.+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
 
     /// <summary>The ids of the clusters whose clients continue with this one.</summary>
     public string[] Predecessors => [.. ListOf(ReplacesKey).Select(static id => id.ToLowerInvariant())];
@@ -71,9 +67,6 @@ internal sealed class SettingsText(string text)
 
     /// <summary>Adds the comment with the cluster's name if it was deleted.</summary>
     public SettingsText Named(string cluster) => Cluster is null ? new(ClusterComment + cluster + "\n" + text) : this;
-
-    public SettingsText WithoutPreviousBackup() =>
-        new(Regex.Replace(text, $"^{BackupComment}.*\n", string.Empty, Options));
 
     public SettingsText Replacing(IEnumerable<string> ids) =>
         With(ReplacesKey, string.Join(",", ids) is { Length: > 0 } list ? list : null);

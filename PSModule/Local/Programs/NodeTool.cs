@@ -18,7 +18,7 @@ internal static class NodeTool
 {
     private const string Speaker = "kvnode: ";
     public const string WarningStart = Speaker + "warning: ";
-    public const string PointStart = Speaker + "read ";
+    private const string PointStart = Speaker + "read ";
 
     /// <summary>Runs the program to completion and returns its output.</summary>
     /// <exception cref="KvNodeException">The program could not be started or failed. The exception has this error id and the
@@ -89,6 +89,6 @@ internal sealed class ToolOutput(string text, string[] warnings, string? point)
 
     public string[] Warnings { get; } = warnings;
 
-    /// <summary>The revision and time that kvnode backup keys has read; null for other commands and older releases.</summary>
+    /// <summary>The revision and time that kvnode backup keys has read; null for other commands.</summary>
     public string? Point { get; } = point;
 }

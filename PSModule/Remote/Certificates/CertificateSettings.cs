@@ -21,8 +21,6 @@ internal static class CertificateSettings
 
     public static readonly string[] Keys = [File, KeyFile, PasswordFile, Store, StoreIssuer, KeepKey];
 
-    public static readonly Version FirstRelease = new(0, 6);
-
     /// <summary>etcd's form of the settings, which the cmdlets do not edit.</summary>
     private static readonly Regex CertificateInSection = new(
         @"^client-transport-security *:.*\n(([ \t#].*)?\n)*?[ \t]+(cert-file *: *[^\s#]|auto-tls *: *true)",

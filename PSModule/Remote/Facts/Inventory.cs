@@ -9,9 +9,6 @@ namespace Kv.PowerShell.Remote;
 /// too long to report.</summary>
 internal sealed record Inventory
 {
-    /// <summary>The first release that reports an inventory.</summary>
-    public static readonly Version FirstRelease = new(0, 6);
-
     /// <summary>The position of the state in its cluster's log.</summary>
     public ulong Index { get; init; }
 

@@ -21,7 +21,7 @@ internal sealed record MachineFacts(int Index, string Name, JoinHost Host)
 
     public SettingsText? Settings { get; init; }
 
-    /// <summary>The settings of the last installation; null if Kv 0.3.0 did it.</summary>
+    /// <summary>The settings of the last installation; null if they were not recorded.</summary>
     public SettingsText? Applied { get; init; }
 
     /// <summary>Whether the settings have changed since then.</summary>

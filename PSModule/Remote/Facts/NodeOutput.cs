@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Text.RegularExpressions;
@@ -16,11 +15,12 @@ internal sealed record CheckReport
 {
     public Finding[] Checks { get; init; } = [];
 
+    /// <summary>Only Kv 0.6.0 reports these keys. Later releases fail the check.</summary>
     public string[] UnknownKeys { get; init; } = [];
 
     public string? Backup { get; init; }
 
-    /// <summary>Null before Kv 0.6.0, and if the settings are invalid.</summary>
+    /// <summary>Null if the settings are invalid.</summary>
     public bool? ClientPortUsesClusterKey { get; init; }
 
     public long? Revision { get; init; }
@@ -46,23 +46,15 @@ internal sealed record Finding(string Grade, string Topic, string What, string T
     public bool IsAboutIdentities => Topic is "identities" or "kerberos";
 }
 
-/// <summary>Reads the results of kvnode's commands. Releases before 0.5.0 print only text, which no other
-/// class interprets.</summary>
-internal sealed class NodeOutput(Version? release)
+/// <summary>Reads the results of kvnode's commands.</summary>
+internal static class NodeOutput
 {
-    /// <summary>For a rollback, which also runs without this computer.</summary>
-    public const string UnreadableDataLine = "^failed +data in";
-
-    public bool IsJson => release is null || release >= new Version(0, 5);
-
-    /// <summary>The flags that select the format.</summary>
-    public string[] Flags => IsJson ? ["-w", "json"] : [];
-
-    /// <summary>The command that reads a point of a backup.</summary>
-    public string[] BackupStatus =>
-        IsJson ? ["backup", "status", .. Flags] : ["backup", "keys", $"--prefix={Guid.NewGuid()}"];
-
-    public static string[] Warnings(string[] lines) => [.. After(NodeTool.WarningStart, lines)];
+    public static string[] Warnings(string[] lines) =>
+    [
+        .. from line in lines
+           where line.StartsWith(NodeTool.WarningStart, StringComparison.Ordinal)
+           select line.Substring(NodeTool.WarningStart.Length),
+    ];
 
     public static DataFacts Snapshot(string[] lines) =>
         new() { Revision = (long?)Json(lines)["revision"], SizeBytes = (long?)Json(lines)["totalSize"] };
@@ -75,7 +67,7 @@ internal sealed class NodeOutput(Version? release)
             ? json.ToObject<CertificateFacts>()!
             : new() { Problems = [problem ?? "kvnode check-certificate printed nothing"] };
 
-    /// <summary>Reads the text of kvnode backup list, which is the same in all releases.</summary>
+    /// <summary>Reads the text of kvnode backup list.</summary>
     public static BackupListing Listing(string destination, string[] lines, string? problem)
     {
         var periods =
@@ -94,60 +86,19 @@ internal sealed class NodeOutput(Version? release)
     public static string[] Neighbors(string[] lines) =>
         [.. lines.Select(line => (string?)Json([line])["destination"]).OfType<string>()];
 
-    public CheckReport Check(string[] lines)
-    {
-        if (IsJson)
-        {
-            return Json(lines).ToObject<CheckReport>()!;
-        }
+    public static CheckReport Check(string[] lines) => Json(lines).ToObject<CheckReport>()!;
 
-        Finding[] checks =
-        [
-            .. from line in lines
-               let parts = Regex.Match(line, @"^(ok|warning|failed) +((\w+).*?): (.*)").Groups
-               where parts[0].Success
-               select new Finding(parts[1].Value, parts[3].Value, parts[2].Value, parts[4].Value),
-        ];
-        var backup = checks.FirstOrDefault(check => check.Topic == "backup");
-        return new()
-        {
-            Checks = checks,
-            UnknownKeys = [.. Matches("(?<=unrecognized key \")[^\"]+", lines)],
-            Backup = backup is null ? null : backup.Grade == "ok" ? "found" : "unreadable",
-        };
-    }
-
-    public DataFacts Backup(string[] lines)
-    {
-        var data = IsJson
-            ? Json(lines).ToObject<DataFacts>()!
-            : new()
-            {
-                Revision = (long?)Json(lines).SelectToken("header.revision"),
-                Time = Matches(@"\d{4}-\S+Z", After(NodeTool.PointStart, lines)).FirstOrDefault(),
-            };
-        return data with { Warnings = Warnings(lines) };
-    }
+    public static DataFacts Backup(string[] lines) =>
+        Json(lines).ToObject<DataFacts>()! with { Warnings = Warnings(lines) };
 
     /// <summary>Returns whether kvnode backup init has found a backup.</summary>
-    public bool HasBackup(string[] lines) => IsJson
-        ? (bool?)Json(lines)["hasBackup"] == true
-        : lines.Any(line => line.Contains("already contains a backup"));
+    public static bool HasBackup(string[] lines) => (bool?)Json(lines)["hasBackup"] == true;
 
     /// <summary>Returns how kvnode init describes what it has restored, or null.</summary>
-    public string? Restored(string[] lines) =>
-        IsJson ? (string?)Json(lines)["restored"] : After("restored ", lines).FirstOrDefault();
+    public static string? Restored(string[] lines) => (string?)Json(lines)["restored"];
 
     /// <summary>Returns an empty object if the program printed none.</summary>
     private static JObject Json(string[] lines) => JsonConvert.DeserializeObject<JObject>(
         Array.Find(lines, line => line.StartsWith("{", StringComparison.Ordinal)) ?? "{}",
         new JsonSerializerSettings { DateParseHandling = DateParseHandling.None })!;
-
-    private static IEnumerable<string> After(string start, string[] lines) =>
-        from line in lines
-        where line.StartsWith(start, StringComparison.Ordinal)
-        select line.Substring(start.Length);
-
-    private static IEnumerable<string> Matches(string pattern, IEnumerable<string> lines) =>
-        lines.Select(line => Regex.Match(line, pattern).Value).Where(value => value.Length > 0);
 }

@@ -11,7 +11,7 @@ internal static class RunningInventories
     {
         // A member that has not responded so far would only delay the plan.
         var access = facts.Current
-            .Where(m => m.IsRunning && m.Version >= Inventory.FirstRelease)
+            .Where(m => m.IsRunning)
             .Where(m => m.IsReady == Answer.Yes || m.Data.Revision is not null)
             .ToDictionary(m => m.Index, fleet.AccessTo);
         return facts with

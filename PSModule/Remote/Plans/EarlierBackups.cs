@@ -39,27 +39,26 @@ internal static class EarlierBackups
     /// destination.</summary>
     /// <param name="before">The settings before the change.</param>
     /// <param name="after">The settings after the change.</param>
-    /// <param name="isUpgrade">Whether the member gets new programs, which do not read the comment of Kv
-    /// 0.5.0.</param>
-    public static SettingsText AfterChange(SettingsText before, SettingsText after, bool isUpgrade = false) =>
-        before[BackupList.Setting] != after[BackupList.Setting] ? after.WithoutPreviousBackup()
-        : before[Current] is { } old && old != after[Current] ? In(after, [.. Of(before), old])
-        : isUpgrade && before.PreviousBackup is not null ? In(after, Of(before))
-        : after;
+    public static SettingsText AfterChange(SettingsText before, SettingsText after)
+    {
+        var keepsList = before[BackupList.Setting] == after[BackupList.Setting];
+        if (keepsList && before[Current] is { } old && old != after[Current])
+        {
+            return In(after, [.. Of(before), old]);
+        }
+
+        return after;
+    }
 
     /// <summary>Replaces the list in settings that already have their current destination.</summary>
     public static SettingsText In(SettingsText settings, IEnumerable<string> earlier)
     {
         var text = BackupList.Format(earlier.Distinct().Where(address => address != settings[Current]));
-        return settings.WithoutPreviousBackup().With(BackupList.Setting, text.Length > 0 ? text : null);
+        return settings.With(BackupList.Setting, text.Length > 0 ? text : null);
     }
 
-    /// <summary>Kv 0.5.0 wrote only the last one, as a comment.</summary>
-    public static string[] Of(SettingsText settings)
-    {
-        string[] last = settings.PreviousBackup is { } previous ? [previous] : [];
-        return [.. BackupList.Parse(settings[BackupList.Setting] ?? string.Empty).Except(last), .. last];
-    }
+    public static string[] Of(SettingsText settings) =>
+        [.. BackupList.Parse(settings[BackupList.Setting] ?? string.Empty)];
 
     /// <summary>The lists differ if a command was interrupted, or left a machine out.</summary>
     private static string[] Recorded(ClusterFacts facts) =>

@@ -1,4 +1,3 @@
-using System;
 using System.Linq;
 
 namespace Kv.PowerShell.Remote;
@@ -7,9 +6,6 @@ namespace Kv.PowerShell.Remote;
 /// clusters continue with the new cluster, so a copy on other machines must not claim its original.</summary>
 internal static class Predecessors
 {
-    /// <summary>Earlier releases of kvnode ignore the setting replaces-clusters.</summary>
-    private static readonly Version FirstRelease = new(0, 6, 0);
-
     /// <summary>Returns the ids of the clusters that the machines have now, and of those that they have
     /// replaced before, oldest first. The origin of a snapshot or backup never counts, because it may
     /// still be running elsewhere.</summary>
@@ -28,17 +24,29 @@ internal static class Predecessors
     /// <param name="isTrusted">Whether that profile has an authority of the new cluster.</param>
     public static string AdviceOnProfiles(MachineFacts[] members, LocalFacts profile, bool isTrusted)
     {
-        var obstacle = !isTrusted ? "has a new key"
-            : !members.Any(m => profile.Endpoints.Contains(m.Endpoint)) ? "has new addresses"
-            : !members.Any(m => m.Settings?.Predecessors.Contains(profile.ClusterId) == true)
-                ? "is not known to replace theirs"
-            : members.Any(m => m.Version < FirstRelease) ? $"runs a release before {FirstRelease}"
-            : null;
-        return obstacle is null
-            ? $"The cluster has a new id. Existing profiles keep working with clients of Kv {FirstRelease} "
-                + "or later."
-            : $"The cluster has a new id. Existing profiles do not work, because the cluster {obstacle}. "
-                + "Give other computers a new profile from Export-KvProfile.";
+        if (FindObstacle(members, profile, isTrusted) is not { } obstacle)
+        {
+            return "The cluster has a new id. Existing profiles keep working.";
+        }
+
+        return $"The cluster has a new id. Existing profiles do not work, because the cluster {obstacle}. "
+            + "Give other computers a new profile from Export-KvProfile.";
+    }
+
+    private static string? FindObstacle(MachineFacts[] members, LocalFacts profile, bool isTrusted)
+    {
+        if (!isTrusted)
+        {
+            return "has a new key";
+        }
+
+        if (!members.Any(m => profile.Endpoints.Contains(m.Endpoint)))
+        {
+            return "has new addresses";
+        }
+
+        var isSuccessor = members.Any(m => m.Settings?.Predecessors.Contains(profile.ClusterId) == true);
+        return isSuccessor ? null : "is not known to replace theirs";
     }
 
     /// <summary>The cluster in this computer's profile is replaced if its members were found to be down, or

@@ -275,13 +275,10 @@ internal static class RecoveryPlan
             .OrderBy(m => m.CanBackUp != Answer.Yes).FirstOrDefault(m => m.IsInstalled);
     }
 
-    /// <summary>The old data stays on the disks. Older releases do not report the size of a backup, for which
-    /// the current data then stands.</summary>
+    /// <summary>The old data stays on the disks.</summary>
     private static void RequireSpace(ClusterFacts facts, Source source, bool isSnapshot)
     {
-        var size = source.IsSurvivor
-            ? source.Machine.DataBytes
-            : source.Data.SizeBytes ?? facts.Machines.Max(m => m.DataBytes);
+        var size = source.IsSurvivor ? source.Machine.DataBytes : source.Data.SizeBytes.GetValueOrDefault();
         Require.None(
             from machine in facts.Machines
             let copies = isSnapshot && machine == source.Machine ? 2 : 1

@@ -57,10 +57,8 @@ internal sealed class RecoveryReview(
         plan with { Findings = [.. plan.Findings, .. findings] };
 
     private static string WhyUnread(MachineFacts machine, DataFacts data, string what) =>
-        machine.Version is { } release && release < Inventory.FirstRelease
-            ? $"{machine} has Kv {release}, which cannot report them"
-            : $"{machine} did not report them for {what}"
-                + ((data.InventoryProblem ?? data.Problem) is { } why ? $" ({why.TrimEnd('.')})" : null);
+        $"{machine} did not report them for {what}"
+        + ((data.InventoryProblem ?? data.Problem) is { } why ? $" ({why.TrimEnd('.')})" : null);
 
     /// <summary>A cluster counts as protected unless a member shows that it is not.</summary>
     private Plan WithAuthentication(Plan plan, Inventory restored)

@@ -17,6 +17,9 @@ internal static class Require
     /// <summary>The archive, its content, the installed copy, and the previous programs.</summary>
     private const int ProgramCopies = 4;
 
+    /// <summary>The previous release. A cluster upgrades only from there.</summary>
+    public static readonly Version OldestRelease = new(0, 6, 0);
+
     public static string Names<T>(this IEnumerable<T> items) => string.Join(", ", items);
 
     public static void That(bool holds, string problem, string errorId = KvErrorId.MachineUnfit)
@@ -40,6 +43,13 @@ internal static class Require
         select $"'{path}' cannot be used. Specify the full path of a folder on the machines, without "
             + "quotes or #.",
         KvErrorId.ParameterConflict);
+
+    /// <summary>Programs that are missing or damaged have no release, and pass this check.</summary>
+    public static void SupportedRelease(ClusterFacts facts) => None(
+        from machine in facts.Machines
+        where machine.Version is not null && machine.Version < OldestRelease
+        select $"{machine}: it has Kv {machine.Version}, but this module needs {OldestRelease} or later. "
+            + $"Upgrade to {OldestRelease} first, with Update-KvCluster of the module {OldestRelease}.");
 
     /// <summary>A machine belongs to the cluster that its settings name in a comment. Without that, it must
     /// be a known member.</summary>

@@ -102,8 +102,7 @@ internal static class UpdatePlan
     {
         var programs = keepsPrograms ? null : request.Programs(machine);
         var changed = machine.Settings!.With(request.ChangesFor(machine)).KeepingKey();
-        var isUpgrade = programs is { IsInstalled: false };
-        return new(machine, programs, EarlierBackups.AfterChange(machine.Settings, changed, isUpgrade))
+        return new(machine, programs, EarlierBackups.AfterChange(machine.Settings, changed))
         {
             IsUpdate = true,
             Certificate = request.Certificates?.For(machine),

@@ -17,12 +17,6 @@ internal sealed class CertificateChanges(Fleet fleet)
     public void Stage(Installation[] all)
     {
         var own = all.Where(next => next.Settings.HasOwnCertificate()).ToList();
-        Require.None(
-            from next in own
-            let release = fleet[next.Machine].StagedVersion ?? next.Machine.Version
-            where release < CertificateSettings.FirstRelease
-            select $"{next}: Kv {release} cannot be managed if its client port has its own certificate. "
-                + "Upgrade with Update-KvCluster first, or specify -UseClusterKey.");
         var found = fleet.OnAll(own, next => fleet[next.Machine].StageCertificateAsync(next));
 
         // A member still starts with an expired certificate, which must not block other changes.

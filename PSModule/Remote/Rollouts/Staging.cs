@@ -48,15 +48,10 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
         }
     }
 
-    /// <summary>Copies programs to the machines whose own cannot repair their data.</summary>
-    /// <returns>Whether all machines can do that now.</returns>
-    public bool AddTools()
-    {
-        Copy([.. fleet.Machines.Where(LacksTools)], asTools: true);
-        return !fleet.Machines.Any(LacksTools);
-
-        static bool LacksTools(Machine machine) => machine.Facts.HasData && !machine.HasTools;
-    }
+    /// <summary>Copies programs to the machines that have data, but no working programs to repair
+    /// it.</summary>
+    public void AddTools() =>
+        Copy([.. fleet.Machines.Where(m => m.Facts.HasData && !m.HasTools)], asTools: true);
 
     private void Copy(Machine[] machines, bool asTools)
     {
@@ -65,7 +60,12 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
             var packages = machines.ToDictionary(m => m, m => programs().For(m.Facts));
             fleet.Upload("the programs", "programs.zip", machines.ToDictionary(
                 m => m, Stream (m) => new MemoryStream(packages[m].ArchiveFor(m.Facts))));
-            fleet.OnAll(machines, machine => machine.UnpackAsync(packages[machine], asTools));
+            var releases = fleet.OnAll(machines, machine => machine.UnpackAsync(packages[machine], asTools));
+            var oldest = releases.Min() ?? Require.OldestRelease;
+            Require.That(
+                oldest >= Require.OldestRelease,
+                $"The programs on this computer are Kv {oldest}, but this module needs "
+                + $"{Require.OldestRelease} or later. Select other programs with -NodePath.");
         }
     }
 
@@ -96,8 +96,7 @@ internal sealed class Staging(Fleet fleet, Func<ProgramSource> programs)
             yield return $"{next}: unrecognized key \"{key}\" in kvnode.yaml. Correct it with -Setting.";
         }
 
-        // Releases before 0.6.0 do not report whether the client port uses the key.
-        if (!(report.ClientPortUsesClusterKey ?? !next.Settings.LocksOutCmdlets()))
+        if (report.ClientPortUsesClusterKey == false)
         {
             yield return $"{next}: with the TLS settings in its kvnode.yaml, the member would refuse the "
                 + "cmdlets. Remove them, and pass the certificate to -CertificateFile.";

@@ -80,7 +80,7 @@ function Get-NodeFolder { if ([IO.Directory]::Exists("$stage/programs")) { "$sta
 
 function Start-Node { Start-Program (@(Get-NodeCommand (Get-NodeFolder)) + $args) }
 
-# Older releases cannot repair their data, so a repair brings other programs.
+# A repair brings other programs if the machine's own are missing or damaged.
 function Start-Tool {
     $folder = if ([IO.Directory]::Exists("$stage/tools")) { "$stage/tools" } else { $programs }
     Start-Program (@(Get-NodeCommand $folder) + $args)

@@ -119,8 +119,7 @@ function Step-Configure {
     foreach ($file in $With.IdentityFiles.GetEnumerator()) { Write-Stage @{ "settings/identity/$($file.Key)" = $file.Value } }
     # A running node changes its data, so the check gets an empty directory.
     [IO.File]::AppendAllText("$stage/settings/check.yaml", "data-dir: '$stage/data'`n")
-    $flags = @($With.Flags)
-    @{ Lines = @(Receive-Program (Start-Node check @flags --config "$stage/settings/check.yaml") -Success 0, 1) }
+    @{ Lines = @(Receive-Program (Start-Node check -w json --config "$stage/settings/check.yaml") -Success 0, 1) }
 }
 
 # Runs a command with the user, the variables and the restrictions of the service, and returns its outcome. A probe ends after a

@@ -1,5 +1,5 @@
 # Finds, moves and deletes the files of a member. No other script knows their names or their format.
-# kvnode cannot do this work: a machine may have an older release or no programs, and the user's computer
+# kvnode cannot do this work: a machine may have no working programs, and the user's computer
 # may have no programs for the machine's system. LayoutSteps.Tests.ps1 checks this file against real nodes.
 
 function Test-Log([string] $Folder) {

@@ -26,7 +26,6 @@ function Wait-Ready([bool] $NeedsConfirmation) {
 # Returns why the previous programs cannot read the data, or nothing.
 function Find-Obstacle {
     $check = @(Get-NodeCommand "$job/previous/programs") + 'check', '--config', "$job/previous/kvnode.yaml"
-    if ($With.UnreadableDataLine) { return @(Receive-Program (Start-Program $check) -Success 0, 1) -match $With.UnreadableDataLine }
     $report = Receive-Program (Start-Program ($check + '-w', 'json')) -Success 0, 1 | ConvertFrom-Json
     ($report.checks | Where-Object { $_.topic -eq 'data' -and $_.grade -eq 'failed' }).text
 }

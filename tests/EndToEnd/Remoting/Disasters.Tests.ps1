@@ -151,13 +151,13 @@ Describe 'A cluster with a bucket' {
     }
 }
 
-Describe 'A cluster of Kv <_>' -ForEach '0.3.0', '0.4.0', '0.5.0' {
+Describe 'A cluster of the previous release' {
     It 'is backed up, repaired and restored without an upgrade' {
-        $release, $name, $previous = $_, "old-$_", "$repository/artifacts/previous/$_"
+        $release, $name, $previous = '0.6.0', 'old', "$repository/artifacts/previous/0.6.0"
         Get-PSSession | Remove-PSSession
         New-Machine a b
         'a', 'b' | ForEach-Object { cp -r "$previous/kvnode" "$env:MACHINES/$_/local/lib" }
-        @{ Credential = $root; Setting = $release -eq '0.3.0' ? @{} : $quick } | Export-Clixml "$TestDrive/arguments.xml"
+        @{ Credential = $root; Setting = $quick } | Export-Clixml "$TestDrive/arguments.xml"
         Invoke-Shell "Import-Module '$previous/Kv'; `$with = Import-Clixml '$TestDrive/arguments.xml'
             `$null = New-PSSession -HostName a | Install-KvCluster $name @with -ErrorAction Stop"
         $null = New-PSSession -HostName a, b

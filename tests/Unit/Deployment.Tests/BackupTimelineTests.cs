@@ -96,20 +96,17 @@ public sealed class BackupTimelineTests
     }
 
     [Theory]
-    [InlineData("backup-to", "/d", false, "/a,/b,/c")]
-    [InlineData("backup-to", "/a", false, "/b,/c")]
-    [InlineData("backup-to", null, false, "/a,/b,/c")]
-    [InlineData("earlier-backups", "/x", false, "/x")]
-    [InlineData("max-txn-ops", "200", true, "/a,/b")]
-    public void An_update_keeps_the_previous_destination_and_the_comment_of_an_older_release(
-        string key, string? value, bool isUpgrade, string expected)
+    [InlineData("backup-to", "/d", "/a,/b,/c")]
+    [InlineData("backup-to", "/a", "/b,/c")]
+    [InlineData("backup-to", null, "/a,/b,/c")]
+    [InlineData("earlier-backups", "/x", "/x")]
+    [InlineData("max-txn-ops", "200", "/a,/b")]
+    public void An_update_keeps_the_previous_destination(string key, string? value, string expected)
     {
-        var before = new SettingsText(
-            "earlier-backups: /a\nbackup-to: /c\n# Backup before the last restore: /b\n");
-        Assert.Equal(["/a", "/b"], EarlierBackups.Of(before));
+        var before = new SettingsText("earlier-backups: /a,/b\nbackup-to: /c\n");
         Assert.Same(before, EarlierBackups.AfterChange(before, before));
-        var after = EarlierBackups.AfterChange(before, before.With(key, value), isUpgrade);
-        Assert.Equal((expected, null), (after["earlier-backups"], after.PreviousBackup));
+        var after = EarlierBackups.AfterChange(before, before.With(key, value));
+        Assert.Equal(expected, after["earlier-backups"]);
     }
 
     [Fact]

@@ -100,7 +100,7 @@ public sealed class InventoryChangesTests
             "roles":[{"name":"app","permissions":[{"permType":"WRITE","key":"YQ==","range_end":"Yg=="}]}],
             "locks":null,"memberIds":["a1"],"peerUrls":["https://a:2380","https://[::1]:2480"]}}
             """;
-        var data = new NodeOutput(null).Backup([report.ReplaceLineEndings("")]);
+        var data = NodeOutput.Backup([report.ReplaceLineEndings("")]);
         Assert.Equal(["a", "[::1]:2480"], data.MemberHosts);
         Assert.Equal(
             [

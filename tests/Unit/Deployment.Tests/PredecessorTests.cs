@@ -57,11 +57,10 @@ public sealed class PredecessorTests
         Assert.Equal(["a1", "b2"], new SettingsText(text).Predecessors);
 
     [Theory]
-    [InlineData("ready+newer", "0", "a", true, "Existing profiles keep working")]
-    [InlineData("ready+newer", "0", "a", false, "has a new key. Give other computers a new profile")]
-    [InlineData("ready+newer", "0", "x", true, "has new addresses")]
-    [InlineData("ready+newer", "f00", "a", true, "is not known to replace theirs")]
-    [InlineData("ready+newer ready", "0", "a", true, "runs a release before 0.6.0")]
+    [InlineData("ready", "0", "a", true, "Existing profiles keep working")]
+    [InlineData("ready", "0", "a", false, "has a new key. Give other computers a new profile")]
+    [InlineData("ready", "0", "x", true, "has new addresses")]
+    [InlineData("ready", "f00", "a", true, "is not known to replace theirs")]
     public void The_advice_says_whether_existing_profiles_work(
         string machines, string id, string host, bool isTrusted, string expected)
     {

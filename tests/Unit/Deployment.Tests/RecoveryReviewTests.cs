@@ -18,7 +18,6 @@ public sealed class RecoveryReviewTests
     [InlineData("emptied", 90, "^[^']*no machine has data")]
     [InlineData("damaged", 90, @"^Could not compare users.*a did not report them .*\(bad checksum\)")]
     [InlineData("unknown", 90, "^Could not compare users")]
-    [InlineData("older", 90, "^Could not compare authentication.*a has Kv 0.4.0")]
     [InlineData("new", 90, "Could not compare authentication, users, roles and locks yet")]
     public void A_restore_compares_its_source_with_the_most_recent_member(
         string machines, long revision, string expected) =>
@@ -118,17 +117,16 @@ public sealed class RecoveryReviewTests
     private static ClusterFacts WithSource(ClusterFacts facts, Func<DataFacts, DataFacts> change) =>
         facts.Source is { } read ? facts with { Source = read with { Data = change(read.Data) } } : facts;
 
-    /// <summary>Adds an inventory to all data that can be read, except on machines with the trait
-    /// "older".</summary>
+    /// <summary>Adds an inventory to all data that can be read.</summary>
     private static ClusterFacts Facts(string machines, string current, string saved, long revision)
     {
         var facts = Cluster(machines).WithSource(revision);
-        return machines == "older" ? facts : WithSource(facts, data => Add(data, saved)) with
+        return WithSource(facts, data => Add(data, saved)) with
         {
             Machines =
             [
                 .. facts.Machines.Select(m =>
-                    m.HasService ? m with { Version = new(0, 6, 0), Data = Add(m.Data, current) } : m),
+                    m.HasService ? m with { Data = Add(m.Data, current) } : m),
             ],
         };
 
