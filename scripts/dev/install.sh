@@ -7,7 +7,7 @@
 #   system      tools for networks and file systems; as root or with sudo
 #   machines    systemd, ssh, sudo, and an SSH server in artifacts/sshd; as root or with sudo
 #   domain      a small Debian with Samba's domain controller, SSSD and MIT Kerberos, in artifacts/domain; as root or with sudo
-#   previous    Kv 0.3.0 to 0.6.0, in artifacts/previous
+#   previous    Kv 0.6.0, in artifacts/previous
 #   compiler    a C compiler; as root or with sudo
 #   image       skopeo and umoci, which build container images; as root or with sudo
 #   kubernetes  Helm, Kubernetes, CoreDNS and containerd, in artifacts/kubernetes; needs micromamba or conda, and root or sudo
@@ -207,18 +207,17 @@ install_domain() (
 )
 
 install_previous() {
-  local release folder sources part
-  for release in 0.3.0:ef593c1f 0.4.0:9119c55a 0.5.0:a9c44684 0.6.0:1599b147; do
-    folder=artifacts/previous/${release%:*}
-    [ ! -e "$folder/Kv/Kv.psd1" ] || continue
-    echo "building Kv ${release%:*}, whose clusters must stay manageable"
-    sources=$(mktemp -d)
-    git archive "${release#*:}" | tar -x -C "$sources" || fail "this needs the repository's history: run git fetch --unshallow"
-    for part in Node.CSharp:kvnode PSModule:Kv; do
-      dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
-    done
-    rm -rf "$sources"
+  local folder=artifacts/previous/0.6.0 sources part
+  [ ! -e "$folder/Kv/Kv.psd1" ] || return 0
+  echo "building Kv 0.6.0, whose clusters must stay manageable"
+  sources=$(mktemp -d)
+  git archive 1599b147 | tar -x -C "$sources" ||
+    fail "this needs the repository's history: run git fetch --unshallow"
+  for part in Node.CSharp:kvnode PSModule:Kv; do
+    dotnet publish "$sources/${part%:*}" -c Release -o "$folder/${part#*:}" -v quiet --nologo \
+      -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false
   done
+  rm -rf "$sources"
 }
 
 # An image has no .NET, so it cannot run the builds of install_previous.

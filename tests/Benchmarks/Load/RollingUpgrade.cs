@@ -1,7 +1,6 @@
 // Upgrades a cluster of an older release member by member, and goes back through a snapshot. Members miss so many writes while
 // they are down that they need a snapshot, so snapshots with large values travel between the releases in both directions.
 using System.Globalization;
-using System.Net;
 using Etcdserverpb;
 using Google.Protobuf;
 using Harness;
@@ -76,15 +75,6 @@ internal sealed class RollingUpgrade(TestCluster cluster)
 
     private async Task TakeOverByPriorityAsync(Node upgraded, Node oldLeader)
     {
-        // The oldest releases do not report their commit index, so no member requests the leadership from
-        // them.
-        using var http = new HttpClient { Timeout = Eventually.Patience };
-        using var position = await http.GetAsync($"{oldLeader.PeerUrl}/members/position");
-        if (position.StatusCode == HttpStatusCode.NotFound)
-        {
-            return;
-        }
-
         upgraded.Kill();
         await upgraded.Start("--leader-priority=1").WhenReadyAsync();
         using var client = new Client(upgraded.ClientUrl);
