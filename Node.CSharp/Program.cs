@@ -22,7 +22,7 @@ if (EnvironmentProxy.Find() is { } proxy)
 
 try
 {
-    if (WarmUp.IsNative && OperatingSystem.IsLinux())
+    if (RuntimeSetup.IsNative && OperatingSystem.IsLinux())
     {
         RuntimeVariables.Apply();
         CrashTimer.Install();

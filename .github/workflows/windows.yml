@@ -25,8 +25,6 @@ jobs:
       - name: Run the module's specs in Windows PowerShell 5.1
         if: ${{ !cancelled() }}
         shell: powershell
-        env:
-          KVNODE_WARM_UP: 0
         run: |
           $env:TEST_NODE_LOGS = (New-Item -ItemType Directory -Force TestResults/Pester-5.1).FullName
           ./scripts/dev/test-module.ps1 -NoBuild -ResultPath TestResults/Pester-5.1.xml

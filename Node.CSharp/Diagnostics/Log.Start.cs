@@ -40,7 +40,4 @@ internal static partial class Log
 
     [LoggerMessage(106, LogLevel.Critical, "{Reason}")]
     public static partial void StartFailed(this ILogger logger, string reason);
-
-    [LoggerMessage(109, LogLevel.Information, "starting without a warm-up, so the first calls are slower: {Reason}")]
-    public static partial void WarmUpSkipped(this ILogger logger, string reason);
 }

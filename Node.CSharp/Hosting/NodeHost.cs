@@ -23,13 +23,6 @@ internal static class NodeHost
     /// <summary>Maximum time to wait for open calls during the shutdown.</summary>
     private static readonly TimeSpan DrainTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Maximum time to wait for the warm-up. Without it, only the first calls are slower.</summary>
-    private static readonly TimeSpan WarmUpTimeMax = TimeSpan.FromSeconds(5);
-
-    /// <summary>The environment variable that disables the warm-up if it is 0. This saves CPU time in tests that start many
-    /// nodes.</summary>
-    private const string WarmUpVariable = "KVNODE_WARM_UP";
-
     /// <summary>Minimum number of threads in the pool. The pool adds threads only after half a second without progress, and a few
     /// large or malicious requests can block two of them.</summary>
     private const int PoolThreadsMin = 8;
@@ -55,10 +48,7 @@ internal static class NodeHost
             SystemAuthorities.Hide();
         }
 
-        WarmUp.LoadMethodNames();
-        var warmUp = WarmUp.IsNative || Environment.GetEnvironmentVariable(WarmUpVariable) == "0"
-            ? Task.FromResult(Task.CompletedTask)
-            : Task.Run(() => WarmUp.RunAsync(new NodeMetrics(), OperatingSystem.IsLinux()));
+        RuntimeSetup.LoadMethodNames();
         using var loggers = LoggerFactory.Create(logging => logging.AddNodeLog(loaded.Options));
         var logger = loggers.CreateLogger("Kv.Node");
         foreach (var warning in loaded.Warnings)
@@ -72,7 +62,7 @@ internal static class NodeHost
         stop.LogTo(logger);
         try
         {
-            return await RunNodeAsync(loaded.Options, warmUp, loggers, logger, stop, onReady, Fail);
+            return await RunNodeAsync(loaded.Options, loggers, logger, stop, onReady, Fail);
         }
         catch (Exception error) when (StartFailure.Explain(error, loaded.Options) is { } reason)
         {
@@ -113,7 +103,8 @@ internal static class NodeHost
     }
 
     private static async Task<int> RunNodeAsync(
-        NodeOptions options, Task<Task> warmUp, ILoggerFactory loggers, ILogger logger, StopSignals stop, Action? onReady, Func<string, int> fail)
+        NodeOptions options, ILoggerFactory loggers, ILogger logger, StopSignals stop, Action? onReady,
+        Func<string, int> fail)
     {
         ThreadPool.GetMinThreads(out var workers, out var completions);
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completions);
@@ -161,7 +152,7 @@ internal static class NodeHost
         }
 
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        var serving = ServeAsync(node, options, warmUp, manager, logger, end.Token);
+        var serving = ServeAsync(node, options, manager, logger, end.Token);
         var ended = await Task.WhenAny(serving, node.Engine.Fault, node.Engine.Removed);
         if (ended == node.Engine.Removed)
         {
@@ -256,34 +247,27 @@ internal static class NodeHost
 
     /// <summary>Serves until the token is cancelled.</summary>
     private static async Task ServeAsync(
-        NodeParts node, NodeOptions options, Task<Task> warmUp, ServiceManager manager, ILogger logger, CancellationToken stop)
+        NodeParts node, NodeOptions options, ServiceManager manager, ILogger logger, CancellationToken stop)
     {
         try
         {
             await node.Engine.PublishAsync(stop);
             await PasswordReset.CompleteAsync(node.Engine.Store, options, logger, stop);
             await node.Engine.Corruption.RequireSoundAsync(stop);
-            if (await Task.WhenAny(warmUp, Task.Delay(WarmUpTimeMax, stop)) != warmUp || !warmUp.IsCompletedSuccessfully)
-            {
-                logger.WarmUpSkipped(warmUp.Exception?.GetBaseException().Message ?? "it took too long");
-            }
-
             // This waits for a collection in the background. Loading a large store has promoted most objects anyway.
             if (HeapGuard.IsQuickToCollect(node.Engine.Store.State.MemoryBytes))
             {
-                WarmUp.PromoteObjects();
+                RuntimeSetup.PromoteObjects();
             }
 
             await node.StartClientsAsync(stop);
             ThreadLimit.Apply();
             logger.Ready(node.ClientAddresses);
             manager.Ready(() => node.Engine.Context.Heartbeats.SinceLast);
-            // The client port and the end of the warm-up leave further objects.
-            await warmUp.Unwrap().WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            stop.ThrowIfCancellationRequested();
-            if (!WarmUp.IsNative)
+            // Opening the client port leaves further objects.
+            if (!RuntimeSetup.IsNative)
             {
-                WarmUp.PromoteObjects();
+                RuntimeSetup.PromoteObjects();
             }
 
             await MemoryReturn.RunAsync(

@@ -59,7 +59,6 @@ internal sealed class EpollConnection : DefaultConnectionContext, IMemoryPoolFea
         _toSend.Reader.CancelPendingRead();
     }
 
-    /// <remarks>Not an async method: it would rarely have to wait, so the warm-up would not compile the code for that.</remarks>
     public override ValueTask DisposeAsync()
     {
         _received.Reader.Complete();

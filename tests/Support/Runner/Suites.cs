@@ -21,7 +21,7 @@ internal sealed record Job(string Name, params string[] Command)
 
     public bool IsRoot { get; init; }
 
-    /// <summary>Whether nodes skip their warm-up and delay recompilation.</summary>
+    /// <summary>Whether nodes delay recompilation.</summary>
     public bool TunesNodes { get; init; } = true;
 
     public Dictionary<string, string> Variables { get; init; } = [];

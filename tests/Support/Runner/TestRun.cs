@@ -24,8 +24,9 @@ internal sealed class TestRun
         ["POWERSHELL_UPDATECHECK"] = "Off",
     };
 
-    /// <summary>Most nodes run for only a few seconds, so they skip the warm-up, and start counting calls after two seconds.</summary>
-    private static readonly Dictionary<string, string> NodeTuning = new() { ["DOTNET_TC_CallCountingDelayMs"] = "7D0", ["KVNODE_WARM_UP"] = "0" };
+    /// <summary>Most nodes run for only a few seconds, so they start counting calls after two seconds.</summary>
+    private static readonly Dictionary<string, string> NodeTuning =
+        new() { ["DOTNET_TC_CallCountingDelayMs"] = "7D0" };
 
     private readonly ConcurrentDictionary<string, Report> _reports = new();
     private readonly ConcurrentDictionary<string, Stopwatch> _running = new();

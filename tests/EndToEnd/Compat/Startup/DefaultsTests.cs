@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Compat;
 
-/// <summary>Other tests shorten waits, skip the warm-up and tune the runtime. This one runs the nodes as they ship.</summary>
+/// <summary>Other tests shorten waits and tune the runtime. This one runs the nodes as they ship.</summary>
 [Trait("Runs", "alone")]
 [Trait("Tier", "ci")]
 public sealed class DefaultsTests
