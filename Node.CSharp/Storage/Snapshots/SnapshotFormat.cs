@@ -6,10 +6,10 @@ namespace Kv.Node.Storage.Snapshots;
 /// snapshots to other members.</summary>
 internal static class SnapshotFormat
 {
-    /// <summary>Version after the magic bytes.</summary>
-    public const uint Version = 1;
+    /// <summary>The version without a list of value files. It is only read.</summary>
+    public const uint FirstVersion = 1;
 
-    /// <summary>The version of snapshots that refer to values in other files.</summary>
+    /// <summary>The current version, which follows the magic bytes.</summary>
     public const uint VersionWithFiles = 2;
 
     /// <summary>Size of the magic bytes, the version and four zeros.</summary>

@@ -43,11 +43,9 @@ internal sealed class SnapshotEncoder(
         new(state, new StateBlocks(new SnapshotWriter(state, files, known: null)), packs, files);
 
     /// <summary>Encodes a state for another member.</summary>
-    /// <param name="known">The values to omit; null for a member of an older release.</param>
-    /// <remarks>Blocks are not compressed, because a receiver of release 0.1.0 could not read them.</remarks>
-    public static SnapshotEncoder For(StoreState state, KnownValues? known) => new(
-        state, new StateBlocks(new SnapshotWriter(state, files: null, known)), packs: false,
-        known is null ? null : new Dictionary<IValueFile, long>());
+    /// <param name="known">The values to omit; null to send all.</param>
+    public static SnapshotEncoder For(StoreState state, KnownValues? known) =>
+        new(state, new StateBlocks(new SnapshotWriter(state, files: null, known)), packs: true, files: null);
 
     /// <summary>Writes a state for another member to a stream, which may contain other data before and after it. The counterpart is
     /// <see cref="SnapshotStore.ReceiveAsync"/>.</summary>
@@ -104,7 +102,7 @@ internal sealed class SnapshotEncoder(
         preamble.Clear();
         SnapshotFormat.Magic.CopyTo(preamble);
         BinaryPrimitives.WriteUInt32LittleEndian(
-            preamble[SnapshotFormat.Magic.Length..], files is null ? SnapshotFormat.Version : SnapshotFormat.VersionWithFiles);
+            preamble[SnapshotFormat.Magic.Length..], SnapshotFormat.VersionWithFiles);
         _chain = Crc32C.Append(0, preamble);
         _buffer.Advance(SnapshotFormat.PreambleBytes);
     }
@@ -131,16 +129,12 @@ internal sealed class SnapshotEncoder(
             return;
         }
 
-        if (files is not null)
+        foreach (var file in files?.Keys ?? [])
         {
-            foreach (var file in files.Keys)
-            {
-                PutNumber(file.Number);
-            }
-
-            PutNumber(files.Count);
+            PutNumber(file.Number);
         }
 
+        PutNumber(files?.Count ?? 0);
         PutNumber(_blocks);
         PutNumber(_blockBytes);
         CloseFrame(start, FrameKind.End);
@@ -273,7 +267,9 @@ internal sealed class SnapshotDecoder(ulong? clusterId, Func<ReadOnlyMemory<byte
         Require(_preamble.AsSpan().StartsWith(SnapshotFormat.Magic), "not a snapshot");
         var version = BinaryPrimitives.ReadUInt32LittleEndian(_preamble.AsSpan(SnapshotFormat.Magic.Length));
         _hasFiles = version == SnapshotFormat.VersionWithFiles;
-        Require(_hasFiles || version == SnapshotFormat.Version, $"format version {version} is not supported by this release");
+        Require(
+            _hasFiles || version == SnapshotFormat.FirstVersion,
+            $"format version {version} is not supported by this release");
         var reserved = _preamble.AsSpan(SnapshotFormat.Magic.Length + sizeof(uint));
         Require(!reserved.ContainsAnyExcept((byte)0), "not a snapshot");
         _chain = Crc32C.Append(0, _preamble);

@@ -175,8 +175,7 @@ internal sealed partial class SnapshotStore
         var (path, temporary) = (Path.Combine(_directory, name), ReserveTemporary(name));
         try
         {
-            // Without files, write the older format, which older releases can read.
-            var files = _values is not null && state.DiskBytes > 0 ? new Dictionary<IValueFile, long>() : null;
+            var files = _values is null ? null : new Dictionary<IValueFile, long>();
             FileAppender written;
             using (var file = _disk.CreateTemporary(temporary))
             {

@@ -89,7 +89,7 @@ public sealed class SnapshotDamageTests
         var copy = _disk.Copy();
         copy.Flip(_path, _length - 1, 0x01);
         var damage = Assert.Throws<DamagedSnapshotException>(() => Store(copy).LoadNewest(_log));
-        Assert.Equal(_length - SnapshotFormat.FrameHeadBytes - 16, damage.Offset);
+        Assert.Equal(_length - SnapshotFormat.FrameHeadBytes - 24, damage.Offset);
     }
 
     [Fact]

@@ -44,14 +44,14 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public async Task A_file_has_packed_blocks_and_a_stream_has_none()
+    public async Task A_file_and_a_stream_have_packed_blocks()
     {
         var state = State(1_000, 500, isRandom: false);
         var info = _store.Save(state);
         var sent = await BytesAsync(state);
 
-        Assert.InRange(sent.Length, 500_000, 600_000);
-        Assert.InRange(info.SizeBytes, 1, sent.Length / 10);
+        Assert.InRange(sent.Length, 1, 50_000);
+        Assert.InRange(info.SizeBytes, 1, 50_000);
         var loaded = Store(_disk).LoadNewest(RecoverLog(_disk, Puts(1_000, 500, isRandom: false)));
         Assert.Equal((info with { SyncTime = default }, ValueReader.Hash(state)), (loaded.Info, ValueReader.Hash(loaded.State)));
         using var stream = new MemoryStream(sent);
