@@ -8,6 +8,7 @@ using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Times;
+using Kv.Node.Storage.Upgrades;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
@@ -25,6 +26,7 @@ internal sealed partial class NodeStorage
         new RosterFile(disk, options).Delete();
         var snapshots = new SnapshotStore(disk, DataDirectory.Snapshots(options), state.ClusterId, values);
         snapshots.Save(state);
+        new DataFormat(disk, options).Upgrade(state.ClusterId);
         var log = WriteAheadLog.Create(disk, DataDirectory.Log(options), identity, wal, host, directoryLock);
         markers.Bootstrap.Remove();
         markers.Learner.Remove();

@@ -11,6 +11,7 @@ using Kv.Node.Storage.Backups;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
 using Kv.Node.Storage.Times;
+using Kv.Node.Storage.Upgrades;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine;
@@ -133,6 +134,7 @@ internal sealed partial class NodeStorage : IDisposable
         {
             markers.Bootstrap.Remove();
             markers.Learner.Remove();
+            new DataFormat(disk, options).Upgrade(recovered.Identity.ClusterId);
             if (recovered.Repair is { } torn)
             {
                 logger.TornTailCut(

@@ -5,8 +5,9 @@ using Kv.Node.Storage;
 
 namespace Kv.Node.Hosting;
 
-/// <summary>Makes the data directory private, because release 0.1.0 created it readable by other users. Directories that also
-/// contain other files are only reported; the node's own files in them are private.</summary>
+/// <summary>Makes the data directory private, because it may have been created or copied with wider
+/// permissions. Directories that also contain other files are only reported; the node's own files in them
+/// are private.</summary>
 internal static class DirectoryPermissions
 {
     private const UnixFileMode OfOthers =

@@ -32,9 +32,7 @@ internal static class DataDirectory
     /// <summary>The id of the cluster's backup.</summary>
     public static string Backup(NodeOptions options) => Path.Combine(options.DataDir, Member, "backup");
 
-    /// <summary>Releases before 0.5.0 kept the times of log entries here.</summary>
-    public static string OldBackupTimes(NodeOptions options) =>
-        Path.Combine(options.DataDir, Member, "backup-times");
+    public static string Format(NodeOptions options) => Path.Combine(options.DataDir, Member, "format");
 
     public static string Roster(NodeOptions options) => Path.Combine(options.DataDir, Member, "roster");
 

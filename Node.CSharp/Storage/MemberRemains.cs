@@ -3,6 +3,7 @@ using Kv.Node.Options;
 using Kv.Node.Platform;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Upgrades;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Storage;
@@ -25,6 +26,7 @@ internal sealed record MemberRemains(StoreState State, ulong MemberId, bool HasA
     /// <exception cref="StorageException">The disk failed, or this release cannot read the log.</exception>
     public static MemberRemains? Read(IDisk disk, NodeOptions options)
     {
+        new DataFormat(disk, options).RequireSupported();
         var log = LogRemains.Read(disk, DataDirectory.Log(options));
         var runs = log.Runs.ToArray();
         var damage = log.Damage.ToList();

@@ -17,8 +17,6 @@ internal sealed class BackupSubsystem
 
         var log = pipeline.OpenLog();
         var own = new BackupIdentity(node.ClusterId, storage.Disk, DataDirectory.Backup(node.Options), log);
-        var oldTimes = DataDirectory.OldBackupTimes(node.Options);
-        node.NewBarrier("backup").Run(() => replication.Times.Import(storage.Disk, oldTimes));
         Keeper = new BackupKeeper(node, replication, destination, log, own, pins);
         node.Timers.DiskWork.Every(BackupKeeper.CheckInterval, Keeper.Check);
     }

@@ -6,6 +6,7 @@ using Kv.Node.Platform.Threads;
 using Kv.Node.Storage;
 using Kv.Node.Storage.Log;
 using Kv.Node.Storage.Snapshots;
+using Kv.Node.Storage.Upgrades;
 using Kv.Node.Storage.Values;
 
 namespace Kv.Node.Engine.Startup;
@@ -25,6 +26,7 @@ internal sealed class StartInspection(NodeOptions options, IDisk disk)
     public void RequireUsable()
     {
         EtcdDirectory.Refuse(disk, options);
+        new DataFormat(disk, options).RequireSupported();
         if (_markers.Outdated.Read() is { } loss)
         {
             throw new DataDirectoryException(

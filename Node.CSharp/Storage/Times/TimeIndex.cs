@@ -98,23 +98,6 @@ internal sealed class TimeIndex(TimesFile file, TimeProvider clock, ILogger logg
         }
     }
 
-    /// <summary>Takes over the times of entries from a release before 0.5.0, and deletes its file.</summary>
-    public void Import(IDisk disk, string path)
-    {
-        if (!disk.Exists(path))
-        {
-            return;
-        }
-
-        foreach (var mark in TimesFile.ReadOldMarks(disk, path))
-        {
-            Entries.Add(mark);
-        }
-
-        SaveEntries(syncs: true);
-        disk.Delete(path);
-    }
-
     private static AppendTimes Load(TimesFile file, TimeProvider clock)
     {
         var entries = new AppendTimes(clock);

@@ -11,7 +11,7 @@ internal sealed class TimesFile : IDisposable
 {
     private const int PointBytes = 20;
 
-    /// <summary>A multiple of a point's size, so that releases before 0.5.0 still find all points.</summary>
+    /// <summary>A multiple of a point's size, so that a reader finds the next record after damage.</summary>
     private const int MarkBytes = 2 * PointBytes;
 
     private const int HeaderBytes = 8;
@@ -91,16 +91,6 @@ internal sealed class TimesFile : IDisposable
         return times.Points is [.., var newest] ? newest : null;
     }
 
-    /// <summary>Reads the separate file of marks that releases before 0.5.0 wrote.</summary>
-    public static IEnumerable<TimeMark> ReadOldMarks(IDisk disk, string path)
-    {
-        const int RecordBytes = TimeMark.Bytes + sizeof(uint);
-        using var file = disk.OpenRead(path);
-        var bytes = new byte[Math.Min(file.Length / RecordBytes, TimeIndex.SecondsMax) * RecordBytes];
-        file.Read(bytes, 0);
-        return from record in bytes.Chunk(RecordBytes) where IsIntact(record) select TimeMark.Decode(record);
-    }
-
     /// <summary>After a failure, the next call overwrites partially written data.</summary>
     public void Append(IReadOnlyList<RevisionPoint> points, params IReadOnlyList<TimeMark> marks)
     {
@@ -132,7 +122,7 @@ internal sealed class TimesFile : IDisposable
 
     public void Dispose() => _file?.Dispose();
 
-    private static bool IsIntact(ReadOnlySpan<byte> record) =>
+    public static bool IsIntact(ReadOnlySpan<byte> record) =>
         Crc32C.Append(0, record[..^4]) == BinaryPrimitives.ReadUInt32LittleEndian(record[^4..]);
 
     private static void AddChecksum(Span<byte> record) =>

@@ -32,6 +32,10 @@ public sealed class UpgradeTests : IDisposable
             Assert.Equal(expected, await SeeAsync(node.Url));
             await node.CallAsync("/v3/maintenance/hashkv", "{}");
         }
+
+        // The directory has the current format now, and that format has an archive.
+        var format = await File.ReadAllTextAsync(Path.Combine(_directory, "data/member/format"));
+        Assert.True(File.Exists(Path.Combine(Releases, $"format-{format.Split(' ')[0]}.tar.gz")), format);
     }
 
     /// <summary>Each line of times.txt is a response of the release to <c>GET /kv/revision</c>.</summary>

@@ -54,22 +54,6 @@ public sealed class RevisionTimesTests : IDisposable
             (null, 0, Seconds), (salvaged.Damage, salvaged.Marks.Count, salvaged.Points[^1].Revision));
     }
 
-    [Fact]
-    public void The_backup_times_of_release_0_4_are_imported()
-    {
-        var (disk, old) = (new PhysicalDisk(), Path.Combine(_directory.Root, "backup-times"));
-        File.WriteAllBytes(old, Convert.FromHexString(
-            "bdac386b0000000001000000000000000300000000000000010000000000000070a1d943"));
-        using (var file = TimesFile.Open(disk, FilePath))
-        {
-            new TimeIndex(file, TimeProvider.System, NullLogger.Instance).Import(disk, old);
-        }
-
-        using var again = TimesFile.Open(disk, FilePath);
-        Assert.Equal([new TimeMark(1_798_876_349, 1, 3, 1)], again.Marks);
-        Assert.False(File.Exists(old));
-    }
-
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -1,0 +1,78 @@
+using System.Globalization;
+using System.Text;
+using Kv.Core;
+using Kv.Node.Options;
+using Kv.Node.Platform;
+
+namespace Kv.Node.Storage.Upgrades;
+
+/// <summary>The format number of a data directory, and the one-time steps that lead to the current format.
+/// Old records and file names need no step, because their decoders still read them.</summary>
+internal sealed class DataFormat(IDisk disk, NodeOptions options)
+{
+    /// <summary>docs/compatibility.md has the table of formats.</summary>
+    public const int Current = 6;
+
+    /// <summary>The steps in their order, each with the first format that no longer needs it. A step must be
+    /// safe to repeat, because a crash can interrupt the upgrade, and formats 1 to 5 have no
+    /// number.</summary>
+    private static readonly (int Format, Action<IDisk, NodeOptions, ulong> Run)[] Steps =
+    [
+        (6, BackupTimesImport.Run),
+    ];
+
+    private readonly MarkerFile _file = new(disk, DataDirectory.Format(options));
+
+    /// <exception cref="DataDirectoryException">A later release has written to the directory.</exception>
+    public void RequireSupported()
+    {
+        var format = Read();
+        if (format > Current)
+        {
+            throw new DataDirectoryException(
+                $"{options.DataDir} has format {format}, but this release reads only formats up to "
+                + $"{Current}: use a later kvnode, or restore a snapshot into a new --data-dir");
+        }
+    }
+
+    /// <summary>Runs the missing steps, and stores the current number. The caller must hold the directory's
+    /// lock.</summary>
+    public void Upgrade(ulong clusterId)
+    {
+        var format = Read();
+        if (format >= Current)
+        {
+            return;
+        }
+
+        try
+        {
+            foreach (var step in Steps.Where(step => step.Format > format))
+            {
+                step.Run(disk, options, clusterId);
+            }
+
+            _file.Write(Encode(Current));
+        }
+        catch (DiskFailureException failure) when (failure.IsForWantOfRoom || failure.IsInUse)
+        {
+            // A member must start on a full disk, and can run without any of these steps. The next start
+            // repeats them.
+        }
+    }
+
+    /// <summary>Returns the file's content: the number and its checksum.</summary>
+    public static string Encode(int format)
+    {
+        var number = format.ToString(CultureInfo.InvariantCulture);
+        return $"{number} {Crc32C.Append(0, Encoding.ASCII.GetBytes(number)):x8}\n";
+    }
+
+    /// <summary>Returns 0 if the file is missing or damaged, so that all steps run.</summary>
+    private int Read()
+    {
+        var text = _file.Read() ?? "";
+        var isNumber = int.TryParse(text.Split(' ')[0], CultureInfo.InvariantCulture, out var format);
+        return isNumber && text == Encode(format) ? format : 0;
+    }
+}
