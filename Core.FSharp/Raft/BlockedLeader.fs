@@ -12,8 +12,8 @@ module internal BlockedLeader =
     [<Literal>]
     let workingContext = UInt64.MaxValue
 
-    /// Each resignation doubles the patience, up to this many times. Older releases and etcd report no progress,
-    /// and a snapshot for one of them must still get through.
+    /// Each resignation doubles the patience, up to this many times. etcd reports no progress,
+    /// and a snapshot for an etcd member must still get through.
     let private doublingsMax = 10
 
     /// A follower's report for one tick, if it has something to report.

@@ -104,7 +104,7 @@ module internal Proposing =
             if not (pass step origin EntryKind.Configuration [| bytes |]) then
                 refuseChange step origin change (leaderless step.State)
 
-    /// Handles proposals that a peer forwarded. Release 0.1 sends term 0.
+    /// Handles proposals that a peer forwarded. etcd sends term 0.
     let passedOn (step: StepContext) (message: Message) (kind: EntryKind) payloads =
         let origin = ProposalOrigin.Peer
         let isForThis = message.Term = step.State.Term || message.Term = 0UL<term>

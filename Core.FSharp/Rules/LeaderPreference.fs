@@ -10,14 +10,10 @@ open Kv.Core.Raft
 type VoterReport = {
     Voter: NodeId
     Priority: int
-    /// False for a release without priorities. Such a leader never hands over by itself.
-    KnowsPriorities: bool
     /// False if its disk or its data would make it a bad leader.
     IsFit: bool
     /// The number of voters that it is connected to, including itself.
     Reach: int
-    /// Its commit index when it made the report.
-    Commit: LogIndex
     /// For how long the connection to it has worked without interruption.
     ConnectedMs: int64
 }
@@ -103,23 +99,15 @@ module internal LeaderPreferences =
                 Attempts = Map.add voter attempts self.Attempts
         }
 
-    /// True if this member may start a handover to the voter, because the voter has all entries that were
+    /// True if this member is the leader, and the voter has all entries that were
     /// committed a moment ago. A leader accepts no writes during a handover, so the handover must be short.
-    let isCaughtUp
-        (state: NodeState)
-        (leader: VoterReport)
-        (voter: NodeId)
-        (before: LeaderPreference)
-        =
+    let isCaughtUp (state: NodeState) (voter: NodeId) (before: LeaderPreference) =
         match before.Led, NodeState.progress voter state with
         | Some(term, commit), ValueSome progress ->
             term = state.Term
             && progress.Match >= commit
             && NodeState.hasCommittedInTerm state
-        | _, _ ->
-            voter = state.Options.Id
-            && not leader.KnowsPriorities
-            && state.Commit >= leader.Commit
+        | _, _ -> false
 
 type LeaderPreference with
     /// For how long priorities do not take the leadership from the member that an operator has moved it to.
@@ -145,7 +133,7 @@ type LeaderPreference with
             // Otherwise the handover would cut off the voters that only the present leader reaches.
             && report.Reach >= leader.Reach
             && LeaderPreferences.isStable report.Voter nowMs next
-            && LeaderPreferences.isCaughtUp state leader report.Voter this
+            && LeaderPreferences.isCaughtUp state report.Voter this
 
         let better =
             match reports |> Array.tryFind (fun report -> report.Voter = state.Leader) with

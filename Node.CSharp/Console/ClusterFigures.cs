@@ -105,7 +105,7 @@ internal sealed class ClusterFigures(
             if (await peers.AskAsync(PeerAddress.Of(member), FiguresQuery.Request, new(known.Rows.Last), CancellationToken.None) is { Value: { } figures })
             {
                 known.Rows.Add(figures.Rows);
-                known.Figures = figures.WithProblems();
+                known.Figures = figures;
                 known.AnsweredAt = Environment.TickCount64;
             }
             else if (IsConnected(member.Id))

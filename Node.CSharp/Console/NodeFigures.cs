@@ -58,9 +58,6 @@ internal sealed class NodeFigures : IAsyncDisposable
             Memory = use.Memory,
             DiskFree = use.DiskFree,
             DiskSize = use.DiskSize,
-            Stall = _health.DescribeStall(),
-            DiskProblem = _health.DiskProblem,
-            ValueProblem = _health.ValueProblem,
             Problems = [.. _health.FindProblems()],
             Warnings = [.. _node.Warnings.Current],
             Lags = raft.Followers.ToDictionary(

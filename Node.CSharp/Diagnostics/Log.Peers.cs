@@ -6,9 +6,6 @@ internal static partial class Log
     [LoggerMessage(400, LogLevel.Information, "connected to peer {Peer} at {Url}")]
     public static partial void PeerConnected(this ILogger logger, string peer, string url);
 
-    [LoggerMessage(417, LogLevel.Information, "peer {Peer} runs an older release: heartbeats to it share a connection with log entries")]
-    public static partial void PeerHasOneStream(this ILogger logger, string peer);
-
     [LoggerMessage(401, LogLevel.Warning, "peer {Peer} at {Url} is unreachable: {Reason}")]
     public static partial void PeerUnreachable(this ILogger logger, string peer, string url, string reason);
 

@@ -7,10 +7,6 @@ internal static partial class Log
         "transferring leadership to {Member}, which has a higher --leader-priority")]
     public static partial void HandingOverByPriority(this ILogger logger, string member);
 
-    [LoggerMessage(741, LogLevel.Information,
-        "requesting leadership, because this member has a higher --leader-priority than the leader")]
-    public static partial void LeadershipRequested(this ILogger logger);
-
     [LoggerMessage(742, LogLevel.Warning, "member {Member} did not take over the leadership in time")]
     public static partial void HandoverFailed(this ILogger logger, string member);
 }

@@ -32,7 +32,7 @@ internal interface IPeerNetwork
     bool IsSendingTo(ulong peerId) => false;
 
     /// <summary>Lower bound for the current value of a peer's monotonic clock, in milliseconds. Null if not known
-    /// yet, 0 if the peer runs an older version that does not report its clock.</summary>
+    /// yet, 0 if the peer does not report its clock, like etcd.</summary>
     ulong? ClockOf(ulong peerId);
 
     /// <summary>Bounds for the time of day on a peer, in milliseconds since 1970; null if unknown.</summary>

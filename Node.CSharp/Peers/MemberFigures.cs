@@ -18,8 +18,7 @@ internal sealed record MemberFigures : IPeerDocument
 
     public required ulong Term { get; init; }
 
-    /// <summary>0 for a release without priorities.</summary>
-    public int LeaderPriority { get; init; }
+    public required int LeaderPriority { get; init; }
 
     /// <summary>Milliseconds since 1970.</summary>
     public required long StartedAt { get; init; }
@@ -33,21 +32,11 @@ internal sealed record MemberFigures : IPeerDocument
     /// <summary>Total size of that disk in bytes.</summary>
     public required long DiskSize { get; init; }
 
-    /// <summary>Describes the part of the member that makes no progress; null if there is none.</summary>
-    public string? Stall { get; init; }
+    /// <summary>See <see cref="HealthMonitor.FindProblems"/>.</summary>
+    public required IReadOnlyList<HealthProblem> Problems { get; init; }
 
-    /// <inheritdoc cref="HealthMonitor.DiskProblem"/>
-    public string? DiskProblem { get; init; }
-
-    /// <inheritdoc cref="HealthMonitor.ValueProblem"/>
-    public string? ValueProblem { get; init; }
-
-    /// <summary>See <see cref="HealthMonitor.FindProblems"/>. Null from Kv 0.5.0 and earlier, which send and
-    /// read only the three properties above.</summary>
-    public IReadOnlyList<HealthProblem>? Problems { get; init; }
-
-    /// <summary>See <see cref="Engine.StatusWarnings"/>. Null from Kv 0.5.0 and earlier.</summary>
-    public IReadOnlyList<string>? Warnings { get; init; }
+    /// <summary>See <see cref="Engine.StatusWarnings"/>.</summary>
+    public required IReadOnlyList<string> Warnings { get; init; }
 
     /// <summary>On the leader, the number of entries that each member lags behind, by member id.</summary>
     public required IReadOnlyDictionary<string, ulong> Lags { get; init; }
@@ -61,23 +50,8 @@ internal sealed record MemberFigures : IPeerDocument
 
     [JsonIgnore]
     public bool IsValid => Rows.All(row => row is { Length: Columns }) && Story.All(line => line is not null)
-        && (Problems ?? []).All(problem => problem is not null)
-        && (Warnings ?? []).All(warning => warning is not null);
-
-    /// <summary>Returns these figures with <see cref="Problems"/>, whichever release sent them.</summary>
-    public MemberFigures WithProblems()
-    {
-        (string Kind, string? Reason)[] reported =
-        [
-            (HealthProblem.Stall, Stall),
-            (HealthProblem.Values, ValueProblem),
-            (HealthProblem.NoWrites, DiskProblem),
-        ];
-        var problems = reported
-            .Where(problem => problem.Reason is not null)
-            .Select(problem => new HealthProblem(problem.Kind, problem.Reason!));
-        return this with { Problems = Problems ?? [.. problems] };
-    }
+        && Problems.All(problem => problem is not null)
+        && Warnings.All(warning => warning is not null);
 }
 
 /// <summary>A request for a member's data.</summary>

@@ -12,7 +12,7 @@ namespace Kv.Node.Peers;
 
 /// <summary>Delivers the bytes of one snapshot over as many connections as it takes. They are written only
 /// once: after a cut, the writer waits, and the transfer continues at the offset that the receiver reports.
-/// <see cref="IncomingSnapshot"/> is the other side. etcd and older releases get one connection.</summary>
+/// <see cref="IncomingSnapshot"/> is the other side. An etcd member gets one connection.</summary>
 /// <param name="write">Writes the bytes. Called once the peer has accepted the request.</param>
 /// <param name="isWanted">Returns false once the transfer is not worth waiting for.</param>
 internal sealed class OutgoingSnapshot(
@@ -129,7 +129,7 @@ internal sealed class OutgoingSnapshot(
                 var reply = await AskAsync(HttpMethod.Get, url, token);
                 if (!reply.IsOutage)
                 {
-                    // An older release also cuts the connection to refuse a snapshot, but is back at once.
+                    // A refusal can also cut the connection, but then the receiver is back at once.
                     var isRefusal = reply.Status == HttpStatusCode.UnprocessableEntity;
                     (_url, IsLost) = (url, IsLost && !isRefusal);
                     return isRefusal

@@ -65,6 +65,14 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
         return new(outcome, Reason: reason);
     }
 
+    public async Task<PeerVersions?> ReadVersionsAsync(Uri url, CancellationToken token)
+    {
+        using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, PeerPaths.Version, options, 0);
+        using var response = await _client.SendAsync(request, token);
+        await using var body = await response.EnsureSuccessStatusCode().Content.ReadAsStreamAsync(token);
+        return await PeerDocuments.ReadAsync(body, PeerJson.Default.PeerVersions, token);
+    }
+
     public Task<NodeOptions> DiscoverAsync(NodeOptions node, ILogger logger, CancellationToken token) =>
         InitialClusterFinder.CompleteAsync(node, logger, token);
 
@@ -140,10 +148,7 @@ internal sealed class PeerClient(PeerOptions options, HttpClient? shared = null)
     /// member is one of them.</summary>
     private async Task<(string Release, bool IsOfEtcd)> ReadEtcdReleaseAsync(Uri url, CancellationToken token)
     {
-        using var request = PeerHttp.CreateRequest(HttpMethod.Get, url, PeerPaths.Version, options, 0);
-        using var response = await _client.SendAsync(request, token);
-        await using var body = await response.EnsureSuccessStatusCode().Content.ReadAsStreamAsync(token);
-        var report = await PeerDocuments.ReadAsync(body, PeerJson.Default.PeerVersions, token);
+        var report = await ReadVersionsAsync(url, token);
         return report is { Product: null } ? (report.Server, true) : (report?.EtcdMembers ?? "", false);
     }
 

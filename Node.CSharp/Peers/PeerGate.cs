@@ -17,11 +17,21 @@ internal sealed class PeerGate(PeerServerContext context, ILogger logger)
     /// <summary>Serves an upload: checks the sender and passes on its id.</summary>
     public RequestDelegate Upload(Func<HttpContext, ulong, Task> receive) => async http =>
     {
-        if (await AdmitAsync(http, isOfEtcd: EtcdSnapshots.IsOne(http) && context.Handler.State.Etcd is not null) is var sender and not 0)
+        var isOfEtcd = EtcdSnapshots.IsOne(http) && context.Handler.State.Etcd is not null;
+        var sender = await AdmitAsync(http, isOfEtcd);
+        if (sender == 0)
         {
-            RemoveLimits(http);
-            await receive(http, sender);
+            return;
         }
+
+        if (await PeerRelease.FindRefusalAsync(context, http, sender) is { } refusal)
+        {
+            await RefuseAsync(http, StatusCodes.Status412PreconditionFailed, refusal);
+            return;
+        }
+
+        RemoveLimits(http);
+        await receive(http, sender);
     };
 
     /// <summary>Serves a request that anyone may send.</summary>

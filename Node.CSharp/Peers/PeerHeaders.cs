@@ -16,15 +16,18 @@ internal static class PeerHeaders
 
     public const string Version = "X-Server-Version";
 
+    /// <summary>The sender's release of Kv. Not sent by etcd, or by Kv before 0.7.0.</summary>
+    public const string Release = "X-Kv-Version";
+
     public const string PeerUrls = "X-PeerURLs";
 
     /// <summary>Present if the sender knows the receiver as started. Not used by etcd.</summary>
     public const string ToStarted = "X-Raft-To-Started";
 
-    /// <summary>The sender's roster. Not sent by etcd and older releases.</summary>
+    /// <summary>The sender's roster. Not sent by etcd.</summary>
     public const string Roster = "X-Raft-Roster";
 
-    /// <summary>The sender's <see cref="PeerOptions.ProcessId"/>. Not sent by etcd and older releases.</summary>
+    /// <summary>The sender's <see cref="PeerOptions.ProcessId"/>. Not sent by etcd.</summary>
     public const string Process = "X-Raft-Process";
 
     /// <summary>Present if a Kv member requests one of etcd's streams.</summary>
@@ -33,7 +36,7 @@ internal static class PeerHeaders
     /// <summary>The sender's monotonic clock in milliseconds.</summary>
     public const string Clock = "X-Clock";
 
-    /// <summary>The random id of a snapshot transfer. Not used by etcd and older releases.</summary>
+    /// <summary>The random id of a snapshot transfer. Not used by etcd.</summary>
     public const string Transfer = "X-Raft-Transfer";
 
     /// <summary>The number of bytes after which a snapshot transfer continues, in decimal digits.</summary>
@@ -55,6 +58,7 @@ internal static class PeerHeaders
         request.Headers.TryAddWithoutValidation(From, Hex(options.MemberId));
         request.Headers.TryAddWithoutValidation(To, Hex(target));
         request.Headers.TryAddWithoutValidation(Version, ProductVersion.Etcd);
+        request.Headers.TryAddWithoutValidation(Release, ProductVersion.Product);
         request.Headers.TryAddWithoutValidation(Process, Hex(options.ProcessId));
         if (options.Roster is { } roster)
         {

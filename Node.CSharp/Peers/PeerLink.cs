@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using Kv.Core.Raft;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine;
@@ -227,19 +226,10 @@ internal sealed class PeerLink : IPeerLink
             _isUrgentOpen = true;
             return _urgent.RunAsync(stream, attempt);
         });
-        var isUnsupported = false;
         try
         {
             using var response = await outgoing.RunAsync(url, PeerPaths.UrgentStream, Address, attempt.Token);
-            isUnsupported = response.StatusCode == HttpStatusCode.NotFound;
-            if (isUnsupported)
-            {
-                _logger.PeerHasOneStream(_hex);
-            }
-            else
-            {
-                await _reports.RefusedAsync(url, response, attempt.Token);
-            }
+            await _reports.RefusedAsync(url, response, attempt.Token);
         }
         catch (Exception) when (main.IsCancellationRequested)
         {
@@ -250,7 +240,7 @@ internal sealed class PeerLink : IPeerLink
             Report(url, problem);
         }
 
-        await (isUnsupported ? attempt : main).CancelAsync();
+        await main.CancelAsync();
         await outgoing.FinishAsync();
         _isUrgentOpen = false;
     }

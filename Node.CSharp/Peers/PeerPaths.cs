@@ -9,7 +9,7 @@ internal static class PeerPaths
     /// <summary>POST: a stream of message frames that lasts as long as the connection.</summary>
     public const string Stream = "/raft/stream";
 
-    /// <summary>POST: a second such stream, for all but bulk messages. Not supported by older releases.</summary>
+    /// <summary>POST: a second such stream, for all but bulk messages.</summary>
     public const string UrgentStream = "/raft/urgent";
 
     /// <summary>GET: a stream of messages for an etcd member. The path contains the kind of stream and the reader's id.</summary>
@@ -19,8 +19,7 @@ internal static class PeerPaths
     public const string EtcdMessage = "/raft";
 
     /// <summary>POST: one frame with the message, followed by the frames of the state. GET: the offset at
-    /// which an interrupted transfer continues. DELETE: ends a transfer. Older releases support only
-    /// POST.</summary>
+    /// which an interrupted transfer continues. DELETE: ends a transfer.</summary>
     public const string Snapshot = "/raft/snapshot";
 
     /// <summary>GET: measures the round-trip time.</summary>

@@ -86,7 +86,7 @@ internal sealed class SnapshotReceiver
     public Task AbandonAsync(HttpContext http, ulong sender) =>
         Find(KeyOf(http, sender))?.AbandonAsync() ?? Task.CompletedTask;
 
-    /// <summary>The id is 0 if the sender is an etcd member or runs an older release.</summary>
+    /// <summary>The id is 0 if the sender is an etcd member.</summary>
     private static (ulong Sender, ulong Id) KeyOf(HttpContext http, ulong sender) =>
         (sender, PeerHeaders.ReadId(http.Request.Headers, PeerHeaders.Transfer));
 

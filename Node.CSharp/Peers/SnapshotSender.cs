@@ -80,9 +80,9 @@ internal sealed class SnapshotSender(
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Returns the values that a peer has; null if it runs an older release or does not respond.</summary>
+    /// <summary>Returns the values that a peer has; null if it does not respond.</summary>
     private static async Task<KnownValues?> ValuesOfAsync(PeerClient questions, PeerAddress peer, CancellationToken token) =>
-        await questions.AskAsync(peer, PeerCatalog.Room, NoQuery.Value, token) is { Value: { Revision: > 0 } room }
+        await questions.AskAsync(peer, PeerCatalog.Room, NoQuery.Value, token) is { Value: { } room }
             ? new(room.Revision, (await questions.AskAsync(peer, PeerCatalog.Position, NoQuery.Value, token)).Value?.Received)
             : null;
 

@@ -2,8 +2,7 @@ using Kv.Core.Raft;
 
 namespace Kv.Node.Recording;
 
-/// <summary>Describes the facts that the core reports about steps of Raft. Keep the phrases "leads term N with", "lost its connection",
-/// "hands leadership", "steps down" and "since the wait": the consoles of older members search for them to explain a leader change.</summary>
+/// <summary>Describes the facts that the core reports about steps of Raft.</summary>
 internal sealed class StepWords(Func<ulong, string> nameOf)
 {
     /// <summary>Returns the subject of a fact in one word, and its description.</summary>

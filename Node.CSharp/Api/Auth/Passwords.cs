@@ -18,7 +18,7 @@ internal sealed partial class Passwords : IDisposable
     /// <summary>Maximum password length in bytes. bcrypt ignores any further bytes.</summary>
     public const int BytesMax = 72;
 
-    /// <summary>The hash of a removed password: well-formed for etcd and older releases, but of no password.
+    /// <summary>The hash of a removed password: well-formed for etcd, but of no password.
     /// An empty hash would mean that the user can never have one again.</summary>
     private const string Cleared = "$2a$10$.....................................................";
 

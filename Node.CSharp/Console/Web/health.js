@@ -66,7 +66,7 @@ export function problemsOf(member) {
 
 /** Whether a member can help to form a quorum. */
 export function isResponsive(member) {
-  return member.isConnected && !currentFigures(member)?.stall;
+  return member.isConnected && !problemsOf(member).some(({ kind }) => kind === 'stall');
 }
 
 /** Returns { text, grade, detail }. */

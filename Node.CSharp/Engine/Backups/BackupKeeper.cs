@@ -81,7 +81,8 @@ internal sealed class BackupKeeper : IDisposable
             node, destination, _store.Values, _writer, _peers, new BackupFailures(node, _barrier),
             replication.Clock, () => _advancedAt);
         (_round, _timing) = (new BackgroundTask(Fail), new BackgroundTask(_barrier.Report));
-        (_report, _advancedAt) = (new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", []), node.Clock.GetTimestamp());
+        _report = new BackupReport(destination.Address, identity.Backup, "", false, 0, 0, "", [], []);
+        _advancedAt = node.Clock.GetTimestamp();
     }
 
     /// <summary>The latest known progress, of this or another member.</summary>

@@ -13,7 +13,7 @@ namespace Kv.Node.Engine.Backups;
 /// <param name="Latest">The latest restorable point in milliseconds since 1970; 0 if there is none.</param>
 /// <param name="Problem">Why the log or the snapshots fail; empty if they do not.</param>
 /// <param name="Times">Second, first index and term of each <see cref="TimeMark"/>.</param>
-/// <param name="Ends">The last index of each mark; null from Kv 0.2.0, whose marks last until the next one.</param>
+/// <param name="Ends">The last index of each mark.</param>
 /// <param name="Checked">When the last check ended, in seconds since 1970; 0 if unknown.</param>
 /// <param name="Damaged">See <see cref="BackupUpkeep.Damaged"/>.</param>
 internal sealed record BackupReport(
@@ -25,12 +25,12 @@ internal sealed record BackupReport(
     [property: JsonPropertyName("latest")] long Latest,
     [property: JsonPropertyName("problem")] string Problem,
     [property: JsonPropertyName("times")] ulong[] Times,
-    [property: JsonPropertyName("ends")] ulong[]? Ends = null,
+    [property: JsonPropertyName("ends")] ulong[] Ends,
     [property: JsonPropertyName("checked")] long Checked = 0,
     [property: JsonPropertyName("damaged")] int Damaged = 0)
 {
     public IEnumerable<TimeMark> Marks() => Times.Chunk(3).Where(mark => mark.Length == 3)
-        .Select((mark, i) => new TimeMark((long)mark[0], mark[1], Ends?.ElementAtOrDefault(i) ?? ulong.MaxValue, mark[2]));
+        .Zip(Ends, (mark, last) => new TimeMark((long)mark[0], mark[1], last, mark[2]));
 
     public BackupReport With(List<TimeMark> marks) => this with
     {
@@ -43,7 +43,7 @@ internal sealed record BackupReport(
 /// <param name="After">The wire form of <see cref="TimesAfter"/>.</param>
 internal sealed record BackupQuery([property: JsonPropertyName("after")] ulong After)
 {
-    /// <summary>Kv 0.2.0 requires an index, and adds 1 to it.</summary>
+    /// <summary>The request always has an index, so one that no log reaches stands for none.</summary>
     public static BackupQuery WithoutTimes { get; } = new(ulong.MaxValue - 1);
 
     /// <summary>The index after which the times of entries are needed; null for none.</summary>

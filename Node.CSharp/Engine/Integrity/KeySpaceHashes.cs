@@ -7,7 +7,7 @@ namespace Kv.Node.Engine.Integrity;
 /// <param name="Hash">etcd's hash of the rows.</param>
 /// <param name="CompactRevision">The compact revision at which the history begins; -1 if it was never compacted.</param>
 /// <param name="Revision">The revision at which the history ends; 0 if an older etcd release does not report it.</param>
-/// <param name="IsOfCompaction">Whether a compaction at that revision computed it; null from etcd and older releases.</param>
+/// <param name="IsOfCompaction">Whether a compaction at that revision computed it; null from etcd.</param>
 internal sealed record KeySpaceHash(uint Hash, long CompactRevision, long Revision = 0, bool? IsOfCompaction = null)
 {
     /// <summary>True if both hashes cover the same rows. As in etcd, a compaction may hash other rows than a request before it.</summary>

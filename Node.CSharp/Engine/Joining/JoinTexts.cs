@@ -42,7 +42,7 @@ internal static class JoinTexts
 
     public static string Failure(PeerOutcome outcome, string? reason) => outcome switch
     {
-        PeerOutcome.Unsupported => "no support for joins (etcd, an older kvnode, or not a peer port)",
+        PeerOutcome.Unsupported => "no support for joins (etcd, or not a peer port)",
         PeerOutcome.Declined => "starting",
         _ => string.IsNullOrEmpty(reason) ? "no response" : reason,
     };

@@ -7,8 +7,8 @@ using Kv.Node.Engine.Requests;
 
 namespace Kv.Node.Engine.Priorities;
 
-/// <summary>The priority and the condition of each voter. Members request them from each other: older
-/// releases could not apply a log entry for this.</summary>
+/// <summary>The priority and the condition of each voter. Members request them from each other,
+/// because the condition changes too often for the log.</summary>
 /// <param name="isFit">Returns whether this member could lead now.</param>
 internal sealed class MemberPriorities(
     NodeContext node, ReplicationSubsystem replication, IPeerNetwork network, Func<bool> isFit)
@@ -99,12 +99,10 @@ internal sealed class MemberPriorities(
         }
 
         var (age, answer) = (node.Clock.GetElapsedTime(last.At), _answers.GetValueOrDefault(member.Id));
-        var own = node.Options.LeaderPriority;
         // A priority changes only with a restart, and so with a new connection.
         var isClose = answer is null
             || age > network.ConnectedFor(member.Id)
-            || answer.Report.Priority > own
-            || (own > 0 && !answer.KnowsPriorities && member.Id == replication.Leadership.Leader);
+            || answer.Report.Priority > node.Options.LeaderPriority;
         return last.Done.IsCompleted
             && (isClose ? age >= CloseInterval : replication.Leadership.IsHere && age >= LeaderInterval);
     }
@@ -126,28 +124,13 @@ internal sealed class MemberPriorities(
     {
         var (calls, askedAt) = (replication.Calls, node.Clock.GetTimestamp());
         var reply = await calls.AskAsync(member, PeerCatalog.Priority, new(Chosen.Current), node.Stopping);
-        if (reply.Outcome != PeerOutcome.Unsupported)
-        {
-            return reply.Value is { } report ? new(report, askedAt) : null;
-        }
-
-        // An older release has the lowest priority. If it leads, a follower needs its commit index.
-        var position = await calls.AskAsync(member, PeerCatalog.Position, NoQuery.Value, node.Stopping);
-        return new(new(Priority: 0, IsFit: false, Reach: 0, MajorityMs: null, Choice: null), askedAt)
-        {
-            KnowsPriorities = false,
-            Commit = position.Value?.Index ?? ulong.MaxValue,
-        };
+        return reply.Value is { } report ? new(report, askedAt) : null;
     }
 
     private sealed record Answer(PriorityReport Report, long AskedAt)
     {
-        public bool KnowsPriorities { get; init; } = true;
-
-        public ulong Commit { get; init; }
-
         public VoterReport For(ulong member, TimeSpan? connectedFor) => new(
-            member, Report.Priority, KnowsPriorities, Report.IsFit, Report.Reach, Commit,
+            member, Report.Priority, Report.IsFit, Report.Reach,
             (long)(connectedFor?.TotalMilliseconds ?? 0));
     }
 }

@@ -13,7 +13,6 @@ namespace Kv.Node.Engine.Priorities;
 internal sealed class PrioritySubsystem
 {
     private readonly NodeContext _node;
-    private readonly Mailbox _mailbox;
     private readonly ReplicationSubsystem _replication;
     private readonly LeadershipTransfer _transfer;
     private readonly BackgroundTask _handingOver;
@@ -24,7 +23,7 @@ internal sealed class PrioritySubsystem
         NodeContext node, IPeerNetwork network, PipelineSubsystem pipeline, ReplicationSubsystem replication,
         LeadershipTransfer transfer, HealthMonitor health)
     {
-        (_node, _mailbox, _replication, _transfer) = (node, pipeline.Mailbox, replication, transfer);
+        (_node, _replication, _transfer) = (node, replication, transfer);
         (_handingOver, _startedAt) = (new(node.OnFault), node.Clock.GetTimestamp());
         _preference = LeaderPreference.Create((long)node.Options.ElectionTimeout.TotalMilliseconds);
         Members = new MemberPriorities(node, replication, network, IsFit);
@@ -56,12 +55,7 @@ internal sealed class PrioritySubsystem
             : Members.Chosen.Current?.Member ?? 0;
         (_preference, var successor) =
             _preference.Step(_replication.Raft.State, Members.ReadCurrent(), chosen, nowMs);
-        if (successor == _node.MemberId)
-        {
-            _node.Logger.LeadershipRequested();
-            _mailbox.Post(Input.NewTransferRequested(successor));
-        }
-        else if (successor != 0)
+        if (successor != 0)
         {
             var name =
                 _replication.Store.State.Members.FirstOrDefault(member => member.Id == successor)?.Name;

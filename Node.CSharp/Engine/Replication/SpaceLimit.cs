@@ -36,8 +36,7 @@ internal sealed record SpaceLimit(StoreLimits Limits)
         {
             if (voter.Room is { } room)
             {
-                var own = room.Limits ?? new(room.Quota, MemoryBytes: 0);
-                var both = limits?.Min(own) ?? own;
+                var both = limits?.Min(room.Limits) ?? room.Limits;
                 (limits, smallest) = (both, both.Bytes != limits?.Bytes ? voter.Name : smallest);
             }
         }
@@ -54,7 +53,7 @@ internal sealed record SpaceLimit(StoreLimits Limits)
             .Where((voter, rank) => rank == voters.Count / 2 || voter.LimitsCluster)
             .Concat(connected.Count > voters.Count / 2 ? [] : [self])
             .MinBy(Admitted)!;
-        return new(limits ?? self.Room!.Limits!)
+        return new(limits ?? self.Room!.Limits)
         {
             QuotaMember = smallest,
             Disk = disk,

@@ -20,7 +20,7 @@ internal sealed class StoreQuota
     /// and JSON omits zero values.</summary>
     private const long EmptyStoreBytes = 704;
 
-    /// <summary>The default of etcd and of older releases. On a smaller disk, its reserve stops writes first.</summary>
+    /// <summary>The default of etcd. On a smaller disk, its reserve stops writes first.</summary>
     private const long DefaultBytesMin = 2L << 30;
 
     /// <summary>Sending this much to a new member takes about a minute.</summary>
@@ -163,11 +163,9 @@ internal enum Admission
 /// <summary>The limits of a store in bytes; 0 for none.</summary>
 /// <param name="Bytes">The quota.</param>
 /// <param name="MemoryBytes">The limit of <see cref="StoreState.MemoryBytes"/>.</param>
-/// <param name="SnapshotBytes">Unused, but Kv 0.3.0 requires the field.</param>
 internal sealed record StoreLimits(
     [property: JsonPropertyName("bytes")] long Bytes,
-    [property: JsonPropertyName("memory")] long MemoryBytes,
-    [property: JsonPropertyName("snapshot")] long SnapshotBytes = 0)
+    [property: JsonPropertyName("memory")] long MemoryBytes)
 {
     public static long Min(long limit, long other) => limit <= 0 ? other : other <= 0 ? limit : Math.Min(limit, other);
 
@@ -184,8 +182,8 @@ internal sealed record StoreLimits(
 /// <summary>The size, the quota and the revision of a member's store.</summary>
 /// <param name="Size">Bytes used.</param>
 /// <param name="Quota">Maximum bytes; 0 for no limit.</param>
-/// <param name="Revision">0 if the member runs an older release.</param>
-/// <param name="Limits">Null if the member runs an older release.</param>
+/// <param name="Revision">The store's current revision.</param>
+/// <param name="Limits">The member's own limits.</param>
 /// <param name="Spare">Free bytes above the disk's reserve; negative if it is short, null if unknown.</param>
 /// <param name="IsDedicated">See <see cref="Snapshots.DiskReserve.IsDedicated"/>.</param>
 /// <param name="IsSpent">See <see cref="Snapshots.DiskReserve.IsSpent"/>.</param>
@@ -193,8 +191,8 @@ internal sealed record StoreLimits(
 internal sealed record StoreRoom(
     [property: JsonPropertyName("size")] long Size,
     [property: JsonPropertyName("quota")] long Quota,
-    [property: JsonPropertyName("revision")] long Revision = 0,
-    [property: JsonPropertyName("limits")] StoreLimits? Limits = null,
+    [property: JsonPropertyName("revision")] long Revision,
+    [property: JsonPropertyName("limits")] StoreLimits Limits,
     [property: JsonPropertyName("spare")] long? Spare = null,
     [property: JsonPropertyName("dedicated")] bool IsDedicated = false,
     [property: JsonPropertyName("spent")] bool IsSpent = false,

@@ -25,7 +25,7 @@ internal enum PeerOutcome
     /// <summary>The member may have handled the request, or may still do so.</summary>
     NoResponse,
 
-    /// <summary>The member runs etcd or an older release.</summary>
+    /// <summary>The member runs etcd, or its release lacks this request.</summary>
     Unsupported,
 
     /// <summary>The member is not the leader, or does not have what was requested. Nothing has changed.</summary>

@@ -232,7 +232,7 @@ let private transfer = {
 let private priorities = {
     three with
         Name = "priorities"
-        Chances = [ at 1 ComparePriorities; at 2 ComparePriorities; at 1 (Write 1); at 1 Read ]
+        Chances = [ at 1 ComparePriorities; at 2 (Transfer 2); at 1 (Write 1); at 1 Read ]
         InFlight = 2
         Goals = [ Election; Commit; ServedRead ]
 }

@@ -187,7 +187,7 @@ function findAttention(view, names) {
     } else if (figures?.diskSize > 0 && figures.diskFree < figures.diskSize / 20) {
       found.push({ text: `The disk of ${names.get(id)} is nearly full.`, todo: 'Free some disk space: a member that cannot write its log gives up leadership and rejects writes.' });
     } else if (figures === null && id !== view.self && performance.now() > firstFiguresMs) {
-      found.push({ text: `${names.get(id)} reports no metrics.`, todo: 'It may be overloaded, run etcd or an older release, or have its console disabled.' });
+      found.push({ text: `${names.get(id)} reports no metrics.`, todo: 'It may be overloaded, run etcd, or have its console disabled.' });
     }
   }
 
@@ -212,13 +212,13 @@ function readStory(view, names) {
   return { line, lines: lines.slice(-20) };
 }
 
-function isElection({ cause, text }) {
-  return cause ? cause === 'elected' : / leads term \d+ with /.test(text);
+function isElection({ cause }) {
+  return cause === 'elected';
 }
 
-/** Returns whether an event can explain a new leader. Older releases send only its text. */
-function isCause({ cause, text }) {
-  return cause ? cause !== 'elected' : / lost its connection | hands leadership | steps down | since the wait /.test(text);
+/** Returns whether an event can explain a new leader. */
+function isCause({ cause }) {
+  return Boolean(cause) && cause !== 'elected';
 }
 
 function drawCharts(place, view, history, last, drawn, signal) {

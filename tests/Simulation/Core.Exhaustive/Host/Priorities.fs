@@ -8,18 +8,16 @@ open Kv.Core.Raft
 open Kv.Core.Rules
 open Kv.Core.Exhaustive
 
-/// Reports can be outdated in any way. These ones claim that every machine is fit, has its number as its
-/// priority, and runs a release that a follower must ask for the leadership.
+/// Reports can be outdated in any way. These ones claim that every machine is fit, and has its number as
+/// its priority.
 let check (turn: Turn) =
     let reports = [|
         for machine in 1 .. turn.Scenario.Members do
             {
                 Voter = NodeId machine
                 Priority = machine
-                KnowsPriorities = false
                 IsFit = true
                 Reach = turn.Scenario.Members
-                Commit = 0UL<index>
                 ConnectedMs = int64 Int32.MaxValue
             }
     |]

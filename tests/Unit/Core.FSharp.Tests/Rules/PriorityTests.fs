@@ -12,10 +12,8 @@ open Xunit
 let private report (voter: int) (priority: int) : VoterReport = {
     Voter = NodeId voter
     Priority = priority
-    KnowsPriorities = true
     IsFit = true
     Reach = 3
-    Commit = 0UL<index>
     ConnectedMs = Int64.MaxValue / 2L
 }
 
@@ -137,21 +135,8 @@ let ``The member that an operator has chosen keeps the leadership until the choi
     Assert.Equal((10, 2), handovers 60 (choosing 3) |> List.head)
 
 [<Fact>]
-let ``A follower requests the leadership only from an older release, and only if it has caught up``
-    ()
-    =
-    let from (knowsPriorities: bool) (commit: int) =
-        let leading = {
-            report 2 0 with
-                KnowsPriorities = knowsPriorities
-                Commit = LogIndex commit
-        }
-
-        first (follower ()) (fun _ -> [ report 1 1; leading; report 3 2 ])
-
-    Assert.Equal(Some(10, 1), from false 1)
-    Assert.Equal(None, from false 2)
-    Assert.Equal(None, from true 1)
+let ``A follower starts no handover`` () =
+    Assert.Equal(None, first (follower ()) (fun _ -> [ report 1 1; report 2 0; report 3 2 ]))
 
 [<Fact>]
 let ``A leader that stops prefers a higher priority, if that voter has all committed entries`` () =

@@ -41,7 +41,7 @@ public sealed class SpaceLimitTests
         var (spare, state) =
             (long.Parse(disk.Split(' ')[0], CultureInfo.InvariantCulture), disk.Split(' ')[1]);
         var room = new StoreRoom(
-            0, 0, Spare: spare, IsDedicated: state != "shared", IsSpent: state == "spent");
+            0, 0, 1, new(0, 0), Spare: spare, IsDedicated: state != "shared", IsSpent: state == "spent");
         return new(disk, room, ReportedAtSize: 0, IsConnected: state != "down");
     }
 }

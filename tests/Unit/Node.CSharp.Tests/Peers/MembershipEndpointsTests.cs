@@ -59,7 +59,7 @@ public sealed class MembershipEndpointsTests
         await using var member = await TestMember.StartAsync(2);
         using var client = TestMember.Client();
 
-        Assert.Equal(new StoreRoom(3, 2), (await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default)).Value);
+        Assert.Equal(member.Room, (await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default)).Value);
     }
 
     [Fact]

@@ -88,39 +88,6 @@ public sealed class PeerTransportTests
         Assert.Equal(2UL, TestMember.NumberOf(await b.Handler.NextMessageAsync()));
     }
 
-    [Fact]
-    public async Task An_older_release_receives_all_messages_on_one_stream()
-    {
-        await using var a = new TestMember(1);
-        var refused = new TaskCompletionSource();
-        await using var b = new TestMember(2)
-        {
-            Intercept = async (http, next) =>
-            {
-                if (http.Request.Path != PeerPaths.UrgentStream)
-                {
-                    await next(http);
-                    return;
-                }
-
-                http.Response.StatusCode = (int)HttpStatusCode.NotFound;
-                await http.Response.CompleteAsync();
-                refused.TrySetResult();
-            },
-        };
-        await b.ServeAsync();
-        a.Transport.SetPeers([b.Address]);
-        await refused.Task.WaitAsync(Eventually.Patience);
-
-        for (var i = 1UL; i <= 200; i++)
-        {
-            a.Transport.Send(a.MessageTo(2, i, payloadBytes: (int)i % 2));
-            Assert.Equal(i, TestMember.NumberOf(await b.Handler.NextMessageAsync()));
-        }
-
-        Assert.Equal(1, b.StreamsOpened);
-    }
-
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 0)]

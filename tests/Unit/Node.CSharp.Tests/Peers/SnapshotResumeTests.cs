@@ -187,9 +187,9 @@ public sealed class SnapshotResumeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_older_release_gets_the_whole_snapshot_again()
+    public async Task A_transfer_without_an_id_starts_again()
     {
-        // Like the receiver of 0.5.0, and like the sender of 0.5.0 as the receiver sees it.
+        // etcd sends no id.
         _onUpload = http => http.Request.Headers.Remove(PeerHeaders.Transfer);
         var sending = await InterruptAsync();
         await Eventually.Holds(() => ReceiverFailures == 1, "the receiver does not wait");

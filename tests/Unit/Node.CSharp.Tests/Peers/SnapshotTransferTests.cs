@@ -66,7 +66,6 @@ public sealed class SnapshotTransferTests
     {
         await using var a = new TestMember(1);
         await using var b = await TestMember.StartAsync(2);
-        b.Room = b.Room with { Revision = 5 };
         b.Position = keepsPart ? b.Position : b.Position with { Received = null };
         b.Handler.OnSnapshot = (_, _, _) => Task.FromResult(false);
         a.WriteSnapshot = WriteForeverAsync;
