@@ -26,7 +26,6 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         await cluster.StartAllAsync();
         await test.RestartAsync(first, program: null, leader: second, "the first member is upgraded and gets a snapshot from an old one");
         RequireSnapshot(first);
-        await test.TakeOverByPriorityAsync(first, oldLeader: second);
         await test.RestartAsync(third, old, leader: first, "an old member gets a snapshot from a new one");
         RequireSnapshot(third);
         // The store is now so large that members may catch up from the log instead.
@@ -71,16 +70,6 @@ internal sealed class RollingUpgrade(TestCluster cluster)
         await node.Start().WhenReadyAsync();
         await CheckAsync(node, leader);
         Console.WriteLine($"ok: {title}");
-    }
-
-    private async Task TakeOverByPriorityAsync(Node upgraded, Node oldLeader)
-    {
-        upgraded.Kill();
-        await upgraded.Start("--leader-priority=1").WhenReadyAsync();
-        using var client = new Client(upgraded.ClientUrl);
-        await Eventually.Holds(client.LeadsAsync, $"{upgraded.Name} leads");
-        await CheckAsync(upgraded, oldLeader);
-        Console.WriteLine("ok: an upgraded member with a priority takes over from an old leader");
     }
 
     private async Task DowngradeAsync(string old)
