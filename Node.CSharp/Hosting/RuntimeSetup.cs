@@ -20,8 +20,9 @@ internal static class RuntimeSetup
         }
     }
 
-    /// <summary>Moves long-lived objects out of the young generations. Otherwise the first collections under load would do it,
-    /// which takes seconds on an overloaded machine, and the node sends no heartbeats during that time.</summary>
+    /// <summary>Moves long-lived objects out of the young generations. Otherwise the first collections under
+    /// load would do it, which takes seconds on an overloaded machine, and the node sends no heartbeats
+    /// during that time.</summary>
     public static void PromoteObjects()
     {
         const int YoungGenerations = 2;

@@ -3,8 +3,9 @@ using Kv.Node.Engine;
 
 namespace Kv.Node.Peers;
 
-/// <summary>One attempt to open and write a message stream. The connection switches from HTTP to plain frames.
-/// Proxies may ignore or refuse the switch. The frames are then the body of a second request.</summary>
+/// <summary>One attempt to open and write a message stream. The connection switches from HTTP to plain
+/// frames. Proxies may ignore or refuse the switch. The frames are then the body of a second
+/// request.</summary>
 /// <param name="write">Writes until it fails or the attempt is cancelled.</param>
 internal sealed class OutgoingStream(HttpClient client, PeerOptions options, Func<Stream, Task> write) : IDisposable
 {

@@ -119,7 +119,8 @@ function Step-Configure {
     foreach ($file in $With.IdentityFiles.GetEnumerator()) { Write-Stage @{ "settings/identity/$($file.Key)" = $file.Value } }
     # A running node changes its data, so the check gets an empty directory.
     [IO.File]::AppendAllText("$stage/settings/check.yaml", "data-dir: '$stage/data'`n")
-    @{ Lines = @(Receive-Program (Start-Node check -w json --config "$stage/settings/check.yaml") -Success 0, 1) }
+    $check = Start-Node check -w json --config "$stage/settings/check.yaml"
+    @{ Lines = @(Receive-Program $check -Success 0, 1) }
 }
 
 # Runs a command with the user, the variables and the restrictions of the service, and returns its outcome. A probe ends after a

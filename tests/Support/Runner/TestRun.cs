@@ -24,7 +24,8 @@ internal sealed class TestRun
         ["POWERSHELL_UPDATECHECK"] = "Off",
     };
 
-    /// <summary>Most nodes run for only a few seconds, so they start counting calls after two seconds.</summary>
+    /// <summary>Most nodes run for only a few seconds, so they start counting calls after two
+    /// seconds.</summary>
     private static readonly Dictionary<string, string> NodeTuning =
         new() { ["DOTNET_TC_CallCountingDelayMs"] = "7D0" };
 

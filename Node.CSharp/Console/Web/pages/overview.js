@@ -187,7 +187,10 @@ function findAttention(view, names) {
     } else if (figures?.diskSize > 0 && figures.diskFree < figures.diskSize / 20) {
       found.push({ text: `The disk of ${names.get(id)} is nearly full.`, todo: 'Free some disk space: a member that cannot write its log gives up leadership and rejects writes.' });
     } else if (figures === null && id !== view.self && performance.now() > firstFiguresMs) {
-      found.push({ text: `${names.get(id)} reports no metrics.`, todo: 'It may be overloaded, run etcd, or have its console disabled.' });
+      found.push({
+        text: `${names.get(id)} reports no metrics.`,
+        todo: 'It may be overloaded, run etcd, or have its console disabled.',
+      });
     }
   }
 

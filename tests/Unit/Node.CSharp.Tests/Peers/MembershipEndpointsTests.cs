@@ -59,7 +59,8 @@ public sealed class MembershipEndpointsTests
         await using var member = await TestMember.StartAsync(2);
         using var client = TestMember.Client();
 
-        Assert.Equal(member.Room, (await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default)).Value);
+        var room = await client.AskAsync(member.Address, PeerCatalog.Room, NoQuery.Value, default);
+        Assert.Equal(member.Room, room.Value);
     }
 
     [Fact]
