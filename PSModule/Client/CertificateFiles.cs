@@ -4,12 +4,13 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Linq.Expressions;
 using System.Management.Automation;
-using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -21,7 +22,8 @@ internal static class CertificateFiles
 
     /// <summary>Reads all certificates of a PEM or DER file.</summary>
     /// <exception cref="KvConnectionException">The file cannot be read or contains no certificate.</exception>
-    public static X509Certificate2[] Authorities(string path) => Read(path, () => Authorities(File.ReadAllBytes(path)));
+    public static X509Certificate2[] Authorities(string path) =>
+        Read(path, () => Authorities(BoundedInput.ReadBytes(path)));
 
     public static X509Certificate2[] Authorities(byte[] bytes)
     {
@@ -36,17 +38,19 @@ internal static class CertificateFiles
     /// keys.</exception>
     public static X509Certificate2 WithKey(string path, string? keyPath) => Read(path, () =>
     {
-        if (keyPath is null && !Block.IsMatch(File.ReadAllText(path)))
+        var bytes = BoundedInput.ReadBytes(path);
+        var text = Text(bytes);
+        if (keyPath is null && !Block.IsMatch(text))
         {
-            var pfx = FromPfx(File.ReadAllBytes(path));
+            var pfx = FromPfx(bytes);
             return pfx.HasPrivateKey ? pfx : throw Invalid(path, "it has no private key; also specify the key file", null);
         }
 
-        var reader = typeof(X509Certificate2).GetMethod("CreateFromPemFile", [typeof(string), typeof(string)])
+        var reader = FindPemReader()
             ?? throw Invalid(path, "Windows PowerShell cannot read PEM keys; use a PFX file or -Certificate", null);
         try
         {
-            var pem = (X509Certificate2)reader.Invoke(null, [path, keyPath]);
+            var pem = reader(text, keyPath is null ? text : BoundedInput.ReadText(keyPath));
             if (!RuntimeInformation.IsOSPlatform(OSPlatform.Windows))
             {
                 return pem;
@@ -58,7 +62,7 @@ internal static class CertificateFiles
                 return FromPfx(pem.Export(X509ContentType.Pfx));
             }
         }
-        catch (TargetInvocationException exception) when (exception.InnerException is { } inner)
+        catch (Exception inner) when (inner is ArgumentException || IsFileProblem(inner))
         {
             throw Invalid(path, keyPath is null ? inner.Message : $"with the key '{keyPath}': {inner.Message}", inner);
         }
@@ -81,13 +85,14 @@ internal static class CertificateFiles
     public static X509Certificate2Collection Issuers(string path, X509Certificate2 own) => Read(path, () =>
     {
         var all = new X509Certificate2Collection();
-        if (Block.IsMatch(File.ReadAllText(path)))
+        var bytes = BoundedInput.ReadBytes(path);
+        if (Block.IsMatch(Text(bytes)))
         {
-            all.AddRange(Authorities(path));
+            all.AddRange(Authorities(bytes));
         }
         else
         {
-            all.Import(path);
+            all.Import(bytes);
         }
 
         return new X509Certificate2Collection(all.Cast<X509Certificate2>().Where(other => other.Thumbprint != own.Thumbprint).ToArray());
@@ -128,13 +133,35 @@ internal static class CertificateFiles
         return reader.ReadToEnd();
     }
 
+    /// <summary>Returns X509Certificate2.CreateFromPem, or null in Windows PowerShell. Reflection cannot
+    /// pass the spans that this method takes, but a compiled expression can.</summary>
+    private static Func<string, string, X509Certificate2>? FindPemReader()
+    {
+        var method = typeof(X509Certificate2).GetMethods()
+            .FirstOrDefault(static m => m.Name == "CreateFromPem" && m.GetParameters().Length == 2);
+        if (method is null)
+        {
+            return null;
+        }
+
+        var span = method.GetParameters()[0].ParameterType;
+        var certificate = Expression.Parameter(typeof(string));
+        var key = Expression.Parameter(typeof(string));
+        var call = Expression.Call(
+            method, Expression.Convert(certificate, span), Expression.Convert(key, span));
+        return Expression.Lambda<Func<string, string, X509Certificate2>>(call, certificate, key).Compile();
+    }
+
+    private static bool IsFileProblem(Exception exception) =>
+        exception is IOException or UnauthorizedAccessException or CryptographicException or FormatException;
+
     private static T Read<T>(string path, Func<T> read)
     {
         try
         {
             return read();
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException or FormatException)
+        catch (Exception exception) when (IsFileProblem(exception))
         {
             throw Invalid(path, exception.Message, exception);
         }

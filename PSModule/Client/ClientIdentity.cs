@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
+using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Client;
@@ -54,7 +55,7 @@ internal sealed class ClientIdentity
         try
         {
             // The time of a symbolic link does not change with its target, so this compares the content.
-            var content = File.ReadAllBytes(_path);
+            var content = BoundedInput.ReadBytes(_path);
             if (content.SequenceEqual(_content))
             {
                 return;

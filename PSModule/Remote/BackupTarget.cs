@@ -1,9 +1,9 @@
-using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
+using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
 
@@ -36,7 +36,8 @@ internal sealed record BackupTarget(string? Destination, byte[]? Key, byte[]? Cr
     }
 
     /// <summary>Reads the keys of a backup in any encoding.</summary>
-    public static byte[] ReadKey(string path) => SettingsText.FromBytes(File.ReadAllBytes(path)).ToBytes();
+    public static byte[] ReadKey(string path) =>
+        SettingsText.FromBytes(BoundedInput.ReadBytes(path)).ToBytes();
 
     public static string[] KeysIn(byte[]? file) =>
         file is null ? [] : SettingsText.FromBytes(file).ToString().TrimEnd().Split('\n');

@@ -5,6 +5,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
+using Kv.Node.Net;
 
 namespace Kv.PowerShell.Remote;
 
@@ -14,7 +15,6 @@ internal sealed class IdentityFiles
     public const string Value = "identity/" + RulesName;
 
     private const string RulesName = "identities.yaml";
-    private const int BytesMax = 4 << 20;
 
     /// <param name="paths">The rules, followed by the other files.</param>
     /// <exception cref="IOException">A file is unreadable or too large, or two have the same
@@ -29,16 +29,7 @@ internal sealed class IdentityFiles
                 throw new IOException($"Two files would be named {name}. Specify the rules first.");
             }
 
-            // A device or a pipe has no length.
-            using var file = new BinaryReader(File.OpenRead(path));
-            var content = file.ReadBytes(BytesMax + 1);
-            if (content.Length > BytesMax)
-            {
-                throw new IOException(
-                    $"{path} exceeds {BytesMax >> 20} MiB, the maximum size.");
-            }
-
-            Contents[name] = content;
+            Contents[name] = BoundedInput.ReadBytes(path);
         }
     }
 

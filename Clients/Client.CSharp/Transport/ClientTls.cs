@@ -18,7 +18,7 @@ internal static class ClientTls
         {
             if (settings.AuthorityFile.Length > 0)
             {
-                (authorities = []).ImportFromPemFile(settings.AuthorityFile);
+                (authorities = []).ImportFromPem(BoundedInput.ReadText(settings.AuthorityFile));
             }
 
             if (settings.CertificateFile.Length > 0)
@@ -72,8 +72,9 @@ internal static class ClientTls
 
     private static void ReadIdentity(ClientSettings settings, X509Certificate2Collection authorities, SslClientAuthenticationOptions options)
     {
-        var text = File.ReadAllText(settings.CertificateFile);
-        using var own = X509Certificate2.CreateFromPem(text, settings.KeyFile.Length > 0 ? File.ReadAllText(settings.KeyFile) : text);
+        var text = BoundedInput.ReadText(settings.CertificateFile);
+        var key = settings.KeyFile.Length > 0 ? BoundedInput.ReadText(settings.KeyFile) : text;
+        using var own = X509Certificate2.CreateFromPem(text, key);
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(text);
         if (settings.Issuers is { } issuers && !authorities.Any(authority => authority.Subject == chain[^1].Issuer))

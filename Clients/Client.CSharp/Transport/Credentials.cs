@@ -63,7 +63,7 @@ internal static class Credentials
 
         try
         {
-            using var own = X509Certificate2.CreateFromPem(File.ReadAllText(settings.CertificateFile));
+            using var own = X509Certificate2.CreateFromPem(BoundedInput.ReadText(settings.CertificateFile));
             return own.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
         }
         catch (Exception problem)
@@ -84,7 +84,7 @@ internal static class Credentials
         try
         {
             // Spaces at the end of the password's own line are part of it.
-            var text = File.ReadAllText(settings.PasswordFile);
+            var text = BoundedInput.ReadText(settings.PasswordFile);
             return text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)

@@ -3,6 +3,7 @@ using System.CommandLine.Parsing;
 using Kv.Ctl.Commands;
 using Kv.Ctl.Output;
 using Kv.Ctl.V2;
+using Kv.Node.Net;
 using Kv.Node.Options;
 
 namespace Kv.Ctl.CommandLine;
@@ -46,6 +47,11 @@ internal static class Application
             }
 
             return (int)CtlException.CodeOf(problem);
+        }
+        catch (InputTooLargeException problem)
+        {
+            Console.Error.WriteLine($"Error: {problem.Message}");
+            return (int)ExitCode.InvalidInput;
         }
     }
 

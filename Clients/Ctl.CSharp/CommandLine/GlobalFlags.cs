@@ -129,7 +129,7 @@ internal sealed class GlobalFlags
             CommandTimeout = Value(parsed, _commandTimeout),
             KeepAliveTime = Value(parsed, _keepAliveTime),
             KeepAliveTimeout = Value(parsed, _keepAliveTimeout),
-            RequestBytesMax = Size(parsed, _requestMax),
+            RequestBytesMax = RequestBytesMax(parsed),
             ResponseBytesMax = Size(parsed, _responseMax),
             User = user,
             Password = password,
@@ -208,6 +208,8 @@ internal sealed class GlobalFlags
     public bool HasCommandTimeout(ParseResult parsed) => _commandTimeout.IsGiven(parsed);
 
     /// <summary>Returns the limit for a message; null for none.</summary>
+    public int? RequestBytesMax(ParseResult parsed) => Size(parsed, _requestMax);
+
     private static int? Size(ParseResult parsed, Flag<long> flag) =>
         Value(parsed, flag) is > 0 and <= int.MaxValue and var bytes ? (int)bytes : null;
 

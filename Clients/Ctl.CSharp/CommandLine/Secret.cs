@@ -1,14 +1,10 @@
 using System.Text;
-using Kv.Ctl.Output;
 using Kv.Node.Platform;
 
 namespace Kv.Ctl.CommandLine;
 
 internal static class Secret
 {
-    /// <summary>Leaves room for the token of a pipeline or pod, which serves as a password.</summary>
-    private const int LineBytesMax = 64 * 1024;
-
     /// <summary>Reads a password from the terminal, or a line of standard input if that is not a terminal.</summary>
     public static string Read(string prompt) => Console.IsInputRedirected ? ReadLine() : HiddenInput.Read(prompt);
 
@@ -25,7 +21,7 @@ internal static class Secret
 
     private static string ReadLine()
     {
-        using var input = new StreamReader(StandardStreams.OpenInput(), new UTF8Encoding(false));
+        using var input = StandardInput.OpenPassword().AsText();
         return input.ReadLine() ?? "";
     }
 
@@ -33,7 +29,7 @@ internal static class Secret
     /// <returns>Null at the end of the input, as after put has read its value.</returns>
     private static string? ReadLineUnbuffered()
     {
-        using var input = StandardStreams.OpenInput();
+        using var input = StandardInput.OpenPassword();
         List<byte> line = [];
         var next = input.ReadByte();
         if (next < 0)
@@ -43,9 +39,6 @@ internal static class Secret
 
         for (; next is not (-1 or '\n'); next = input.ReadByte())
         {
-            Invocation.Require(
-                line.Count < LineBytesMax,
-                "the first line of standard input must be the password, but is longer than 64 KiB");
             line.Add((byte)next);
         }
 

@@ -39,10 +39,16 @@ internal sealed class PutCommand : CtlCommand
             throw new CtlException(ExitCode.BadArguments, $"bad lease ID ({problem.Message}), expecting ID in Hex", problem);
         }
 
+        var value = ByteString.Empty;
+        if (!ignoresValue)
+        {
+            value = words.Length > 1 ? RawText.Encode(words[1]) : ReadValue(run);
+        }
+
         return new PutRequest
         {
             Key = RawText.Encode(words[0]),
-            Value = ignoresValue ? ByteString.Empty : words.Length > 1 ? RawText.Encode(words[1]) : ReadValue(),
+            Value = value,
             Lease = lease,
             PrevKv = run.Get(_previous),
             IgnoreValue = ignoresValue,
@@ -59,9 +65,9 @@ internal sealed class PutCommand : CtlCommand
         run.Print(KeyReplies.Of(await connection.WriteAsync(Rpc.Put, request)));
     }
 
-    private static ByteString ReadValue()
+    private static ByteString ReadValue(Invocation run)
     {
-        using var input = StandardStreams.OpenInput();
+        using var input = StandardInput.OpenData(run.Global.RequestBytesMax(run.Parsed));
         var value = ByteString.FromStream(input);
         Invocation.Require(!value.IsEmpty, "put command needs 1 argument and input from stdin or 2 arguments");
         return value;

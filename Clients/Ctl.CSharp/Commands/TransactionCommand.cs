@@ -1,4 +1,3 @@
-using System.Text;
 using Google.Protobuf;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
@@ -9,6 +8,10 @@ namespace Kv.Ctl.Commands;
 /// <summary><c>txn</c>: reads comparisons and requests from standard input, and runs them as one transaction.</summary>
 internal sealed class TransactionCommand : CtlCommand
 {
+    /// <summary>Endless short lines would take minutes to reach the limit in bytes. By default, servers
+    /// accept 128 lines in each part.</summary>
+    private const int LinesMax = 50_000;
+
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Prompt for each part.", letter: "i");
 
     public TransactionCommand()
@@ -33,7 +36,8 @@ internal sealed class TransactionCommand : CtlCommand
     {
         Invocation.Require(run.Words.Length == 0, "txn command does not accept argument");
         using var connection = await run.ConnectAsync();
-        using var input = new StreamReader(StandardStreams.OpenInput(), new UTF8Encoding(false));
+        using var input = StandardInput.OpenData(run.Global.RequestBytesMax(run.Parsed)).AsText();
+        var lines = 0;
         var request = new TxnRequest();
         foreach (var line in Part("compares:"))
         {
@@ -66,6 +70,12 @@ internal sealed class TransactionCommand : CtlCommand
                 if (line.Length == 0)
                 {
                     yield break;
+                }
+
+                if (++lines > LinesMax)
+                {
+                    throw new CtlException(
+                        ExitCode.InvalidInput, $"the transaction exceeds the maximum of {LinesMax} lines");
                 }
 
                 yield return line;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text;
 using Kv.Ctl.CommandLine;
 using Kv.Ctl.Output;
 using Kv.Node.Protos;
@@ -9,6 +8,9 @@ namespace Kv.Ctl.Commands;
 
 internal sealed class WatchCommand : CtlCommand
 {
+    /// <summary>Each watch of --interactive uses memory until the command ends.</summary>
+    private const int WatchesMax = 10_000;
+
     private readonly Flag<bool> _interactive = Flag.Switch("interactive", "Read watch commands from standard input.", letter: "i");
     private readonly Flag<bool> _prefix = Flag.Switch("prefix", "Watch all keys that start with the given key.");
     private readonly Flag<long> _revision = Flag.Number("rev", "Start with the changes of this revision.");
@@ -74,7 +76,7 @@ internal sealed class WatchCommand : CtlCommand
         using var connection = await run.ConnectAsync();
         using var end = new CancellationTokenSource();
         var watches = new ConcurrentBag<WatchStream>();
-        using var input = new StreamReader(StandardStreams.OpenInput(), new UTF8Encoding(false));
+        using var input = StandardInput.OpenCommands().AsText();
         while (await input.ReadLineAsync() is { } line)
         {
             switch (TypedLine.Split(line))
@@ -82,6 +84,10 @@ internal sealed class WatchCommand : CtlCommand
                 case ["watch"] when string.IsNullOrEmpty(Environment.GetEnvironmentVariable("ETCDCTL_WATCH_KEY")):
                     await Console.Error.WriteLineAsync($"Invalid command {line} (command type or key is not provided)");
                     break;
+                case ["watch", ..] when watches.Count == WatchesMax:
+                    await end.CancelAsync();
+                    throw new CtlException(
+                        ExitCode.InvalidInput, $"standard input exceeds the maximum of {WatchesMax} watches");
                 case ["watch", ..] words:
                     var global = new GlobalFlags();
                     var inner = Application.Read(CommandTree.Create(global, ["watch"]), global, words, run.Output);

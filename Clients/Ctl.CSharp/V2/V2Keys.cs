@@ -267,7 +267,8 @@ internal static class V2Keys
             return run.Words[1];
         }
 
-        return new StreamReader(StandardStreams.OpenInput()).ReadToEnd() is { Length: > 0 } text ? text : throw V2Run.Fail("value required");
+        using var input = StandardInput.OpenData().AsText();
+        return input.ReadToEnd() is { Length: > 0 } text ? text : throw V2Run.Fail("value required");
     }
 
     private static string Target(string key, params (string Name, object Value)[] query) =>

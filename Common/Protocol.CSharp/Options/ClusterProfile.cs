@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text;
+using Kv.Node.Net;
 
 namespace Kv.Node.Options;
 
@@ -24,7 +25,6 @@ internal sealed class ClusterProfile(string[] endpoints, ulong? clusterId, strin
     public const string FolderName = "_installed";
 
     private const string PemStart = "-----BEGIN CERTIFICATE-----";
-    private const int BytesMax = 1 << 20;
 
     /// <summary>The folder for local clusters and profiles; null if the user has no home directory.</summary>
     public static string? Home =>
@@ -72,7 +72,7 @@ internal sealed class ClusterProfile(string[] endpoints, ulong? clusterId, strin
     /// <exception cref="IOException">The file is unreadable or invalid.</exception>
     public static ClusterProfile Read(string path)
     {
-        var lines = new FileInfo(path).Length <= BytesMax ? Array.ConvertAll(File.ReadAllLines(path), static line => line.Trim()) : throw Invalid("it is larger than 1 MiB");
+        var lines = Array.ConvertAll(BoundedInput.ReadLines(path), static line => line.Trim());
         var urls = Value("endpoints:")?.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
         return new(
             urls is { Length: > 0 } ? urls : throw Invalid("it has no endpoints"),

@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Management.Automation;
 using System.Text.RegularExpressions;
+using Kv.Node.Net;
 using Kv.PowerShell.Errors;
 
 namespace Kv.PowerShell.Local;
@@ -14,13 +15,17 @@ internal static class EnvironmentFile
     private static readonly Regex Variable = new(
         """^\s*(export\s+)?(ETCD|KV)_(?<name>[A-Z0-9_]+)=("(?<value>[^"]*)"|'(?<value>[^']*)'|(?<value>(?!["']).*?))(\s+#.*)?\s*$""", RegexOptions.CultureInvariant);
 
-    public static bool Is(string path) => File.Exists(path) && File.ReadLines(path).FirstOrDefault(HasContent) is { } line && Regex.IsMatch(line, @"^\s*(export\s+)?\w+=");
+    public static bool Is(string path) =>
+        File.Exists(path)
+        && BoundedInput.ReadLines(path).FirstOrDefault(HasContent) is { } line
+        && Regex.IsMatch(line, @"^\s*(export\s+)?\w+=");
 
     /// <exception cref="KvNodeException">A line is not a variable of kvnode.</exception>
     public static SettingsText Read(string path)
     {
         var settings = new SettingsText(string.Empty);
-        foreach (var (line, number) in File.ReadLines(path).Select(static (line, i) => (line, i + 1)).Where(static l => HasContent(l.line)))
+        var lines = BoundedInput.ReadLines(path).Select(static (line, i) => (line, i + 1));
+        foreach (var (line, number) in lines.Where(static l => HasContent(l.line)))
         {
             settings = Variable.Match(line) is { Success: true } match
                 ? settings.With(match.Groups["name"].Value.ToLowerInvariant().Replace('_', '-'), match.Groups["value"].Value)

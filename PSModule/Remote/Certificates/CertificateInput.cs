@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.RegularExpressions;
+using Kv.Node.Net;
 using Kv.PowerShell.Client;
 
 namespace Kv.PowerShell.Remote;
@@ -14,7 +15,6 @@ namespace Kv.PowerShell.Remote;
 /// reads the private key, which Windows PowerShell cannot.</summary>
 internal sealed class CertificateInput
 {
-    private const int BytesMax = 1 << 20;
     private const string CertificateStart = "-----BEGIN CERTIFICATE-----";
     private const string PfxName = "server.pfx";
     private const string ChainName = "server.crt";
@@ -83,12 +83,8 @@ internal sealed class CertificateInput
 
     private static byte[] Read(string path)
     {
-        // A device or a pipe has no length.
-        using var file = new BinaryReader(File.OpenRead(path));
-        var content = file.ReadBytes(BytesMax + 1);
-        return content.Length is > 0 and <= BytesMax
-            ? content
-            : throw new IOException($"{path} is empty, or too large for a certificate.");
+        var content = BoundedInput.ReadBytes(path);
+        return content.Length > 0 ? content : throw new IOException($"{path} is empty.");
     }
 
     private static IEnumerable<byte[]> Parse(string path, byte[] content, string text)

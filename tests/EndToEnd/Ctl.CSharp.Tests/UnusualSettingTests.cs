@@ -105,8 +105,8 @@ public sealed class UnusualSettingTests(TwoStores servers)
 
     [Theory]
     [Trait("Needs", "linux")]
-    [InlineData("cat /dev/zero", "txn", "is longer than 64 KiB")]
-    [InlineData("cat /dev/zero", "watch -i", "is longer than 64 KiB")]
+    [InlineData("cat /dev/zero", "txn", "exceeds the maximum size of 64 KiB")]
+    [InlineData("cat /dev/zero", "watch -i", "exceeds the maximum size of 64 KiB")]
     [InlineData("echo value", "put key", "standard input has the command's data")]
     public async Task Under_the_name_etcdctl_input_without_a_password_is_refused(
         string source, string command, string expected)

@@ -9,5 +9,6 @@ public sealed class IdentityFilesTests
     [Trait("Needs", "linux")]
     public void An_endless_file_is_refused() =>
         Assert.Contains(
-            "exceeds 4 MiB", Assert.Throws<IOException>(() => new IdentityFiles(["/dev/zero"])).Message);
+            "exceeds the maximum size of 4 MiB",
+            Assert.ThrowsAny<IOException>(() => new IdentityFiles(["/dev/zero"])).Message);
 }

@@ -81,6 +81,27 @@ public sealed class CertificateFileTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("-CACertificateFile $b")]
+    [InlineData("-CertificateFile $b")]
+    [InlineData("-CertificateFile $b -KeyFile $c")]
+    [InlineData("-CertificateFile $c -KeyFile $b")]
+    public void A_huge_file_is_refused(string arguments)
+    {
+        System.IO.File.WriteAllText(File("small.pem"), "no certificate");
+        System.IO.File.WriteAllBytes(File("huge.pfx"), new byte[(4 << 20) + 1]);
+
+        var result = _shell.Run(
+            $"Connect-KvCluster $a {arguments}",
+            $"https://127.0.0.1:{Ports.FreeOne()}",
+            File("huge.pfx"),
+            File("small.pem"));
+
+        Assert.Equal(KvErrorId.CertificateInvalid, result.ErrorId);
+        Assert.Contains(
+            "huge.pfx exceeds the maximum size of 4 MiB", result.Errors.Single().Exception.Message);
+    }
+
     private bool Connects(string arguments, params object[] values)
     {
         var result = _shell.Run($"Connect-KvCluster $a {arguments} -NoDefault", values);
