@@ -119,7 +119,7 @@ let main (words: string[]) : int =
             if not given.Named.IsEmpty then
                 given.Named
             elif given.IsLong then
-                List.collect Generated.round [ 1..10 ] @ Scenarios.short @ Scenarios.long
+                Generated.first @ Scenarios.short @ Scenarios.onlyInLongRuns ()
             else
                 Generated.first @ Scenarios.short
 

@@ -228,6 +228,14 @@ let private transfer = {
         Goals = [ Election; Commit; ServedRead ]
 }
 
+/// The leader cancels a transfer and commits a write, while the target may still start its election.
+let private lateTransfer = {
+    three with
+        Name = "late-transfer"
+        Chances = [ at 1 (Transfer 2); at 1 Timeout; at 1 (Write 1) ]
+        Goals = [ Election; Commit ]
+}
+
 /// The leader hands over to member 3, while member 2 requests the leadership for itself.
 let private priorities = {
     three with
@@ -445,6 +453,7 @@ let short = [
     lateResponse
     twoReads
     transfer
+    lateTransfer
     priorities
     addMember
     promote
@@ -497,6 +506,10 @@ let long = [
     extend 2 [ stall 1; at 2 CheckLease ] hungDisk
     fourthVoter
 ]
+
+/// The scenarios that `--long` adds to the short ones and to the first round of generated ones.
+let onlyInLongRuns () =
+    List.collect Generated.round [ 2..10 ] @ long
 
 let tryNamed (name: string) =
     short @ long

@@ -1,4 +1,4 @@
-// Runs the short scenarios, and tests the search itself. Planted bugs (tests/Simulation/Mutants) test its rules.
+// Runs the scenarios, and tests the search itself. Planted bugs (tests/Simulation/Mutants) test its rules.
 module Kv.Core.Exhaustive.SearchTests
 
 open System
@@ -19,6 +19,16 @@ type GeneratedTests() =
 
     [<Theory; MemberData("Names")>]
     member _.``No schedule of a generated scenario breaks a rule``(name: string) =
+        ``No schedule breaks a rule`` name
+
+[<Trait("Tier", "long")>]
+type LongTests() =
+    static member Names: obj[] list = [
+        for scenario in Scenarios.onlyInLongRuns () -> [| scenario.Name |]
+    ]
+
+    [<Theory; MemberData("Names", DisableDiscoveryEnumeration = true)>]
+    member _.``No schedule of a long scenario breaks a rule``(name: string) =
         ``No schedule breaks a rule`` name
 
 let private small = {

@@ -83,6 +83,7 @@ internal sealed class Suites(IReadOnlyList<Tier> chosen)
         Computed("standard extended long", "Unit/Node.CSharp.Tests"),
         Computed("standard extended long", "Simulation/Node.Simulation"),
         ("extended", Computing, Xunit("tests/Simulation/Core.Exhaustive")),
+        ("long", Computing, Xunit("tests/Simulation/Core.Exhaustive", "-long", Of("long"))),
         ("standard long", Computing, Xunit("tests/Unit/Core.FSharp.Tests")),
         ("standard", Computing, Xunit("tests/Unit/Deployment.Tests")),
         ("extended", Computing, Xunit("tests/Unit/Fuzz")),
