@@ -2,7 +2,7 @@
 # Builds the current sources and measures them (tests/Benchmarks). KVNODE selects another kvnode.
 #   scripts/bench.sh [OPTION...]        kvnode and the etcd from Debian 13: results, ratios and targets
 #   scripts/bench.sh load [NAME ...]    one difficult load, for a minute or more; without a name, lists them
-#   scripts/bench.sh module             the PowerShell module: import, requests, piped keys, files
+#   scripts/bench.sh module             the module, or the one in KV_MODULE: import, requests, pipes, files
 #   scripts/bench.sh core [OPTION...]   the core alone, with the options of BenchmarkDotNet
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -23,7 +23,8 @@ case "${1:-}" in
     build PSModule.Bench
     folder=$(mktemp -d)
     trap 'rm -rf "$folder"' EXIT
-    dotnet "$program" "$root/artifacts/Kv/Kv.psd1" "${KVNODE:-$root/artifacts/kvnode/kvnode}" "$folder/bench"
+    dotnet "$program" "${KV_MODULE:-$root/artifacts/Kv/Kv.psd1}" \
+      "${KVNODE:-$root/artifacts/kvnode/kvnode}" "$folder/bench"
     ;;
   load)
     [ -n "${KVNODE:-}" ] || "$root/scripts/build.sh" >&2

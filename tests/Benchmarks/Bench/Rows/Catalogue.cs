@@ -29,6 +29,14 @@ internal static class Catalogue
         Secure("tls-h2load", "one key by h2load, 300 clients", [new("puts/s", "N0"), Cpu("put"), new("gets/s", "N0"), Cpu("get")], cluster => new Repeated(_ => OtherClients.Grpc(cluster))),
         Secure("tls-json", "put as JSON by h2load, 60 clients", [new("puts/s", "N0"), Cpu("each", 0.4)], cluster => new Repeated(_ => OtherClients.Json(cluster))),
         Secure("tls-powershell", "a step in a new PowerShell", OfShell, cluster => new Repeated(_ => OtherClients.PowerShell(cluster))),
+        Secure(
+            "tls-step", "pipeline step: import, login and one put",
+            [new("CPU ms above an empty shell", "N0")],
+            cluster => new Repeated(_ => OtherClients.PipelineStep(cluster))),
+        Secure(
+            "tls-login", "put by kvctl or etcdctl, with a password",
+            [new("CPU ms of the command", "F1", Target.RatioAtMost(1))],
+            cluster => new Repeated(_ => OtherClients.Ctl(cluster))),
         Secure("tls-connect", "new connection with a certificate", [Cpu("each", 1.2)], cluster => new Repeated(_ => LightLoads.Connections(cluster)), Login.Certificate),
         Secure("tls-command", "put by kvctl or etcdctl", [new("CPU ms of the command", "F1", Target.RatioAtMost(1.2))], cluster => new Repeated(_ => OtherClients.Ctl(cluster)), Login.Certificate),
         new("tls-steady", "TLS: 200 puts/s from the start, then none", 0, WhileSteady, contender => new Repeated(_ => LightLoads.Steady(contender))) { Pace = Pace.Slow, RunsMax = 1 },
