@@ -101,8 +101,19 @@ internal sealed class KeyHistory(ClusterClient client, byte[] key, Call call) : 
     private WatchStream Watch(WatchCreateRequest request, ResponseHeader read) =>
         new(client, request, call, WatchHistory.After(read));
 
-    private Task<RangeResponse> GetAsync(long revision) =>
-        client.SendAsync(new RangeRequest { Key = key, Revision = revision }, call);
+    private async Task<RangeResponse> GetAsync(long revision)
+    {
+        try
+        {
+            var read = new RangeRequest { Key = key, Revision = revision };
+            return await client.SendAsync(read, call).ConfigureAwait(false);
+        }
+        catch (Exception problem) when (problem.IsRefusal(RpcCode.OutOfRange))
+        {
+            // A revision that the cluster has reported is now in the future.
+            throw RangePager.Restored(client);
+        }
+    }
 
     /// <summary>Each response gets the time limit of a call.</summary>
     private async Task<WatchResponse> ReceiveAsync(WatchStream watch, bool needsProgress)

@@ -45,6 +45,12 @@ internal sealed class RangePager(ClusterClient client, RangeRequest request)
                 _pageRows = Math.Max(1, Math.Min(read.Limit / 16, FirstPageRows));
                 _pageBytes = Math.Max(_pageBytes / 4, PageBytes / 64);
             }
+            catch (Exception problem)
+                when (Header is not null && !read.Serializable && problem.IsRefusal(RpcCode.OutOfRange))
+            {
+                // The revision of the first page is now in the future.
+                throw Restored(client);
+            }
         }
 
         return null;
@@ -62,6 +68,11 @@ internal sealed class RangePager(ClusterClient client, RangeRequest request)
         return rows;
     }
 
+    public static Exception Restored(ClusterClient client) => client.Fail(
+        FailureKind.Restored,
+        RpcCode.OutOfRange,
+        "the cluster was restored or replaced during the read: read the keys again");
+
     private static bool IsTooLarge(Failure? failure) =>
         failure is { IsSlow: true } or { LastError.IsResponseTooLarge: true };
 
@@ -70,8 +81,7 @@ internal sealed class RangePager(ClusterClient client, RangeRequest request)
         Header ??= page.Header;
         if (page.Header.ClusterId != Header.ClusterId)
         {
-            const string Message = "the cluster was restored or replaced during the read: read the keys again";
-            throw client.Fail(FailureKind.Restored, RpcCode.OutOfRange, Message);
+            throw Restored(client);
         }
 
         var rows = page.Kvs;
