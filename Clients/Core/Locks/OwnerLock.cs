@@ -113,15 +113,31 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
         note.Reason = reason is { Length: > 0 } ? reason : note.Reason;
         var lease = (await Client.GrantAsync(seconds, call).ConfigureAwait(false)).Response.Id;
         var put = new PutRequest { Key = own.Key, Value = note.ToBytes(), Lease = lease };
-        var moved = await LockQueue.ChangeAsync(Client, own, new() { Put = put }, call).ConfigureAwait(false);
-        if (!moved.Succeeded)
+        if (await MoveAsync(own, put, call).ConfigureAwait(false) is not { } moved)
         {
-            return null;
+            return await ExtendAsync(seconds, limit, reason, call).ConfigureAwait(false);
         }
 
         await _receipt.IssueAsync(seconds, call).ConfigureAwait(false);
         var row = new KeyValue { Key = own.Key, Value = put.Value, Lease = lease };
         (row.CreateRevision, row.ModRevision) = (own.CreateRevision, moved.Header.Revision);
         return new Claim(Client, row, moved.Header, keeper: null);
+    }
+
+    /// <summary>Returns null if the key has changed since it was read, or if the new lease is gone. Without
+    /// that condition, a delayed request could move the key back to a lease that ends earlier.</summary>
+    private async Task<TxnResponse?> MoveAsync(LockEntry own, PutRequest put, Call call)
+    {
+        var unchanged = Compare.ModifiedAt(own.Key, own.ModRevision);
+        var move = new RequestOp { Txn = new() { Compare = [unchanged], Success = [new() { Put = put }] } };
+        try
+        {
+            var response = await LockQueue.ChangeAsync(Client, own, move, call).ConfigureAwait(false);
+            return response.Succeeded && response.Responses[0].Txn!.Succeeded ? response : null;
+        }
+        catch (Exception problem) when (problem.IsRefusal(RpcCode.NotFound))
+        {
+            return null;
+        }
     }
 }
