@@ -10,6 +10,7 @@
 #   scripts/simulate.sh --mutants [--seeds N]                    planted bugs, and the number of seeds to find each
 #   scripts/simulate.sh --mutant NAME [--from S]                 with one planted bug of tests/Simulation/Mutants/Bugs
 #   scripts/simulate.sh --core [--seeds N] [--from S]            only Raft cores (tests/Simulation/Core.Simulation)
+#   scripts/simulate.sh --client [--seeds N] [--from S]          clients and a model of a cluster (tests/Simulation/Client.Simulation)
 #   scripts/simulate.sh --exhaustive [--long] [--scenario NAME]  every schedule of small clusters (tests/Simulation/Core.Exhaustive)
 #   scripts/simulate.sh --mutations [--file NAME]                changes rules of the core, and reports which suite notices each
 set -euo pipefail
@@ -17,6 +18,7 @@ cd "$(dirname "$0")/.."
 project=tests/Simulation/Node.Simulation
 case ${1:-} in
   --core) project=tests/Simulation/Core.Simulation; shift ;;
+  --client) project=tests/Simulation/Client.Simulation; shift ;;
   --exhaustive) project=tests/Simulation/Core.Exhaustive; shift ;;
   --mutations)
     project=tests/Simulation/Mutations
