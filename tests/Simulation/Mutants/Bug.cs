@@ -16,6 +16,9 @@ public enum SimulatorKind
     /// <summary>Raft alone, for bugs that whole nodes hide because of additional checks, or reveal only rarely.</summary>
     Cores,
 
+    /// <summary>The client core and a model of a cluster.</summary>
+    Clients,
+
     /// <summary>Only the exhaustive checker must find the bug.</summary>
     None,
 }

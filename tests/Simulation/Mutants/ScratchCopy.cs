@@ -6,7 +6,10 @@ namespace Kv.PlantedBugs;
 public static class ScratchCopy
 {
     private static readonly string[] Projects =
-        ["Clients/Client.CSharp", "Common", "Core.FSharp", "Node.CSharp", "tests/Simulation", "tests/Support/Node.Doubles"];
+    [
+        "Clients/Client.CSharp", "Clients/Core", "Common", "Core.FSharp", "Node.CSharp", "tests/Simulation",
+        "tests/Support/Node.Doubles",
+    ];
 
     private static readonly string[] RootFiles = ["Directory.Build.props", "Directory.Packages.props", "THIRD-PARTY-NOTICES.txt", "tests/Directory.Build.props"];
 
