@@ -123,8 +123,10 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
         // A frozen member accepts a write, which then cannot move. So the write checks an idle member first.
         if (!policy.IsRepeatable && policy.Member is null && !Pool.IsSingle && member.IsIdle)
         {
-            var probe = await member.WaitAsync(member.ProbeAsync(), limit, stop).ConfigureAwait(false);
-            if (!probe.Responds)
+            using var moved = new Scope(stop, member.Left);
+            var probe = await member.WaitAsync(member.ProbeAsync(), limit, moved.Token).ConfigureAwait(false);
+            // A member without a leader gets the write only after a search has found no better one.
+            if (!probe.Responds || (probe.Error is not null && _state.Failures == 0))
             {
                 throw probe.Error!;
             }
