@@ -64,7 +64,7 @@ internal sealed class Api(World world)
 
     private static MemberListResponse MembersOf(Cluster cluster) => new()
     {
-        Members = [.. cluster.Members.Select(member => new MemberInfo { ClientUrls = [member.Address] })],
+        Members = [.. cluster.Members.Select(member => new ListedMember { ClientUrls = [member.Address] })],
     };
 
     private MemberStatus StatusOf(Server server) => new()

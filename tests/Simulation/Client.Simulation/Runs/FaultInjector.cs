@@ -123,7 +123,7 @@ internal sealed class FaultInjector(World world)
         cluster.Commit();
     }
 
-    /// <summary>One member of a larger cluster may stay broken, so that progress needs a failover.</summary>
+    /// <summary>One member of a larger cluster may fail for good, so that progress needs a failover.</summary>
     private void Heal()
     {
         Loop.Trace?.Invoke("the faults end");
@@ -143,7 +143,9 @@ internal sealed class FaultInjector(World world)
             var health = world.Setup.HasBalancer
                 ? Health.Down
                 : Chance.Pick([Health.Down, Health.Frozen, Health.Isolated]);
-            Chance.Pick(world.Servers).Become(health);
+            // If the member fails shortly before the last calls, those calls have to notice that themselves.
+            var delay = Chance.Pick([TimeSpan.Zero, world.CalmTime - Loop.Now - TimeSpan.FromSeconds(2)]);
+            Loop.After(delay, () => Chance.Pick(world.Servers).Become(health));
         }
     }
 }

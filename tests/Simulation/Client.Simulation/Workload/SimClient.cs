@@ -98,9 +98,7 @@ internal sealed class SimClient
             return false;
         }
 
-        FirstContact.Choose(Core, contacts);
-        var silent = contacts.Where(contact => contact.Status is null).Select(one => one.Member.Address);
-        await FirstContact.ReadMembersAsync(Core, silent, default);
+        await FirstContact.ChooseAsync(Core, contacts, default);
         return true;
 
         Task<MemberStatus> AskAsync(Member member, Call call) =>
