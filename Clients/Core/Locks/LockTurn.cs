@@ -100,7 +100,7 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
     /// <summary>With several holders, writing the key again wakes the next waiter.</summary>
     public async Task AnnounceAsync(Call call)
     {
-        if (Limit == 1 || Ahead is null)
+        if (Limit == 1 || Step != LockStep.Hold)
         {
             return;
         }
@@ -109,6 +109,14 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
         var request = new TxnRequest { Compare = [Compare.CreatedAt(_key, Own.CreateRevision)], Success = [put] };
         var response = await Client.PersistAsync(
             () => Client.SendAsync(request, new(IsRepeatable: true), call), call.Stop).ConfigureAwait(false);
+        if (response.Header.ClusterId != Header.ClusterId)
+        {
+            // In a restored cluster, the key may still be waiting.
+            await ReadAsync(call).ConfigureAwait(false);
+            await AnnounceAsync(call).ConfigureAwait(false);
+            return;
+        }
+
         (Step, Header) = (response.Succeeded ? Step : LockStep.Lost, response.Header);
     }
 

@@ -151,10 +151,6 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
 
                 await turn.WatchAsync(call with { Stop = waiting.Token }).ConfigureAwait(false);
                 await turn.ReadAsync(call).ConfigureAwait(false);
-            }
-
-            if (turn.Step == LockStep.Hold)
-            {
                 await turn.AnnounceAsync(call).ConfigureAwait(false);
             }
 
