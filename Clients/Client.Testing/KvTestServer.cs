@@ -40,7 +40,6 @@ public sealed class KvTestServer : IAsyncDisposable
             start.Environment.Remove(name);
         }
 
-        start.Environment["KVNODE_WARM_UP"] = "0";
         start.Environment["DOTNET_STARTUP_HOOKS"] = typeof(StartupHook).Assembly.Location;
         start.Environment[StartupHook.DirectoryVariable] = _directory;
         _process = Process.Start(start)!;
