@@ -108,7 +108,8 @@ internal sealed class WatchCall(Link link, WatchCreateRequest request, Attempt a
         }
 
         // The header of each batch has the member's revision, which may be far beyond the batch's events.
-        foreach (var batch in changes.GroupBy(change => change.ModRevision).Chunk(World.Chance.Between(1, 8)))
+        var revisions = changes.GroupBy(change => change.ModRevision);
+        foreach (var batch in revisions.Chunk(World.Chance.Pick([1, 1, 8])))
         {
             _hasRecentEvents = true;
             Send(new() { Events = [.. batch.SelectMany(revision => revision).Select(EventOf)] });

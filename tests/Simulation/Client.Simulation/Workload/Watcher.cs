@@ -43,7 +43,7 @@ internal sealed class Watcher(SimClient client) : Actor(client)
         if (Chance.Percent(50))
         {
             var read = (await Core.SendAsync(new RangeRequest { Key = World.Data.Key }, default)).Header;
-            var after = Math.Max(1, read.Revision - Chance.Between(0, 10));
+            var after = Math.Max(1, read.Revision - Chance.Between(0, 30));
             (request, history) = (request with { StartRevision = after + 1 }, WatchHistory.After(read));
             _cursor = new(Client, World.ClusterOf(read.ClusterId), after);
         }
