@@ -87,7 +87,7 @@ internal sealed class Simulator(World world)
 
         void Check()
         {
-            var late = actors.Find(actor => !actor.IsDone);
+            var late = actors.Find(actor => !actor.IsDone && !actor.Client.MustReconnect);
             isDone = late is null;
             if (late is not null && loop.Now >= end)
             {

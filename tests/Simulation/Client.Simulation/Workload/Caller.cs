@@ -30,7 +30,7 @@ internal abstract class Caller(SimClient client) : Actor(client)
             await StepAsync();
             _isDone = true;
         }
-        catch (ClientException problem)
+        catch (ClientException problem) when (!Client.MustReconnect)
         {
             World.Loop.Fail("progress", $"{this} has failed without faults: {problem.Message}");
         }

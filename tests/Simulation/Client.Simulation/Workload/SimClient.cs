@@ -67,6 +67,9 @@ internal sealed class SimClient
     /// <summary>Without a profile, a client uses whichever cluster responds.</summary>
     public bool MayUseReplacedCluster => !HasProfile && World.HasHadTwoClusters;
 
+    /// <summary>Whether the module has refused a restored etcd, and needs a new connection.</summary>
+    public bool MustReconnect { get; private set; }
+
     /// <summary>Connects the module. The other clients connect at their first call.</summary>
     public async Task ConnectAsync()
     {
@@ -84,6 +87,7 @@ internal sealed class SimClient
         FailureKind.Unavailable => true,
         FailureKind.Refused =>
             failure.LastError is { NeedsLogin: true } && RefusedTokens > CallRules.LoginsMax,
+        FailureKind.WrongCluster when MustReconnect => true,
         // etcd passes the probes, so a call may find only the unrelated member.
         FailureKind.WrongCluster => World.Setup.IsEtcd && _endpoints.Contains(World.Unrelated.Address),
         _ => false,
@@ -105,10 +109,23 @@ internal sealed class SimClient
             Core.SendAsync(new StatusRequest(), new(IsRepeatable: true) { Member = member }, call);
     }
 
+    private ClientException CreateException(Failure failure)
+    {
+        // The module checks the cluster of an endpoint that was silent at the start or has left the cluster.
+        // etcd does not name its predecessors, so its successor looks like an unrelated cluster.
+        var isRestoredEtcd = World.Setup.IsEtcd && World.Clusters.Count > 1;
+        if (failure.Kind == FailureKind.WrongCluster && _kind == ClientKind.Module && isRestoredEtcd)
+        {
+            MustReconnect = true;
+            Runtime.Pause(TimeSpan.FromDays(1));
+        }
+
+        return new(failure);
+    }
+
     private CoreOptions Options()
     {
-        var common = new CoreOptions(
-            _endpoints, member => new Link(this, member), failure => new ClientException(failure), Runtime)
+        var common = new CoreOptions(_endpoints, member => new Link(this, member), CreateException, Runtime)
         {
             Cluster = new(HasProfile ? World.FirstId : null),
             LogsIn = World.Setup.HasLogins,
