@@ -85,7 +85,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         string prefix, long revision, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(revision);
-        return LoadAsync(Ranges.OfPrefix(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
+        return LoadAsync(
+            Ranges.OfPrefix(Ranges.Encode(prefix)) with { Revision = revision }, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -105,7 +106,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public async Task<long> PutAsync(string key, KvValue value, TimeSpan timeToLive, CancellationToken cancellationToken = default) =>
-        (await Expiry(key, timeToLive).PutAsync(value.Wire, cancellationToken).ConfigureAwait(false)).Header.Revision;
+        (await Expiry(key, timeToLive).PutAsync(value.Wire, cancellationToken).ConfigureAwait(false))
+            .Header.Revision;
 
     /// <inheritdoc/>
     public Task<bool> TryCreateAsync(string key, KvValue value, CancellationToken cancellationToken = default) => TryUpdateAsync(key, value, 0, cancellationToken);
@@ -135,7 +137,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
 
     /// <inheritdoc/>
     public async Task<bool> DeleteAsync(string key, CancellationToken cancellationToken = default) =>
-        (await Core.SendAsync(new DeleteRangeRequest { Key = Ranges.Key(key) }, cancellationToken).ConfigureAwait(false)).Deleted > 0;
+        (await Core.SendAsync(new DeleteRangeRequest { Key = Ranges.Key(key) }, cancellationToken)
+            .ConfigureAwait(false)).Deleted > 0;
 
     /// <inheritdoc/>
     public async Task<long> DeletePrefixAsync(string prefix, CancellationToken cancellationToken = default)
@@ -149,7 +152,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public KvTransaction Transaction() => new(Core);
 
     /// <inheritdoc/>
-    public IAsyncEnumerable<KvChangeBatch> WatchAsync(string prefix, long fromRevision = 0, CancellationToken cancellationToken = default) =>
+    public IAsyncEnumerable<KvChangeBatch> WatchAsync(
+        string prefix, long fromRevision = 0, CancellationToken cancellationToken = default) =>
         WatchRangeAsync(Ranges.OfPrefix(Ranges.Encode(prefix)), fromRevision, cancellationToken);
 
     /// <inheritdoc/>
@@ -166,7 +170,9 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         return GrantAsync(Life(timeToLive));
 
         async Task<KvLease> GrantAsync(long seconds) =>
-            KvLease.Of(await LeaseKeeper.GrantAsync(Core, seconds, cancellationToken).ConfigureAwait(false), Core.Options.Timeout);
+            KvLease.Of(
+                await LeaseKeeper.GrantAsync(Core, seconds, cancellationToken).ConfigureAwait(false),
+                Core.Options.Timeout);
     }
 
     /// <inheritdoc/>
@@ -189,7 +195,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     {
         ArgumentNullException.ThrowIfNull(holder);
         ArgumentOutOfRangeException.ThrowIfLessThan(timeout, Timeout.InfiniteTimeSpan);
-        return HoldAsync(new(Queue(name), holder.ToNote().ToBytes(), _lockSeconds, timeout), cancellationToken);
+        return HoldAsync(
+            new(Queue(name), holder.ToNote().ToBytes(), _lockSeconds, timeout), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -198,7 +205,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     {
         ArgumentNullException.ThrowIfNull(options);
         var note = (options.Holder ?? new()).ToNote(options.MaxHolders);
-        return RequireAsync(new(Queue(name), note.ToBytes(), _lockSeconds, options.Timeout), cancellationToken);
+        return RequireAsync(
+            new(Queue(name), note.ToBytes(), _lockSeconds, options.Timeout), cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -209,14 +217,16 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         options ??= new();
         var note = (options.Holder ?? new()).ToNote(options.MaxHolders);
         return KvOwnedLock.OfAsync(Owned(name, owner).AcquireAsync(
-            note, Life(timeToLive), options.Timeout, wait => WaitAsync(wait, cancellationToken), cancellationToken));
+            note, Life(timeToLive), options.Timeout, wait => WaitAsync(wait, cancellationToken),
+            cancellationToken));
     }
 
     /// <inheritdoc/>
     public Task<KvOwnedLock> ResumeLockAsync(
         string name, string owner, TimeSpan timeToLive, KvLockOptions? options = null,
         CancellationToken cancellationToken = default) => KvOwnedLock.OfAsync(
-        Owned(name, owner).ResumeAsync(Life(timeToLive), options?.MaxHolders, options?.Holder?.Reason, cancellationToken));
+        Owned(name, owner)
+            .ResumeAsync(Life(timeToLive), options?.MaxHolders, options?.Holder?.Reason, cancellationToken));
 
     /// <inheritdoc/>
     public Task<bool> UnlockAsync(string name, string owner, CancellationToken cancellationToken = default) =>
@@ -237,7 +247,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     public async Task<KvLock> CampaignAsync(
         string name, KvValue value, CancellationToken cancellationToken = default)
     {
-        var wait = new LockWait(Queue(name), value.Wire, _lockSeconds, Durations.Forever) { IsElection = true };
+        var wait =
+            new LockWait(Queue(name), value.Wire, _lockSeconds, Durations.Forever) { IsElection = true };
         return await RequireAsync(wait, cancellationToken).ConfigureAwait(false);
     }
 
@@ -269,7 +280,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     /// <summary>Opens a view of exactly one key, which needs no permission for others.</summary>
-    internal Task<KvView> OpenKeyViewAsync(string key) => KvView.OpenAsync(Core, new() { Key = Ranges.Key(key) }, CancellationToken.None);
+    internal Task<KvView> OpenKeyViewAsync(string key) =>
+        KvView.OpenAsync(Core, new() { Key = Ranges.Key(key) }, CancellationToken.None);
 
     private static long Life(TimeSpan timeToLive)
     {
@@ -277,12 +289,15 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         return Durations.WholeSeconds(timeToLive);
     }
 
-    private static async IAsyncEnumerable<KvEntry?> FollowLeaderAsync(LockQueue queue, [EnumeratorCancellation] CancellationToken stop)
+    private static async IAsyncEnumerable<KvEntry?> FollowLeaderAsync(
+        LockQueue queue, [EnumeratorCancellation] CancellationToken stop)
     {
         using var watch = new LeaderWatch(queue, stop, Durations.Forever);
         while (true)
         {
-            yield return (await watch.NextAsync().ConfigureAwait(false)).Key is { } leader ? new(leader) : null;
+            yield return (await watch.NextAsync().ConfigureAwait(false)).Key is { } leader
+                ? new(leader)
+                : null;
         }
     }
 
@@ -298,7 +313,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
     }
 
     private Task<Claim?> WaitAsync(LockWait wait, CancellationToken stop) =>
-        Telemetry.Shared.WaitAsync(wait.IsElection ? "Campaign" : "Lock", _connection, () => wait.RunAsync(stop));
+        Telemetry.Shared.WaitAsync(
+            wait.IsElection ? "Campaign" : "Lock", _connection, () => wait.RunAsync(stop));
 
     private async Task<KvLock> RequireAsync(LockWait wait, CancellationToken stop) =>
         await HoldAsync(wait, stop).ConfigureAwait(false) ?? throw wait.Busy();
@@ -325,7 +341,8 @@ public sealed class KvClient : IKvClient, IAsyncDisposable, IDisposable
         return KvSnapshot.Of(pager.Revision, rows);
     }
 
-    private async IAsyncEnumerable<KvChange> ReadHistoryAsync(byte[] key, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<KvChange> ReadHistoryAsync(
+        byte[] key, [EnumeratorCancellation] CancellationToken stop)
     {
         using var history = new KeyHistory(Core, key, stop);
         while (await history.NextAsync().ConfigureAwait(false) is { } changes)

@@ -147,7 +147,9 @@ public sealed class KvClientOptions
     }
 
     private static void RequireTime(TimeSpan time, string name) =>
-        Require(time.TotalMilliseconds >= 10 && time == Durations.Clamp(time), $"{name} must be between 10 ms and 24 days");
+        Require(
+            time.TotalMilliseconds >= 10 && time == Durations.Clamp(time),
+            $"{name} must be between 10 ms and 24 days");
 
     private static void Require(bool condition, string message)
     {

@@ -12,7 +12,9 @@ public static class KvFakes
 
     /// <summary>Creates a snapshot.</summary>
     public static KvSnapshot Snapshot(long revision, params KvEntry[] entries) =>
-        new(revision, entries.ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
+        new(
+            revision,
+            entries.ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
 
     /// <summary>Creates the changes of a revision.</summary>
     public static KvChangeBatch Batch(long revision, IEnumerable<KvEntry> written, params string[] deleted) =>

@@ -17,7 +17,9 @@ internal static class SnapshotDownload
             // A login without a time limit would be repeated forever.
             await connection.ConnectAsync().ConfigureAwait(false);
             // Repeating a download without a time limit might never end.
-            var version = await connection.RunAsync((member, options) => CopyAsync(file, member, options), isRepeatable: false, limit).ConfigureAwait(false);
+            var version = await connection.RunAsync(
+                (member, options) => CopyAsync(file, member, options), isRepeatable: false, limit)
+                .ConfigureAwait(false);
             Verify(file);
             return version;
         }

@@ -28,7 +28,8 @@ internal static class AuthCalls
     {
         try
         {
-            await client.SendAsync<Response>(Path + "authenticate", EmptyRequest.Instance, true, call).ConfigureAwait(false);
+            await client.SendAsync<Response>(Path + "authenticate", EmptyRequest.Instance, true, call)
+                .ConfigureAwait(false);
             return true;
         }
         catch (KvException refusal) when (refusal is not (KvConnectionException or KvTimeoutException))
@@ -38,12 +39,14 @@ internal static class AuthCalls
     }
 
     public static Task<Response> AuthEnableAsync(this KvClient client, bool isEnabled, KvCall call) =>
-        client.SendAsync<Response>(Path + (isEnabled ? "enable" : "disable"), EmptyRequest.Instance, false, call);
+        client.SendAsync<Response>(
+            Path + (isEnabled ? "enable" : "disable"), EmptyRequest.Instance, false, call);
 
     public static Task<AuthListResponse> AuthReadAsync(this KvClient client, string path, object request, KvCall call) =>
         client.SendAsync<AuthListResponse>(Path + path, request, true, call);
 
     /// <summary>Changes a user or role; the path is the part after /v3/auth/.</summary>
-    public static Task<Response> AuthChangeAsync(this KvClient client, string path, object request, KvCall call) =>
+    public static Task<Response> AuthChangeAsync(
+        this KvClient client, string path, object request, KvCall call) =>
         client.SendAsync<Response>(Path + path, request, false, call);
 }

@@ -26,7 +26,8 @@ internal static class BackupListingCalls
         {
             try
             {
-                var response = await client.SendToAsync<Listing>(endpoint, Path, null, share).ConfigureAwait(false);
+                var response = await client.SendToAsync<Listing>(endpoint, Path, null, share)
+                    .ConfigureAwait(false);
 
                 // One member may lack the share that the others have.
                 if (response.Backups?.Any(backup => backup.IsCurrent && backup.Periods.Length == 0) != true)

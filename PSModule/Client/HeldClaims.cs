@@ -6,7 +6,8 @@ internal static class HeldClaims
     private static readonly TimeSpan ReleaseTime = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan StoppedReleaseTime = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>The end of the lease also ends the wait, even if the host has blocked the thread pool.</summary>
+    /// <summary>The end of the lease also ends the wait, even if the host has blocked the thread
+    /// pool.</summary>
     public static bool IsHeldNow(this Claim claim)
     {
         var check = Task.Run(() => claim.IsHeldAsync(CancellationToken.None));
@@ -35,7 +36,8 @@ internal static class HeldClaims
     {
         var time = stop.IsCancellationRequested ? StoppedReleaseTime : ReleaseTime;
         keeper.ReleaseAsync(time).Wait(time);
-        while (!stop.IsCancellationRequested && keeper.Observer is KvCall call && call.TryTakeNote(out var one))
+        while (!stop.IsCancellationRequested && keeper.Observer is KvCall call
+            && call.TryTakeNote(out var one))
         {
             note(one.Text);
         }

@@ -1,6 +1,6 @@
-// The HTTP connections to an endpoint. Behind a load balancer, each stays with one member. A silent one is closed with its
-// request, and all are replaced when a member reports that it is unavailable, or when the client certificate
-// is renewed.
+// The HTTP connections to an endpoint. Behind a load balancer, each stays with one member. A silent one is
+// closed with its request, and all are replaced when a member reports that it is unavailable, or when the
+// client certificate is renewed.
 
 using System;
 using System.Collections.Generic;
@@ -29,7 +29,8 @@ internal sealed class HttpConnections(KvClientOptions options) : IDisposable
         HttpPool client;
         lock (_requests)
         {
-            if (options.ClientIdentity?.Reload() is var certificate && !ReferenceEquals(certificate, _certificate))
+            if (options.ClientIdentity?.Reload() is var certificate
+                && !ReferenceEquals(certificate, _certificate))
             {
                 _certificate = certificate;
                 Replace();

@@ -48,7 +48,9 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
     }
 
     public IWatchCall Watch(WatchCreateRequest request, Attempt attempt) =>
-        new HttpWatch(end => OpenStreamAsync(WatchPath, new WatchRequest(request), attempt with { Stop = end }), attempt.Stop);
+        new HttpWatch(
+            end => OpenStreamAsync(WatchPath, new WatchRequest(request), attempt with { Stop = end }),
+            attempt.Stop);
 
     public async Task ProbeAsync(Attempt attempt)
     {
@@ -63,7 +65,9 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         if (status >= 500)
         {
             _connections.Replace();
-            throw new AttemptException(AttemptFault.Refused, RpcCode.Unavailable, endpoint.Text, $"{endpoint.Text} fails its health check");
+            throw new AttemptException(
+                AttemptFault.Refused, RpcCode.Unavailable, endpoint.Text,
+                $"{endpoint.Text} fails its health check");
         }
     }
 
@@ -79,7 +83,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
             ? await identity.GetAsync(endpoint.Text, attempt.Timeout).ConfigureAwait(false)
             : new NetworkCredential("", options.Credential!.Password).Password;
         var login = new UserRequest { Name = options.Credential!.UserName, Password = password };
-        return (await RequestAsync<AuthenticateResponse>("/v3/auth/authenticate", login, attempt).ConfigureAwait(false)).Token;
+        return (await RequestAsync<AuthenticateResponse>("/v3/auth/authenticate", login, attempt)
+            .ConfigureAwait(false)).Token;
     }
 
     public Task DisconnectAsync()
@@ -94,7 +99,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
 
     /// <summary>Sends a request, and returns the parsed response. Without a request, this is a GET.</summary>
     /// <param name="sendsTickets">Whether to send a Kerberos ticket if the member asks for one.</param>
-    public async Task<T> RequestAsync<T>(string path, object? request, Attempt attempt, bool sendsTickets = false)
+    public async Task<T> RequestAsync<T>(
+        string path, object? request, Attempt attempt, bool sendsTickets = false)
         where T : class
     {
         var body = request is null ? null : GatewayJson.Write(request);
@@ -110,8 +116,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
             using var text = await ReadAsync(response, limit).ConfigureAwait(false);
             return GatewayJson.ReadResponse<T>(text, endpoint, path);
         }).ConfigureAwait(false);
-        notes?.Verbose(FormattableString.Invariant(
-            $"POST {endpoint.Text}{path}: revision {(result as Response)?.Header.Revision ?? 0}, {elapsed.ElapsedMilliseconds} ms"));
+        var revision = (result as Response)?.Header.Revision ?? 0;
+        notes?.Verbose($"POST {endpoint.Text}{path}: revision {revision}, {elapsed.ElapsedMilliseconds} ms");
         return result;
     }
 
@@ -119,9 +125,11 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
     public Task<JsonStream> OpenStreamAsync(string path, object request, Attempt attempt) =>
         GuardAsync(path, attempt, async (pool, limit) =>
         {
-            var response = await SendAsync(pool, path, GatewayJson.Write(request), attempt, limit).ConfigureAwait(false);
+            var response = await SendAsync(pool, path, GatewayJson.Write(request), attempt, limit)
+                .ConfigureAwait(false);
             await RequireSuccessAsync(response, path, limit).ConfigureAwait(false);
-            return new JsonStream(response, await response.Content.ReadAsStreamAsync().ConfigureAwait(false), endpoint, path);
+            return new JsonStream(
+                response, await response.Content.ReadAsStreamAsync().ConfigureAwait(false), endpoint, path);
         });
 
     /// <summary>Returns the response with any status, unless the member belongs to another cluster.</summary>
@@ -137,7 +145,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         });
 
     /// <summary>Applies the attempt's time limit, and explains failures of the connection.</summary>
-    private async Task<T> GuardAsync<T>(string path, Attempt attempt, Func<HttpPool, CancellationToken, Task<T>> act)
+    private async Task<T> GuardAsync<T>(
+        string path, Attempt attempt, Func<HttpPool, CancellationToken, Task<T>> act)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(attempt.Stop);
         limit.CancelAfter(Durations.ForTimer(attempt.Timeout));
@@ -146,7 +155,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         {
             if (!_isReachable && options.Proxy is null)
             {
-                await TransportError.ConnectAsync(endpoint.Uri, runtime, options.ConnectTimeout, limit.Token).ConfigureAwait(false);
+                await TransportError.ConnectAsync(endpoint.Uri, runtime, options.ConnectTimeout, limit.Token)
+                    .ConfigureAwait(false);
             }
 
             _isReachable = isConnected = true;
@@ -154,12 +164,15 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
             endpoint.HasResponded = true;
             return result;
         }
-        catch (Exception problem) when (problem is AttemptException or OperationCanceledException || TransportError.Is(problem, options))
+        catch (Exception problem) when (
+            problem is AttemptException or OperationCanceledException || TransportError.Is(problem, options))
         {
             attempt.Stop.ThrowIfCancellationRequested();
             _isReachable &= problem is AttemptException;
             var error = problem as AttemptException
-                ?? await TransportError.ExplainAsync(problem, endpoint, options, isConnected, elapsed.Elapsed, attempt.Stop).ConfigureAwait(false);
+                ?? await TransportError.ExplainAsync(
+                    problem, endpoint, options, isConnected, elapsed.Elapsed, attempt.Stop)
+                    .ConfigureAwait(false);
             (attempt.Observer as KvCall)?.Verbose($"POST {endpoint.Text}{path}: {error.Message}");
             if (error.IsTemporary)
             {
@@ -177,7 +190,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         {
             using var closing = response;
             using var text = await ReadAsync(response, limit).ConfigureAwait(false);
-            throw GatewayError.Parse(endpoint, path, response.StatusCode, await text.ReadToEndAsync().ConfigureAwait(false));
+            throw GatewayError.Parse(
+                endpoint, path, response.StatusCode, await text.ReadToEndAsync().ConfigureAwait(false));
         }
     }
 
@@ -190,9 +204,11 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         using var closing = limit.Register(response.Dispose);
         try
         {
-            var buffer = new byte[Math.Max(1, Math.Min(response.Content.Headers.ContentLength ?? CopyBytes, CopyBytes))];
+            var length = response.Content.Headers.ContentLength ?? CopyBytes;
+            var buffer = new byte[Math.Max(1, Math.Min(length, CopyBytes))];
             using var content = await response.Content.ReadAsStreamAsync().ConfigureAwait(false);
-            while (await content.ReadAsync(buffer, 0, buffer.Length, limit).ConfigureAwait(false) is > 0 and var count)
+            while (await content.ReadAsync(buffer, 0, buffer.Length, limit).ConfigureAwait(false)
+                is > 0 and var count)
             {
                 whole.Write(buffer, 0, count);
                 _sinceData = Stopwatch.StartNew();
@@ -200,7 +216,9 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         }
         catch (Exception) when (limit.IsCancellationRequested)
         {
-            throw whole.Length > CopyBytes ? new SlowResponseException() : new OperationCanceledException(limit);
+            throw whole.Length > CopyBytes
+                ? new SlowResponseException()
+                : new OperationCanceledException(limit);
         }
 
         whole.Position = 0;
@@ -211,8 +229,14 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
     private async Task<HttpResponseMessage> SendAsync(
         HttpPool pool, string path, byte[]? body, Attempt attempt, CancellationToken limit)
     {
-        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(endpoint.Uri, path));
-        request.Content = body is null ? null : new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
+        using var request = new HttpRequestMessage(
+            body is null ? HttpMethod.Get : HttpMethod.Post, new Uri(endpoint.Uri, path));
+        request.Content = body is null
+            ? null
+            : new ByteArrayContent(body)
+            {
+                Headers = { ContentType = new MediaTypeHeaderValue("application/json") },
+            };
         var (token, clusterId) = attempt.Session;
         if (token.Length > 0)
         {
@@ -225,7 +249,8 @@ internal sealed class HttpMember(KvClientOptions options, KvEndpoint endpoint, I
         Add(ExpectedCluster.Header, clusterId is { } id ? ExpectedCluster.Format(id) : null);
         Add("Grpc-Metadata-Hasleader", attempt.NeedsLeader ? "true" : null);
         Add("Kv-Frequent-Progress", path == WatchPath ? "true" : null);
-        return await pool.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit).ConfigureAwait(false);
+        return await pool.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit)
+            .ConfigureAwait(false);
 
         void Add(string name, string? value)
         {

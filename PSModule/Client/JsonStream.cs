@@ -5,7 +5,8 @@ using Kv.PowerShell.Client.Json;
 namespace Kv.PowerShell.Client;
 
 /// <summary>A streamed response of the gateway, with one message in each line.</summary>
-internal sealed class JsonStream(HttpResponseMessage response, Stream content, KvEndpoint endpoint, string path)
+internal sealed class JsonStream(
+    HttpResponseMessage response, Stream content, KvEndpoint endpoint, string path)
     : IDisposable
 {
     private readonly StreamReader _lines = new(content, Encoding.UTF8);
@@ -38,7 +39,8 @@ internal sealed class JsonStream(HttpResponseMessage response, Stream content, K
         stop.ThrowIfCancellationRequested();
         return line is null
             ? null
-            : GatewayJson.ReadResponse<StreamMessage<T>>(new StringReader(line), endpoint, path).Unwrap(endpoint);
+            : GatewayJson.ReadResponse<StreamMessage<T>>(new StringReader(line), endpoint, path)
+                .Unwrap(endpoint);
     }
 
     public void Dispose() => response.Dispose();
@@ -46,7 +48,8 @@ internal sealed class JsonStream(HttpResponseMessage response, Stream content, K
 
 /// <summary>A watch on its own connection. Its request ends before its response begins, so it cannot request
 /// progress.</summary>
-internal sealed class HttpWatch(Func<CancellationToken, Task<JsonStream>> open, CancellationToken stop) : IWatchCall
+internal sealed class HttpWatch(Func<CancellationToken, Task<JsonStream>> open, CancellationToken stop)
+    : IWatchCall
 {
     private readonly Scope _scope = new(stop);
     private JsonStream? _stream;

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using System.Net.Sockets;
 using Kv.Node.Net;
 using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
@@ -14,11 +16,13 @@ internal static class KerberosLogin
         HttpMember member, KvClientOptions options, IRuntime runtime, Attempt attempt)
     {
         var query = options.Credential is { } user ? $"?user={Uri.EscapeDataString(user.UserName)}" : "";
-        var (identity, address, host) = (options.Identity!, member.Endpoint.Text, member.Endpoint.Uri.DnsSafeHost);
+        var (identity, address, host) =
+            (options.Identity!, member.Endpoint.Text, member.Endpoint.Uri.DnsSafeHost);
         // The HTTP library ignores a cancellation while it waits for a domain controller.
         var login = Task.Run(() => member.RequestAsync<AuthenticateResponse>(
             DomainToken.Route + query, EmptyRequest.Instance, attempt, sendsTickets: true)).Observed();
-        if (!await runtime.EndsWithinAsync(login, attempt.Timeout.Times(0.5), attempt.Stop).ConfigureAwait(false))
+        if (!await runtime.EndsWithinAsync(login, attempt.Timeout.Times(0.5), attempt.Stop)
+            .ConfigureAwait(false))
         {
             throw identity.NoTicket(address, $"{address} or the domain controller did not respond in time");
         }
@@ -36,13 +40,15 @@ internal static class KerberosLogin
         catch (KvException refusal) when (refusal.Code == KvStatusCode.Unimplemented)
         {
             var message = $"{address} is too old: {KerberosAdvice.OldServer}";
-            throw new AttemptException(AttemptFault.BadCredentials, RpcCode.Unauthenticated, address, message, refusal);
+            throw new AttemptException(
+                AttemptFault.BadCredentials, RpcCode.Unauthenticated, address, message, refusal);
         }
     }
 
     /// <summary>Without a ticket, the library returns the member's request for one, or falls back to NTLM.
     /// Some releases of .NET throw instead.</summary>
     private static bool LacksTicket(Exception problem) =>
-        (problem is AttemptException error && (error.Code == RpcCode.Unauthenticated || error.Has("sent NTLM")))
-        || problem.GetBaseException() is System.ComponentModel.Win32Exception and not System.Net.Sockets.SocketException;
+        problem is AttemptException { Code: RpcCode.Unauthenticated }
+        || (problem is AttemptException error && error.Has("sent NTLM"))
+        || problem.GetBaseException() is Win32Exception and not SocketException;
 }

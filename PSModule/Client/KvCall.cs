@@ -23,7 +23,8 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
 
     public CancellationToken Stop => stop;
 
-    public static implicit operator Call(KvCall call) => new(call.Stop) { Timeout = call.Timeout, Observer = call };
+    public static implicit operator Call(KvCall call) =>
+        new(call.Stop) { Timeout = call.Timeout, Observer = call };
 
     /// <summary>Returns a part of this call, with its own time limit.</summary>
     public KvCall Within(TimeSpan limit) => new(limit, Stop, Add);
@@ -33,10 +34,13 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     public void Warn(string text) => Add(new(KvNoteKind.Warning, text));
 
     /// <summary>Shows keys on the debug stream, but no values, which may be secret.</summary>
-    public void NoteRequest(string path, byte[]? body) => Add(new(KvNoteKind.Debug,
-        path.StartsWith("/v3/auth/", StringComparison.Ordinal)
-            ? $"{path} (secret)"
-            : $"{path} {Regex.Replace(Encoding.UTF8.GetString(body ?? []), "\"value\":\"[^\"]+\"", "\"value\":\"***\"")}"));
+    public void NoteRequest(string path, byte[]? body)
+    {
+        var text = path.StartsWith("/v3/auth/", StringComparison.Ordinal)
+            ? "(secret)"
+            : Regex.Replace(Encoding.UTF8.GetString(body ?? []), "(\"value\":\")[^\"]+", "$1***");
+        Add(new(KvNoteKind.Debug, $"{path} {text}"));
+    }
 
     public bool TryTakeNote(out KvNote note) => _notes.TryDequeue(out note);
 
@@ -51,14 +55,16 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     public override void LoginRepeated(string endpoint, string reason) =>
         Verbose($"{endpoint} no longer accepts the login ({reason}); logging in again.");
 
-    public override void SearchRepeated(string reason) => Verbose($"No endpoint could be used: {reason}. Retrying.");
+    public override void SearchRepeated(string reason) =>
+        Verbose($"No endpoint could be used: {reason}. Retrying.");
 
     public override void RenewalFailed(long lease, string reason) =>
         Verbose($"The lease {lease:x16} could not be renewed: {reason}");
 
     public override void RenewalRecovered(long lease) => Verbose($"The lease {lease:x16} is renewed again.");
 
-    public override void LeaseLost(long lease, string reason) => Verbose($"The lease {lease:x16} has ended: {reason}.");
+    public override void LeaseLost(long lease, string reason) =>
+        Verbose($"The lease {lease:x16} has ended: {reason}.");
 
     public override void WatchOpened(string endpoint, long revision) =>
         Verbose($"POST {endpoint}{HttpMember.WatchPath}: watching from revision {revision}");
@@ -66,7 +72,8 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     public override void WatchResuming(string endpoint, string reason, long revision) =>
         Verbose($"Watch lost {endpoint}: {reason}; resuming at revision {revision}.");
 
-    public override void WatchWaiting(string reason) => Warn($"The watch is waiting for an available endpoint: {reason}");
+    public override void WatchWaiting(string reason) =>
+        Warn($"The watch is waiting for an available endpoint: {reason}");
 
     public override void KeysReloading(Failure cause)
     {
@@ -80,7 +87,8 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
         }
     }
 
-    public override void LockDelayed(string reason) => Verbose($"The wait was interrupted; retrying: {reason}");
+    public override void LockDelayed(string reason) =>
+        Verbose($"The wait was interrupted; retrying: {reason}");
 
     public override void ElectionBlocked(LockState queue)
     {

@@ -56,7 +56,8 @@ internal sealed class KvClient : IDisposable
 
     /// <summary>Gets the newest revision of the store.</summary>
     public async Task<long> RevisionAsync(KvCall call) =>
-        (await RangeAsync(new RangeRequest { Key = [0], CountOnly = true }, call).ConfigureAwait(false)).Header.Revision;
+        (await RangeAsync(new RangeRequest { Key = [0], CountOnly = true }, call).ConfigureAwait(false))
+            .Header.Revision;
 
     public async Task<Response> PutAsync(PutRequest request, KvCall call) => LockGuard.For(this).Length == 0
         ? await Core.SendAsync(request, call).ConfigureAwait(false)
@@ -83,10 +84,12 @@ internal sealed class KvClient : IDisposable
     }
 
     /// <summary>Runs a read-only transaction.</summary>
-    public Task<TxnResponse> ReadTxnAsync(RequestOp[] reads, KvCall call) => TxnAsync(new() { Success = reads }, call);
+    public Task<TxnResponse> ReadTxnAsync(RequestOp[] reads, KvCall call) =>
+        TxnAsync(new() { Success = reads }, call);
 
     /// <summary>Lists the members, and brings the endpoints up to date.</summary>
-    public Task<MemberListResponse> MemberListAsync(KvCall call) => Core.SendAsync(new MemberListRequest(), call);
+    public Task<MemberListResponse> MemberListAsync(KvCall call) =>
+        Core.SendAsync(new MemberListRequest(), call);
 
     public Task<MemberListResponse> CurrentMembersAsync(KvCall call) =>
         Core.SendAsync(new MemberListRequest { Linearizable = true }, call);
@@ -111,23 +114,31 @@ internal sealed class KvClient : IDisposable
     /// <summary>Sends a request for which the core has no message.</summary>
     public Task<T> SendAsync<T>(string path, object request, bool isRepeatable, KvCall call)
         where T : class =>
-        RunAsync((member, attempt) => member.RequestAsync<T>(path, request, attempt), new(isRepeatable) { Request = request }, call);
+        RunAsync(
+            (member, attempt) => member.RequestAsync<T>(path, request, attempt),
+            new(isRepeatable) { Request = request }, call);
 
     /// <summary>Sends a request only to this endpoint. Without a request, this is a GET.</summary>
     public Task<T> SendToAsync<T>(KvEndpoint endpoint, string path, object? request, Call call)
         where T : class =>
-        RunAsync((member, attempt) => member.RequestAsync<T>(path, request, attempt), Only(endpoint) with { Request = request }, call);
+        RunAsync(
+            (member, attempt) => member.RequestAsync<T>(path, request, attempt),
+            Only(endpoint) with { Request = request }, call);
 
     /// <summary>Gets the response for a path without a login, regardless of the HTTP status.</summary>
     public Task<(int Status, string Text)> GetAsync(KvEndpoint endpoint, string path, KvCall call) =>
-        RunAsync((member, attempt) => member.GetTextAsync(path, attempt), Only(endpoint) with { IsAnonymous = true }, call);
+        RunAsync(
+            (member, attempt) => member.GetTextAsync(path, attempt),
+            Only(endpoint) with { IsAnonymous = true }, call);
 
     /// <summary>Returns each endpoint with its share of the remaining time, for data that not all members
     /// have.</summary>
     public IEnumerable<(KvEndpoint Endpoint, KvCall Call)> Each(KvCall call)
     {
         var (deadline, members) = (new Deadline(Core.Runtime, call.Timeout), Core.Members.InOrder());
-        return members.Select((member, at) => (EndpointOf(member), call.Within(deadline.Left.Times(1.0 / (members.Length - at)))));
+        return members.Select(
+            (member, at) =>
+                (EndpointOf(member), call.Within(deadline.Left.Times(1.0 / (members.Length - at)))));
     }
 
     public CallPolicy Only(KvEndpoint? endpoint) =>

@@ -75,7 +75,8 @@ internal sealed class KvClientOptions
     {
         var refusal = LoginRules.RefuseIdentity(Identity, endpoint.Text, endpoint.IsTls);
         var hasSecret = Credential is not null || Token is not null;
-        if (hasSecret && !AllowsUnencryptedLogin && LoginRules.IsExposed(endpoint.Uri.DnsSafeHost, endpoint.IsTls))
+        if (hasSecret && !AllowsUnencryptedLogin
+            && LoginRules.IsExposed(endpoint.Uri.DnsSafeHost, endpoint.IsTls))
         {
             var secret = Credential is { } user ? $"the password of '{user.UserName}'" : "the token";
             refusal ??= $"{secret} would be sent to {endpoint.Text} unencrypted";
@@ -83,11 +84,14 @@ internal sealed class KvClientOptions
 
         if (refusal is not null)
         {
-            throw new KvConnectionException(KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, ClientError.Sentence(refusal))
+            throw new KvConnectionException(
+                KvErrorId.LoginNotProtected, ErrorCategory.SecurityError, ClientError.Sentence(refusal))
             {
                 Endpoint = endpoint.Text,
                 EndsCommand = true,
-                RecommendedAction = Identity is null ? "Use https endpoints, or add -AllowUnencryptedAuthentication." : null,
+                RecommendedAction = Identity is null
+                    ? "Use https endpoints, or add -AllowUnencryptedAuthentication."
+                    : null,
             };
         }
     }

@@ -49,7 +49,8 @@ internal sealed class LockGuard : IDisposable
     /// <exception cref="KvConnectionException">A lock was lost, and nothing was written.</exception>
     public static Task<TxnResponse> RunAsync(
         LockGuard[] guards, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send) => Claim.GuardAsync(
-        [.. guards.Select(guard => guard._claim)], request, send, lost => guards.First(guard => guard._claim == lost).Lose());
+        [.. guards.Select(guard => guard._claim)], request, send,
+        lost => guards.First(guard => guard._claim == lost).Lose());
 
     /// <summary>Call this on the thread that created the guard, before the lock is released. After a loss,
     /// the guard stays in force for the thread jobs that outlive the script.</summary>

@@ -35,10 +35,13 @@ internal static class MaintenanceCalls
     }
 
     /// <summary>Only the leader accepts this call.</summary>
-    public static Task<Response> MoveLeaderAsync(this KvClient client, KvEndpoint leader, ulong target, KvCall call) =>
-        client.SendToAsync<Response>(leader, Path + "transfer-leadership", new MoveLeaderRequest { TargetId = target }, call);
+    public static Task<Response> MoveLeaderAsync(
+        this KvClient client, KvEndpoint leader, ulong target, KvCall call) =>
+        client.SendToAsync<Response>(
+            leader, Path + "transfer-leadership", new MoveLeaderRequest { TargetId = target }, call);
 
-    public static Task<Response> CompactAsync(this KvClient client, long revision, bool isPhysical, KvCall call) =>
+    public static Task<Response> CompactAsync(
+        this KvClient client, long revision, bool isPhysical, KvCall call) =>
         client.SendAsync<Response>(
             "/v3/kv/compaction", new CompactionRequest { Revision = revision, Physical = isPhysical }, false, call);
 
@@ -62,7 +65,8 @@ internal static class MaintenanceCalls
         {
             try
             {
-                return await client.SendToAsync<BackupStatus>(endpoint, "/kv/backup?details", null, share).ConfigureAwait(false);
+                return await client.SendToAsync<BackupStatus>(endpoint, "/kv/backup?details", null, share)
+                    .ConfigureAwait(false);
             }
             catch (KvException failure)
             {

@@ -121,7 +121,8 @@ internal sealed class PutQueue(
 
     private Task SendAsync(PutRequest[] part) => part.Length == 1
         ? client.PutAsync(part[0], call)
-        : client.TxnAsync(new TxnRequest { Success = [.. part.Select(static p => new RequestOp { Put = p })] }, call);
+        : client.TxnAsync(new TxnRequest { Success = [.. part.Select(
+            static p => new RequestOp { Put = p })] }, call);
 
     private async Task SendKeepingAsync(PutRequest[] part)
     {

@@ -15,7 +15,9 @@ internal static class RowPairs
         var (hasBefore, hasAfter) = (before.MoveNext(), after.MoveNext());
         while (hasBefore || hasAfter)
         {
-            var order = !hasAfter ? -1 : !hasBefore ? 1 : KeyBytes.Compare(before.Current.Key, after.Current.Key);
+            var order = !hasAfter
+                ? -1 : !hasBefore ? 1
+                : KeyBytes.Compare(before.Current.Key, after.Current.Key);
             yield return (order <= 0 ? before.Current : null, order >= 0 ? after.Current : null);
             (hasBefore, hasAfter) = (order <= 0 ? before.MoveNext() : hasBefore, order >= 0 ? after.MoveNext() : hasAfter);
         }

@@ -29,7 +29,8 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
     public static async Task<SnapshotDownload> OpenAsync(KvClient client, KvEndpoint? endpoint, KvCall call)
     {
         var stream = await client.RunAsync(
-            (member, attempt) => member.OpenStreamAsync(Path, EmptyRequest.Instance, attempt), client.Only(endpoint), call)
+            (member, attempt) => member.OpenStreamAsync(Path, EmptyRequest.Instance, attempt),
+            client.Only(endpoint), call)
             .ConfigureAwait(false);
         call.Verbose($"POST {stream.Endpoint.Text}{Path}: receiving");
         return new(stream);
@@ -71,7 +72,10 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
         }
         catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
         {
-            throw new KvTimeoutException($"{stream.Endpoint.Text} did not respond in time") { Endpoint = stream.Endpoint.Text };
+            throw new KvTimeoutException($"{stream.Endpoint.Text} did not respond in time")
+            {
+                Endpoint = stream.Endpoint.Text,
+            };
         }
     }
 
@@ -92,7 +96,8 @@ internal sealed class SnapshotDownload(JsonStream stream) : IDisposable
         if (_tailSize < HashSize || KeyBytes.Compare(_sha.Hash, _tail) != 0)
         {
             throw new KvProtocolException(
-                $"The snapshot of {stream.Endpoint.Text} is incomplete or damaged: the checksum does not match. No file was saved.")
+                $"The snapshot of {stream.Endpoint.Text} is incomplete or damaged: "
+                + "the checksum does not match. No file was saved.")
             {
                 Endpoint = stream.Endpoint.Text,
                 RecommendedAction = "Save it again. If this fails again, use another member.",

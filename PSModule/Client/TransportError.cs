@@ -33,13 +33,15 @@ internal static class TransportError
 
     /// <summary>Returns the error for a request that failed after this time.</summary>
     public static async Task<AttemptException> ExplainAsync(
-        Exception exception, KvEndpoint endpoint, KvClientOptions options, bool wasConnected, TimeSpan elapsed,
+        Exception exception, KvEndpoint endpoint, KvClientOptions options, bool wasConnected,
+        TimeSpan elapsed,
         CancellationToken stop)
     {
         if (exception is NotSupportedException)
         {
             // A proxy with TLS needs PowerShell 7.4, and Windows PowerShell lacks SOCKS.
-            var reason = $"this version of PowerShell cannot use a proxy with the scheme '{options.Proxy?.Scheme}'";
+            var reason =
+                $"this version of PowerShell cannot use a proxy with the scheme '{options.Proxy?.Scheme}'";
             return Unavailable(exception, endpoint, reason, "Pass an http:// URL to -Proxy.");
         }
 
@@ -47,7 +49,8 @@ internal static class TransportError
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
             limit.CancelAfter(options.ConnectTimeout);
-            if (endpoint.IsTls && await AsksForCertificateAsync(endpoint.Uri, options.SslProtocols, limit.Token).ConfigureAwait(false))
+            if (endpoint.IsTls && await AsksForCertificateAsync(endpoint.Uri, options.SslProtocols, limit.Token)
+                .ConfigureAwait(false))
             {
                 return CertificateWanted(exception, endpoint, options.ClientIdentity?.Certificate);
             }
@@ -66,9 +69,13 @@ internal static class TransportError
         }
 
         var problem = exception is SlowResponseException ? "did not finish sending a large response" : "did not respond";
-        var message = FormattableString.Invariant($"{endpoint.Text} {problem} within {elapsed.TotalSeconds:0.#} s");
+        var message =
+            FormattableString.Invariant($"{endpoint.Text} {problem} within {elapsed.TotalSeconds:0.#} s");
         var fault = wasConnected ? AttemptFault.NoResponse : AttemptFault.NotSent;
-        return new(fault, RpcCode.DeadlineExceeded, endpoint.Text, message) { IsSlow = exception is SlowResponseException };
+        return new(fault, RpcCode.DeadlineExceeded, endpoint.Text, message)
+        {
+            IsSlow = exception is SlowResponseException,
+        };
     }
 
     public static bool Is(Exception exception, KvClientOptions? options = null) =>
@@ -91,18 +98,26 @@ internal static class TransportError
 
     /// <summary>In Windows PowerShell, the default TcpClient supports only IPv4.</summary>
     private static TcpClient NewTcpClient() =>
-        Socket.OSSupportsIPv6 ? new TcpClient(AddressFamily.InterNetworkV6) { Client = { DualMode = true } } : new TcpClient();
+        Socket.OSSupportsIPv6
+            ? new TcpClient(AddressFamily.InterNetworkV6) { Client = { DualMode = true } }
+            : new TcpClient();
 
-    private static AttemptException Unavailable(Exception exception, KvEndpoint endpoint, string reason, string? advice)
+    private static AttemptException Unavailable(
+        Exception exception, KvEndpoint endpoint, string reason, string? advice)
     {
         // If the client was disposed before the request, this exception is the outermost one. Otherwise it is
         // wrapped in another.
-        var isNotSent = exception is ObjectDisposedException or NotSupportedException || IsNotSent(Innermost(exception));
+        var isNotSent = exception is ObjectDisposedException or NotSupportedException
+            || IsNotSent(Innermost(exception));
         var fault = isNotSent ? AttemptFault.NotSent : AttemptFault.NoResponse;
-        return new(fault, RpcCode.Unavailable, endpoint.Text, $"{endpoint.Text}: {reason}", exception) { Advice = advice };
+        return new(fault, RpcCode.Unavailable, endpoint.Text, $"{endpoint.Text}: {reason}", exception)
+        {
+            Advice = advice,
+        };
     }
 
-    private static AttemptException CertificateWanted(Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => Unavailable(
+    private static AttemptException CertificateWanted(
+        Exception exception, KvEndpoint endpoint, X509Certificate2? sent) => Unavailable(
         exception,
         endpoint,
         sent switch

@@ -8,10 +8,11 @@ namespace Kv.PowerShell.Errors;
 /// <summary>Converts the failures of the client core to the module's exceptions.</summary>
 internal static class ClientError
 {
-    private const string ProfileAdvice = "A profile stays valid after a restore or repair in place. For a copy "
-        + "or a new installation, get a new profile from Export-KvProfile, and store it with Import-KvProfile "
-        + "-Force. A cluster that was restored by hand needs the old id in its setting replaces-clusters. If the "
-        + "endpoints lead to a cluster that was replaced, start its successor or add the successor's endpoints.";
+    private const string ProfileAdvice =
+        "A profile stays valid after a restore or repair in place. For a copy or a new installation, get a "
+        + "new profile from Export-KvProfile, and store it with Import-KvProfile -Force. A cluster that was "
+        + "restored by hand needs the old id in its setting replaces-clusters. If the endpoints lead to a "
+        + "cluster that was replaced, start its successor or add the successor's endpoints.";
 
     public static KvException ToException(Failure failure, KvClientOptions options, ulong clusterId)
     {
@@ -25,13 +26,16 @@ internal static class ClientError
             // Scripts catch this id for a restore, although the revision may have moved in either direction.
             FailureKind.Restored => new KvRevisionException(KvErrorId.RevisionFuture, Sentence(message))
             {
-                RecommendedAction = "Use Watch-KvKey -IncludeSnapshot, which loads the restored keys and continues.",
+                RecommendedAction =
+                    "Use Watch-KvKey -IncludeSnapshot, which loads the restored keys and continues.",
             },
             FailureKind.LockBusy => new KvBusyException(message),
-            FailureKind.LockLost => new KvValueException(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message),
+            FailureKind.LockLost =>
+                new KvValueException(KvErrorId.LeaseLost, ErrorCategory.ResourceUnavailable, message),
             FailureKind.LimitConflict =>
                 new KvValueException(KvErrorId.ParameterConflict, ErrorCategory.InvalidArgument, message),
-            FailureKind.Closed => new KvConnectionException(KvErrorId.NotConnected, ErrorCategory.ConnectionError, Sentence(message))
+            FailureKind.Closed => new KvConnectionException(
+                KvErrorId.NotConnected, ErrorCategory.ConnectionError, Sentence(message))
             {
                 EndsCommand = true,
             },
@@ -44,20 +48,32 @@ internal static class ClientError
     public static KvException ToException(AttemptException error) => error switch
     {
         { IsWrongCluster: true } =>
-            new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, error.Message) { Endpoint = error.Endpoint },
-        { Fault: AttemptFault.Refused } => ServerError.ToException((KvStatusCode)error.Code, error.Detail, error.Endpoint),
+            new KvConnectionException(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, error.Message)
+            {
+                Endpoint = error.Endpoint,
+            },
+        { Fault: AttemptFault.Refused } =>
+            ServerError.ToException((KvStatusCode)error.Code, error.Detail, error.Endpoint),
         { Fault: AttemptFault.BadCredentials } =>
-            new KvAuthorizationException(KvErrorId.AuthFailed, ErrorCategory.AuthenticationError, $"Cannot log in: {error.Message.TrimEnd('.')}.", error)
+            new KvAuthorizationException(
+                KvErrorId.AuthFailed, ErrorCategory.AuthenticationError,
+                $"Cannot log in: {error.Message.TrimEnd('.')}.", error)
             {
                 Code = (KvStatusCode)error.Code,
                 Endpoint = error.Endpoint,
                 EndsCommand = true,
             },
         { Code: RpcCode.DeadlineExceeded or RpcCode.Canceled } =>
-            new KvTimeoutException(error.Message, error) { Code = KvStatusCode.DeadlineExceeded, Endpoint = error.Endpoint },
+            new KvTimeoutException(error.Message, error)
+            {
+                Code = KvStatusCode.DeadlineExceeded,
+                Endpoint = error.Endpoint,
+            },
         _ => new KvConnectionException(
             KvErrorId.EndpointUnavailable,
-            error.Fault == AttemptFault.NoCredentials ? ErrorCategory.AuthenticationError : ErrorCategory.ConnectionError,
+            error.Fault == AttemptFault.NoCredentials
+                ? ErrorCategory.AuthenticationError
+                : ErrorCategory.ConnectionError,
             error.Message,
             error.InnerException)
         {
@@ -75,7 +91,8 @@ internal static class ClientError
         return new(KvErrorId.ClusterMismatch, ErrorCategory.InvalidData, message) { EndsCommand = true };
     }
 
-    public static string Sentence(string text) => char.ToUpperInvariant(text[0]) + text.Substring(1).TrimEnd('.') + ".";
+    public static string Sentence(string text) =>
+        char.ToUpperInvariant(text[0]) + text.Substring(1).TrimEnd('.') + ".";
 
     private static KvException NoEndpoint(IReadOnlyList<AttemptException> errors, ulong clusterId)
     {
@@ -86,7 +103,9 @@ internal static class ClientError
 
         var all = errors.Select(ToException).ToList();
         var (last, reasons) = (all[all.Count - 1], all.Select(one => one.Message).Distinct().ToList());
-        var message = reasons.Count == 1 ? last.Message : $"No endpoint could be used: {string.Join("; ", reasons)}.";
+        var message = reasons.Count == 1
+            ? last.Message
+            : $"No endpoint could be used: {string.Join("; ", reasons)}.";
         if (errors.Any(error => error.IsSlow) || all.TrueForAll(one => one is KvTimeoutException))
         {
             return new KvTimeoutException(message, last) { Code = last.Code, Endpoint = last.Endpoint };
@@ -94,13 +113,16 @@ internal static class ClientError
 
         var leaderless = all.Find(one => one.ErrorId == KvErrorId.NoLeader);
         return new KvConnectionException(
-            leaderless?.ErrorId ?? KvErrorId.EndpointUnavailable, leaderless?.Category ?? ErrorCategory.ConnectionError, message, last)
+            leaderless?.ErrorId ?? KvErrorId.EndpointUnavailable,
+            leaderless?.Category ?? ErrorCategory.ConnectionError, message, last)
         {
             Code = KvStatusCode.Unavailable,
             Endpoint = last.Endpoint,
             EndsCommand = leaderless is null,
-            RecommendedAction = (leaderless ?? all.Find(one => one.RecommendedAction is not null))?.RecommendedAction
-                ?? "Check that the cluster is running and that the endpoints of Connect-KvCluster are correct.",
+            RecommendedAction =
+                (leaderless ?? all.Find(one => one.RecommendedAction is not null))?.RecommendedAction
+                ?? "Check that the cluster is running and that "
+                + "the endpoints of Connect-KvCluster are correct.",
         };
     }
 
@@ -113,14 +135,17 @@ internal static class ClientError
 
     private static KvRevisionException Compacted(Failure failure) => new(
         KvErrorId.RevisionCompacted,
-        $"The requested history has been compacted; the oldest available revision is {failure.CompactRevision}.")
+        $"The requested history has been compacted; "
+        + $"the oldest available revision is {failure.CompactRevision}.")
     {
         Endpoint = failure.LastError?.Endpoint,
         CompactRevision = failure.CompactRevision,
-        RecommendedAction = "Read the keys again and watch from the revision of that read (-IncludeSnapshot does both).",
+        RecommendedAction =
+            "Read the keys again and watch from the revision of that read (-IncludeSnapshot does both).",
     };
 
-    /// <summary>Returns, for example, "user 'anna', key 'job/1'"; null if the message is sufficient.</summary>
+    /// <summary>Returns, for example, "user 'anna', key 'job/1'"; null if the message is
+    /// sufficient.</summary>
     private static string? SubjectOf(object? request, KvException refusal, KvClientOptions options)
     {
         var leases = RequestSubject.LeasesOf(request).ToList();
@@ -129,8 +154,11 @@ internal static class ClientError
         return refusal switch
         {
             { ErrorId: KvErrorId.PermissionDenied } =>
-                RequestSubject.Join(options.UserName ?? certificate?.GetNameInfo(X509NameType.SimpleName, false), Things(request)),
-            KvRevisionException => RevisionOf(request) is > 0 and var revision ? $"revision {revision}" : null,
+                RequestSubject.Join(
+                    options.UserName ?? certificate?.GetNameInfo(X509NameType.SimpleName, false),
+                    Things(request)),
+            KvRevisionException =>
+                RevisionOf(request) is > 0 and var revision ? $"revision {revision}" : null,
             { ErrorId: KvErrorId.LeaseNotFound } when leases.Count > 0 => RequestSubject.Join(null, leases),
             KvNotFoundException or KvRequestException or { ErrorId: KvErrorId.RequestTooLarge } =>
                 RequestSubject.Join(null, Things(request)),

@@ -128,8 +128,10 @@ internal static class ServerError
     }
 
     private static bool IsAuthText(string message) =>
-        Has(message, "authentication failed") || Has(message, "invalid auth token") || Has(message, "user name is empty")
-        || Has(message, "revision of auth store is old") || Has(message, "is not used as a user name over HTTP");
+        Has(message, "authentication failed") || Has(message, "invalid auth token")
+            || Has(message, "user name is empty")
+        || Has(message, "revision of auth store is old")
+            || Has(message, "is not used as a user name over HTTP");
 
     private static ErrorCategory CategoryOf(KvStatusCode code, string message) => code switch
     {

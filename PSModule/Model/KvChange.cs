@@ -19,7 +19,9 @@ public sealed class KvChange : KvRow
     }
 
     internal KvChange(WatchEvent change, ValueForm form)
-        : this(change.Type == EventType.Delete ? KvChangeType.Delete : KvChangeType.Put, change.Kv, change.PrevKv, form)
+        : this(
+            change.Type == EventType.Delete ? KvChangeType.Delete : KvChangeType.Put, change.Kv,
+            change.PrevKv, form)
     {
     }
 

@@ -10,7 +10,8 @@ public sealed class KvLock : KvClusterItem
     internal KvLock(string name, Claim claim)
     {
         (Name, Claim, AcquiredAt) = (name, claim, DateTime.Now);
-        (LockKey, LeaseId, Revision) = (KvText.Decode(claim.Entry.Key), claim.Entry.Lease, claim.Header.Revision);
+        (LockKey, LeaseId, Revision) =
+            (KvText.Decode(claim.Entry.Key), claim.Entry.Lease, claim.Header.Revision);
     }
 
     /// <summary>The name of the lock.</summary>

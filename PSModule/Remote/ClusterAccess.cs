@@ -64,7 +64,8 @@ internal sealed class ClusterAccess : IDisposable
         using var client = Connect([], credential: null, certificate => presented = certificate.RawData);
         try
         {
-            await client.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/version", Call()).ConfigureAwait(false);
+            await client.GetAsync(KvEndpoint.Parse(machine.Endpoint), "/version", Call())
+                .ConfigureAwait(false);
             return presented.SequenceEqual(expected) ? null : "it presents another certificate";
         }
         catch (KvException failure)
@@ -130,7 +131,8 @@ internal sealed class ClusterAccess : IDisposable
         try
         {
             var endpoint = KvEndpoint.Parse(machine.Endpoint);
-            return await _client.SendToAsync<BackupStatus>(endpoint, "/kv/backup", null, Call()).ConfigureAwait(false);
+            return await _client.SendToAsync<BackupStatus>(endpoint, "/kv/backup", null, Call())
+                .ConfigureAwait(false);
         }
         catch (KvException failure)
         {

@@ -17,7 +17,8 @@ public sealed class KvCondition
     public static KvCondition Missing(string key) => CreatedAt(Ranges.Key(key), 0);
 
     /// <summary>The key still has this <see cref="KvEntry.ModRevision"/>; 0 stands for a missing key.</summary>
-    public static KvCondition Unchanged(string key, long modRevision) => new(Compare.ModifiedAt(Ranges.Key(key), modRevision));
+    public static KvCondition Unchanged(string key, long modRevision) =>
+        new(Compare.ModifiedAt(Ranges.Key(key), modRevision));
 
     /// <summary>The key exists and has this value.</summary>
     public static KvCondition HasValue(string key, KvValue value) => new(new() { Key = Ranges.Key(key), Target = CompareTarget.Value, Value = value.Wire });

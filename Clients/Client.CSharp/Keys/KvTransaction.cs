@@ -20,7 +20,10 @@ public sealed class KvTransaction
     public KvTransaction If(KvCondition condition)
     {
         ArgumentNullException.ThrowIfNull(condition);
-        _conditions.Add(_isElse ? throw new InvalidOperationException("conditions must come before Else") : condition.Wire);
+        _conditions.Add(
+            _isElse
+                ? throw new InvalidOperationException("conditions must come before Else")
+                : condition.Wire);
         return this;
     }
 
@@ -43,7 +46,12 @@ public sealed class KvTransaction
 
     /// <summary>Deletes all keys with a prefix, which must not be empty.</summary>
     public KvTransaction DeletePrefix(string prefix) =>
-        Add(new() { DeleteRange = new() { Key = Ranges.Key(prefix), RangeEnd = KeyBytes.PrefixEnd(Ranges.Key(prefix)) } });
+        Add(
+            new()
+            {
+                DeleteRange =
+                    new() { Key = Ranges.Key(prefix), RangeEnd = KeyBytes.PrefixEnd(Ranges.Key(prefix)) },
+            });
 
     /// <summary>Runs the transaction. A condition that does not hold is no exception: check
     /// <see cref="KvTransactionResult.Succeeded"/>.</summary>
@@ -56,7 +64,8 @@ public sealed class KvTransaction
 
     private async Task<KvTransactionResult> RunAsync(ClusterClient client, CancellationToken stop)
     {
-        var request = new TxnRequest { Compare = [.. _conditions], Success = [.. _then], Failure = [.. _else] };
+        var request =
+            new TxnRequest { Compare = [.. _conditions], Success = [.. _then], Failure = [.. _else] };
         var counts = (Then: _then.Count, Else: _else.Count);
         if (request is { Success: [], Failure: [], Compare: [var first, ..] })
         {
@@ -65,8 +74,11 @@ public sealed class KvTransaction
         }
 
         var response = await client.SendAsync(request, stop).ConfigureAwait(false);
-        var reads = response.Responses.Take(response.Succeeded ? counts.Then : counts.Else).Select(one => one.Range);
-        return new(response.Succeeded, response.Header.Revision, [.. reads.OfType<RangeResponse>().Select(KvEntry.First)]);
+        var reads = response.Responses.Take(response.Succeeded ? counts.Then : counts.Else)
+            .Select(one => one.Range);
+        return new(
+            response.Succeeded, response.Header.Revision,
+            [.. reads.OfType<RangeResponse>().Select(KvEntry.First)]);
     }
 
     private KvTransaction Add(RequestOp operation)

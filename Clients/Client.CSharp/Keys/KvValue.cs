@@ -23,13 +23,16 @@ public readonly struct KvValue : IEquatable<KvValue>
     internal byte[] Wire => _bytes ?? [];
 
     /// <summary>A file from Windows may begin with a byte order mark, which the serializer rejects.</summary>
-    private ReadOnlySpan<byte> JsonText => Wire.AsSpan() is [0xef, 0xbb, 0xbf, .. var rest] ? rest : Wire.AsSpan();
+    private ReadOnlySpan<byte> JsonText =>
+        Wire.AsSpan() is [0xef, 0xbb, 0xbf, .. var rest] ? rest : Wire.AsSpan();
 
     /// <summary>Encodes text as UTF-8.</summary>
-    public static implicit operator KvValue(string text) => new(Strict.GetBytes(text ?? throw new ArgumentNullException(nameof(text))));
+    public static implicit operator KvValue(string text) =>
+        new(Strict.GetBytes(text ?? throw new ArgumentNullException(nameof(text))));
 
     /// <summary>Copies bytes.</summary>
-    public static implicit operator KvValue(byte[] bytes) => new([.. bytes ?? throw new ArgumentNullException(nameof(bytes))]);
+    public static implicit operator KvValue(byte[] bytes) =>
+        new([.. bytes ?? throw new ArgumentNullException(nameof(bytes))]);
 
     /// <summary>Copies bytes.</summary>
     public static implicit operator KvValue(ReadOnlySpan<byte> bytes) => new(bytes.ToArray());
@@ -41,7 +44,8 @@ public readonly struct KvValue : IEquatable<KvValue>
     public static bool operator !=(KvValue left, KvValue right) => !left.Equals(right);
 
     /// <summary>Serializes an object as JSON.</summary>
-    public static KvValue Json<T>(T value, JsonTypeInfo<T> type) => new(JsonSerializer.SerializeToUtf8Bytes(value, type));
+    public static KvValue Json<T>(T value, JsonTypeInfo<T> type) =>
+        new(JsonSerializer.SerializeToUtf8Bytes(value, type));
 
     /// <summary>Serializes an object as JSON, with reflection and the serializer's defaults.</summary>
     [RequiresUnreferencedCode(Reflection)]

@@ -51,7 +51,8 @@ internal sealed class LeaseGuard(Connection connection)
 
             _isPoolBlocked = Environment.TickCount64 - queued > BlockedAfterMilliseconds;
             standby.Supervise(isNeeded: AtRisk().Length > 0);
-            Thread.Sleep(Durations.Min(leases.Min(lease => lease.Remaining) + TimeSpan.FromMilliseconds(1), Interval));
+            Thread.Sleep(
+                Durations.Min(leases.Min(lease => lease.Remaining) + TimeSpan.FromMilliseconds(1), Interval));
         }
     }
 

@@ -144,7 +144,8 @@ internal sealed class Standby(Connection connection) : IDisposable
         tls?.AuthenticateAsClient(new Dialer(settings, endpoint).Tls());
         NoteProgress();
         var channel = new BlockingChannel(tls ?? (Stream)plain, endpoint.Url);
-        var token = (reusesLogin ? connection.Core.Options.SharedLogin?.Session?.Token : null) ?? LogIn(channel, endpoint);
+        var token = (reusesLogin ? connection.Core.Options.SharedLogin?.Session?.Token : null)
+            ?? LogIn(channel, endpoint);
         do
         {
             NoteProgress();

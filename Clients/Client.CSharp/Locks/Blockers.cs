@@ -36,7 +36,8 @@ internal sealed partial class Blockers(ILogger logger)
             _reported.Clear();
         }
 
-        if (queue.Blockers is [var blocker, ..] && _reported.TryAdd((Describe(queue), blocker.CreateRevision), true))
+        if (queue.Blockers is [var blocker, ..]
+            && _reported.TryAdd((Describe(queue), blocker.CreateRevision), true))
         {
             Warn(queue);
         }
@@ -48,7 +49,8 @@ internal sealed partial class Blockers(ILogger logger)
     public partial void LockBlocked(string name, string key, string explanation);
 #pragma warning restore SYSLIB1015
 
-    private static string Describe(LockState queue) => KeyText.Printable(queue.DescribeBlocker(queue.Blockers[0]));
+    private static string Describe(LockState queue) =>
+        KeyText.Printable(queue.DescribeBlocker(queue.Blockers[0]));
 
     private void Warn(LockState queue) =>
         LockBlocked(KeyText.Printable(queue.Name), KeyText.Printable(queue.Blockers[0].Key), Describe(queue));

@@ -6,7 +6,8 @@ public sealed class KvLock : IAsyncDisposable
     private readonly KvLease _lease;
 
     internal KvLock(KvLease lease, byte[] key, long created) =>
-        (_lease, Key, FencingToken, IsHeld) = (lease, KvText.Decode(key), created, KvCondition.CreatedAt(key, created));
+        (_lease, Key, FencingToken, IsHeld) =
+            (lease, KvText.Decode(key), created, KvCondition.CreatedAt(key, created));
 
     /// <summary>The key that exists while the lock is held.</summary>
     public string Key { get; }

@@ -143,7 +143,8 @@ internal sealed record ClientSettings
     /// <exception cref="FormatException">An endpoint must not get a secret.</exception>
     public void RequirePrivate(IEnumerable<Endpoint> endpoints, string secret)
     {
-        var exposed = endpoints.FirstOrDefault(endpoint => LoginRules.IsExposed(endpoint.Host, endpoint.IsTls) && PlainLogins switch
+        var exposed = endpoints.FirstOrDefault(
+            endpoint => LoginRules.IsExposed(endpoint.Host, endpoint.IsTls) && PlainLogins switch
         {
             PlainLogins.Always => false,
             PlainLogins.ToUrls => !Endpoint.SaysHttp(endpoint.Text),

@@ -55,27 +55,32 @@ internal sealed class Connection : IDisposable
 
     /// <summary>Connects and logs in now instead of at the first call, and returns the member in use.</summary>
     public Task<Endpoint> ConnectAsync() =>
-        RunAsync(static (member, _) => Task.FromResult(member.Endpoint), isRepeatable: true, Settings.SetupTimeout);
+        RunAsync(
+            static (member, _) => Task.FromResult(member.Endpoint), isRepeatable: true,
+            Settings.SetupTimeout);
 
     /// <summary>Calls a method that is safe to repeat.</summary>
     public Task<TResponse> ReadAsync<TRequest, TResponse>(
         Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
         where TRequest : class
         where TResponse : class =>
-        RunAsync((member, options) => member.CallAsync(method, request, options), isRepeatable: true, limit, 0, stop);
+        RunAsync(
+            (member, options) => member.CallAsync(method, request, options), isRepeatable: true, limit, 0,
+            stop);
 
     /// <summary>Calls a method at most once.</summary>
     public Task<TResponse> WriteAsync<TRequest, TResponse>(
         Method<TRequest, TResponse> method, TRequest request, TimeSpan? limit = null, CancellationToken stop = default)
         where TRequest : class, IMessage
         where TResponse : class => RunAsync(
-        (member, options) => member.CallAsync(method, request, options), isRepeatable: false, limit, request.CalculateSize(), stop);
+        (member, options) => member.CallAsync(method, request, options), isRepeatable: false, limit,
+        request.CalculateSize(), stop);
 
     /// <summary>Makes a call for which the core has no message.</summary>
     /// <exception cref="KvException">The call failed.</exception>
     public Task<T> RunAsync<T>(
-        Func<MemberChannel, CallOptions, Task<T>> call, bool isRepeatable, TimeSpan? limit = null, int bytes = 0,
-        CancellationToken stop = default) => Core.RunAsync(
+        Func<MemberChannel, CallOptions, Task<T>> call, bool isRepeatable, TimeSpan? limit = null,
+        int bytes = 0, CancellationToken stop = default) => Core.RunAsync(
         (member, attempt) => ((MemberChannel)member.Link).GuardAsync(call, attempt),
         new(isRepeatable) { Bytes = bytes },
         new(stop) { Timeout = limit });
@@ -87,7 +92,8 @@ internal sealed class Connection : IDisposable
 
     private Exception CreateException(Failure failure)
     {
-        var (message, code, cause) = (failure.Message, (StatusCode)failure.Code, failure.LastError?.InnerException);
+        var (message, code, cause) =
+            (failure.Message, (StatusCode)failure.Code, failure.LastError?.InnerException);
         // Scripts know the server's own errors from etcdctl, so kvctl prints them unchanged.
         var isVerbatim = Settings.IsCommand && failure.LastError?.Fault == AttemptFault.Refused;
         KvException? problem = failure.Kind switch
@@ -95,18 +101,20 @@ internal sealed class Connection : IDisposable
             FailureKind.Closed => null,
             FailureKind.Unavailable => new KvUnavailableException(message, cause),
             FailureKind.OutcomeUnknown =>
-                new KvOutcomeUnknownException(isVerbatim ? message : message + KvOutcomeUnknownException.Hint, code, cause),
+                new KvOutcomeUnknownException(
+                    isVerbatim ? message : message + KvOutcomeUnknownException.Hint, code, cause),
             FailureKind.Compacted or FailureKind.Restored => new KvHistoryLostException(message, cause),
             FailureKind.LockBusy => new KvLockTimeoutException(KeyText.Printable(message)),
             FailureKind.LockLost => new KvLockLostException(KeyText.Printable(message)),
             FailureKind.LimitConflict => new(KeyText.Printable(message), code),
             FailureKind.WrongCluster => new(
-                $"the profile is for cluster {Core.Cluster.ProfileId:x}, but {message}. A profile follows a cluster "
-                + "that was restored or repaired in place, but not a copy or a new installation. If this is the "
-                + $"right cluster, add {Core.Cluster.Id:x} to its setting replaces-clusters, or import a new "
-                + "profile from Export-KvProfile",
+                $"the profile is for cluster {Core.Cluster.ProfileId:x}, but {message}. A profile follows "
+                + "a cluster that was restored or repaired in place, but not a copy or a new installation. "
+                + $"If this is the right cluster, add {Core.Cluster.Id:x} to its setting replaces-clusters, "
+                + "or import a new profile from Export-KvProfile",
                 code),
-            _ when code == StatusCode.PermissionDenied && !isVerbatim => new(ExplainDenial(failure), code, cause),
+            _ when code == StatusCode.PermissionDenied && !isVerbatim =>
+                new(ExplainDenial(failure), code, cause),
             _ => new(message, code, cause),
         };
         problem?.Failure = failure;

@@ -32,11 +32,13 @@ internal sealed partial class ConnectionLog(Connection connection, ILogger logge
         LogLeaseLost(lease, reason);
     }
 
-    public override void WatchResuming(string endpoint, string reason, long revision) => LogWatchResuming(revision);
+    public override void WatchResuming(string endpoint, string reason, long revision) =>
+        LogWatchResuming(revision);
 
     public override void KeysReloading(Failure cause) => LogViewReloading(cause.Message);
 
-    public override void LockWaiting(LockWait wait, LockState? queue) => connection.Blockers.NoteWait(wait, queue);
+    public override void LockWaiting(LockWait wait, LockState? queue) =>
+        connection.Blockers.NoteWait(wait, queue);
 
     public override void ElectionBlocked(LockState queue) => connection.Blockers.NoteQuery(queue);
 
@@ -52,7 +54,8 @@ internal sealed partial class ConnectionLog(Connection connection, ILogger logge
     [LoggerMessage(10, LogLevel.Warning, "Cannot join the queue of a lock; retrying: {Reason}")]
     public override partial void LockDelayed(string reason);
 
-    [LoggerMessage(11, LogLevel.Warning, "Lease {Lease:x} has not been revoked yet, because the cluster is unavailable; its keys remain until it is revoked or expires")]
+    [LoggerMessage(11, LogLevel.Warning, "Lease {Lease:x} has not been revoked yet, because the cluster is "
+        + "unavailable; its keys remain until it is revoked or expires")]
     public override partial void RevokeDelayed(long lease);
 
     [LoggerMessage(12, LogLevel.Warning,
@@ -66,16 +69,19 @@ internal sealed partial class ConnectionLog(Connection connection, ILogger logge
     [LoggerMessage(14, LogLevel.Warning, "Cannot log in at {Endpoint}; retrying: {Reason}")]
     public override partial void LoginDelayed(string endpoint, string reason);
 
-    [LoggerMessage(1, LogLevel.Information, "Using the member at {Endpoint}", EventName = nameof(MemberChosen))]
+    [LoggerMessage(
+        1, LogLevel.Information, "Using the member at {Endpoint}", EventName = nameof(MemberChosen))]
     private partial void LogMemberChosen(string endpoint);
 
-    [LoggerMessage(2, LogLevel.Warning, "The member at {Endpoint} failed: {Reason}", EventName = nameof(MemberFailed))]
+    [LoggerMessage(
+        2, LogLevel.Warning, "The member at {Endpoint} failed: {Reason}", EventName = nameof(MemberFailed))]
     private partial void LogMemberFailed(string endpoint, string reason);
 
     [LoggerMessage(4, LogLevel.Warning, "Lease {Lease:x} is lost: {Reason}", EventName = nameof(LeaseLost))]
     private partial void LogLeaseLost(long lease, string reason);
 
-    [LoggerMessage(6, LogLevel.Debug, "Resuming a watch at revision {Revision}", EventName = nameof(WatchResuming))]
+    [LoggerMessage(
+        6, LogLevel.Debug, "Resuming a watch at revision {Revision}", EventName = nameof(WatchResuming))]
     private partial void LogWatchResuming(long revision);
 
     [LoggerMessage(7, LogLevel.Warning, "Reloading a view: {Reason}", EventName = "ViewReloading")]

@@ -25,7 +25,8 @@ internal sealed record Headers(Session Session, Metadata Plain, Metadata WithLea
 internal static class Credentials
 {
     /// <exception cref="AttemptException">There are no credentials.</exception>
-    public static async Task<AuthenticateRequest> GetAsync(ClientSettings settings, Endpoint endpoint, TimeSpan timeout)
+    public static async Task<AuthenticateRequest> GetAsync(
+        ClientSettings settings, Endpoint endpoint, TimeSpan timeout)
     {
         if (settings.Identity is not { } identity)
         {
@@ -85,12 +86,15 @@ internal static class Credentials
         {
             // Spaces at the end of the password's own line are part of it.
             var text = BoundedInput.ReadText(settings.PasswordFile);
-            return text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end ? text[..end] : text;
+            return text.IndexOfAny(['\r', '\n'], text.TrimEnd().Length) is >= 0 and var end
+                ? text[..end]
+                : text;
         }
         catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
         {
             var message = $"cannot read PasswordFile: {problem.Message}";
-            throw new AttemptException(AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint.Text, message, problem);
+            throw new AttemptException(
+                AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint.Text, message, problem);
         }
     }
 }

@@ -60,12 +60,14 @@ internal sealed class MemberChannel : IMemberLink
 
     public TimeSpan Silence => Sockets.Silence;
 
-    public Task<TResponse> CallAsync<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest request, CallOptions options)
+    public Task<TResponse> CallAsync<TRequest, TResponse>(
+        Method<TRequest, TResponse> method, TRequest request, CallOptions options)
         where TRequest : class
         where TResponse : class => Invoker.AsyncUnaryCall(method, null, options, request).ResponseAsync;
 
     public async Task<T> CallAsync<T>(IRequest<T> request, Attempt attempt)
-        where T : Response => (T)await GuardAsync((_, options) => SendAsync(request, options), attempt).ConfigureAwait(false);
+        where T : Response =>
+            (T)await GuardAsync((_, options) => SendAsync(request, options), attempt).ConfigureAwait(false);
 
     /// <summary>Runs a call of gRPC as an attempt of the core.</summary>
     public async Task<T> GuardAsync<T>(Func<MemberChannel, CallOptions, Task<T>> call, Attempt attempt)
@@ -78,8 +80,13 @@ internal sealed class MemberChannel : IMemberLink
         catch (RpcException problem) when (problem.StatusCode == StatusCode.DeadlineExceeded
             && Sockets.Received - received > DownloadBytesMin && Silence < _settings.FailoverTimeout)
         {
-            var reason = $"{Endpoint.Text} was still sending at the time limit; the link is too slow for this much data ({_settings.Names.Timeout})";
-            throw new AttemptException(AttemptFault.NoResponse, RpcCode.DeadlineExceeded, Endpoint.Text, reason, problem) { IsSlow = true };
+            var reason = $"{Endpoint.Text} was still sending at the time limit; "
+                + $"the link is too slow for this much data ({_settings.Names.Timeout})";
+            throw new AttemptException(
+                AttemptFault.NoResponse, RpcCode.DeadlineExceeded, Endpoint.Text, reason, problem)
+            {
+                IsSlow = true,
+            };
         }
         catch (RpcException problem)
         {
@@ -94,17 +101,22 @@ internal sealed class MemberChannel : IMemberLink
     {
         try
         {
-            var health = await CallAsync(Rpc.Check, new HealthCheckRequest(), OptionsOf(attempt)).ConfigureAwait(false);
+            var health = await CallAsync(Rpc.Check, new HealthCheckRequest(), OptionsOf(attempt))
+                .ConfigureAwait(false);
             if (health.Status != HealthCheckResponse.Types.ServingStatus.Serving)
             {
-                throw new AttemptException(AttemptFault.Refused, RpcCode.Unavailable, Endpoint.Text, "not serving");
+                throw new AttemptException(
+                    AttemptFault.Refused, RpcCode.Unavailable, Endpoint.Text, "not serving");
             }
         }
         catch (RpcException problem)
         {
             var error = Explain(problem);
-            var isLost = error is { Fault: AttemptFault.NoResponse, Code: not (RpcCode.DeadlineExceeded or RpcCode.Canceled) };
-            throw isLost ? _member.Unusable(await ExplainLossAsync(error.Message).ConfigureAwait(false)) : error;
+            var isLost = error.Fault == AttemptFault.NoResponse
+                && error.Code is not (RpcCode.DeadlineExceeded or RpcCode.Canceled);
+            throw isLost
+                ? _member.Unusable(await ExplainLossAsync(error.Message).ConfigureAwait(false))
+                : error;
         }
     }
 
@@ -140,7 +152,9 @@ internal sealed class MemberChannel : IMemberLink
             { StatusCode: StatusCode.DeadlineExceeded } => _member.NoResponse(),
             { DebugException: OperationCanceledException } => _member.StoppedResponding(problem),
             { DebugException: { } lost } =>
-                new(AttemptFault.NoResponse, code, address, $"{address} closed the connection: {lost.GetBaseException().Message}", problem),
+                new(
+                    AttemptFault.NoResponse, code, address,
+                    $"{address} closed the connection: {lost.GetBaseException().Message}", problem),
             _ => new(AttemptFault.Refused, code, address, described, problem) { Detail = status.Detail },
         };
     }
@@ -149,8 +163,12 @@ internal sealed class MemberChannel : IMemberLink
 
     private CallOptions OptionsOf(Attempt attempt)
     {
-        var headers = _headers is { } known && known.Session == attempt.Session ? known : _headers = Headers.Of(attempt.Session);
-        DateTime? deadline = attempt.Timeout == Durations.Forever ? null : DateTime.UtcNow + Durations.Clamp(attempt.Timeout);
+        var headers = _headers is { } known && known.Session == attempt.Session
+            ? known
+            : _headers = Headers.Of(attempt.Session);
+        DateTime? deadline = attempt.Timeout == Durations.Forever
+            ? null
+            : DateTime.UtcNow + Durations.Clamp(attempt.Timeout);
         return new(attempt.NeedsLeader ? headers.WithLeader : headers.Plain, deadline, attempt.Stop);
     }
 
@@ -163,18 +181,23 @@ internal sealed class MemberChannel : IMemberLink
             DeleteRangeRequest delete => Send(Rpc.DeleteRange, delete.ToWire(), Wire.ToCore),
             TxnRequest txn => Send(Rpc.Txn, txn.ToWire(), Wire.ToCore),
             LeaseGrantRequest grant => Send(
-                Rpc.LeaseGrant, new() { TTL = grant.Ttl, ID = grant.Id }, lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),
+                Rpc.LeaseGrant, new() { TTL = grant.Ttl, ID = grant.Id },
+                lease => LeaseOf(lease.Header, lease.ID, lease.TTL)),
             LeaseKeepAliveRequest renewal => RenewAsync(renewal.Id, options),
-            LeaseRevokeRequest revoke => Send(Rpc.LeaseRevoke, new() { ID = revoke.Id }, done => new() { Header = done.Header.ToCore() }),
+            LeaseRevokeRequest revoke => Send(
+                Rpc.LeaseRevoke, new() { ID = revoke.Id }, done => new() { Header = done.Header.ToCore() }),
             StatusRequest => Send(Rpc.Status, new(), Wire.ToCore),
-            AuthStatusRequest => Send(Rpc.AuthStatus, new(), status => new() { Header = status.Header.ToCore() }),
+            AuthStatusRequest =>
+                Send(Rpc.AuthStatus, new(), status => new() { Header = status.Header.ToCore() }),
             // This client does not follow the members.
             MemberListRequest list => Send(
-                Rpc.MemberList, new() { Linearizable = list.Linearizable }, members => new MemberListResponse { Header = members.Header.ToCore() }),
+                Rpc.MemberList, new() { Linearizable = list.Linearizable },
+                members => new MemberListResponse { Header = members.Header.ToCore() }),
             _ => throw new ArgumentOutOfRangeException(nameof(request)),
         };
 
-        async Task<Response> Send<TRequest, TResponse>(Method<TRequest, TResponse> method, TRequest sent, Func<TResponse, Response> convert)
+        async Task<Response> Send<TRequest, TResponse>(
+            Method<TRequest, TResponse> method, TRequest sent, Func<TResponse, Response> convert)
             where TRequest : class
             where TResponse : class => convert(await CallAsync(method, sent, options).ConfigureAwait(false));
     }
@@ -211,7 +234,8 @@ internal sealed class MemberChannel : IMemberLink
     {
         if (Endpoint.IsTls)
         {
-            return $"{reason.TrimEnd('.')}; the client certificate may be missing, revoked, expired or not trusted";
+            return $"{reason.TrimEnd('.')}; "
+                + "the client certificate may be missing, revoked, expired or not trusted";
         }
 
         var isTls = await PortProbe.IsTlsAsync(Endpoint, _settings.DialTimeout).ConfigureAwait(false);

@@ -33,7 +33,8 @@ internal sealed class Telemetry
     private static string? Version => typeof(Telemetry).Assembly.GetName().Version?.ToString(3);
 
     /// <summary>Runs a call with all its retries.</summary>
-    public Task<T> CallAsync<T>(string operation, bool isBackground, Connection connection, Func<Task<T>> call) =>
+    public Task<T> CallAsync<T>(
+        string operation, bool isBackground, Connection connection, Func<Task<T>> call) =>
         _calls.Enabled || _source.HasListeners()
             ? RecordAsync(operation, isBackground ? null : ActivityKind.Client, _calls, connection, call)
             : call();

@@ -13,13 +13,15 @@ internal sealed class WatchCall(
     private Task _sending = WriteAsync(call, new() { CreateRequest = request.ToWire() });
 
     /// <summary>Writes to a stream that the server may already have refused.</summary>
-    public static async Task WriteAsync<TRequest, TResponse>(AsyncDuplexStreamingCall<TRequest, TResponse> call, TRequest message)
+    public static async Task WriteAsync<TRequest, TResponse>(
+        AsyncDuplexStreamingCall<TRequest, TResponse> call, TRequest message)
     {
         try
         {
             await call.RequestStream.WriteAsync(message).ConfigureAwait(false);
         }
-        catch (Exception problem) when (problem is RpcException or InvalidOperationException or IOException or OperationCanceledException)
+        catch (Exception problem) when (
+            problem is RpcException or InvalidOperationException or IOException or OperationCanceledException)
         {
             // Reading from the stream reports the reason.
         }

@@ -31,8 +31,13 @@ internal static class Wire
         MaxCreateRevision = read.MaxCreateRevision,
     };
 
-    public static Proto.PutRequest ToWire(this PutRequest put) =>
-        new() { Key = put.Key.ToWire(), Value = put.Value.ToWire(), Lease = put.Lease, IgnoreLease = put.IgnoreLease };
+    public static Proto.PutRequest ToWire(this PutRequest put) => new()
+    {
+        Key = put.Key.ToWire(),
+        Value = put.Value.ToWire(),
+        Lease = put.Lease,
+        IgnoreLease = put.IgnoreLease,
+    };
 
     public static Proto.DeleteRangeRequest ToWire(this DeleteRangeRequest delete) =>
         new() { Key = delete.Key.ToWire(), RangeEnd = delete.RangeEnd.ToWire(), PrevKv = delete.PrevKv };
@@ -80,16 +85,35 @@ internal static class Wire
 
     public static ResponseHeader ToCore(this Proto.ResponseHeader? header) => header is null
         ? ResponseHeader.Empty
-        : new() { ClusterId = header.ClusterId, MemberId = header.MemberId, Revision = header.Revision, RaftTerm = header.RaftTerm };
+        : new()
+        {
+            ClusterId = header.ClusterId,
+            MemberId = header.MemberId,
+            Revision = header.Revision,
+            RaftTerm = header.RaftTerm,
+        };
 
-    public static RangeResponse ToCore(this Proto.RangeResponse read) =>
-        new() { Header = read.Header.ToCore(), Kvs = [.. read.Kvs.Select(ToCore)], More = read.More, Count = read.Count };
+    public static RangeResponse ToCore(this Proto.RangeResponse read) => new()
+    {
+        Header = read.Header.ToCore(),
+        Kvs = [.. read.Kvs.Select(ToCore)],
+        More = read.More,
+        Count = read.Count,
+    };
 
-    public static DeleteRangeResponse ToCore(this Proto.DeleteRangeResponse delete) =>
-        new() { Header = delete.Header.ToCore(), Deleted = delete.Deleted, PrevKvs = [.. delete.PrevKvs.Select(ToCore)] };
+    public static DeleteRangeResponse ToCore(this Proto.DeleteRangeResponse delete) => new()
+    {
+        Header = delete.Header.ToCore(),
+        Deleted = delete.Deleted,
+        PrevKvs = [.. delete.PrevKvs.Select(ToCore)],
+    };
 
-    public static TxnResponse ToCore(this Proto.TxnResponse txn) =>
-        new() { Header = txn.Header.ToCore(), Succeeded = txn.Succeeded, Responses = [.. txn.Responses.Select(ToCore)] };
+    public static TxnResponse ToCore(this Proto.TxnResponse txn) => new()
+    {
+        Header = txn.Header.ToCore(),
+        Succeeded = txn.Succeeded,
+        Responses = [.. txn.Responses.Select(ToCore)],
+    };
 
     public static MemberStatus ToCore(this Proto.StatusResponse status) => new()
     {

@@ -37,5 +37,6 @@ public sealed class KvChangeBatch
     public IReadOnlyList<KvChange> Changes { get; }
 
     internal static IEnumerable<KvChangeBatch> Of(WatchEvent[] changes) => changes.GroupBy(
-        change => change.Kv.ModRevision, change => new KvChange(change), (revision, same) => new KvChangeBatch(revision, [.. same]));
+        change => change.Kv.ModRevision, change => new KvChange(change),
+        (revision, same) => new KvChangeBatch(revision, [.. same]));
 }

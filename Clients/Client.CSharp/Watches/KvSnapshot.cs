@@ -8,7 +8,8 @@ public sealed class KvSnapshot
 {
     private readonly ImmutableSortedDictionary<string, KvEntry> _entries;
 
-    internal KvSnapshot(long revision, ImmutableSortedDictionary<string, KvEntry> entries) => (Revision, _entries) = (revision, entries);
+    internal KvSnapshot(long revision, ImmutableSortedDictionary<string, KvEntry> entries) =>
+        (Revision, _entries) = (revision, entries);
 
     /// <summary>The revision. A watch from the next one misses no change.</summary>
     public long Revision { get; }
@@ -18,9 +19,13 @@ public sealed class KvSnapshot
 
     internal static KvSnapshot Of(long revision, IEnumerable<KeyValue> rows) => new(
         revision,
-        rows.Select(row => new KvEntry(row)).ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
+        rows.Select(row => new KvEntry(row))
+            .ToImmutableSortedDictionary(entry => entry.Key, entry => entry, StringComparer.Ordinal));
 
     internal KvSnapshot After(long revision, IEnumerable<KvChange> changes) => new(
         revision,
-        changes.Aggregate(_entries, (entries, change) => change.Entry is { } entry ? entries.SetItem(change.Key, entry) : entries.Remove(change.Key)));
+        changes.Aggregate(
+            _entries,
+            (entries, change) =>
+                change.Entry is { } entry ? entries.SetItem(change.Key, entry) : entries.Remove(change.Key)));
 }

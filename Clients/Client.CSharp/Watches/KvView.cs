@@ -65,7 +65,8 @@ public sealed class KvView : IAsyncDisposable
         await _following.ConfigureAwait(false);
     }
 
-    internal static async Task<KvView> OpenAsync(ClusterClient client, RangeRequest keys, CancellationToken stop)
+    internal static async Task<KvView> OpenAsync(
+        ClusterClient client, RangeRequest keys, CancellationToken stop)
     {
         var watch = new StateWatch(client, keys.ToWatch(), ReloadAfter.AnyFailure);
         var first = await NextAsync(watch, null, stop).ConfigureAwait(false);
@@ -74,7 +75,9 @@ public sealed class KvView : IAsyncDisposable
             using var closing = watch;
             while (true)
             {
-                view.Publish(await NextAsync(watch, view.Current, new(end) { IsBackground = true }).ConfigureAwait(false));
+                view.Publish(
+                    await NextAsync(watch, view.Current, new(end) { IsBackground = true })
+                        .ConfigureAwait(false));
             }
         });
     }
@@ -96,7 +99,8 @@ public sealed class KvView : IAsyncDisposable
             var update = await watch.NextAsync(call).ConfigureAwait(false);
             if (update.Changes is [.., var last])
             {
-                return current!.After(last.Kv.ModRevision, update.Changes.Select(change => new KvChange(change)));
+                return current!.After(
+                    last.Kv.ModRevision, update.Changes.Select(change => new KvChange(change)));
             }
 
             rows = update.IsFirstPage ? [] : rows;

@@ -15,7 +15,8 @@ internal readonly record struct Call(CancellationToken Stop)
     public static implicit operator Call(CancellationToken stop) => new(stop);
 
     /// <summary>Returns the context for work that this call starts, and that outlives it.</summary>
-    public Call InBackground(CancellationToken stop) => new(stop) { Observer = Observer, IsBackground = true };
+    public Call InBackground(CancellationToken stop) =>
+        new(stop) { Observer = Observer, IsBackground = true };
 }
 
 /// <summary>How a kind of request is sent.</summary>

@@ -17,7 +17,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
 
     private MemberPool Pool => client.Members;
 
-    private CallFacts Facts => new(policy.IsRepeatable, policy.Member is null || Pool.IsSingle ? Pool.Count : 1)
+    private CallFacts Facts =>
+        new(policy.IsRepeatable, policy.Member is null || Pool.IsSingle ? Pool.Count : 1)
     {
         IsCommand = Options.IsCommand,
         NeedsLeader = policy.NeedsLeader || !Options.IsCommand,
@@ -70,7 +71,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
         while (true)
         {
             var search = Pool.SearchAsync();
-            if (!await client.Runtime.EndsWithinAsync(search, _deadline.Left, call.Stop).ConfigureAwait(false))
+            if (!await client.Runtime.EndsWithinAsync(search, _deadline.Left, call.Stop)
+                .ConfigureAwait(false))
             {
                 throw Timeout();
             }
@@ -89,7 +91,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
         }
     }
 
-    /// <summary>Returns the token that is canceled when the attempt should stop waiting for its member.</summary>
+    /// <summary>Returns the token that is canceled when the attempt should stop waiting for its
+    /// member.</summary>
     private CancellationToken MoveTokenOf(Member member)
     {
         if (policy.Member is not null)
@@ -139,7 +142,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
 
     private Attempt AttemptOf(Session session, Deadline limit, CancellationToken stop)
     {
-        var resends = policy is { IsRepeatable: true, Member: null } && Pool.IsSingle && !Options.IsMultiplexed;
+        var resends = policy is { IsRepeatable: true, Member: null } && Pool.IsSingle
+            && !Options.IsMultiplexed;
         var delay = Durations.Min(policy.AttemptLimit ?? Durations.Forever, _deadline.Limit.Times(0.2));
         return new(session, limit.Left, Facts.NeedsLeader, stop)
         {
@@ -193,7 +197,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
         switch (step)
         {
             case CallStep.ReportRefusal:
-                throw Fail(last.IsCompacted ? FailureKind.Compacted : FailureKind.Refused, last.Code, last.Message);
+                throw Fail(
+                    last.IsCompacted ? FailureKind.Compacted : FailureKind.Refused, last.Code, last.Message);
             case CallStep.ReportUnknownOutcome:
                 throw Fail(FailureKind.OutcomeUnknown, last.Code, last.Message);
             case CallStep.ReportWrongCluster when client.Cluster.IsUnrelated(last):
@@ -207,7 +212,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
                 break;
         }
 
-        await client.Runtime.SleepAsync(Durations.Min(pause, _deadline.Left), call.Stop).ConfigureAwait(false);
+        await client.Runtime.SleepAsync(Durations.Min(pause, _deadline.Left), call.Stop)
+            .ConfigureAwait(false);
         if (_deadline.IsOver)
         {
             throw Unavailable();
@@ -237,7 +243,8 @@ internal sealed class CallRun(ClusterClient client, CallPolicy policy, Call call
 
     private Exception Unavailable() => Fail(FailureKind.Unavailable, RpcCode.Unavailable, _reason!);
 
-    private Exception Fail(FailureKind kind, RpcCode code, string message) => client.Fail(new(kind, code, message)
+    private Exception Fail(FailureKind kind, RpcCode code, string message) =>
+        client.Fail(new(kind, code, message)
     {
         Errors = _errors,
         Request = policy.Request,

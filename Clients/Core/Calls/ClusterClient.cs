@@ -89,7 +89,8 @@ internal sealed class ClusterClient : IDisposable
             {
                 return await read().ConfigureAwait(false);
             }
-            catch (Exception problem) when (attempt < ReadsMax && problem.AsFailure() is { IsHistoryLost: true })
+            catch (Exception problem)
+                when (attempt < ReadsMax && problem.AsFailure() is { IsHistoryLost: true })
             {
                 // The next attempt reads a newer revision.
             }

@@ -43,7 +43,8 @@ internal sealed record CoreOptions(
     public bool SplitsReadTime { get; init; } = true;
 
     /// <summary>Whether a link sends all its requests on one connection, with streams in both directions, as
-    /// HTTP/2 does. Otherwise, behind a load balancer, a probe says nothing about any other request.</summary>
+    /// HTTP/2 does. Otherwise, behind a load balancer, a probe says nothing about any other
+    /// request.</summary>
     public bool IsMultiplexed { get; init; } = true;
 
     /// <summary>Whether the endpoints follow the changes of the cluster's members.</summary>

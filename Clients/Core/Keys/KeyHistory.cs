@@ -50,8 +50,10 @@ internal sealed class KeyHistory(ClusterClient client, byte[] key, Call call) : 
         }
 
         var changes = Array.FindAll(
-            _watch.ChangesOf(response), change => change.Kv.ModRevision <= _end && change.Kv.Key.SequenceEqual(key));
-        (_request, _hasBegun) = (_request with { StartRevision = _watch.NextRevision }, _hasBegun || changes.Length > 0);
+            _watch.ChangesOf(response),
+            change => change.Kv.ModRevision <= _end && change.Kv.Key.SequenceEqual(key));
+        (_request, _hasBegun) =
+            (_request with { StartRevision = _watch.NextRevision }, _hasBegun || changes.Length > 0);
         return changes;
     }
 
@@ -86,8 +88,10 @@ internal sealed class KeyHistory(ClusterClient client, byte[] key, Call call) : 
     private async Task<byte[]?> FindLastChangeAsync(ResponseHeader now)
     {
         // A watch may start at the revision of a compaction, but then lacks the deletions of that revision.
-        using var watch = Watch(new() { Key = KeyBytes.Open, RangeEnd = KeyBytes.Open, StartRevision = _end - 1 }, now);
-        while (await ReceiveAsync(watch, needsProgress: false).ConfigureAwait(false) is { CompactRevision: 0 } response)
+        using var watch = Watch(
+            new() { Key = KeyBytes.Open, RangeEnd = KeyBytes.Open, StartRevision = _end - 1 }, now);
+        while (await ReceiveAsync(watch, needsProgress: false).ConfigureAwait(false)
+            is { CompactRevision: 0 } response)
         {
             if (Array.Find(watch.ChangesOf(response), change => change.Kv.ModRevision >= _end) is { } last)
             {
@@ -128,8 +132,11 @@ internal sealed class KeyHistory(ClusterClient client, byte[] key, Call call) : 
             if (limit.IsOver)
             {
                 const string Message = "the history of the key did not arrive in time";
-                var late = new AttemptException(AttemptFault.NoResponse, RpcCode.DeadlineExceeded, client.Members.Current.Address, Message);
-                throw client.Fail(new(FailureKind.Unavailable, RpcCode.Unavailable, Message) { Errors = [late] });
+                var late = new AttemptException(
+                    AttemptFault.NoResponse, RpcCode.DeadlineExceeded, client.Members.Current.Address,
+                    Message);
+                throw client.Fail(
+                    new(FailureKind.Unavailable, RpcCode.Unavailable, Message) { Errors = [late] });
             }
 
             watch.RequestProgress();

@@ -2,8 +2,9 @@ using System.Text;
 
 namespace Kv.Client.Core;
 
-/// <summary>Converts keys and values, which are bytes, to text and back without loss. Each byte that is not valid UTF-8 becomes a
-/// lone surrogate U+DC80..U+DCFF. Valid UTF-8 never decodes to these, so the text encodes to exactly the same bytes.</summary>
+/// <summary>Converts keys and values, which are bytes, to text and back without loss. Each byte that is not
+/// valid UTF-8 becomes a lone surrogate U+DC80..U+DCFF. Valid UTF-8 never decodes to these, so the text
+/// encodes to exactly the same bytes.</summary>
 internal static class KvText
 {
     private const char FirstEscape = '\uDC80';

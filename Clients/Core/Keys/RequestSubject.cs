@@ -41,7 +41,8 @@ internal static class RequestSubject
     };
 
     private static IEnumerable<object?> Operations(TxnRequest txn) =>
-        txn.Success.Concat(txn.Failure).Select(one => one.Put ?? one.DeleteRange ?? one.Txn ?? (object?)one.Range);
+        txn.Success.Concat(txn.Failure)
+            .Select(one => one.Put ?? one.DeleteRange ?? one.Txn ?? (object?)one.Range);
 
     private static string Lease(long id) => $"lease {id:x16}";
 }

@@ -41,13 +41,16 @@ internal sealed class KeyExpiry(ClusterClient client, byte[] key, long seconds)
     private async Task<long?> RenewAsync(Call call)
     {
         var request = new RangeRequest { Key = key, KeysOnly = true };
-        var lease = (await client.SendAsync(request, call).ConfigureAwait(false)).Kvs.FirstOrDefault()?.Lease ?? 0;
+        var lease = (await client.SendAsync(request, call).ConfigureAwait(false)).Kvs.FirstOrDefault()?.Lease
+            ?? 0;
         if (lease == 0 || lease != IdOf((int)(lease >> 32)))
         {
             return null;
         }
 
-        return (await client.RenewAsync(lease, call).ConfigureAwait(false)).Response.Ttl >= seconds ? lease : null;
+        return (await client.RenewAsync(lease, call).ConfigureAwait(false)).Response.Ttl >= seconds
+            ? lease
+            : null;
     }
 
     private long NewId() => IdOf(client.Runtime.NextRandom(SaltMin, int.MaxValue));
@@ -56,7 +59,8 @@ internal sealed class KeyExpiry(ClusterClient client, byte[] key, long seconds)
     private long IdOf(int salt)
     {
         using var sha = SHA256.Create();
-        var hash = sha.ComputeHash([.. BitConverter.GetBytes(salt), .. BitConverter.GetBytes(seconds), .. key]);
+        var hash =
+            sha.ComputeHash([.. BitConverter.GetBytes(salt), .. BitConverter.GetBytes(seconds), .. key]);
         return ((long)salt << 32) | BitConverter.ToUInt32(hash, 0);
     }
 }

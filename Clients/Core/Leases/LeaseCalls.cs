@@ -8,20 +8,25 @@ internal readonly record struct Renewal(LeaseResponse Response, TimeSpan Sent);
 
 internal static class LeaseCalls
 {
-    /// <summary>Grants a lease. A repeated grant leaves at most a lease without keys, which expires.</summary>
+    /// <summary>Grants a lease. A repeated grant leaves at most a lease without keys, which
+    /// expires.</summary>
     /// <param name="newId">Called for each attempt, since a failed one may have taken its id. By default,
     /// the server chooses.</param>
     public static Task<Renewal> GrantAsync(
-        this ClusterClient client, long seconds, Call call, Func<long>? newId = null, bool isRepeatable = true) =>
+        this ClusterClient client, long seconds, Call call, Func<long>? newId = null,
+        bool isRepeatable = true) =>
         client.SendTimedAsync(
-            () => new LeaseGrantRequest { Ttl = seconds, Id = newId?.Invoke() ?? 0 }, new(isRepeatable), call);
+            () => new LeaseGrantRequest { Ttl = seconds, Id = newId?.Invoke() ?? 0 }, new(isRepeatable),
+            call);
 
     /// <param name="life">The time to live, if known. A member gets a sixth of it before the next one is
     /// tried.</param>
     /// <returns>A response whose time to live is 0 if the lease does not exist.</returns>
-    public static Task<Renewal> RenewAsync(this ClusterClient client, long lease, Call call, TimeSpan? life = null) =>
+    public static Task<Renewal> RenewAsync(
+        this ClusterClient client, long lease, Call call, TimeSpan? life = null) =>
         client.SendTimedAsync(
-            () => new LeaseKeepAliveRequest { Id = lease }, new(IsRepeatable: true) { AttemptLimit = life?.Times(1.0 / 6) }, call);
+            () => new LeaseKeepAliveRequest { Id = lease },
+            new(IsRepeatable: true) { AttemptLimit = life?.Times(1.0 / 6) }, call);
 
     /// <summary>Renews a lease when that is due, and retries for the rest of its time to live.</summary>
     public static async Task<Renewal> RenewLaterAsync(this ClusterClient client, Renewal last, Call call)
@@ -29,7 +34,8 @@ internal static class LeaseCalls
         var (state, id, runtime) = (LeaseState.Of(last), last.Response.Id, client.Runtime);
         await runtime.SleepAsync(state.RenewalTime - runtime.Now, call.Stop).ConfigureAwait(false);
         return await client.PersistAsync(
-            () => client.RenewAsync(id, call, state.Life), call.Stop, _ => runtime.Now < state.Renewed + state.Life)
+            () => client.RenewAsync(id, call, state.Life), call.Stop,
+            _ => runtime.Now < state.Renewed + state.Life)
             .ConfigureAwait(false);
     }
 
@@ -51,7 +57,8 @@ internal static class LeaseCalls
         this ClusterClient client, Func<IRequest<LeaseResponse>> create, CallPolicy policy, Call call)
     {
         var sample = create();
-        return client.TraceAsync(sample.Operation, SendAsync, policy with { NeedsLeader = true, Request = sample }, call);
+        return client.TraceAsync(
+            sample.Operation, SendAsync, policy with { NeedsLeader = true, Request = sample }, call);
 
         async Task<Renewal> SendAsync(Member member, Attempt attempt)
         {

@@ -1,8 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
 using Kv.Client.Core.Messages;
 
 namespace Kv.Client.Core;
 
 /// <summary>Renews a lease, reports its loss, and revokes it at the end. A loss is final.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Callers use the token after the lease has ended.")]
 internal sealed class LeaseKeeper
 {
     private static readonly TimeSpan RevokePause = TimeSpan.FromSeconds(1);
@@ -49,9 +51,11 @@ internal sealed class LeaseKeeper
         }
     }
 
-    /// <summary>True if the renewals were too late, so that an end need not be another client's act.</summary>
+    /// <summary>True if the renewals were too late, so that an end need not be another client's
+    /// act.</summary>
     public bool MayHaveExpired =>
-        Remaining == TimeSpan.Zero || _client.Runtime.UtcNow - _renewedOnWallClock >= LeaseState.SafeLife(State.Life);
+        Remaining == TimeSpan.Zero
+            || _client.Runtime.UtcNow - _renewedOnWallClock >= LeaseState.SafeLife(State.Life);
 
     public bool IsDue => Now >= State.RenewalTime;
 
@@ -73,9 +77,11 @@ internal sealed class LeaseKeeper
     }
 
     /// <param name="id">With 0, the server chooses an id. A grant with an id is not repeated.</param>
-    public static async Task<LeaseKeeper> GrantAsync(ClusterClient client, long seconds, Call call, long id = 0)
+    public static async Task<LeaseKeeper> GrantAsync(
+        ClusterClient client, long seconds, Call call, long id = 0)
     {
-        var grant = await client.GrantAsync(seconds, call, () => id, isRepeatable: id == 0).ConfigureAwait(false);
+        var grant = await client.GrantAsync(seconds, call, () => id, isRepeatable: id == 0)
+            .ConfigureAwait(false);
         var keeper = new LeaseKeeper(client, grant, client.ObserverOf(call));
         keeper.Observer.LeaseStarted(keeper);
         _ = client.Runtime.Run(keeper.KeepAsync);
@@ -111,7 +117,8 @@ internal sealed class LeaseKeeper
         return !HasEnded;
     }
 
-    /// <summary>Revokes the lease in the background. Waits for that only if the lease was still held.</summary>
+    /// <summary>Revokes the lease in the background. Waits for that only if the lease was still
+    /// held.</summary>
     public async Task ReleaseAsync(TimeSpan patience)
     {
         if (Interlocked.Exchange(ref _isReleased, 1) == 1)
@@ -122,7 +129,8 @@ internal sealed class LeaseKeeper
         var wasHeld = !HasEnded;
         End(null);
         var revoking = _client.Runtime.Run(RevokeAsync);
-        if (wasHeld && !await _client.Runtime.EndsWithinAsync(revoking, Durations.Min(patience, Remaining)).ConfigureAwait(false))
+        if (wasHeld && !await _client.Runtime.EndsWithinAsync(revoking, Durations.Min(patience, Remaining))
+            .ConfigureAwait(false))
         {
             Observer.RevokeDelayed(Id);
         }
@@ -218,7 +226,8 @@ internal sealed class LeaseKeeper
         {
             try
             {
-                await _client.RevokeAsync(Id, new() { Observer = Observer, IsBackground = true }).ConfigureAwait(false);
+                await _client.RevokeAsync(Id, new() { Observer = Observer, IsBackground = true })
+                    .ConfigureAwait(false);
                 return;
             }
             catch (Exception problem) when (problem.Is(FailureKind.Unavailable))

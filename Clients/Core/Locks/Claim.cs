@@ -38,7 +38,8 @@ internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader h
     /// cannot write after its successor.</summary>
     /// <param name="onLoss">Returns the error for a lost lock. Nothing was written then.</param>
     public static async Task<TxnResponse> GuardAsync(
-        Claim[] claims, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send, Func<Claim, Exception> onLoss)
+        Claim[] claims, TxnRequest request, Func<TxnRequest, Task<TxnResponse>> send,
+        Func<Claim, Exception> onLoss)
     {
         if (RequestOp.AnyWrites(request.Failure))
         {
@@ -62,7 +63,8 @@ internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader h
             return response;
         }
 
-        var lost = claims.Where((claim, at) => !claim.Observe(response.Responses[at].Range!)).FirstOrDefault();
+        var lost = claims.Where((claim, at) => !claim.Observe(response.Responses[at].Range!))
+            .FirstOrDefault();
         response.Responses = [.. response.Responses.Skip(claims.Length)];
         return lost is null ? response : throw onLoss(lost);
     }
@@ -71,7 +73,8 @@ internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader h
     /// place.</summary>
     public bool Observe(RangeResponse read)
     {
-        var exists = read.Kvs.Any(found => found.CreateRevision == row.CreateRevision && LockState.IsQueued(found.Lease));
+        var exists = read.Kvs.Any(
+            found => found.CreateRevision == row.CreateRevision && LockState.IsQueued(found.Lease));
         if (!exists)
         {
             End("the key of its lock was deleted");
@@ -86,7 +89,8 @@ internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader h
     {
         try
         {
-            return !HasEnded && Observe(await client.SendAsync(Read, call).ConfigureAwait(false)) && !HasEnded;
+            return !HasEnded && Observe(await client.SendAsync(Read, call).ConfigureAwait(false))
+                && !HasEnded;
         }
         catch (Exception problem) when (problem.AsFailure() is { } failure)
         {
@@ -145,5 +149,6 @@ internal sealed class Claim(ClusterClient client, KeyValue row, ResponseHeader h
         keeper?.End(loss);
     }
 
-    private Task<RangeResponse> ReadAsync(Call call) => client.PersistAsync(() => client.SendAsync(Read, call), call.Stop);
+    private Task<RangeResponse> ReadAsync(Call call) =>
+        client.PersistAsync(() => client.SendAsync(Read, call), call.Stop);
 }

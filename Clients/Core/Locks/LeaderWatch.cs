@@ -50,7 +50,7 @@ internal sealed class LeaderWatch(LockQueue queue, Call call, TimeSpan outageLim
                 Report(update.Header);
             }
 
-            foreach (var revision in update.Changes.GroupBy(change => change.Kv.ModRevision, change => change.Kv))
+            foreach (var revision in update.Changes.Select(one => one.Kv).GroupBy(row => row.ModRevision))
             {
                 revision.ToList().ForEach(Apply);
                 Report(update.Header);
@@ -65,7 +65,8 @@ internal sealed class LeaderWatch(LockQueue queue, Call call, TimeSpan outageLim
     /// <summary>After a restore, another write may have the same revision.</summary>
     private static bool IsSame(KeyValue? one, KeyValue? other) => one is null || other is null
         ? one == other
-        : one.ModRevision == other.ModRevision && one.Key.SequenceEqual(other.Key) && one.Value.SequenceEqual(other.Value);
+        : one.ModRevision == other.ModRevision && one.Key.SequenceEqual(other.Key)
+            && one.Value.SequenceEqual(other.Value);
 
     /// <summary>The event of a deletion has no lease.</summary>
     private void Apply(KeyValue row)
@@ -83,7 +84,8 @@ internal sealed class LeaderWatch(LockQueue queue, Call call, TimeSpan outageLim
 
     private void Report(ResponseHeader header)
     {
-        var leader = LeaderOf(queue, _queued.Values.OrderBy(row => row.CreateRevision).FirstOrDefault(), call);
+        var leader =
+            LeaderOf(queue, _queued.Values.OrderBy(row => row.CreateRevision).FirstOrDefault(), call);
         if (_last is null || !IsSame(_last.Key, leader))
         {
             _unread.Enqueue(_last = new(header, leader));

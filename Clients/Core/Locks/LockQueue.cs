@@ -14,7 +14,11 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
     public string Text => Encoding.UTF8.GetString(name);
 
     /// <summary>All keys below the name.</summary>
-    public RangeRequest Range { get; } = new() { Key = KeyBytes.Append(name, "/"), RangeEnd = KeyBytes.Append(name, "0") };
+    public RangeRequest Range { get; } = new()
+    {
+        Key = KeyBytes.Append(name, "/"),
+        RangeEnd = KeyBytes.Append(name, "0"),
+    };
 
     public static LockEntry EntryOf(KeyValue row) =>
         new(row.Key, row.Value, row.Lease, row.CreateRevision, row.ModRevision);
@@ -26,13 +30,16 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
 
     /// <summary>Reads the whole queue at one revision.</summary>
     public Task<LockState> ReadAsync(Call call) =>
-        ClusterClient.RereadAsync(async () => StateOf(await ReadQueuedAsync(revision: 0, call).ConfigureAwait(false)));
+        ClusterClient.RereadAsync(
+            async () => StateOf(await ReadQueuedAsync(revision: 0, call).ConfigureAwait(false)));
 
     /// <summary>Returns the first key in the queue; null if there is none.</summary>
     public async Task<KeyValue?> ReadFirstAsync(Call call)
     {
-        var (rows, _) = await RunAsync(new() { Success = [new() { Range = Oldest(1) }] }, call).ConfigureAwait(false);
-        return rows.Where(row => LockState.IsQueued(row.Lease)).OrderBy(row => row.CreateRevision).FirstOrDefault();
+        var (rows, _) = await RunAsync(new() { Success = [new() { Range = Oldest(1) }] }, call)
+            .ConfigureAwait(false);
+        return rows.Where(row => LockState.IsQueued(row.Lease)).OrderBy(row => row.CreateRevision)
+            .FirstOrDefault();
     }
 
     /// <summary>Runs a transaction with reads that have a limit, and returns the keys of all reads. Adds the
@@ -40,9 +47,11 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
     public Task<(List<KeyValue> Rows, ResponseHeader Header)> RunAsync(TxnRequest request, Call call) =>
         ClusterClient.RereadAsync(async () =>
         {
-            var response = await client.SendAsync(request, new(IsRepeatable: true), call).ConfigureAwait(false);
+            var response = await client.SendAsync(request, new(IsRepeatable: true), call)
+                .ConfigureAwait(false);
             var reads = response.Responses.Select(one => one.Range).OfType<RangeResponse>().ToList();
-            var isCut = reads.Exists(read => LockState.NeedsAllKeys(read.More, read.Kvs.Select(row => row.Lease)));
+            var isCut =
+                reads.Exists(read => LockState.NeedsAllKeys(read.More, read.Kvs.Select(row => row.Lease)));
             var rows = isCut
                 ? await ReadQueuedAsync(response.Header.Revision, call).ConfigureAwait(false)
                 : [.. reads.SelectMany(read => read.Kvs)];
@@ -51,14 +60,20 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
 
     /// <summary>Runs an operation if a key still has its place in the queue. That condition makes a
     /// repetition harmless, so the transaction outlasts a failover.</summary>
-    public static async Task<TxnResponse> ChangeAsync(ClusterClient client, LockEntry entry, RequestOp operation, Call call)
+    public static async Task<TxnResponse> ChangeAsync(
+        ClusterClient client, LockEntry entry, RequestOp operation, Call call)
     {
-        var request = new TxnRequest { Compare = [Compare.CreatedAt(entry.Key, entry.CreateRevision)], Success = [operation] };
+        var request = new TxnRequest
+        {
+            Compare = [Compare.CreatedAt(entry.Key, entry.CreateRevision)],
+            Success = [operation],
+        };
         try
         {
             return await client.SendAsync(request, new(IsRepeatable: true), call).ConfigureAwait(false);
         }
-        catch (Exception problem) when (problem.AsFailure() is { Kind: FailureKind.Unavailable, WasSent: true } failure)
+        catch (Exception problem)
+            when (problem.AsFailure() is { Kind: FailureKind.Unavailable, WasSent: true } failure)
         {
             throw client.Fail(failure with { Kind = FailureKind.OutcomeUnknown });
         }
@@ -82,8 +97,10 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
         }
     }
 
-    public Exception Lost(string message) => client.Fail(FailureKind.LockLost, RpcCode.FailedPrecondition, message);
+    public Exception Lost(string message) =>
+        client.Fail(FailureKind.LockLost, RpcCode.FailedPrecondition, message);
 
     private Task<List<KeyValue>> ReadQueuedAsync(long revision, Call call) =>
-        new RangePager(client, Range with { Revision = revision }).ReadAllAsync(call, row => LockState.IsQueued(row.Lease));
+        new RangePager(client, Range with { Revision = revision })
+            .ReadAllAsync(call, row => LockState.IsQueued(row.Lease));
 }

@@ -25,7 +25,8 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
     /// <summary>The header of the last read.</summary>
     public ResponseHeader Header { get; private set; } = ResponseHeader.Empty;
 
-    /// <summary>The keys that were ahead when the client last had to wait; null if it has not waited.</summary>
+    /// <summary>The keys that were ahead when the client last had to wait; null if it has not
+    /// waited.</summary>
     public LockState? Ahead { get; private set; }
 
     public LockStep Step { get; private set; }
@@ -40,10 +41,17 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
     public async Task JoinAsync(bool waits, Call call)
     {
         // More keys than may hold the lock, because the first keys may state no limit.
-        RequestOp[] reads = [new() { Range = new() { Key = _key } }, new() { Range = queue.Oldest(LockNote.HoldersMax) }];
+        RequestOp[] reads =
+            [new() { Range = new() { Key = _key } }, new() { Range = queue.Oldest(LockNote.HoldersMax) }];
         var condition = waits || Limit > 1
             ? Compare.CreatedAt(_key, 0)
-            : new() { Target = CompareTarget.Lease, Key = queue.Range.Key, RangeEnd = queue.Range.RangeEnd, Lease = 0 };
+            : new()
+            {
+                Target = CompareTarget.Lease,
+                Key = queue.Range.Key,
+                RangeEnd = queue.Range.RangeEnd,
+                Lease = 0,
+            };
         var put = new RequestOp { Put = new() { Key = _key, Value = value, Lease = lease } };
         var join = new TxnRequest { Compare = [condition], Success = [put, .. reads], Failure = reads };
         var (rows, header) = await queue.RunAsync(join, call).ConfigureAwait(false);
@@ -60,7 +68,8 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
         var front = queue.Oldest(oldest + 1) with { MaxCreateRevision = Own!.CreateRevision };
         var back = front with { SortOrder = SortOrder.Descend, Limit = 2 };
         var request = new TxnRequest { Success = [new() { Range = front }, new() { Range = back }] };
-        var (rows, header) = await Client.PersistAsync(() => queue.RunAsync(request, call), call.Stop).ConfigureAwait(false);
+        var (rows, header) = await Client.PersistAsync(() => queue.RunAsync(request, call), call.Stop)
+            .ConfigureAwait(false);
         Take(rows, header);
     }
 
@@ -80,7 +89,8 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
 
         var limit = new Deadline(runtime, Limit > 1 || !isMultiplexed ? CheckInterval : Durations.Forever);
         using var watch = new QueueWatch(Client, wakes, Header, call);
-        while (!await runtime.EndsWithinAsync(watch.Changed, watch.WasOpen ? limit.Left : PollInterval, call.Stop)
+        while (!await runtime.EndsWithinAsync(watch.Changed, watch.WasOpen
+            ? limit.Left : PollInterval, call.Stop)
             .ConfigureAwait(false))
         {
             if (!watch.WasOpen)
@@ -106,7 +116,8 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
         }
 
         var put = new RequestOp { Put = new() { Key = _key, Value = Own!.Value, IgnoreLease = true } };
-        var request = new TxnRequest { Compare = [Compare.CreatedAt(_key, Own.CreateRevision)], Success = [put] };
+        var request =
+            new TxnRequest { Compare = [Compare.CreatedAt(_key, Own.CreateRevision)], Success = [put] };
         var response = await Client.PersistAsync(
             () => Client.SendAsync(request, new(IsRepeatable: true), call), call.Stop).ConfigureAwait(false);
         if (response.Header.ClusterId != Header.ClusterId)
@@ -126,7 +137,8 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
         try
         {
             var past = new RangeRequest { Key = _key, Revision = _lastQueued, CountOnly = true };
-            var read = await Client.PersistAsync(() => Client.SendAsync(past, call), call.Stop).ConfigureAwait(false);
+            var read = await Client.PersistAsync(() => Client.SendAsync(past, call), call.Stop)
+                .ConfigureAwait(false);
             return read.Count > 0;
         }
         catch (Exception problem) when (problem.AsFailure()?.Code == RpcCode.OutOfRange)

@@ -31,7 +31,8 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
 
     public LockQueue Queue => queue;
 
-    /// <summary>The keys that were ahead when the client last had to wait; null if it has not waited.</summary>
+    /// <summary>The keys that were ahead when the client last had to wait; null if it has not
+    /// waited.</summary>
     public LockState? Ahead => _ahead;
 
     public string Late => IsElection
@@ -42,7 +43,8 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
 
     private ClusterClient Client => queue.Client;
 
-    /// <summary>Usually long enough that a program that exits after its wait leaves no key in the queue.</summary>
+    /// <summary>Usually long enough that a program that exits after its wait leaves no key in the
+    /// queue.</summary>
     private TimeSpan CleanupTime => Client.Options.FailoverTimeout.Times(0.5);
 
     public Exception Busy() => Client.Fail(FailureKind.LockBusy, RpcCode.DeadlineExceeded, Outcome);
@@ -63,7 +65,8 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
 
             return held;
         }
-        catch (OperationCanceledException problem) when (call.Stop.IsCancellationRequested && _ahead is not null)
+        catch (OperationCanceledException problem)
+            when (call.Stop.IsCancellationRequested && _ahead is not null)
         {
             // For most callers, the token is their timeout.
             throw new OperationCanceledException(Outcome, problem, call.Stop);
@@ -84,7 +87,8 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
     private async Task LimitAsync(Scope end)
     {
         var options = Client.Options;
-        await Client.Runtime.SleepAsync(timeout == TimeSpan.Zero ? options.Timeout : _deadline.Left, end.Token)
+        await Client.Runtime.SleepAsync(
+            timeout == TimeSpan.Zero ? options.Timeout : _deadline.Left, end.Token)
             .ConfigureAwait(false);
         while (_deadline.Elapsed < options.Timeout && Silence() < options.FailoverTimeout.Times(2))
         {
@@ -93,20 +97,25 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
 
         end.Cancel();
 
-        TimeSpan Silence() => Durations.Min(_deadline.Elapsed, Client.Members.Latest?.SinceResponse ?? Durations.Forever);
+        TimeSpan Silence() =>
+            Durations.Min(_deadline.Elapsed, Client.Members.Latest?.SinceResponse ?? Durations.Forever);
     }
 
     /// <summary>Returns null if the time is over, or if the client must join again.</summary>
     private async Task<Claim?> QueueAsync(Call call)
     {
         // Callers that shared a lease would share the lock.
-        var keeper = Lease != 0 ? null : await BeginAsync(() => LeaseKeeper.GrantAsync(Client, seconds, call), call).ConfigureAwait(false);
+        var keeper = Lease != 0
+            ? null
+            : await BeginAsync(() => LeaseKeeper.GrantAsync(Client, seconds, call), call)
+                .ConfigureAwait(false);
         var principal = Client.Options.Identity?.Account?.Principal;
         var turn = new LockTurn(queue, LockNote.WithPrincipal(value, principal), keeper?.Id ?? Lease);
         Claim? held = null;
         try
         {
-            var hasPlace = await AdvanceAsync(turn, keeper, call).ConfigureAwait(false) && keeper is not { HasEnded: true };
+            var hasPlace = await AdvanceAsync(turn, keeper, call).ConfigureAwait(false)
+                && keeper is not { HasEnded: true };
             if (hasPlace && turn.Step == LockStep.Hold)
             {
                 held = new Claim(Client, turn.Own!, turn.Header, keeper);
@@ -114,7 +123,8 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
             }
             else if (!hasPlace && !await MayRejoinAsync(turn, keeper, call).ConfigureAwait(false))
             {
-                throw queue.Lost($"The place in the queue of '{queue.Text}' was released, or its lease has ended.");
+                throw queue.Lost(
+                    $"The place in the queue of '{queue.Text}' was released, or its lease has ended.");
             }
 
             return held;
@@ -188,7 +198,8 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
             }
 
             // An endless wait for a cluster that has never responded would hide a wrong endpoint.
-            return hasLease || _ahead is not null || (!Client.Options.IsCommand && Client.Members.Latest is not null);
+            return hasLease || _ahead is not null
+                || (!Client.Options.IsCommand && Client.Members.Latest is not null);
         }
     }
 
@@ -212,9 +223,11 @@ internal sealed class LockWait(LockQueue queue, byte[] value, long seconds, Time
             // A caller's lease may already have held the lock.
             if (turn is { Ahead: not null, Own: { } own } && keeper is null)
             {
-                await LockQueue.RemoveAsync(Client, LockQueue.EntryOf(own), call.InBackground(limit.Token)).ConfigureAwait(false);
+                await LockQueue.RemoveAsync(Client, LockQueue.EntryOf(own), call.InBackground(limit.Token))
+                    .ConfigureAwait(false);
             }
-            else if (turn.Step is LockStep.WatchPrevious or LockStep.WatchDeletions && timeout != TimeSpan.Zero)
+            else if (turn.Step is LockStep.WatchPrevious or LockStep.WatchDeletions
+                && timeout != TimeSpan.Zero)
             {
                 // For the message, because a waiter does not notice when the holder changes farther ahead.
                 await turn.ReadAsync(call.InBackground(limit.Token)).ConfigureAwait(false);

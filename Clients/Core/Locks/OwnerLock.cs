@@ -13,7 +13,8 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
 
     private ClusterClient Client => queue.Client;
 
-    /// <summary>Deletes a claim on behalf of its client, so that its owner's release reports no loss.</summary>
+    /// <summary>Deletes a claim on behalf of its client, so that its owner's release reports no
+    /// loss.</summary>
     public static async Task<bool> ReleaseAsync(ClusterClient client, LockEntry claim, Call call)
     {
         if (claim.Note?.Owner is { } owner)
@@ -36,7 +37,8 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
         LockNote note, long seconds, TimeSpan timeout, Func<LockWait, Task<Claim?>> wait, Call call)
     {
         (note.Owner, note.MaxHolders) = (owner, note.MaxHolders ?? 1);
-        if (await ExtendAsync(seconds, note.MaxHolders, note.Reason, call).ConfigureAwait(false) is { } resumed)
+        if (await ExtendAsync(seconds, note.MaxHolders, note.Reason, call).ConfigureAwait(false)
+            is { } resumed)
         {
             return resumed;
         }
@@ -50,7 +52,8 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
             {
                 try
                 {
-                    return await ResumeAsync(seconds, note.MaxHolders, note.Reason, call).ConfigureAwait(false);
+                    return await ResumeAsync(seconds, note.MaxHolders, note.Reason, call)
+                        .ConfigureAwait(false);
                 }
                 catch (Exception problem) when (!waited.HasEnded
                     && problem.AsFailure()?.Kind is FailureKind.Unavailable or FailureKind.OutcomeUnknown)
@@ -69,7 +72,8 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
     /// <summary>Starts the lock's time again, and fails if the owner does not hold the lock.</summary>
     public async Task<Claim> ResumeAsync(long seconds, int? limit, string? reason, Call call) =>
         await ExtendAsync(seconds, limit, reason, call).ConfigureAwait(false)
-        ?? throw queue.Lost($"'{owner}' does not hold the lock '{queue.Text}'. It may have expired or been released.");
+        ?? throw queue.Lost(
+            $"'{owner}' does not hold the lock '{queue.Text}'. It may have expired or been released.");
 
     /// <summary>Deletes the owner's claims, also waiting ones, and returns whether there were any. Fails if
     /// the owner had acquired the lock, but has lost it.</summary>

@@ -8,7 +8,8 @@ internal sealed record Wake(RangeRequest Keys, bool OnPut = false)
     /// <summary>A key also leaves the queue when it loses its lease. In a range, such a write is usually
     /// data, so the periodic check finds it instead.</summary>
     public bool IsCausedBy(WatchEvent change) =>
-        OnPut || change.Type == EventType.Delete || (Keys.RangeEnd is null && !LockState.IsQueued(change.Kv.Lease));
+        OnPut || change.Type == EventType.Delete
+            || (Keys.RangeEnd is null && !LockState.IsQueued(change.Kv.Lease));
 }
 
 /// <summary>Waits until the queue of a lock may have changed after a read.</summary>
@@ -44,7 +45,8 @@ internal sealed class QueueWatch : IDisposable
     private static async Task FirstAsync(List<Task> waits) =>
         await (await Task.WhenAny(waits).ConfigureAwait(false)).ConfigureAwait(false);
 
-    private static async Task WaitAsync(ClusterClient client, WatchStream watch, Wake wake, CancellationToken stop)
+    private static async Task WaitAsync(
+        ClusterClient client, WatchStream watch, Wake wake, CancellationToken stop)
     {
         try
         {

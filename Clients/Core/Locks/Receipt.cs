@@ -42,7 +42,8 @@ internal sealed class Receipt(ClusterClient client, string name, string owner)
                 await client.GrantAsync(seconds, call, () => _id).ConfigureAwait(false);
                 return;
             }
-            catch (Exception problem) when (problem.IsRefusal(RpcCode.FailedPrecondition) && attempt < AttemptsMax)
+            catch (Exception problem)
+                when (problem.IsRefusal(RpcCode.FailedPrecondition) && attempt < AttemptsMax)
             {
                 // The lease exists.
             }

@@ -35,7 +35,8 @@ internal sealed class GitHubTokens(string audience, IRuntime runtime)
     /// <summary>Why logins have to wait; null if they need not.</summary>
     public string? Problem => !IsUsable && (!_refresh.IsCompleted || _failure is not null) ? Failure : null;
 
-    private string Failure => $"cannot get an identity token from {_host}: {_failure ?? "no response in time"}";
+    private string Failure =>
+        $"cannot get an identity token from {_host}: {_failure ?? "no response in time"}";
 
     private bool IsUsable => _latest is { } token && runtime.UtcNow < token.Received + token.Life.Times(0.9);
 
@@ -66,7 +67,8 @@ internal sealed class GitHubTokens(string audience, IRuntime runtime)
     /// <summary>Uses the issuer's own time, because this machine's clock may be wrong.</summary>
     private static TimeSpan LifeOf(string token, DateTimeOffset now)
     {
-        var payload = Regex.Match(token, @"\.([A-Za-z0-9_-]*)\.").Groups[1].Value.Replace('-', '+').Replace('_', '/');
+        var payload = Regex.Match(token, @"\.([A-Za-z0-9_-]*)\.").Groups[1].Value.Replace('-', '+')
+            .Replace('_', '/');
         var padded = payload.Length % 4 == 1 ? "" : payload.PadRight((payload.Length + 3) / 4 * 4, '=');
         var claims = Encoding.UTF8.GetString(Convert.FromBase64String(padded));
         var issued = long.TryParse(Field(claims, "iat"), out var stated) ? stated : now.ToUnixTimeSeconds();
@@ -87,11 +89,15 @@ internal sealed class GitHubTokens(string audience, IRuntime runtime)
             throw new AuthenticationException("ACTIONS_ID_TOKEN_REQUEST_URL is not a URL");
         }
 
-        var request = new Uri($"{address}{(url.Query.Length > 0 ? '&' : '?')}audience={Uri.EscapeDataString(audience)}");
+        var request = new Uri(
+            $"{address}{(url.Query.Length > 0 ? '&' : '?')}audience={Uri.EscapeDataString(audience)}");
         lock (_gate)
         {
-            (_host, _wantedUntil) = (url.Host, Durations.Max(_wantedUntil, runtime.Now + Durations.Clamp(wantedFor)));
-            return _refresh = _refresh.IsCompleted ? runtime.Run(() => RetryAsync(request, secret)).Observed() : _refresh;
+            (_host, _wantedUntil) =
+                (url.Host, Durations.Max(_wantedUntil, runtime.Now + Durations.Clamp(wantedFor)));
+            return _refresh = _refresh.IsCompleted
+                ? runtime.Run(() => RetryAsync(request, secret)).Observed()
+                : _refresh;
         }
     }
 
@@ -103,7 +109,8 @@ internal sealed class GitHubTokens(string audience, IRuntime runtime)
         }
     }
 
-    /// <summary>A client in use logs in once per token, so the requests end soon after its last login.</summary>
+    /// <summary>A client in use logs in once per token, so the requests end soon after its last
+    /// login.</summary>
     private async Task RefreshLaterAsync(Token token)
     {
         await runtime.SleepAsync(token.Life.Times(1.0 / 3), CancellationToken.None).ConfigureAwait(false);
@@ -121,9 +128,13 @@ internal sealed class GitHubTokens(string audience, IRuntime runtime)
         http.DefaultRequestHeaders.TryAddWithoutValidation("User-Agent", "Kv");
         try
         {
-            using var response = await Hedging.RaceAsync(runtime, end => http.GetAsync(url, end), ResendAfter, default).ConfigureAwait(false);
+            using var response = await Hedging.RaceAsync(
+                runtime, end => http.GetAsync(url, end), ResendAfter, default)
+                .ConfigureAwait(false);
             var status = (int)response.StatusCode;
-            var text = Field(Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync().ConfigureAwait(false)), "value");
+            var text = Field(
+                Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync().ConfigureAwait(false)),
+                "value");
             if (status == 200 && text.Length > 0)
             {
                 (_latest, _failure) = (new(text, runtime.UtcNow, LifeOf(text, runtime.UtcNow)), null);
@@ -134,10 +145,12 @@ internal sealed class GitHubTokens(string audience, IRuntime runtime)
             _failure = status == 200 ? "HTTP 200 without a token" : $"HTTP {status}";
             // 403 also comes for a job that has just left its concurrency queue.
             return status is 400 or 401 or 404
-                ? throw new AuthenticationException($"GitHub refused to issue an identity token (HTTP {status})")
+                ? throw new AuthenticationException(
+                    $"GitHub refused to issue an identity token (HTTP {status})")
                 : false;
         }
-        catch (Exception problem) when (problem is HttpRequestException or NotSupportedException or OperationCanceledException)
+        catch (Exception problem)
+            when (problem is HttpRequestException or NotSupportedException or OperationCanceledException)
         {
             _failure = problem is OperationCanceledException ? null : problem.GetBaseException().Message;
             return false;

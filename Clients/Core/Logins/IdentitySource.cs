@@ -9,7 +9,8 @@ namespace Kv.Client.Core;
 internal sealed class IdentitySource
 {
     /// <summary>The addition to the error of a login.</summary>
-    public const string Refused = "the identity token was refused; members with --identity-file log the reason";
+    public const string Refused =
+        "the identity token was refused; members with --identity-file log the reason";
 
     public const string Kerberos = "kerberos";
 
@@ -36,7 +37,9 @@ internal sealed class IdentitySource
         }
 
         _gitHub = IsGitHub ? new GitHubTokens(audience!, new SystemRuntime()) : null;
-        _file = source.StartsWith(FilePrefix, StringComparison.OrdinalIgnoreCase) ? (fullPath ?? Path.GetFullPath)(source.Substring(FilePrefix.Length)) : null;
+        _file = source.StartsWith(FilePrefix, StringComparison.OrdinalIgnoreCase)
+            ? (fullPath ?? Path.GetFullPath)(source.Substring(FilePrefix.Length))
+            : null;
     }
 
     public bool IsGitHub => _source.Equals(GitHub, StringComparison.OrdinalIgnoreCase);
@@ -81,7 +84,8 @@ internal sealed class IdentitySource
         {
             throw problem is IOException
                 ? new(AttemptFault.NoCredentials, RpcCode.Unavailable, endpoint, problem.Message, problem)
-                : new AttemptException(AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint, problem.Message, problem);
+                : new AttemptException(
+                    AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint, problem.Message, problem);
         }
     }
 
@@ -96,26 +100,36 @@ internal sealed class IdentitySource
     /// <summary>Returns the newest token that is available without a request.</summary>
     /// <exception cref="AuthenticationException">The job has none.</exception>
     public string Read() => _gitHub?.Latest ?? Checked(
-        _file is null ? Variable(_source.Substring(VariablePrefix.Length), "let the platform put the job's identity token there") : ReadFile(_file));
+        _file is null
+            ? Variable(
+                _source.Substring(VariablePrefix.Length),
+                "let the platform put the job's identity token there")
+            : ReadFile(_file));
 
     public static string Variable(string name, string remedy) =>
-        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : throw new AuthenticationException($"the variable {name} is not set: {remedy}");
+        Environment.GetEnvironmentVariable(name) is { Length: > 0 } value
+            ? value
+            : throw new AuthenticationException($"the variable {name} is not set: {remedy}");
 
     private static string ReadFile(string path)
     {
         try
         {
-            using var reader = new StreamReader(new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+            using var reader = new StreamReader(
+                new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
             var text = new char[2 * LengthMax];
             return new string(text, 0, reader.ReadBlock(text, 0, text.Length));
         }
-        catch (Exception problem) when (problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        catch (Exception problem) when (
+            problem is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             throw new AuthenticationException($"cannot read the identity token: {problem.Message}", problem);
         }
     }
 
-    private string Checked(string text) => text.Trim() is { Length: <= LengthMax } token && Regex.IsMatch(token, @"^[\w-]+\.[\w-]+\.[\w-]+$", RegexOptions.ECMAScript)
+    private string Checked(string text) => text.Trim() is { Length: <= LengthMax } token
+        && Regex.IsMatch(token, @"^[\w-]+\.[\w-]+\.[\w-]+$", RegexOptions.ECMAScript)
         ? token
-        : throw new AuthenticationException($"{_source} does not provide a JSON Web Token of at most {LengthMax >> 10} KiB");
+        : throw new AuthenticationException(
+            $"{_source} does not provide a JSON Web Token of at most {LengthMax >> 10} KiB");
 }

@@ -90,7 +90,8 @@ internal sealed class Login(ClusterClient client, Member member)
             }
             catch (AttemptException) when (!opening.IsCompleted && Options.Identity?.Problem is { } problem)
             {
-                throw new AttemptException(AttemptFault.NoCredentials, RpcCode.Unavailable, member.Address, problem);
+                throw new AttemptException(
+                    AttemptFault.NoCredentials, RpcCode.Unavailable, member.Address, problem);
             }
         }
     }
@@ -108,7 +109,8 @@ internal sealed class Login(ClusterClient client, Member member)
                 needsCheck = !await check.TryBeforeLoginAsync(attempt).ConfigureAwait(false);
             }
 
-            session = await FindSharedAsync(attempt).ConfigureAwait(false) ?? await LogInAsync(attempt).ConfigureAwait(false);
+            session = await FindSharedAsync(attempt).ConfigureAwait(false)
+                ?? await LogInAsync(attempt).ConfigureAwait(false);
         }
 
         try
@@ -138,7 +140,9 @@ internal sealed class Login(ClusterClient client, Member member)
         // A login at a frozen member must not block the others.
         var time = shared.Session is null ? Options.FailoverTimeout : TimeSpan.Zero;
         await client.Runtime.EndsWithinAsync(shared.Running, time, attempt.Stop).ConfigureAwait(false);
-        return shared.Session is { } session && session.ClusterId == attempt.Session.ClusterId ? session : null;
+        return shared.Session is { } session && session.ClusterId == attempt.Session.ClusterId
+            ? session
+            : null;
     }
 
     private Task<Session> LogInAsync(Attempt attempt)

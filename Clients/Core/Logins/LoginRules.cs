@@ -21,6 +21,8 @@ internal static class LoginRules
         }
 
         return !IPAddress.TryParse(host, out var address)
-            || !(IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any));
+            || !(
+                IPAddress.IsLoopback(address) || address.Equals(IPAddress.Any)
+                    || address.Equals(IPAddress.IPv6Any));
     }
 }

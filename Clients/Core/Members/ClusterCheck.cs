@@ -37,8 +37,10 @@ internal sealed class ClusterCheck(ClusterTracker cluster, Member member)
         var found = response.Header.ClusterId;
         if (!cluster.Admit(found, (response as MemberStatus)?.ReplacedClusters ?? []))
         {
-            var refusal = ExpectedCluster.Refusal(found, attempt.Session.ClusterId ?? cluster.Id, isSuccessor: false);
-            throw new AttemptException(AttemptFault.Refused, RpcCode.FailedPrecondition, member.Address, refusal);
+            var refusal =
+                ExpectedCluster.Refusal(found, attempt.Session.ClusterId ?? cluster.Id, isSuccessor: false);
+            throw new AttemptException(
+                AttemptFault.Refused, RpcCode.FailedPrecondition, member.Address, refusal);
         }
     }
 
@@ -50,7 +52,8 @@ internal sealed class ClusterCheck(ClusterTracker cluster, Member member)
         {
             return await member.Link.CallAsync(request, attempt).ConfigureAwait(false);
         }
-        catch (AttemptException error) when (error.IsLeaderless || !(error.IsTemporary || error.IsWrongCluster))
+        catch (AttemptException error)
+            when (error.IsLeaderless || !(error.IsTemporary || error.IsWrongCluster))
         {
             return null;
         }

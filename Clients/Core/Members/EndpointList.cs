@@ -44,7 +44,8 @@ internal sealed class EndpointList : IDisposable
     {
         lock (_gate)
         {
-            var known = _members.Prepend(_client.Members.Latest).FirstOrDefault(one => one?.Address == address);
+            var known = _members.Prepend(_client.Members.Latest)
+                .FirstOrDefault(one => one?.Address == address);
             if (known is null && !_others.TryGetValue(address, out known))
             {
                 _others[address] = known = new Member(_client, address);

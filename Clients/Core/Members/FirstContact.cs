@@ -40,7 +40,8 @@ internal static class FirstContact
     public static async Task<T> ChooseAsync<T>(ClusterClient client, Contact<T>[] contacts, Call call)
         where T : MemberStatus
     {
-        var silent = contacts.Where(contact => contact.Status is null).Select(contact => contact.Member).ToList();
+        var silent = contacts.Where(contact => contact.Status is null).Select(contact => contact.Member)
+            .ToList();
         foreach (var one in silent)
         {
             one.Leave();
@@ -64,9 +65,11 @@ internal static class FirstContact
         var policy = new CallPolicy(IsRepeatable: true) { Member = member, IsAnonymous = true };
         try
         {
-            var id = (await client.SendAsync(new AuthStatusRequest(), policy, call).ConfigureAwait(false)).Header.ClusterId;
+            var id = (await client.SendAsync(new AuthStatusRequest(), policy, call).ConfigureAwait(false))
+                .Header.ClusterId;
             // A member that ignores the id of a profile proves nothing.
-            if (id == restoredId && client.Members.Endpoints.All.Contains(address) && client.Cluster.Observe(id))
+            if (id == restoredId && client.Members.Endpoints.All.Contains(address)
+                && client.Cluster.Observe(id))
             {
                 client.Members.Prefer(member);
             }

@@ -114,7 +114,8 @@ internal sealed class Member : IDisposable
         var (options, cluster) = (_client.Options, _client.Cluster);
         try
         {
-            var attempt = new Attempt(new("", cluster.ExpectedId), options.SetupTimeout, true, _client.Closed);
+            var attempt =
+                new Attempt(new("", cluster.ExpectedId), options.SetupTimeout, true, _client.Closed);
             await Link.ProbeAsync(attempt).ConfigureAwait(false);
             Volatile.Write(ref _respondedAt, _client.Runtime.Now.Ticks);
             return new(this, true, null);

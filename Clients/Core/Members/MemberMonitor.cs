@@ -24,7 +24,8 @@ internal sealed class MemberMonitor(ClusterClient client)
         }
     }
 
-    /// <summary>Keeps running until the connections that a search has opened are old enough to close.</summary>
+    /// <summary>Keeps running until the connections that a search has opened are old enough to
+    /// close.</summary>
     public void NoteSearch()
     {
         Volatile.Write(ref _busyUntil, (client.Runtime.Now + Timeout.Times(3)).Ticks);
@@ -54,7 +55,9 @@ internal sealed class MemberMonitor(ClusterClient client)
         var (runtime, probing) = (client.Runtime, member.ProbeAsync());
         var time = Timeout.Times(1 + (member.RequestBytes / BytesPerTimeout));
         var hasEnded = await runtime.EndsWithinAsync(probing, time, client.Closed).ConfigureAwait(false);
-        var probe = hasEnded ? await probing.ConfigureAwait(false) : new(member, false, member.StoppedResponding());
+        var probe = hasEnded
+            ? await probing.ConfigureAwait(false)
+            : new(member, false, member.StoppedResponding());
         var isSending = !probe.Responds && member.Link.Silence < Timeout.Times(0.5);
         if (probe.Error is null || isSending || !member.CheckSilence())
         {

@@ -109,7 +109,9 @@ internal sealed class MemberPool : IDisposable
             return [new(AttemptFault.NoCredentials, RpcCode.Unavailable, addresses, problem)];
         }
 
-        return _searchErrors is { Length: > 0 } errors ? errors : [Member.NoResponse(_client.Options, addresses)];
+        return _searchErrors is { Length: > 0 } errors
+            ? errors
+            : [Member.NoResponse(_client.Options, addresses)];
     }
 
     /// <summary>Probes all members, and returns whether that has revealed a successor of the profile's
@@ -159,7 +161,8 @@ internal sealed class MemberPool : IDisposable
         var order = Endpoints.StartingAt(Current, _latest is null ? 0 : 1);
         var found = await new MemberSearch(_client, order).RunAsync().ConfigureAwait(false);
         // At the start and after an outage, the first member to respond may belong to a replaced cluster.
-        var mayBeReplaced = found.Member is not null && (!_client.Cluster.IsSurveyed || _searchErrors.Length > 0);
+        var mayBeReplaced = found.Member is not null
+            && (!_client.Cluster.IsSurveyed || _searchErrors.Length > 0);
         if (mayBeReplaced && await FindSuccessorAsync(CancellationToken.None).ConfigureAwait(false))
         {
             found = await new MemberSearch(_client, order).RunAsync().ConfigureAwait(false);

@@ -89,7 +89,8 @@ internal sealed class RequestOp
 
     public TxnRequest? Txn { get; set; }
 
-    public static bool AnyWrites(RequestOp[] operations) => Array.Exists(operations, one => one.Range is null);
+    public static bool AnyWrites(RequestOp[] operations) =>
+        Array.Exists(operations, one => one.Range is null);
 }
 
 internal sealed class ResponseOp

@@ -12,7 +12,8 @@ internal sealed class HistoryCheck(
 
     /// <summary>Makes the client leave a member of a replaced cluster, and returns the error for the
     /// caller.</summary>
-    public static async Task<Exception> LeaveAsync(ClusterClient client, Member member, ulong clusterId, CancellationToken stop)
+    public static async Task<Exception> LeaveAsync(
+        ClusterClient client, Member member, ulong clusterId, CancellationToken stop)
     {
         var error = member.Unusable($"{member.Address} belongs to the old or foreign cluster {clusterId:x}");
         client.Members.Avoid(member, error);
@@ -67,7 +68,8 @@ internal sealed class HistoryCheck(
         var header = (await client.SendAsync(read, call).ConfigureAwait(false)).Header;
         if (history.IsReplaced(header.ClusterId))
         {
-            throw await LeaveAsync(client, client.Members.Current, header.ClusterId, call.Stop).ConfigureAwait(false);
+            throw await LeaveAsync(client, client.Members.Current, header.ClusterId, call.Stop)
+                .ConfigureAwait(false);
         }
 
         if (!history.Fits(header.ClusterId, header.Revision))
@@ -98,11 +100,13 @@ internal sealed class HistoryCheck(
         // request progress keeps its stream, because a new one would fail at the compaction.
         var newer = Watched(0) with { MinModRevision = next, KeysOnly = true, Limit = 1 };
         var now = await client.SendAsync(newer, call).ConfigureAwait(false);
-        return now.Kvs.Length > 0 || (_counted.Keys is { } keys ? now.Count != keys : client.Options.IsMultiplexed);
+        return now.Kvs.Length > 0
+            || (_counted.Keys is { } keys ? now.Count != keys : client.Options.IsMultiplexed);
     }
 
     public async Task<long> CountAsync(long revision) =>
-        (await client.SendAsync(Watched(revision) with { CountOnly = true }, call).ConfigureAwait(false)).Count;
+        (await client.SendAsync(Watched(revision) with { CountOnly = true }, call).ConfigureAwait(false))
+            .Count;
 
     public async Task<bool> HasPutAfterAsync(long after, long revision)
     {
@@ -136,7 +140,8 @@ internal sealed class HistoryCheck(
             return await history.MatchesAsync(this, next).ConfigureAwait(false);
         }
         catch (Exception problem)
-            when (problem.AsFailure() is { Kind: FailureKind.Refused or FailureKind.Compacted } or { IsSlow: true })
+            when (problem.AsFailure()
+                is { Kind: FailureKind.Refused or FailureKind.Compacted } or { IsSlow: true })
         {
             // The revision is compacted, or the value is too large. The watch itself may still work.
             return true;

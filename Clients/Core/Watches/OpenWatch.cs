@@ -22,10 +22,12 @@ internal sealed class OpenWatch : IDisposable
     /// stream.</summary>
     public Task<WatchResponse> Reading { get; private set; }
 
-    /// <summary>Returns a stream whose first response has arrived, and creates or refuses the watch.</summary>
+    /// <summary>Returns a stream whose first response has arrived, and creates or refuses the
+    /// watch.</summary>
     public static Task<OpenWatch> OpenAsync(ClusterClient client, WatchCreateRequest request, Call call)
     {
-        return client.RunAsync(AttemptAsync, new(IsRepeatable: true) { NeedsLeader = true, Request = request }, call);
+        return client.RunAsync(
+            AttemptAsync, new(IsRepeatable: true) { NeedsLeader = true, Request = request }, call);
 
         async Task<OpenWatch> AttemptAsync(Member member, Attempt attempt)
         {
@@ -49,7 +51,10 @@ internal sealed class OpenWatch : IDisposable
     {
         var reason = response.CancelReason;
         var code = reason.Contains("permission denied") ? RpcCode.PermissionDenied : RpcCode.InvalidArgument;
-        return new(AttemptFault.Refused, code, endpoint, $"the server canceled the watch: {reason}") { Detail = reason };
+        return new(AttemptFault.Refused, code, endpoint, $"the server canceled the watch: {reason}")
+        {
+            Detail = reason,
+        };
     }
 
     public void ReadNext() => Reading = ReadAsync();
@@ -68,7 +73,8 @@ internal sealed class OpenWatch : IDisposable
         {
             var response = await _call.ReadAsync().ConfigureAwait(false);
             // The server reports an expired token inside the stream.
-            if (_canLogIn && response.Canceled && RefusalOf(response, Member.Address) is { NeedsLogin: true } refusal)
+            if (_canLogIn && response.Canceled
+                && RefusalOf(response, Member.Address) is { NeedsLogin: true } refusal)
             {
                 Member.Login.Reject(_session);
                 throw refusal;

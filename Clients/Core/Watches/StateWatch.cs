@@ -77,7 +77,8 @@ internal sealed class StateWatch(ClusterClient client, WatchCreateRequest reques
     private static RangePager PagerOf(ClusterClient client, WatchCreateRequest keys, long revision) =>
         new(client, new() { Key = keys.Key, RangeEnd = keys.RangeEnd, Revision = revision });
 
-    private bool Reloads(Failure failure, bool isLoading) => _history.ClusterId is not null && failure.Kind switch
+    private bool Reloads(Failure failure, bool isLoading) =>
+        _history.ClusterId is not null && failure.Kind switch
     {
         FailureKind.Closed => false,
         _ when reloads == ReloadAfter.AnyFailure => true,
@@ -112,7 +113,11 @@ internal sealed class StateWatch(ClusterClient client, WatchCreateRequest reques
             Confirm(_read.Sent);
         }
 
-        return new(header with { Revision = _pager.Revision }, page, []) { IsFirstPage = isFirst, IsLastPage = _pager.IsDone };
+        return new(header with { Revision = _pager.Revision }, page, [])
+        {
+            IsFirstPage = isFirst,
+            IsLastPage = _pager.IsDone,
+        };
     }
 
     private async Task<StateUpdate> WatchAsync(Call call)

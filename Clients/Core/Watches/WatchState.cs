@@ -55,7 +55,8 @@ internal readonly record struct WatchState(
         // The response also moves an idle watch past revisions that may soon be compacted. Requests become
         // rarer, because a proxy logs each of them as an error.
         var isPowerOfTwo = ((SilentChecks + 1) & SilentChecks) == 0;
-        var next = this with { SilentChecks = SilentChecks + 1, LateChecks = LateChecks + (hasChanges ? 1 : 0) };
+        var next =
+            this with { SilentChecks = SilentChecks + 1, LateChecks = LateChecks + (hasChanges ? 1 : 0) };
         return (next, isPowerOfTwo ? WatchStep.RequestProgress : WatchStep.Wait);
     }
 }

@@ -25,7 +25,8 @@ internal sealed class WatchStream : IDisposable
     private int _progressWanted;
 
     /// <param name="origin">The history of the read that the watch continues, if any.</param>
-    public WatchStream(ClusterClient client, WatchCreateRequest request, Call call, WatchHistory? origin = null)
+    public WatchStream(
+        ClusterClient client, WatchCreateRequest request, Call call, WatchHistory? origin = null)
     {
         (_client, _request, _history) = (client, request, origin ?? new());
         _scope = new Scope(call.Stop);
@@ -90,10 +91,17 @@ internal sealed class WatchStream : IDisposable
 
         var refusal = OpenWatch.RefusalOf(response, _client.Members.Current.Address);
         var failure = response.CompactRevision > 0 || refusal.IsCompacted
-            ? new(FailureKind.Compacted, RpcCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted")
+            ? new(
+                FailureKind.Compacted, RpcCode.OutOfRange,
+                "etcdserver: mvcc: required revision has been compacted")
             : new Failure(FailureKind.Refused, refusal.Code, refusal.Message);
         throw _client.Fail(
-            failure with { Errors = [refusal], Request = _request, CompactRevision = response.CompactRevision });
+            failure with
+            {
+                Errors = [refusal],
+                Request = _request,
+                CompactRevision = response.CompactRevision,
+            });
     }
 
     /// <summary>Requests a progress notification for the reader, as soon as the watch has a stream.</summary>
@@ -115,14 +123,16 @@ internal sealed class WatchStream : IDisposable
     private async Task<OpenWatch> OpenAsync()
     {
         var (outage, isReported) = (new Deadline(Runtime, OutageLimit), false);
-        var stream = _stream = await _client.PersistAsync(OpenOnceAsync, _call.Stop, MayRetry).ConfigureAwait(false);
+        var stream = _stream = await _client.PersistAsync(OpenOnceAsync, _call.Stop, MayRetry)
+            .ConfigureAwait(false);
         if (_call.Stop.IsCancellationRequested)
         {
             // Dispose may have missed this stream.
             stream.Dispose();
         }
 
-        (WasOpen, _reportsProgress, _nextCheck) = (true, false, Runtime.SleepAsync(CheckInterval, _call.Stop));
+        (WasOpen, _reportsProgress, _nextCheck) =
+            (true, false, Runtime.SleepAsync(CheckInterval, _call.Stop));
         Observer.WatchOpened(stream.Member.Address, _state.Next);
         if (Volatile.Read(ref _progressWanted) > 0)
         {
@@ -151,7 +161,8 @@ internal sealed class WatchStream : IDisposable
         try
         {
             var first = await stream.Reading.ConfigureAwait(false);
-            await _check.VerifyAsync(stream.Member, first, WasOpen ? _state.Next : null).ConfigureAwait(false);
+            await _check.VerifyAsync(stream.Member, first, WasOpen ? _state.Next : null)
+                .ConfigureAwait(false);
             return stream;
         }
         catch
@@ -195,7 +206,12 @@ internal sealed class WatchStream : IDisposable
             _client.ThrowIfStopped(_call.Stop);
             if (!error.IsTemporary && !error.IsWrongMember && !error.NeedsLogin)
             {
-                throw _client.Fail(new(FailureKind.Refused, error.Code, error.Message) { Errors = [error], Request = _request });
+                throw _client.Fail(
+                    new(FailureKind.Refused, error.Code, error.Message)
+                    {
+                        Errors = [error],
+                        Request = _request,
+                    });
             }
 
             // A new login needs the same member, because the next one may belong to an old cluster.
@@ -267,7 +283,8 @@ internal sealed class WatchStream : IDisposable
         {
             throw stream.Member.Unusable(problem.Message);
         }
-        catch (Exception problem) when (problem.AsFailure()?.Kind is FailureKind.Refused or FailureKind.WrongCluster)
+        catch (Exception problem)
+            when (problem.AsFailure()?.Kind is FailureKind.Refused or FailureKind.WrongCluster)
         {
             // The server decides whether a watch outlasts a change of its user.
             Observer.WatchUnchecked(problem.Message);

@@ -2,7 +2,8 @@ using Google.Protobuf;
 
 namespace Kv.Ctl.CommandLine;
 
-/// <summary>Arguments that may contain bytes that are not UTF-8, in the form of <see cref="KvText"/>.</summary>
+/// <summary>Arguments that may contain bytes that are not UTF-8, in the form of
+/// <see cref="KvText"/>.</summary>
 internal static class RawText
 {
     private const char Invalid = '\ufffd';

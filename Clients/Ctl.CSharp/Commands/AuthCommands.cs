@@ -342,9 +342,9 @@ internal static class RoleReply
         foreach (var permission in permissions)
         {
             var (key, end) = (permission.Key, permission.RangeEnd);
-            output.Line(
-                end.IsEmpty ? $"\t{key.ToStringUtf8()}"
-                : $"\t{Describe(key, end)}{(KeyBytes.PrefixEnd(key.ToCore()).ToWire() == end && !(key.IsEmpty && output.Is36) ? $" (prefix {key.ToStringUtf8()})" : "")}");
+            var isPrefix = KeyBytes.PrefixEnd(key.ToCore()).ToWire() == end && !(key.IsEmpty && output.Is36);
+            var suffix = isPrefix ? $" (prefix {key.ToStringUtf8()})" : "";
+            output.Line(end.IsEmpty ? $"\t{key.ToStringUtf8()}" : $"\t{Describe(key, end)}{suffix}");
         }
     }
 }

@@ -24,7 +24,9 @@ internal sealed class ElectCommand : CtlCommand
         var queue = new LockQueue(connection.Core, KvText.Encode(run.Words[0]));
         try
         {
-            await (isListening ? ObserveAsync(run, queue, stop.Token) : CampaignAsync(run, queue, stop.Token));
+            await (isListening
+                ? ObserveAsync(run, queue, stop.Token)
+                : CampaignAsync(run, queue, stop.Token));
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)
         {
@@ -38,7 +40,9 @@ internal sealed class ElectCommand : CtlCommand
         {
             if (await watch.NextAsync() is { Key: { } key } leader)
             {
-                run.Print(KeyReplies.Of(new RangeResponse { Header = leader.Header.ToWire(), Kvs = { key.ToWire() } }));
+                run.Print(
+                    KeyReplies.Of(
+                        new RangeResponse { Header = leader.Header.ToWire(), Kvs = { key.ToWire() } }));
             }
         }
     }

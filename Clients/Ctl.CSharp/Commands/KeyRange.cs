@@ -15,6 +15,7 @@ internal static class KeyRange
             return (first.ToWire(), RawText.Encode(end ?? ""));
         }
 
-        return (KeyBytes.PrefixStart(first).ToWire(), (isPrefix ? KeyBytes.PrefixEnd(first) : KeyBytes.Open).ToWire());
+        var last = isPrefix ? KeyBytes.PrefixEnd(first) : KeyBytes.Open;
+        return (KeyBytes.PrefixStart(first).ToWire(), last.ToWire());
     }
 }

@@ -118,7 +118,12 @@ internal sealed class LeaseKeepAliveCommand : CtlCommand
         var renewal = await connection.Core.RenewAsync(id, CancellationToken.None);
         while (true)
         {
-            var response = new LeaseKeepAliveResponse { Header = renewal.Response.Header.ToWire(), ID = id, TTL = renewal.Response.Ttl };
+            var response = new LeaseKeepAliveResponse
+            {
+                Header = renewal.Response.Header.ToWire(),
+                ID = id,
+                TTL = renewal.Response.Ttl,
+            };
             if (response.TTL <= 0)
             {
                 if (run.Get(_once))

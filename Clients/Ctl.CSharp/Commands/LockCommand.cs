@@ -55,12 +55,14 @@ internal sealed class LockCommand : CtlCommand
     /// <summary>Waits for a lock, runs an action and releases the lock. Like etcdctl, a waiter that loses
     /// its place does not join the queue again.</summary>
     public static async Task HoldAsync(
-        LockQueue queue, byte[] value, long seconds, CtlException expired, Func<Claim, Task> act, CancellationToken stop)
+        LockQueue queue, byte[] value, long seconds, CtlException expired, Func<Claim, Task> act,
+        CancellationToken stop)
     {
         Claim claim;
         try
         {
-            claim = (await new LockWait(queue, value, seconds, Durations.Forever) { Rejoins = Rejoin.Never }.RunAsync(stop))!;
+            var wait = new LockWait(queue, value, seconds, Durations.Forever) { Rejoins = Rejoin.Never };
+            claim = (await wait.RunAsync(stop))!;
         }
         catch (KvLockLostException)
         {
@@ -129,7 +131,8 @@ internal sealed class LockCommand : CtlCommand
             {
                 run.Print(LockReplies.Of(await KvOwnedLock.OfAsync(run.Get(_resume)
                     ? owned.ResumeAsync(seconds, options.MaxHolders, options.Holder.Reason, stop.Token)
-                    : owned.AcquireAsync(note, seconds, Durations.Forever, wait => wait.RunAsync(stop.Token), stop.Token))));
+                    : owned.AcquireAsync(
+                        note, seconds, Durations.Forever, wait => wait.RunAsync(stop.Token), stop.Token))));
             }
             else
             {

@@ -105,7 +105,8 @@ internal sealed class MirrorCommand : CtlCommand
         var pager = new RangePager(source.Core, Ranges.OfPrefix(KvText.Encode(run.Get(_prefix))));
         while (await pager.NextAsync(CancellationToken.None) is { } page)
         {
-            await WriteAsync(run, destination, page.Select(Wire.ToWire).Where(Admit).Select(pair => Put(run, pair)));
+            await WriteAsync(
+                run, destination, page.Select(Wire.ToWire).Where(Admit).Select(pair => Put(run, pair)));
         }
 
         _history.NoteHeader(pager.Header!.ClusterId, pager.Revision);

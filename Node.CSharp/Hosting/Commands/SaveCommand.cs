@@ -84,7 +84,9 @@ internal sealed class SaveCommand
                 : throw new FormatException("expected a URL such as http://127.0.0.1:2379");
 
     private static TimeSpan ParseTimeout(string text) =>
-        GoDuration.Parse(text) is { Ticks: > 0 } time ? Durations.Clamp(time) : throw new FormatException("expected a duration such as 30s");
+        GoDuration.Parse(text) is { Ticks: > 0 } time
+            ? Durations.Clamp(time)
+            : throw new FormatException("expected a duration such as 30s");
 
     private async Task<string> DownloadAsync(Connection connection, FileStream file)
     {

@@ -35,7 +35,10 @@ internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
         var key = Bytes($"/members/{memberId}");
         var request = new TxnRequest
         {
-            Compare = { new Compare { Key = key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 } },
+            Compare =
+            {
+                new Compare { Key = key, Target = Compare.Types.CompareTarget.Create, CreateRevision = 0 },
+            },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = ByteString.CopyFromUtf8(value) } } },
         };
         return AskAsync(_connection.WriteAsync(Rpc.Txn, request, stop: token));
@@ -45,7 +48,10 @@ internal sealed class V3Registry(DiscoveryOptions options) : IRegistry
     {
         var request = Ranges.OfPrefix(Bytes("/members/").ToByteArray()).ToWatch((long)revision + 1);
         // The caller limits the retries.
-        using var watch = new Client.Core.WatchStream(_connection.Core, request, token) { OutageLimit = TimeSpan.Zero };
+        using var watch = new Client.Core.WatchStream(_connection.Core, request, token)
+        {
+            OutageLimit = TimeSpan.Zero,
+        };
         await AskAsync(watch.NextAsync());
     }
 

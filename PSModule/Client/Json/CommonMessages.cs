@@ -77,7 +77,8 @@ internal sealed class GatewayError
         {
             var message = $"{endpoint.Text} runs etcd, which has no login by certificate over JSON. "
                 + "Use -Credential and a certificate without a common name.";
-            return new AttemptException(AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint.Text, message);
+            return new AttemptException(
+                AttemptFault.BadCredentials, RpcCode.Unauthenticated, endpoint.Text, message);
         }
 
         try
@@ -106,5 +107,7 @@ internal sealed class GatewayError
     }
 
     public AttemptException ToError(KvEndpoint endpoint) =>
-        new(AttemptFault.Refused, (RpcCode)(GrpcCode != 0 ? GrpcCode : Code), endpoint.Text, Message ?? "unknown error");
+        new(
+            AttemptFault.Refused, (RpcCode)(GrpcCode != 0 ? GrpcCode : Code), endpoint.Text,
+            Message ?? "unknown error");
 }

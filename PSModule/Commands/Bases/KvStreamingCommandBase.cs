@@ -103,7 +103,8 @@ public abstract class KvStreamingCommandBase : KvConnectedCommandBase
     {
     }
 
-    /// <summary>Returns a producer that adds the items of a watch to the output until it is stopped.</summary>
+    /// <summary>Returns a producer that adds the items of a watch to the output until it is
+    /// stopped.</summary>
     /// <param name="next">Reads the next items.</param>
     private protected Func<OutputQueue, CancellationToken, Task> Produce<T>(
         Func<KvCall, T> open, Func<T, KvCall, Task<IEnumerable<object>>> next)

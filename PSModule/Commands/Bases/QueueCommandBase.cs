@@ -102,7 +102,8 @@ public abstract class QueueCommandBase : KvConnectedCommandBase
 
     /// <summary>Runs an acquisition, and shows what it waits for.</summary>
     /// <param name="acquire">Gets the function that runs its wait.</param>
-    private protected Claim Acquire(string name, Func<Func<LockWait, Task<Claim?>>, Call, Task<Claim>> acquire)
+    private protected Claim Acquire(
+        string name, Func<Func<LockWait, Task<Claim?>>, Call, Task<Claim>> acquire)
     {
         Session.FlushWrites();
         using var end = new Scope(Stop);

@@ -63,7 +63,9 @@ public abstract class RegistryCommandBase : KvCommandBase
         {
             var elapsed = TimeSpan.FromSeconds(TimeoutSec);
             throw ClientError.ToException(
-                Wait(TransportError.ExplainAsync(problem, new(address), options, wasConnected: true, elapsed, Stop)));
+                Wait(
+                    TransportError.ExplainAsync(
+                        problem, new(address), options, wasConnected: true, elapsed, Stop)));
         }
     }
 }

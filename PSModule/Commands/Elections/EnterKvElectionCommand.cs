@@ -37,7 +37,8 @@ public sealed class EnterKvElectionCommand : QueueCommandBase
 
         Require(Name, () =>
         {
-            var candidacy = new KvCandidacy(Name, Value, Acquire(Name, KvText.Encode(Value), isElection: true));
+            var candidacy =
+                new KvCandidacy(Name, Value, Acquire(Name, KvText.Encode(Value), isElection: true));
             ClaimOwner.Monitor(candidacy.Claim);
             WriteObject(candidacy);
         });

@@ -150,7 +150,8 @@ public sealed class GetKvKeyCommand : KeySelectionCommandBase
     private void Read(KeyRange range)
     {
         // With a filter, the server does not know which keys match, so the limit applies here.
-        var pager = new RangePager(Used.Client.Core, Request(range) with { Limit = range.Filter is null ? First : 0 });
+        var pager = new RangePager(
+            Used.Client.Core, Request(range) with { Limit = range.Filter is null ? First : 0 });
         var written = 0;
         while (Send((_, call) => pager.NextAsync(call)) is { } page)
         {

@@ -60,13 +60,17 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
         }
 
         var request = new WatchCreateRequest { Key = KvText.Encode(Key), ProgressNotify = true };
-        using var watch = new StateWatch(Used.Client.Core, request, ReloadAfter.Compaction) { OutageLimit = OutageLimit };
+        using var watch = new StateWatch(Used.Client.Core, request, ReloadAfter.Compaction)
+        {
+            OutageLimit = OutageLimit,
+        };
         if (IsMet(Send((_, call) => watch.NextAsync(call))))
         {
             return;
         }
 
-        var updates = Produce(_ => watch, async (keys, call) => [await keys.NextAsync(call).ConfigureAwait(false)]);
+        var updates =
+            Produce(_ => watch, async (keys, call) => [await keys.NextAsync(call).ConfigureAwait(false)]);
         Pump([updates, LimitAsync], item =>
         {
             isLate = ReferenceEquals(item, TooLate);

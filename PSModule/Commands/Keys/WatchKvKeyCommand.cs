@@ -132,7 +132,8 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
         if (FromRevision == 0 && !IncludeSnapshot && _ranges.Count > 0)
         {
             var probe = new RangeRequest { Key = _ranges[0].Start, RangeEnd = _ranges[0].End, CountOnly = true };
-            parameters[nameof(FromRevision)] = (Send((client, call) => client.RangeAsync(probe, call)).Header.Revision) + 1;
+            var current = Send((client, call) => client.RangeAsync(probe, call)).Header.Revision;
+            parameters[nameof(FromRevision)] = current + 1;
         }
     }
 
@@ -181,7 +182,10 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
     /// <summary>Emits the current keys, and returns the producer of their changes.</summary>
     private Func<OutputQueue, CancellationToken, Task> WriteSnapshot(KeyRange range)
     {
-        var watch = new StateWatch(Used.Client.Core, Request(range), ReloadAfter.Restore) { OutageLimit = OutageLimit };
+        var watch = new StateWatch(Used.Client.Core, Request(range), ReloadAfter.Restore)
+        {
+            OutageLimit = OutageLimit,
+        };
         var output = new SnapshotOutput(range);
         for (var needsMore = true; needsMore;)
         {
@@ -191,7 +195,8 @@ public sealed class WatchKvKeyCommand : KvStreamingCommandBase
 
         return Produce(
             _ => watch,
-            async (keys, call) => output.ItemsOf(await keys.NextAsync(call).ConfigureAwait(false)).Where(IsWanted));
+            async (keys, call) =>
+                output.ItemsOf(await keys.NextAsync(call).ConfigureAwait(false)).Where(IsWanted));
     }
 
     private bool IsWanted(object item) => item is not WatchEvent change

@@ -46,7 +46,9 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
                 LeasedScript.RequireStoppable();
             }
 
-            keeper = Send((client, call) => LeaseKeeper.GrantAsync(client.Core, Durations.WholeSeconds(TimeToLive), call));
+            keeper = Send(
+                (client, call) =>
+                    LeaseKeeper.GrantAsync(client.Core, Durations.WholeSeconds(TimeToLive), call));
         }
         catch (KvException failure)
         {

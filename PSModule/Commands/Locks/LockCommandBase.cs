@@ -35,7 +35,8 @@ public abstract class LockCommandBase : QueueCommandBase
     }
 
     /// <summary>Acquires the lock with the given lease, or with a new one if that is 0.</summary>
-    private protected KvLock Take(long lease) => new(Name, Acquire(Name, CreateNote().ToBytes(), isElection: false, lease));
+    private protected KvLock Take(long lease) =>
+        new(Name, Acquire(Name, CreateNote().ToBytes(), isElection: false, lease));
 
     private protected LockNote CreateNote()
     {

@@ -67,7 +67,8 @@ public sealed class LockKvResourceCommand : LockCommandBase
                 "A lock that outlives its process needs -Owner and -TimeToLive, and takes no -LeaseId.");
         }
 
-        var (owned, seconds) = (new OwnerLock(Used.Client.Queue(Name), Owner), Durations.WholeSeconds(TimeToLive));
+        var (owned, seconds) =
+            (new OwnerLock(Used.Client.Queue(Name), Owner), Durations.WholeSeconds(TimeToLive));
         int? limit = MyInvocation.BoundParameters.ContainsKey(nameof(MaxHolders)) ? MaxHolders : null;
         return new(Name, Resume
             ? Send((_, call) => owned.ResumeAsync(seconds, limit, Reason, call))

@@ -60,7 +60,9 @@ public sealed class UnlockKvResourceCommand : KvConnectedCommandBase
         ForEach(Claim, ReleaseClaim);
         if (Owner is not null && ShouldProcess($"lock '{Name}' of '{Owner}'", "Release"))
         {
-            Try(Name, () => Send((client, call) => new OwnerLock(client.Queue(Name!), Owner).ReleaseAsync(call)));
+            Try(
+                Name,
+                () => Send((client, call) => new OwnerLock(client.Queue(Name!), Owner).ReleaseAsync(call)));
         }
     }
 

@@ -118,7 +118,8 @@ public sealed class MeasureKvPerformanceCommand : KvClusterCommandBase
             try
             {
                 _ = operation == KvPerformanceOperation.Put
-                    ? (Response)await client.PutAsync(Put(folder, i % KeyCount, lease), call).ConfigureAwait(false)
+                    ? (Response)await client.PutAsync(Put(folder, i % KeyCount, lease), call)
+                        .ConfigureAwait(false)
                     : await client.RangeAsync(
                         new RangeRequest { Key = Key(folder, 0), Serializable = operation == KvPerformanceOperation.SerializableGet }, call).ConfigureAwait(false);
                 times.Add(elapsed.Elapsed.TotalMilliseconds);

@@ -74,7 +74,8 @@ internal static class MemberSurvey
             KvErrorId.EndpointUnavailable, System.Management.Automation.ErrorCategory.ConnectionError, $"The member {member} has not been started.");
     }
 
-    private static async Task<(KvMember Member, StatusResponse? Status)> AskAsync(KvClient client, ListedMember member, MemberJoin? join, KvCall call)
+    private static async Task<(KvMember Member, StatusResponse? Status)> AskAsync(
+        KvClient client, ListedMember member, MemberJoin? join, KvCall call)
     {
         var known = new KvMember(member);
         if (join is not null)

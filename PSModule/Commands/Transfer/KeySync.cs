@@ -63,7 +63,8 @@ internal sealed class KeySync(Func<TxnRequest, TxnResponse> send, Action<KeyValu
         {
             return send(new TxnRequest
             {
-                Compare = [.. part.Select(static d => Compare.ModifiedAt(KeyOf(d), d.Before?.ModRevision ?? 0))],
+                Compare =
+                    [.. part.Select(static d => Compare.ModifiedAt(KeyOf(d), d.Before?.ModRevision ?? 0))],
                 Success = [.. part.Select(static d => d.After is { } row
                     ? new RequestOp { Put = Put(d.Before, row) }
                     : new RequestOp { DeleteRange = new DeleteRangeRequest { Key = KeyOf(d) } })],

@@ -54,7 +54,8 @@ internal sealed class OpenConnections(ClusterProfile? before, ClusterProfile aft
     /// with the changed cluster.</summary>
     private string? FindWitness(KvClient client)
     {
-        if (client.Core.Members.InOrder().Select(one => one.Address).FirstOrDefault(after.Endpoints.Contains) is { } member)
+        if (client.Core.Members.InOrder().Select(one => one.Address).FirstOrDefault(after.Endpoints.Contains)
+            is { } member)
         {
             return member;
         }

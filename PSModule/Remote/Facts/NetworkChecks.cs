@@ -75,7 +75,8 @@ internal static class NetworkChecks
     {
         try
         {
-            await TransportError.ConnectAsync(url, new SystemRuntime(), ConnectTimeout, stop).ConfigureAwait(false);
+            await TransportError.ConnectAsync(url, new SystemRuntime(), ConnectTimeout, stop)
+                .ConfigureAwait(false);
             return null;
         }
         catch (SocketException failure)

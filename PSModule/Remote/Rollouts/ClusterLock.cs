@@ -81,7 +81,8 @@ internal sealed class ClusterLock(KvClient client, LeaseKeeper keeper) : IDispos
             try
             {
                 var call = new KvCall(RequestTimeout, fleet.Console.Stop);
-                return fleet.Console.Await(LeaseKeeper.GrantAsync(client.Core, Durations.WholeSeconds(Life), call, LeaseId));
+                return fleet.Console.Await(
+                    LeaseKeeper.GrantAsync(client.Core, Durations.WholeSeconds(Life), call, LeaseId));
             }
             catch (KvException failure) when (elapsed.Elapsed < fleet.Timeout
                 && (IsTaken(failure) || failure is KvConnectionException or KvTimeoutException))

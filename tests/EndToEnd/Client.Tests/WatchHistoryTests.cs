@@ -117,7 +117,14 @@ public sealed class WatchHistoryTests
                     if (change[1] != '-' || version > 0)
                     {
                         version = change[1] == '-' ? 0 : version + 1;
-                        Changes.Add(new() { Key = bytes[..1], Value = bytes[1..], ModRevision = Revision, Version = version });
+                        Changes.Add(
+                            new()
+                            {
+                                Key = bytes[..1],
+                                Value = bytes[1..],
+                                ModRevision = Revision,
+                                Version = version,
+                            });
                     }
                 }
             }

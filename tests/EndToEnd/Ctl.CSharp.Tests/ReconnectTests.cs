@@ -27,7 +27,8 @@ public sealed class ReconnectTests
         var member = await CallAsync();
         await member.Sockets.CloseAllAsync();
         await Eventually.Holds(
-            async () => (await connection.Core.Members.Current.ProbeAsync()).Responds, "a probe has connected");
+            async () => (await connection.Core.Members.Current.ProbeAsync()).Responds,
+            "a probe has connected");
         await CallAsync();
 
         Assert.NotEqual(tokens[0], tokens[^1]);

@@ -33,7 +33,10 @@ public sealed class LeaseCommandTests
         using var shell = new Shell();
         shell.Run("$null = Connect-KvCluster $a", gateway.Url).WithoutErrors();
         var result = shell.Run("Use-KvLease 6 -StopOnLoss:$false -Verbose { while (-not $a.Invoke()) { [System.Threading.Thread]::Sleep(20) } }", new Func<bool>(() => Volatile.Read(ref renewals) >= 3)).WithoutErrors();
-        Assert.Contains(result.Verbose, static v => v.Contains("0000000000000007 could not be renewed: ") && v.Contains("the disk is slow"));
+        Assert.Contains(
+            result.Verbose,
+            static v =>
+                v.Contains("0000000000000007 could not be renewed: ") && v.Contains("the disk is slow"));
         Assert.Contains(result.Verbose, static v => v.Contains("0000000000000007 is renewed again"));
     }
 

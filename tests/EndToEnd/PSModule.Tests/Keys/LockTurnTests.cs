@@ -98,7 +98,8 @@ public sealed class LockTurnTests : IAsyncLifetime, IDisposable
     /// <summary>Returns the wait once its key is in the queue.</summary>
     private async Task<Task<Claim?>> JoinAsync()
     {
-        var wait = new LockWait(_client.Queue("a"), [], 3600, Durations.Forever) { Rejoins = Rejoin.UnlessReleased };
+        var wait =
+            new LockWait(_client.Queue("a"), [], 3600, Durations.Forever) { Rejoins = Rejoin.UnlessReleased };
         var waiting = wait.RunAsync(Endless).WaitAsync(Eventually.Patience);
         await Eventually.Holds(() => wait.Ahead is not null, "the client waits");
         return waiting;

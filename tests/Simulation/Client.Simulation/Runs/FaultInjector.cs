@@ -123,7 +123,8 @@ internal sealed class FaultInjector(World world)
         cluster.Commit();
     }
 
-    /// <summary>One member of a larger cluster may fail for good, so that progress needs a failover.</summary>
+    /// <summary>One member of a larger cluster may fail for good, so that progress needs a
+    /// failover.</summary>
     private void Heal()
     {
         Loop.Trace?.Invoke("the faults end");
