@@ -94,6 +94,7 @@ public sealed class KeyTests(SharedServer server)
         Assert.Equal(StatusCode.InvalidArgument, refusal.StatusCode);
         var span = Assert.Single(trace.Spans);
         Assert.Equal(("Txn", ActivityStatusCode.Error), (span.OperationName, span.Status));
+        Assert.Equal("3", span.GetTagItem("db.response.status_code"));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using Kv.Client.Tests.Faults;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Primitives;
 
 namespace Kv.Client.Tests;
 
@@ -103,6 +105,21 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
 
         var loaded = Assert.Single(settings.AsEnumerable(), pair => pair.Value is not null);
         Assert.Equal(expected, $"{loaded.Key}={loaded.Value}");
+    }
+
+    [Fact]
+    public async Task A_reload_runs_outside_the_span_in_which_the_configuration_was_built()
+    {
+        using var start = new Activity("start").Start();
+        using var settings = new ConfigurationManager();
+        settings.AddKv(server.ConnectionString, "traced/", optional: true);
+        var reloaded = new TaskCompletionSource<Activity?>();
+        using var listener = ChangeToken.OnChange(
+            ((IConfiguration)settings).GetReloadToken, () => reloaded.TrySetResult(Activity.Current));
+
+        await _kv.PutAsync("traced/Color", "blue");
+
+        Assert.Null(await reloaded.Task.WaitAsync(Eventually.Patience));
     }
 
     [Fact]

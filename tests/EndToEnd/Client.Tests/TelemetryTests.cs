@@ -55,6 +55,8 @@ public sealed class TelemetryTests(SharedServer server)
             own.Where(span => span.Parent == own.First(one => one.DisplayName == "Lock"))
                 .Select(span => span.DisplayName));
         Assert.Equal(port, own[0].GetTagItem("server.port"));
+        // The lock's checks in the background start no traces.
+        Assert.DoesNotContain(spans.Except(own), span => Equals(span.GetTagItem("server.port"), port));
         Assert.DoesNotContain(own.SelectMany(span => span.TagObjects), tag => $"{tag}".Contains("secret"));
 
         Assert.True(reader.Collect());

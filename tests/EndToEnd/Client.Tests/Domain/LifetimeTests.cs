@@ -32,6 +32,27 @@ public sealed class LifetimeTests
     }
 
     [Fact]
+    public async Task A_missing_ticket_is_logged_once_and_not_as_a_failed_member()
+    {
+        using var cluster = new DomainCluster(1);
+        await cluster.StartAsync();
+        await DomainCluster.BecomeAsync("web1");
+        await Command.RunAsync($"{DomainCluster.Lab}/tool", "kdestroy");
+        using var log = new TestLog();
+        using var kv = log.Connect(
+            $"Endpoints={cluster.Urls[0]};CaFile={cluster.AuthorityFile};Timeout=3;Identity=kerberos");
+
+        await Eventually.Holds(
+            async () => await Record.ExceptionAsync(() => kv.GetAsync("app/a")) is KvUnavailableException
+                && log.Text.Contains("Cannot log in"),
+            "the login is delayed");
+        await Assert.ThrowsAsync<KvUnavailableException>(() => kv.GetAsync("app/a"));
+
+        Assert.Single(log.Text.Split('\n'), line => line.Contains("Cannot log in"));
+        Assert.DoesNotMatch("(?m)^The member at .* failed.*ticket", log.Text);
+    }
+
+    [Fact]
     public async Task Locks_and_watches_outlive_their_logins()
     {
         using var cluster = new DomainCluster(1);
