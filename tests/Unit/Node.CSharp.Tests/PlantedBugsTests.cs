@@ -26,6 +26,7 @@ public sealed partial class PlantedBugsTests
     [InlineData("Core.FSharp")]
     [InlineData("Node.CSharp")]
     [InlineData("Clients/Client.CSharp")]
+    [InlineData("Clients/Core")]
     [InlineData("Clients/Ctl.CSharp")]
     [InlineData("PSModule")]
     [InlineData("Common/Shared.CSharp")]
