@@ -52,6 +52,11 @@ internal sealed class ClusterCheck(ClusterTracker cluster, Member member)
         {
             return await member.Link.CallAsync(request, attempt).ConfigureAwait(false);
         }
+        catch (AttemptException error) when (error.NeedsLogin && attempt.Session.Token.Length > 0)
+        {
+            // The token may be from before a restore, and only the status shows a successor.
+            throw;
+        }
         catch (AttemptException error)
             when (error.IsLeaderless || !(error.IsTemporary || error.IsWrongCluster))
         {

@@ -93,7 +93,9 @@ internal sealed class ClusterTracker(ulong? profileId)
     {
         lock (_earlier)
         {
-            if (Id != 0 && id != Id && (_earlier.Contains(id) || !replaced.Contains(Id)))
+            // Without a profile, the client may have returned from the successor to an old member.
+            var isLeft = HasProfile && _earlier.Contains(id);
+            if (Id != 0 && id != Id && (isLeft || !replaced.Contains(Id)))
             {
                 return false;
             }
