@@ -29,17 +29,22 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
         Range with { SortTarget = SortTarget.Create, SortOrder = SortOrder.Ascend, Limit = count };
 
     /// <summary>Reads the whole queue at one revision.</summary>
-    public Task<LockState> ReadAsync(Call call) =>
-        ClusterClient.RereadAsync(
-            async () => StateOf(await ReadQueuedAsync(revision: 0, call).ConfigureAwait(false)));
+    public async Task<LockState> ReadAsync(Call call) =>
+        (await ReadWithHeaderAsync(call).ConfigureAwait(false)).State;
+
+    public Task<(LockState State, ResponseHeader Header)> ReadWithHeaderAsync(Call call) =>
+        ClusterClient.RereadAsync(async () =>
+        {
+            var pager = new RangePager(client, Range);
+            return (StateOf(await pager.ReadAllAsync(call, IsQueued).ConfigureAwait(false)), pager.Header!);
+        });
 
     /// <summary>Returns the first key in the queue; null if there is none.</summary>
     public async Task<KeyValue?> ReadFirstAsync(Call call)
     {
         var (rows, _) = await RunAsync(new() { Success = [new() { Range = Oldest(1) }] }, call)
             .ConfigureAwait(false);
-        return rows.Where(row => LockState.IsQueued(row.Lease)).OrderBy(row => row.CreateRevision)
-            .FirstOrDefault();
+        return rows.Where(IsQueued).OrderBy(row => row.CreateRevision).FirstOrDefault();
     }
 
     /// <summary>Runs a transaction with reads that have a limit, and returns the keys of all reads. Adds the
@@ -53,7 +58,8 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
             var isCut =
                 reads.Exists(read => LockState.NeedsAllKeys(read.More, read.Kvs.Select(row => row.Lease)));
             var rows = isCut
-                ? await ReadQueuedAsync(response.Header.Revision, call).ConfigureAwait(false)
+                ? await new RangePager(client, Range with { Revision = response.Header.Revision })
+                    .ReadAllAsync(call, IsQueued).ConfigureAwait(false)
                 : [.. reads.SelectMany(read => read.Kvs)];
             return (rows, response.Header);
         });
@@ -100,7 +106,5 @@ internal sealed class LockQueue(ClusterClient client, byte[] name)
     public Exception Lost(string message) =>
         client.Fail(FailureKind.LockLost, RpcCode.FailedPrecondition, message);
 
-    private Task<List<KeyValue>> ReadQueuedAsync(long revision, Call call) =>
-        new RangePager(client, Range with { Revision = revision })
-            .ReadAllAsync(call, row => LockState.IsQueued(row.Lease));
+    private static bool IsQueued(KeyValue row) => LockState.IsQueued(row.Lease);
 }

@@ -6,6 +6,9 @@ namespace Kv.Client.Core;
 /// lease. Each extension moves the key to a new lease, so the key keeps its place in the queue.</summary>
 internal sealed class OwnerLock(LockQueue queue, string owner)
 {
+    /// <summary>Each failed attempt means that another process of the owner has succeeded.</summary>
+    private const int ExtensionsMax = 100;
+
     /// <summary>A process that dies while it waits must not block others for the lock's whole time.</summary>
     private const long WaitingSecondsMax = 60;
 
@@ -105,9 +108,10 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
     }
 
     /// <summary>Returns null if the owner is not a holder.</summary>
-    private async Task<Claim?> ExtendAsync(long seconds, int? limit, string? reason, Call call)
+    private async Task<Claim?> ExtendAsync(
+        long seconds, int? limit, string? reason, Call call, int attempt = 1)
     {
-        var state = await queue.ReadAsync(call).ConfigureAwait(false);
+        var (state, read) = await queue.ReadWithHeaderAsync(call).ConfigureAwait(false);
         if (state.OwnedBy(owner).Intersect(state.Holders).FirstOrDefault() is not { Note: { } note } own)
         {
             return null;
@@ -117,9 +121,14 @@ internal sealed class OwnerLock(LockQueue queue, string owner)
         note.Reason = reason is { Length: > 0 } ? reason : note.Reason;
         var lease = (await Client.GrantAsync(seconds, call).ConfigureAwait(false)).Response.Id;
         var put = new PutRequest { Key = own.Key, Value = note.ToBytes(), Lease = lease };
-        if (await MoveAsync(own, put, call).ConfigureAwait(false) is not { } moved)
+        var moved = await MoveAsync(own, put, call).ConfigureAwait(false);
+        // In a restored cluster, the key may still be waiting.
+        if (moved is null || moved.Header.ClusterId != read.ClusterId)
         {
-            return await ExtendAsync(seconds, limit, reason, call).ConfigureAwait(false);
+            var message = $"the claim of '{owner}' on the lock '{queue.Text}' kept changing";
+            return attempt < ExtensionsMax
+                ? await ExtendAsync(seconds, limit, reason, call, attempt + 1).ConfigureAwait(false)
+                : throw Client.Fail(FailureKind.Refused, RpcCode.FailedPrecondition, message);
         }
 
         await _receipt.IssueAsync(seconds, call).ConfigureAwait(false);

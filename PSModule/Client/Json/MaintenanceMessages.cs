@@ -82,7 +82,7 @@ internal sealed class StatusResponse : MemberStatus
 
     public string[]? Warnings { get; set; }
 
-    /// <summary>Null without errors, and from etcd and from Kv 0.5.0 and earlier.</summary>
+    /// <summary>Null without errors, and from etcd.</summary>
     public HealthVerdict? Verdict { get; set; }
 }
 

@@ -180,7 +180,8 @@ public sealed partial class Sandbox : IAsyncLifetime, IDisposable
     private FakeReply Answer(FakeRequest request) => request.Path switch
     {
         "/v3/maintenance/status" or "/v3/maintenance/alarm" or "/v3/lease/revoke" => FakeGateway.Healthy(request),
-        "/v3/kv/range" when request.Body.Contains(LockPrefix, StringComparison.Ordinal) =>
+        "/v3/kv/range" when request.Body.Contains(LockPrefix, StringComparison.Ordinal)
+            || request.Body.Contains(LockKey, StringComparison.Ordinal) =>
             Reply($$""" "kvs":[{{LockRow}}],"count":"1" """),
         "/v3/kv/range" => Reply($$""" "kvs":[{{Row}}],"count":"1" """),
         "/v3/lease/grant" => Reply(""" "ID":"1","TTL":"600" """),

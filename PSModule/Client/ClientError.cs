@@ -1,9 +1,9 @@
 using System.Management.Automation;
 using System.Security.Cryptography.X509Certificates;
-using Kv.PowerShell.Client;
 using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Errors;
 
-namespace Kv.PowerShell.Errors;
+namespace Kv.PowerShell.Client;
 
 /// <summary>Converts the failures of the client core to the module's exceptions.</summary>
 internal static class ClientError
