@@ -124,7 +124,7 @@ public sealed class RestoreTests : IAsyncLifetime
 
         successor.Kill();
         await Member.Start().WhenReadyAsync();
-        await _log.WhenLoggedAsync("which a restore or repair has replaced");
+        await _log.WhenLoggedAsync("old or foreign");
         await Eventually.Holds(
             () => _shell.Streams.Warning.ReadAll().Any(warning => warning.Message.Contains("old or foreign")),
             "the module refuses the old cluster");
