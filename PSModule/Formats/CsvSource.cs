@@ -5,7 +5,9 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Kv.PowerShell.Commands;
+using Kv.PowerShell.Local;
 using Sylvan.Data.Csv;
 
 namespace Kv.Formats;
@@ -17,11 +19,11 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
 
     private int _line;
 
-    public IEnumerable<(string Key, byte[]? Value, int Line)> Read()
+    public void Read(EntrySink add)
     {
         if (Header() is not var (separator, names))
         {
-            yield break;
+            return;
         }
 
         var key = KeyColumn(names);
@@ -33,7 +35,7 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
             warn(FormattableString.Invariant($"line {_line}: ignored the columns {others}; only {names[key]} and {names[value]} are used"));
         }
 
-        using var rows = Open(text, separator);
+        using var rows = Open(text.ReadToEnd(), separator);
         while (Next(rows))
         {
             var start = ++_line;
@@ -44,10 +46,14 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
                 continue;
             }
 
+            if (fields.Count != names.Count)
+            {
+                throw PlainFormat.Damaged(start, $"expected {names.Count} fields, but found {fields.Count}");
+            }
+
             var mark = fields.ElementAtOrDefault(escaped);
-            yield return fields.Count == names.Count
-                ? (FormulaEscape.RemoveFromKey(fields[key], mark), PlainFormat.Bytes(FormulaEscape.RemoveFromValue(fields[value], mark)), start)
-                : throw PlainFormat.Damaged(start, FormattableString.Invariant($"expected {names.Count} fields, but found {fields.Count}"));
+            var bytes = PlainFormat.Bytes(FormulaEscape.RemoveFromValue(fields[value], mark));
+            add([FormulaEscape.RemoveFromKey(fields[key], mark)], EntryKind.Value, bytes, start);
         }
     }
 
@@ -82,12 +88,13 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
         return title == 0 ? null : throw NoKey(title);
     }
 
-    private static DamagedException NoKey(int line) => PlainFormat.Damaged(line, "the column Key is missing");
+    private static InvalidDataException NoKey(int line) =>
+        PlainFormat.Damaged(line, "the column Key is missing");
 
     /// <summary>Splits a line. Returns null if it is not valid with this separator.</summary>
     private static List<string>? TryFields(string line, char separator)
     {
-        using var row = Open(new StringReader(line), separator);
+        using var row = Open(line, separator);
         try
         {
             return row.Read() ? Fields(row).ConvertAll(static name => name.Trim()) : null;
@@ -107,8 +114,14 @@ internal sealed class CsvSource(TextReader text, Action<string> warn)
 
     private static bool IsValue(string name) => name.Equals("value", StringComparison.OrdinalIgnoreCase);
 
-    private static CsvDataReader Open(TextReader text, char separator) => CsvDataReader.Create(
-        new UnpaddedFields(text, separator),
+    /// <summary>Removes the blanks around each field, since people often type them after commas.</summary>
+    private static string Unpadded(string text, char separator) => Regex.Replace(
+        text,
+        $$"""[ \t-[{{separator}}]]*("(?>[^"]+|"")*")?[^{{separator}}\r\n]*""",
+        static field => field.Value.Trim(' ', '\t'));
+
+    private static CsvDataReader Open(string text, char separator) => CsvDataReader.Create(
+        new StringReader(Unpadded(text, separator)),
         new CsvDataReaderOptions { HasHeaders = false, Delimiter = separator, Comment = '\0', MaxBufferSize = RowMax });
 
     private static List<string> Fields(CsvDataReader row) => [.. Enumerable.Range(0, row.RowFieldCount).Select(row.GetString)];

@@ -1,4 +1,5 @@
-using System;
+// Writes only the forms that Docker Compose and python-dotenv read alike, and that a shell does not execute.
+
 using System.Collections.Generic;
 using System.IO;
 using System.Text.RegularExpressions;
@@ -7,33 +8,50 @@ namespace Kv.Formats;
 
 internal static class EnvSink
 {
-    private static readonly Regex Plain = new(@"^[A-Za-z0-9_./:@%+,-]*\z", RegexOptions.CultureInvariant);
-    private static readonly Regex Variable = new(@"^[A-Za-z_][A-Za-z0-9_]*\z", RegexOptions.CultureInvariant);
-    internal static readonly Regex Name = new(@"^[^\s#=\0][^=\s\0]*\z", RegexOptions.CultureInvariant);
+    private static readonly Regex Name = new(@"^[\p{L}0-9_.-]+\z");
 
-    public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+    /// <summary>Within quotes, python-dotenv takes a final backslash for an escape of the quote.</summary>
+    private static readonly Regex Plain = new(@"^[A-Za-z0-9_./:@%+,-]*\z|^[A-Za-z0-9_./:@%+,\\-]*\\\z");
+
+    /// <summary>python-dotenv expands ${NAME} and halves \\ even within single quotes.</summary>
+    private static readonly Regex UnfitForSingleQuotes = new(@"['\r\0]|\$\{|\\\\|\\\z");
+
+    /// <summary>python-dotenv has no escape for $ and `.</summary>
+    private static readonly Regex UnfitForDoubleQuotes = new(@"[$`\0]|\\\z");
+
+    public static void Write(TextWriter text, IEnumerable<(string Key, byte[] Value)> rows)
     {
-        var isWarned = false;
         foreach (var (key, value) in rows)
         {
             if (!Name.IsMatch(key))
             {
-                throw new InvalidDataException($"'{key}' is not a valid name in a .env file");
-            }
-
-            if (!isWarned && !Variable.IsMatch(key))
-            {
-                isWarned = true;
-                warn($"'{key}' is not a valid variable name in shells");
+                throw new InvalidDataException(
+                    $"'{key}' is not a valid name in a .env file; use a longer -Prefix, or another format");
             }
 
             text.WriteLine($"{key}={Quoted(key, PlainFormat.Text(key, value))}");
         }
     }
 
-    private static string Quoted(string key, string value) =>
-        value.IndexOf('\0') >= 0 ? throw new InvalidDataException($"the value of '{key}' contains a zero byte, which .env files do not support")
-        : Plain.IsMatch(value) ? value
-        : value.IndexOf('\'') < 0 && value.IndexOf('\r') < 0 ? $"'{value}'"
-        : $"\"{Regex.Replace(value, "[\"\\\\$`]", @"\$0").Replace("\r", "\\r")}\"";
+    private static string Quoted(string key, string value)
+    {
+        if (Plain.IsMatch(value))
+        {
+            return value;
+        }
+
+        if (!UnfitForSingleQuotes.IsMatch(value))
+        {
+            return $"'{value}'";
+        }
+
+        if (!UnfitForDoubleQuotes.IsMatch(value))
+        {
+            return $"\"{value.Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\r", @"\r")}\"";
+        }
+
+        throw new InvalidDataException(
+            $"programs that read .env files would misread a $, `, backslash or zero byte in the value of "
+            + $"'{key}'; use another format");
+    }
 }

@@ -1,108 +1,94 @@
-// Files with NAME=value lines, as used by shells and containers. Variables are not expanded.
+// Files with NAME=value lines, as shells, Docker Compose and python-dotenv read them.
 
 using System;
-using System.Collections.Generic;
-using System.IO;
-using System.Text;
+using System.Linq;
 using System.Text.RegularExpressions;
+using Kv.PowerShell.Local;
 
 namespace Kv.Formats;
 
-internal sealed class EnvSource(TextReader text, Action<string> warn)
+internal static class EnvSource
 {
-    private static readonly Regex Export = new(@"^export\s+", RegexOptions.CultureInvariant);
-    private static readonly Regex Variable = new(@"\$(\{|\(|[A-Za-z_])", RegexOptions.CultureInvariant);
+    /// <summary>An empty line, a comment or a variable. A value in quotes may span several lines.</summary>
+    private static readonly Regex Statement = new(
+        """
+        \G(?>[^\S\n]*)
+        ( ([\#;].*)?
+        | (export(?>[^\S\n]+))? (?<name>(?>[^\s=]+)) (?>[^\S\n]*) = (?<gap>(?>[ \t]*))
+          ( ('(?<single>(\\'|[^'])*)' | "(?<double>(?>\\[\s\S]|[^"\\]+)*)" | `(?<backtick>[^`]*)`)
+            (?>[^\S\n]*) (\#.*)?
+          | (?!['"`]) (?<plain>.*)
+          | (?<broken>.*) )
+        )\n
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture);
 
-    private static readonly Regex Comment = new(@"(^|\s+)#.*\z", RegexOptions.CultureInvariant);
+    private static readonly Regex Comment = new(@"\s#.*");
+    private static readonly Regex Escape = new(@"\\[nrt""\\$`]");
 
     /// <summary>A single backslash after a drive, a server, a variable or the dots of a relative path.</summary>
     private static readonly Regex WindowsPath = new(
-        @"([""\s;=,']([A-Za-z]:|\.\.?|~|\\\\[\w.-]+)|%\w+%)\\[^\\""]", RegexOptions.CultureInvariant);
+        @"((^|[\s;=,'])([A-Za-z]:|\.\.?|~|\\\\[\w.-]+)|%\w+%)\\[^\\""]");
 
-    private int _line;
-
-    public IEnumerable<(string Key, byte[]? Value, int Line)> Read()
+    public static void Read(string text, EntrySink add, Action<string> warn)
     {
-        while (NextLine() is { } line)
+        text = text.Replace("\r\n", "\n").Replace('\r', '\n') + "\n";
+        var line = 1;
+        for (var at = 0; at < text.Length;)
         {
-            line = line.TrimStart();
-            if (line.Length == 0 || line[0] == '#')
+            var statement = Statement.Match(text, at);
+            if (!statement.Success)
             {
-                continue;
+                throw PlainFormat.Damaged(line, "expected NAME=value");
             }
 
-            var start = _line;
-            line = Export.Replace(line, string.Empty);
-            var equals = line.IndexOf('=');
-            var name = equals > 0 ? line.Substring(0, equals).Trim() : string.Empty;
-            if (!EnvSink.Name.IsMatch(name))
+            if (statement.Groups["name"] is { Success: true } name)
             {
-                throw PlainFormat.Damaged(start, "expected NAME=value");
+                var value = Value(statement.Groups, line, warn);
+                add([name.Value], EntryKind.Value, PlainFormat.Bytes(value), line);
             }
 
-            var value = Value(line.Substring(equals + 1).TrimStart(' ', '\t'));
-            yield return (name, PlainFormat.Bytes(value), start);
+            at += statement.Length;
+            line += statement.Value.Count(static c => c == '\n');
         }
     }
 
-    private string? NextLine()
+    /// <summary>The messages omit the value, which may be a secret.</summary>
+    private static string Value(GroupCollection parts, int line, Action<string> warn)
     {
-        _line++;
-        return text.ReadLine();
-    }
-
-    private string Value(string rest)
-    {
-        if (rest.Length > 0 && rest[0] is '\'' or '"' or '`')
+        if (parts["broken"].Success)
         {
-            return Quoted(rest);
+            throw PlainFormat.Damaged(line, "a closing quote is missing, or text follows it");
         }
 
-        return Unexpanded(Comment.Replace(rest, string.Empty, 1).TrimEnd());
-    }
-
-    /// <summary>Reads a value up to its closing quote, which may be on a later line.</summary>
-    private string Quoted(string rest)
-    {
-        var start = _line;
-        var quote = rest[0];
-        var value = new StringBuilder();
-        var hasVariable = false;
-        var isUnreportedPath = WindowsPath.IsMatch(rest);
-        for (var i = 1; ; i++)
+        if (parts["double"] is { Success: true, Value: var quoted })
         {
-            if (i >= rest.Length)
+            CheckVariables(Escape.Replace(quoted, " "), line, warn);
+            if (WindowsPath.IsMatch(quoted) && Escape.IsMatch(quoted))
             {
-                rest = NextLine() ?? throw PlainFormat.Damaged(start, "a closing quote is missing");
-                value.Append('\n');
-                i = -1;
+                warn($@"line {line}: \n, \r, \t and \\ in a double-quoted Windows path are escapes; "
+                    + "use single quotes");
             }
-            else if (rest[i] == quote)
-            {
-                var after = rest.Substring(i + 1).Trim();
-                if (after.Length > 0 && after[0] != '#')
-                {
-                    throw PlainFormat.Damaged(_line, "unexpected text after the closing quote");
-                }
 
-                return hasVariable ? Unexpanded(value.ToString()) : value.ToString();
-            }
-            else if (quote == '"' && rest[i] == '\\' && i + 1 < rest.Length)
-            {
-                if (isUnreportedPath && rest[i + 1] is 'n' or 'r' or 't' or '\\')
-                {
-                    isUnreportedPath = false;
-                    warn(FormattableString.Invariant($@"line {_line}: \n, \r, \t and \\ in a double-quoted Windows path are escapes; use single quotes"));
-                }
-
-                value.Append(Unescaped(rest[++i]));
-            }
-            else
-            {
-                hasVariable |= quote == '"' && rest[i] == '$';
-                value.Append(rest[i]);
-            }
+            return Escape.Replace(quoted, static escape => Unescaped(escape.Value[1]));
         }
+
+        if (parts["plain"] is not { Success: true, Value: var plain })
+        {
+            var single = parts["single"];
+            return single.Success ? single.Value.Replace(@"\'", "'") : parts["backtick"].Value;
+        }
+
+        // A shell sees a comment here, but Docker Compose and python-dotenv see a value.
+        if (parts["gap"].Length > 0 && plain.StartsWith("#", StringComparison.Ordinal))
+        {
+            throw PlainFormat.Damaged(
+                line, "the # could begin a value or a comment; put the value in quotes, even if it is empty");
+        }
+
+        plain = Comment.Replace(plain, string.Empty).TrimEnd();
+        CheckVariables(plain, line, warn);
+        return plain;
     }
 
     private static string Unescaped(char escaped) => escaped switch
@@ -110,18 +96,21 @@ internal sealed class EnvSource(TextReader text, Action<string> warn)
         'n' => "\n",
         'r' => "\r",
         't' => "\t",
-        '"' or '\\' or '$' or '`' => escaped.ToString(),
-        _ => "\\" + escaped,
+        _ => escaped.ToString(),
     };
 
-    private string Unexpanded(string value)
+    /// <summary>All usual readers expand ${NAME}, but python-dotenv keeps $NAME as it is.</summary>
+    private static void CheckVariables(string value, int line, Action<string> warn)
     {
-        if (Variable.IsMatch(value))
+        if (value.Contains("${"))
         {
-            // The warning omits the value, which may be a secret.
-            warn(FormattableString.Invariant($"line {_line}: $ is used literally; variables are not expanded"));
+            throw PlainFormat.Damaged(
+                line, "variables are not expanded; write the value, or put ${...} in single quotes");
         }
 
-        return value;
+        if (Regex.IsMatch(value, @"\$[(A-Za-z_]"))
+        {
+            warn($"line {line}: $ is used literally; variables are not expanded");
+        }
     }
 }

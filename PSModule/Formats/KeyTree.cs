@@ -1,55 +1,71 @@
-// Collects all keys in memory to find arrays. They cannot be streamed: item 10 arrives before item 2, and only the last name in a
-// map shows whether all are numbers.
-
 using System;
 using System.Collections.Generic;
-using System.Globalization;
-using System.IO;
 using System.Linq;
 
 namespace Kv.Formats;
 
-internal sealed class KeyTree(string separator, Action<string> warn) : TreeSink(separator, warn)
+/// <summary>A value, or the map or list of all keys that have a common part up to a separator.</summary>
+internal sealed class KeyTree(string name, (string Key, byte[] Value)? row = null)
 {
-    /// <summary>Limits the recursion of the writers.</summary>
-    private const int DepthMax = 64;
+    private readonly Dictionary<string, KeyTree> _byName = [];
 
-    private readonly Stack<Node> _maps = new([new Node(string.Empty)]);
+    public string Name => name;
 
-    public static Node Of(string separator, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+    /// <summary>The key and its value; null for a map or list.</summary>
+    public (string Key, byte[] Value)? Row => row;
+
+    public List<KeyTree> Children { get; private set; } = [];
+
+    public bool IsList { get; private set; }
+
+    /// <summary>Builds the root, which is always a map, from keys in byte order.</summary>
+    public static KeyTree Of(IEnumerable<(string Key, byte[] Value)> rows, string separator, bool asArray)
     {
-        var tree = new KeyTree(separator, warn);
-        tree.WriteAll(rows);
-        return tree._maps.Peek();
-    }
-
-    protected override void Open(string name)
-    {
-        var map = new Node(name);
-        _maps.Peek().Children.Add(map);
-        _maps.Push(map);
-    }
-
-    protected override void Close() => _maps.Pop();
-
-    protected override void Value(string name, string key, byte[] value) => _maps.Peek().Children.Add(
-        _maps.Count <= DepthMax ? new Node(name, (key, value)) : throw new InvalidDataException($"'{key}' is nested too deeply for -AsArray"));
-
-    /// <summary>A value, or a map if it has no row.</summary>
-    internal sealed class Node(string name, (string Key, byte[] Value)? row = null)
-    {
-        public string Name => name;
-
-        public (string Key, byte[] Value)? Row => row;
-
-        public List<Node> Children { get; } = [];
-
-        /// <summary>The children in numeric order if they are named 0, 1 and so on without a gap; otherwise null.</summary>
-        public List<Node>? Items()
+        var root = new KeyTree(string.Empty);
+        foreach (var row in rows)
         {
-            // The children are in byte order, and the sort is stable.
-            var items = Children.OrderBy(static child => child.Name.Length).ToList();
-            return items.Count > 0 && !items.Where(static (item, i) => item.Name != i.ToString(CultureInfo.InvariantCulture)).Any() ? items : null;
+            root.Add(row.Key, row, separator);
+        }
+
+        if (asArray)
+        {
+            root.Children.ForEach(static child => child.FindLists());
+        }
+
+        return root;
+    }
+
+    /// <summary>A map cannot have the name of a value, so a key below a value is not split.</summary>
+    private void Add(string rest, (string Key, byte[] Value) added, string separator)
+    {
+        var parts = rest.Split([separator], 2, StringSplitOptions.None);
+        _byName.TryGetValue(parts[0], out var child);
+        if (parts.Length == 1 || child?.Row is not null)
+        {
+            Append(new KeyTree(rest, added));
+            return;
+        }
+
+        child ??= Append(new KeyTree(parts[0]));
+        child.Add(parts[1], added, separator);
+    }
+
+    private KeyTree Append(KeyTree child)
+    {
+        Children.Add(child);
+        _byName[child.Name] = child;
+        return child;
+    }
+
+    /// <summary>Turns each map whose names are 0, 1 and so on without a gap into a list.</summary>
+    private void FindLists()
+    {
+        Children.ForEach(static child => child.FindLists());
+        var indexes = Enumerable.Range(0, Children.Count).Select(static index => $"{index}");
+        IsList = Row is null && indexes.All(_byName.ContainsKey);
+        if (IsList)
+        {
+            Children = [.. indexes.Select(index => _byName[index])];
         }
     }
 }

@@ -1,11 +1,11 @@
-// Reads and writes keys and values in common file formats. The module calls this assembly through delegates that use only .NET
-// types, because it is loaded in a separate context.
+// Reads and writes keys and values in common file formats. The module calls this assembly through delegates
+// that use only .NET types, because it is loaded in a separate context.
 
 using System;
-using System.Collections;
 using System.Collections.Generic;
 using System.IO;
 using System.Text;
+using Kv.PowerShell.Local;
 
 namespace Kv.Formats;
 
@@ -13,50 +13,43 @@ public static class PlainFormat
 {
     private static readonly UTF8Encoding Strict = new(false, true);
 
-    /// <summary>Reads a file key by key.</summary>
-    /// <param name="format">Json, Yaml, Toml, Env, Csv, or AppSettings for the JSON of a .NET application.</param>
-    /// <param name="open">Opens the file. It is read again to explain an error.</param>
-    /// <param name="separator">Joins the names of nested maps to a key.</param>
-    /// <param name="warn">Called with the line of everything that is skipped.</param>
-    /// <param name="isTaken">Returns true if a key or folder already has this name.</param>
-    /// <returns>Keys with value and line. The value is null for an empty map or list.</returns>
-    /// <exception cref="InvalidDataException">The file is invalid; the message begins with the line.</exception>
-    public static IEnumerable<(string Key, byte[]? Value, int Line)> Read(
-        string format, Func<TextReader> open, string separator, Action<string> warn, Func<string, bool> isTaken)
+    /// <summary>Reports the entries of a text in their order, each map or list before its content.</summary>
+    /// <param name="format">Json, Yaml, Toml, Env or Csv.</param>
+    /// <param name="text">The text of the file.</param>
+    /// <param name="add">An <see cref="EntrySink"/> that limits the depth and number of entries.</param>
+    /// <param name="warn">Receives each warning, which begins with the line.</param>
+    /// <exception cref="InvalidDataException">The message begins with the invalid line.</exception>
+    public static void Read(
+        string format, string text, Action<string[], int, byte[]?, int> add, Action<string> warn)
     {
-        using var text = open();
-        using var rows = Rows(format, text, open, separator, warn, isTaken).GetEnumerator();
-        while (MoveNext(rows, open))
+        EntrySink sink = (names, kind, value, line) => add(names, (int)kind, value, line);
+        Action read = format switch
         {
-            yield return rows.Current;
-        }
+            "Json" => () => JsonSource.Read(text, sink),
+            "Yaml" => () => YamlSource.Read(text, sink),
+            "Toml" => () => TomlSource.Read(text, sink),
+            "Env" => () => EnvSource.Read(text, sink, warn),
+            "Csv" => () => new CsvSource(new StringReader(text), warn).Read(sink),
+            _ => throw new ArgumentOutOfRangeException(nameof(format)),
+        };
+        read();
     }
 
-    /// <summary>Writes keys, which must be in byte order. CSV enumerates them twice.</summary>
-    /// <exception cref="InvalidDataException">The format does not support a key or value; the message names it.</exception>
+    /// <summary>Writes keys, which must be in byte order.</summary>
+    /// <exception cref="InvalidDataException">The format does not support a key or value.</exception>
     public static void Write(
-        string format, TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+        string format, TextWriter text, string separator, bool asArray, List<(string Key, byte[] Value)> rows)
     {
-        switch (format)
+        Action write = format switch
         {
-            case "Json":
-                JsonSink.Write(text, separator, asArray, rows, warn);
-                break;
-            case "Yaml":
-                YamlSink.Write(text, separator, asArray, rows, warn);
-                break;
-            case "Toml":
-                TomlSink.Write(text, separator, asArray, rows, warn);
-                break;
-            case "Env":
-                EnvSink.Write(text, rows, warn);
-                break;
-            case "Csv" or "RawCsv":
-                CsvSink.Write(text, rows, escapesFormulas: format == "Csv");
-                break;
-            default:
-                throw new ArgumentOutOfRangeException(nameof(format));
-        }
+            "Json" => () => JsonSink.Write(text, KeyTree.Of(rows, separator, asArray)),
+            "Yaml" => () => YamlSink.Write(text, KeyTree.Of(rows, separator, asArray)),
+            "Toml" => () => TomlSink.Write(text, KeyTree.Of(rows, separator, asArray)),
+            "Env" => () => EnvSink.Write(text, rows),
+            "Csv" or "RawCsv" => () => CsvSink.Write(text, rows, escapesFormulas: format == "Csv"),
+            _ => throw new ArgumentOutOfRangeException(nameof(format)),
+        };
+        write();
     }
 
     internal static byte[] Bytes(string text) => Strict.GetBytes(text);
@@ -74,39 +67,13 @@ public static class PlainFormat
         }
     }
 
-    internal static string Text(string key, byte[] value) =>
-        TryText(value) ?? throw new InvalidDataException($"the value of '{key}' is not text; only YAML, folders and the format Exact support binary values");
+    internal static string Text(string key, byte[] value) => TryText(value) ?? throw new InvalidDataException(
+        $"the value of '{key}' is not text; only YAML, folders and the format Exact support binary values");
 
-    internal static string Join(string? parent, string name, string separator) => parent is null ? name : parent + separator + name;
+    internal static InvalidDataException Damaged(long line, string why) =>
+        new($"line {Math.Max(line, 1)}: {why}");
 
-    /// <summary>The warning for a repeated map, of which some programs only use the last occurrence.</summary>
-    internal static string Twice(long line, string key) =>
-        FormattableString.Invariant($"line {line}: '{key}' appears again and is merged with the first one");
-
-    internal static DamagedException Damaged(long line, string why) => new(Math.Max(line, 1), why);
-
-    private static IEnumerable<(string Key, byte[]? Value, int Line)> Rows(
-        string format, TextReader text, Func<TextReader> open, string separator, Action<string> warn, Func<string, bool> isTaken) => format switch
-        {
-            "Json" or "AppSettings" => new JsonSource(text, separator, warn, isTaken) { IsAppSettings = format == "AppSettings" }.Read(),
-            "Yaml" => new YamlSource(text, open, separator, warn, isTaken).Read(),
-            "Toml" => new TomlSource(text, separator).Read(),
-            "Env" => new EnvSource(text, warn).Read(),
-            "Csv" => new CsvSource(text, warn).Read(),
-            _ => throw new ArgumentOutOfRangeException(nameof(format)),
-        };
-
-    private static bool MoveNext(IEnumerator rows, Func<TextReader> open)
-    {
-        try
-        {
-            return rows.MoveNext();
-        }
-        catch (DamagedException damage)
-        {
-            using var text = open();
-            var why = FaultyLine.CauseOf(text, damage.Line) is { } cause ? $"{cause} ({damage.Message})" : damage.Message;
-            throw new InvalidDataException(FormattableString.Invariant($"line {damage.Line}: {why}"));
-        }
-    }
+    /// <summary>Such a list is usually the dump of another store, whose keys are inside the items.</summary>
+    internal static InvalidDataException NoMap(long line) => Damaged(
+        line, "the top level must be a map of names and values, not a list or a single value");
 }

@@ -1,8 +1,5 @@
-// Writes one line per key, with dotted names. Tables would require sorting: a table's own values must precede its subtables, and
-// a table cannot be continued later.
+// Writes one line for each key or list, with dotted names.
 
-using System;
-using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using Newtonsoft.Json;
@@ -10,50 +7,31 @@ using Tomlyn.Syntax;
 
 namespace Kv.Formats;
 
-internal sealed class TomlSink(TextWriter text, string separator, Action<string> warn) : TreeSink(separator, warn)
+internal static class TomlSink
 {
-    private readonly Stack<string> _tables = new([string.Empty]);
-
-    public static void Write(TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+    public static void Write(TextWriter text, KeyTree map, string parents = "")
     {
-        var sink = new TomlSink(text, separator, warn);
-        if (asArray)
+        foreach (var child in map.Children)
         {
-            // The root of a TOML file is always a table.
-            KeyTree.Of(separator, rows, warn).Children.ForEach(sink.Tree);
-        }
-        else
-        {
-            sink.WriteAll(rows);
+            if (child.Row is null && !child.IsList)
+            {
+                Write(text, child, $"{parents}{Name(child.Name)}.");
+            }
+            else
+            {
+                text.WriteLine(parents + Entry(child));
+            }
         }
     }
 
-    protected override void Open(string name) => _tables.Push(_tables.Peek() + Name(name) + ".");
+    private static string Entry(KeyTree node) => $"{Name(node.Name)} = {Inline(node)}";
 
-    protected override void Close() => _tables.Pop();
-
-    protected override void Value(string name, string key, byte[] value) =>
-        text.WriteLine($"{_tables.Peek()}{Name(name)} = {Quoted(PlainFormat.Text(key, value))}");
-
-    private void Tree(KeyTree.Node node)
+    private static string Inline(KeyTree node) => node switch
     {
-        if (node.Row is not null || node.Items() is not null)
-        {
-            text.WriteLine(_tables.Peek() + Entry(node));
-            return;
-        }
-
-        Open(node.Name);
-        node.Children.ForEach(Tree);
-        Close();
-    }
-
-    private static string Entry(KeyTree.Node node) => $"{Name(node.Name)} = {Inline(node)}";
-
-    private static string Inline(KeyTree.Node node) =>
-        node.Row is var (key, value) ? Quoted(PlainFormat.Text(key, value))
-        : node.Items() is { } items ? $"[{string.Join(", ", items.Select(Inline))}]"
-        : $"{{ {string.Join(", ", node.Children.Select(Entry))} }}";
+        { Row: var (key, value) } => Quoted(PlainFormat.Text(key, value)),
+        { IsList: true } => $"[{string.Join(", ", node.Children.Select(Inline))}]",
+        _ => $"{{ {string.Join(", ", node.Children.Select(Entry))} }}",
+    };
 
     private static string Name(string name) => BareKeySyntax.IsBareKey(name) ? name : Quoted(name);
 

@@ -1,80 +1,107 @@
-// Reads TOML from its syntax tree, so that numbers and dates keep their exact text.
+// Reads TOML 1.0 from its syntax tree, so that numbers and dates keep their exact text. The versions of
+// Tomlyn that read TOML 1.1 need System.Text.Json 10, which Windows PowerShell and PowerShell 7.4 lack.
 
-using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
+using Kv.PowerShell.Local;
 using Tomlyn;
 using Tomlyn.Syntax;
 
 namespace Kv.Formats;
 
-internal sealed class TomlSource(TextReader text, string separator)
+internal sealed class TomlSource(EntrySink add)
 {
-    /// <summary>The parser reports this error for a tab in a string, but reads it correctly. TOML allows tabs there.</summary>
+    /// <summary>TOML allows a tab in a string. The parser reads it, but also reports this error.</summary>
     private const string TabRefused = @"Invalid control character found \t";
-
-    private readonly TomlText _text = new(text.ReadToEnd());
 
     /// <summary>The current number of tables in each array of tables.</summary>
     private readonly Dictionary<string, int> _counts = [];
 
-    public IEnumerable<(string Key, byte[]? Value, int Line)> Read()
+    public static void Read(string text, EntrySink add)
     {
-        var document = Toml.Parse(_text.Text);
-        if (document.Diagnostics.FirstOrDefault(static d => d.Kind == DiagnosticMessageKind.Error && d.Message != TabRefused) is { } error)
+        TomlDepth.Check(text);
+        var document = Toml.Parse(text);
+        var errors = document.Diagnostics.Where(static d => d.Kind == DiagnosticMessageKind.Error);
+        if (errors.FirstOrDefault(static d => d.Message != TabRefused) is { } error)
         {
-            throw PlainFormat.Damaged(_text.Line(error.Span), error.Message.TrimEnd('.'));
+            throw PlainFormat.Damaged(error.Span.Start.Line + 1, error.Message.TrimEnd('.'));
         }
 
-        var parents = new HashSet<string>(document.Tables.SelectMany(table => Parents(Names(table.Name!))));
-        foreach (var row in document.KeyValues.SelectMany(item => Item(item, null)).Concat(document.Tables.SelectMany(table => Table(table, parents))))
+        var source = new TomlSource(add);
+        source.AddItems(document.KeyValues, []);
+        foreach (var table in document.Tables)
         {
-            yield return row;
+            source.AddTable(table);
         }
     }
 
-    private IEnumerable<string> Parents(List<string> names) => names.Select((_, i) => string.Join(separator, names.Take(i)));
-
-    private IEnumerable<(string Key, byte[]? Value, int Line)> Table(TableSyntaxBase table, HashSet<string> parents)
+    private void AddTable(TableSyntaxBase table)
     {
-        string? key = null;
-        var names = Names(table.Name!);
-        for (var i = 0; i < names.Count; i++)
+        var header = Names(table.Name!);
+        string[] names = [];
+        for (var i = 0; i < header.Length; i++)
         {
-            key = PlainFormat.Join(key, names[i], separator);
-            var isNew = table is TableArraySyntax && i == names.Count - 1;
-            if (isNew || _counts.ContainsKey(key))
+            names = [.. names, header[i]];
+            var id = string.Join("\0", names);
+            _counts.TryGetValue(id, out var count);
+            if (table is TableArraySyntax && i == header.Length - 1)
             {
-                _counts.TryGetValue(key, out var count);
-                _counts[key] = count += isNew ? 1 : 0;
-                key = PlainFormat.Join(key, FormattableString.Invariant($"{count - 1}"), separator);
+                if (count == 0)
+                {
+                    add(names, EntryKind.List, null, Line(table));
+                }
+
+                _counts[id] = ++count;
+            }
+
+            // The name of an array of tables refers to its last table.
+            if (count > 0)
+            {
+                names = [.. names, $"{count - 1}"];
             }
         }
 
-        return table.Items.ChildrenCount > 0 || parents.Contains(string.Join(separator, names))
-            ? table.Items.SelectMany(item => Item(item, key))
-            : [(key!, null, Line(table))];
+        add(names, EntryKind.Map, null, Line(table));
+        AddItems(table.Items, names);
     }
 
-    private IEnumerable<(string Key, byte[]? Value, int Line)> Item(KeyValueSyntax item, string? parent) =>
-        Value(item.Value!, Names(item.Key!).Aggregate(parent, (key, name) => PlainFormat.Join(key, name, separator))!);
-
-    private IEnumerable<(string Key, byte[]? Value, int Line)> Value(ValueSyntax value, string key) => value switch
+    private void AddItems(IEnumerable<KeyValueSyntax> items, string[] parent)
     {
-        ArraySyntax { Items.ChildrenCount: 0 } or InlineTableSyntax { Items.ChildrenCount: 0 } => [(key, null, Line(value))],
-        ArraySyntax array => array.Items.SelectMany(
-            (item, i) => Value(item.Value!, PlainFormat.Join(key, FormattableString.Invariant($"{i}"), separator))),
-        InlineTableSyntax table => table.Items.SelectMany(item => Item(item.KeyValue!, key)),
-        StringValueSyntax text => [(key, PlainFormat.Bytes(text.Value!), Line(value))],
+        foreach (var item in items)
+        {
+            Add(item.Value!, [.. parent, .. Names(item.Key!)]);
+        }
+    }
 
-        // The node's own text would include a following comment.
-        _ => [(key, PlainFormat.Bytes(((SyntaxToken)value.GetChild(0)!).Text!), Line(value))],
-    };
+    private void Add(ValueSyntax value, string[] names)
+    {
+        if (value is ArraySyntax array)
+        {
+            add(names, EntryKind.List, null, Line(value));
+            var index = 0;
+            foreach (var item in array.Items)
+            {
+                Add(item.Value!, [.. names, $"{index++}"]);
+            }
+        }
+        else if (value is InlineTableSyntax table)
+        {
+            add(names, EntryKind.Map, null, Line(value));
+            AddItems(table.Items.Select(static item => item.KeyValue!), names);
+        }
+        else
+        {
+            // The node's own text would include a following comment.
+            var text = (value as StringValueSyntax)?.Value ?? ((SyntaxToken)value.GetChild(0)!).Text;
+            add(names, EntryKind.Value, PlainFormat.Bytes(text!), Line(value));
+        }
+    }
 
-    private static List<string> Names(KeySyntax key) => [Name(key.Key!), .. key.DotKeys.Select(static dotted => Name(dotted.Key!))];
+    private static string[] Names(KeySyntax key) =>
+        [Name(key.Key!), .. key.DotKeys.Select(static dotted => Name(dotted.Key!))];
 
-    private static string Name(BareKeyOrStringValueSyntax name) => name is StringValueSyntax text ? text.Value! : ((BareKeySyntax)name).Key!.Text!;
+    private static string Name(BareKeyOrStringValueSyntax name) =>
+        name is StringValueSyntax text ? text.Value! : ((BareKeySyntax)name).Key!.Text!;
 
-    private int Line(SyntaxNode node) => _text.Line(node.Span);
+    private static int Line(SyntaxNode node) => node.Span.Start.Line + 1;
 }

@@ -7,7 +7,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Management.Automation;
 using System.Text;
-using Kv.PowerShell.Client.Json;
+using Kv.PowerShell.Client;
 using Kv.PowerShell.Errors;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
@@ -29,20 +29,12 @@ internal static class ExportFile
         return text.ReadBlock(start, 0, start.Length) == start.Length && new string(start) == Start;
     }
 
-    public static string Header(long revision) => Line(w =>
-    {
-        Write(w, "format", Format);
-        Write(w, "version", Version);
-        Write(w, "revision", revision);
-    });
+    public static string Header(long revision) =>
+        Line(new("format", Format), new("version", Version), new("revision", revision));
 
-    public static string Row(KeyValue row) => Line(w =>
-    {
-        WriteBytes(w, "key", row.Key);
-        WriteBytes(w, "value", row.Value);
-    });
+    public static string Row(KeyValue row) => Line(Property("key", row.Key), Property("value", row.Value));
 
-    public static string Footer(long count) => Line(w => Write(w, "count", count));
+    public static string Footer(long count) => Line(new JProperty("count", count));
 
     /// <summary>Reads the first line, and returns the revision of the keys.</summary>
     /// <exception cref="KvValueException">The file is not from Export-KvKey, or has a newer version.</exception>
@@ -117,34 +109,11 @@ internal static class ExportFile
         RecommendedAction = advice,
     };
 
-    private static string Line(Action<JsonTextWriter> write)
-    {
-        using var text = new StringWriter(System.Globalization.CultureInfo.InvariantCulture);
-        using (var writer = new JsonTextWriter(text))
-        {
-            writer.WriteStartObject();
-            write(writer);
-            writer.WriteEndObject();
-        }
+    private static string Line(params JProperty[] fields) => new JObject(fields).ToString(Formatting.None);
 
-        return text.ToString();
-    }
-
-    private static void Write(JsonTextWriter writer, string name, object value)
+    private static JProperty Property(string name, byte[] bytes)
     {
-        writer.WritePropertyName(name);
-        writer.WriteValue(value);
-    }
-
-    private static void WriteBytes(JsonTextWriter writer, string name, byte[] bytes)
-    {
-        try
-        {
-            Write(writer, name, Strict.GetString(bytes));
-        }
-        catch (DecoderFallbackException)
-        {
-            Write(writer, name + "Bytes", Convert.ToBase64String(bytes));
-        }
+        var text = KvText.Decode(bytes);
+        return KvText.IsText(text) ? new(name, text) : new(name + "Bytes", Convert.ToBase64String(bytes));
     }
 }

@@ -17,9 +17,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvExport))]
 public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 {
-    /// <summary>A format may read the keys twice.</summary>
-    private bool _hasWarned;
-
     /// <summary>The file to write. If the path ends in a slash or is an existing folder, writes one file per key.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath", "PSPath")]
@@ -71,10 +68,15 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [ValidateRange(1, long.MaxValue)]
     public long Revision { get; set; }
 
-    /// <summary>Overwrites an existing file. In a folder, files that match no key are kept.</summary>
+    /// <summary>Overwrites an existing file, or the files in an existing folder.</summary>
     [Parameter]
     [UnsetTransformation(false)]
     public SwitchParameter Force { get; set; }
+
+    /// <summary>With -Force, removes the files in an existing folder that match no exported key.</summary>
+    [Parameter]
+    [UnsetTransformation(false)]
+    public SwitchParameter Delete { get; set; }
 
     /// <summary>The connection to use, or the name of its cluster. By default, that of the
     /// runspace.</summary>
@@ -90,7 +92,6 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     protected override void ProcessRecord()
     {
         Use();
-        _hasWarned = false;
         var path = FullPath(Path);
         var range = ParameterSetName == "Prefix" ? KeyRange.UserPrefix(Prefix) : KeyRange.Pattern(Key);
         if (!ShouldProcess(path, $"Export {range.Description} of {Used}"))
@@ -112,6 +113,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             throw Conflict($"-AsArray needs the format Json, Yaml or Toml, not {format}."),
         not KvFileFormat.Csv when NoFormulaEscape =>
             throw Conflict($"-NoFormulaEscape needs the format Csv, not {format}."),
+        not KvFileFormat.Folder when Delete =>
+            throw Conflict($"-Delete needs the format Folder, not {format}."),
         KvFileFormat.Exact => WriteFile(path, Force, part => WriteExact(range, path, part)),
         KvFileFormat.Folder => WriteFolder(range, path),
         _ => WriteFile(path, Force, part => WriteText(range, path, part, format)),
@@ -140,40 +143,35 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport WriteText(KeyRange range, string path, string part, KvFileFormat format)
     {
-        RangePager? first = null;
-        long count = 0;
+        var pager = Pager(range, Revision);
+        var rows = PlainRows(range, path, pager).ToList();
         using var file = new StreamWriter(part) { NewLine = "\n" };
         try
         {
-            FormatLibrary.Write(NoFormulaEscape ? "RawCsv" : format.ToString(), file, Separator, AsArray, Pass(), what => WriteWarning($"{path}: {what}."));
+            FormatLibrary.Write(NoFormulaEscape ? "RawCsv" : $"{format}", file, Separator, AsArray, rows);
         }
         catch (InvalidDataException exception)
         {
-            throw new KvValueException(KvErrorId.FormatUnfit, ErrorCategory.InvalidData, $"{path}: {exception.Message}.", exception);
+            throw KeyFolder.Unfit($"{path}: {exception.Message}.");
         }
 
-        return new KvExport(path, count, RevisionOf(first!));
-
-        // A format may read the keys twice. Both passes use one revision, and each key is counted once.
-        IEnumerable<(string Key, byte[] Value)> Pass()
-        {
-            var pager = Pager(range, first is null ? Revision : RevisionOf(first));
-            first ??= pager;
-            long read = 0;
-            foreach (var row in PlainRows(range, path, pager))
-            {
-                count = Math.Max(count, ++read);
-                yield return row;
-            }
-        }
+        file.Flush();
+        var bytesMax = FileLimits.BytesMax(format);
+        return file.BaseStream.Length <= bytesMax
+            ? new KvExport(path, rows.Count, RevisionOf(pager))
+            : throw TooLarge(path, $"the file exceeds the maximum size of {bytesMax >> 20} MiB");
     }
+
+    private static KvValueException TooLarge(string path, string limit) =>
+        KeyFolder.Unfit($"{path}: {limit}. The format Exact has no such limit.");
 
     private KvExport WriteFolder(KeyRange range, string path)
     {
         var pager = Pager(range, Revision);
         try
         {
-            var count = KeyFolder.Write(path, Separator, Force, PlainRows(range, path, pager), WriteWarning);
+            var rows = PlainRows(range, path, pager);
+            var count = KeyFolder.Write(path, Separator, Force, Delete, rows, WriteWarning);
             return new KvExport(path, count, RevisionOf(pager));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -211,9 +209,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
             progress.Add(page.Length);
         }
 
-        if (expiring > 0 && !_hasWarned)
+        if (expiring > 0)
         {
-            _hasWarned = true;
             WriteWarning(FormattableString.Invariant(
                 $"{path}: keys skipped because they expire: {expiring}. To export them, add -IncludeLeased."));
         }
@@ -243,6 +240,7 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     {
         var keepsKeys = Prefix.Length == 0 || KeyRange.EndsInStar(Prefix);
         var removed = keepsKeys ? 0 : KvText.Decode(range.Start).Length;
+        var limits = new FileLimits(Separator);
         foreach (var row in Rows(range, path, pager))
         {
             var key = KvText.Decode(row.Key);
@@ -252,7 +250,9 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
                     KvErrorId.FormatUnfit, ErrorCategory.InvalidData, $"The key '{key}' is not text. Only the format Exact supports such keys.");
             }
 
-            yield return (key.Substring(removed), row.Value);
+            var name = key.Substring(removed);
+            var exceeded = limits.Count(name, row.Value);
+            yield return exceeded is null ? (name, row.Value) : throw TooLarge(path, exceeded);
         }
     }
 }

@@ -1,30 +1,23 @@
-// A file with keys in any format. It can be read several times: first to check it, then to write its keys. This way a damaged
-// file writes nothing, and a large one does not need to fit in memory.
+// A file or folder with keys in any format.
 
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Management.Automation;
+using Kv.Node.Net;
 using Kv.PowerShell.Client;
-using Kv.PowerShell.Client.Json;
 using Kv.PowerShell.Errors;
+using Kv.PowerShell.Local;
 using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
-internal sealed class KeyFile
+internal sealed class KeyFile(string path, KvFileFormat format, string separator)
 {
-    private readonly string _path;
-    private readonly string _separator;
+    public string FullName => path;
 
-    private KeyFile(string path, KvFileFormat format, string separator)
-    {
-        _path = path;
-        Format = format;
-        _separator = separator;
-    }
-
-    public KvFileFormat Format { get; }
+    public bool IsExact => format == KvFileFormat.Exact;
 
     /// <summary>The revision of the keys, if the file contains it and reading has begun; otherwise 0.</summary>
     public long Revision { get; private set; }
@@ -50,107 +43,78 @@ internal sealed class KeyFile
         };
     }
 
-    /// <summary>Reads all keys.</summary>
-    /// <param name="warn">Called with the file and line of everything that is ambiguous or skipped.</param>
-    /// <exception cref="KvValueException">The file is damaged or contains a duplicate key.</exception>
-    public IEnumerable<KeyValue> Read(Action<string> warn)
+    public static KvValueException Invalid(string message) =>
+        new(KvErrorId.ExportInvalid, ErrorCategory.InvalidData, message);
+
+    /// <summary>Reads a file in the format Exact key by key, so that it need not fit in memory.</summary>
+    /// <exception cref="KvValueException">The file is damaged.</exception>
+    public IEnumerable<KeyValue> ReadExact(Action<string> warn)
     {
+        var lines = BoundedInput.PerLine(File.OpenRead(path), $"A line of {path}", FileLimits.FileBytesMax);
+        using var text = new StreamReader(lines);
+        Revision = ExportFile.ReadHeader(text, path);
         var hasWarned = false;
-        foreach (var row in ReadFormat(warn))
+        foreach (var row in ExportFile.ReadRows(text, path))
         {
-            if (!hasWarned && LockKeys.LooksLikeClaim(row))
-            {
-                hasWarned = true;
-                warn($"{_path}: '{Printable.Line(KvText.Decode(row.Key))}' looks like the key of a lock. "
-                    + "Kv's clients ignore such keys, but etcd's clients wait until you remove them.");
-            }
-
+            hasWarned = hasWarned || WarnsOfLock(row, warn);
             yield return row;
         }
     }
 
-    private IEnumerable<KeyValue> ReadFormat(Action<string> warn) => Format switch
+    /// <summary>Reads all entries.</summary>
+    /// <exception cref="KvValueException">The file is invalid, or exceeds a limit.</exception>
+    public List<FileEntry> Read(Action<string> warn)
     {
-        KvFileFormat.Exact => ReadExact(),
-        KvFileFormat.Folder => ReadPlain(_ => KeyFolder.Read(_path, _separator, warn), warn),
-        _ => ReadText(warn),
-    };
-
-    private IEnumerable<KeyValue> ReadExact()
-    {
-        using var text = new StreamReader(_path);
-        Revision = ExportFile.ReadHeader(text, _path);
-        foreach (var row in ExportFile.ReadRows(text, _path))
+        if (IsExact)
         {
-            yield return row;
+            return [.. ReadExact(warn).Select(FileEntry.Of)];
         }
+
+        var entries = Parse(warn);
+        var values = entries.FindAll(static entry => entry.Value is not null);
+        _ = values.Exists(entry => WarnsOfLock(FileEntry.Row(entry.Key, entry.Value!), warn));
+        if (values.Find(static entry => entry.Key.Length == 0) is { } nameless)
+        {
+            warn($"{path}, line {nameless.Line}: the name is empty, so the key is -Prefix itself.");
+        }
+
+        return entries;
     }
 
-    private IEnumerable<KeyValue> ReadText(Action<string> warn)
+    private List<FileEntry> Parse(Action<string> warn)
     {
-        TextFile.Check(_path);
-        var isAppSettings = Format == KvFileFormat.Json && Path.GetFileName(_path).StartsWith("appsettings", StringComparison.OrdinalIgnoreCase);
-        var format = isAppSettings ? "AppSettings" : Format.ToString();
-        foreach (var row in ReadPlain(seen => Located(FormatLibrary.Read(format, () => TextFile.Open(_path), _separator, what => warn($"{_path}, {what}."), seen.Has)), warn))
-        {
-            yield return row;
-        }
-    }
-
-    private IEnumerable<(string Key, byte[]? Value, string Path, int Line)> Located(IEnumerable<(string Key, byte[]? Value, int Line)> rows)
-    {
-        using var row = rows.GetEnumerator();
-        while (MoveNext(row))
-        {
-            yield return (row.Current.Key, row.Current.Value, _path, row.Current.Line);
-        }
-    }
-
-    private bool MoveNext(System.Collections.IEnumerator rows)
-    {
+        var entries = new FileEntries(separator, format is not (KvFileFormat.Env or KvFileFormat.Csv));
         try
         {
-            return rows.MoveNext();
+            if (format == KvFileFormat.Folder)
+            {
+                KeyFolder.Read(new DirectoryInfo(path), [], entries.Add, warn);
+            }
+            else
+            {
+                var text = TextFile.TryDecode(FileLimits.ReadFile(path, format)) ?? throw Invalid(
+                    $"{path} is not valid UTF-8, or has a zero byte. "
+                    + "Save it as UTF-8, or as Unicode with a byte order mark.");
+                FormatLibrary.Read(format, text, entries.Add, what => warn($"{path}, {what}."));
+            }
+
+            return entries.Finish();
         }
         catch (InvalidDataException exception)
         {
-            throw Invalid($"{_path}, {exception.Message}.");
+            throw Invalid($"{path}, {exception.Message}.");
         }
     }
 
-    /// <summary>Returns the keys, reports duplicates as errors and warns about ambiguous ones.</summary>
-    private IEnumerable<KeyValue> ReadPlain(
-        Func<SeenKeys, IEnumerable<(string Key, byte[]? Value, string Path, int Line)>> read, Action<string> warn)
+    private bool WarnsOfLock(KeyValue row, Action<string> warn)
     {
-        using var seen = new SeenKeys(_separator);
-        foreach (var (key, value, path, line) in read(seen))
+        var isClaim = LockKeys.LooksLikeClaim(row);
+        if (isClaim)
         {
-            var place = line > 0 ? FormattableString.Invariant($"{path}, line {line}") : path;
-            if (value is null)
-            {
-                seen.AddFoldersOf(key + _separator);
-                warn($"{place}: skipped '{key}': an empty map or list cannot be stored as a key.");
-                continue;
-            }
-
-            if (!seen.TryAdd(key, line, out var earlier))
-            {
-                throw Invalid(FormattableString.Invariant($"{place}: duplicate key '{key}'{(earlier > 0 ? $", first in line {earlier}" : string.Empty)}."));
-            }
-
-            if (key.Length == 0)
-            {
-                warn($"{place}: the name is empty, so the key is -Prefix itself.");
-            }
-
-            if (seen.AddFoldersOf(key) is { } both)
-            {
-                warn($"{place}: '{both}' is both a key and a folder.");
-            }
-
-            yield return new KeyValue { Key = KvText.Encode(key), Value = value };
+            warn($"{path}: '{Printable.Line(KvText.Decode(row.Key))}' looks like the key of a lock. "
+                + "Kv's clients ignore such keys, but etcd's clients wait until you remove them.");
         }
-    }
 
-    private static KvValueException Invalid(string message) => new(KvErrorId.ExportInvalid, ErrorCategory.InvalidData, message);
+        return isClaim;
+    }
 }

@@ -14,6 +14,9 @@ public abstract class KeyFileCommandBase : KvConnectedCommandBase
     private protected const string ByPath = "Path";
     private protected const string ByLiteralPath = "LiteralPath";
 
+    /// <summary>The files in the user's order. The files of a wildcard or pipeline form one group.</summary>
+    private readonly List<List<string>> _groups = [];
+
     /// <summary>The files to read, or folders with one file per key.</summary>
     [Parameter(Mandatory = true, Position = 0, ParameterSetName = ByPath, ValueFromPipeline = true, ValueFromPipelineByPropertyName = true)]
     [Alias("FilePath")]
@@ -37,9 +40,44 @@ public abstract class KeyFileCommandBase : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string Separator { get; set; } = "/";
 
-    /// <summary>The full paths of the files. The matches of a wildcard are sorted by name.</summary>
-    private protected IEnumerable<string> Files() =>
-        ParameterSetName == ByLiteralPath ? LiteralPath.Select(FullPath) : Path.SelectMany(Matches);
+    /// <summary>The full paths of the files.</summary>
+    private protected List<string> Files => [.. _groups.SelectMany(static group => group).Distinct()];
+
+    /// <inheritdoc/>
+    protected override void ProcessRecord()
+    {
+        var groups = ParameterSetName == ByLiteralPath
+            ? LiteralPath.Select(path => new List<string> { FullPath(path) })
+            : Path.Select(path => Matches(path).ToList());
+        foreach (var group in groups)
+        {
+            if (MyInvocation.ExpectingInput && _groups.Count > 0)
+            {
+                _groups[0].AddRange(group);
+            }
+            else
+            {
+                _groups.Add(group);
+            }
+        }
+    }
+
+    /// <summary>Reads and combines all files.</summary>
+    /// <param name="keyOf">Returns the full key for a name in a file.</param>
+    /// <exception cref="KvValueException">A file is unreadable or invalid, or the files disagree.</exception>
+    private protected KeyLayers ReadLayers(Func<KeyFile, string, string> keyOf)
+    {
+        var layers = new KeyLayers(Separator);
+        Reading(() => _groups.ForEach(group => layers.Add(group.ConvertAll(Read))));
+        return layers;
+
+        KeyLayer Read(string path)
+        {
+            var file = KeyFile.Find(path, Format, Separator);
+            var entries = file.Read(WriteWarning).ConvertAll(e => e with { Key = keyOf(file, e.Key) });
+            return new KeyLayer(file, entries);
+        }
+    }
 
     /// <summary>Runs an action and converts errors about missing or unreadable files.</summary>
     /// <exception cref="KvValueException">A file could not be read.</exception>

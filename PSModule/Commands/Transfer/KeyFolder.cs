@@ -10,26 +10,58 @@ using System.Text;
 using Kv.Node.Platform;
 using Kv.PowerShell.Errors;
 using Kv.PowerShell.Local;
+using Kv.PowerShell.Model;
 
 namespace Kv.PowerShell.Commands;
 
 internal static class KeyFolder
 {
     private static readonly UTF8Encoding Utf8 = new(false, true);
-    private static readonly byte[] Mark = [0xEF, 0xBB, 0xBF];
 
     /// <summary>Reads the files in a folder and its subfolders, sorted by name.</summary>
-    /// <param name="folder">The folder.</param>
-    /// <param name="separator">Joins the names to a key.</param>
-    /// <param name="warn">Called for each skipped file.</param>
-    /// <exception cref="KvValueException">The folder contains a link, which might lead anywhere.</exception>
-    public static IEnumerable<(string Key, byte[]? Value, string Path, int Line)> Read(string folder, string separator, Action<string> warn) =>
-        Read(new DirectoryInfo(folder), string.Empty, separator, warn);
+    /// <exception cref="KvValueException">The folder contains a link, which might lead anywhere, or a pipe,
+    /// which might never end.</exception>
+    public static void Read(DirectoryInfo folder, string[] parent, EntrySink add, Action<string> warn)
+    {
+        foreach (var entry in folder.GetFileSystemInfos().OrderBy(static e => e.Name, StringComparer.Ordinal))
+        {
+            string[] names = [.. parent, entry.Name];
+            if (IsSkipped(entry))
+            {
+                warn($"{entry.FullName}: skipped, because its name begins with a dot.");
+                add(names, EntryKind.Skipped, null, 0);
+            }
+            else if (IsLink(entry))
+            {
+                throw KeyFile.Invalid($"{entry.FullName}: links are not supported.");
+            }
+            else if (entry is DirectoryInfo inner)
+            {
+                Read(inner, names, add, warn);
+            }
+            else if (entry is FileInfo { Length: 0 }
+                && FilePermissions.Of(entry.FullName) is UnixPermissions { IsRegularFile: false })
+            {
+                throw KeyFile.Invalid($"{entry.FullName}: pipes, sockets and devices are not supported.");
+            }
+            else
+            {
+                var content = FileLimits.ReadFile(entry.FullName, KvFileFormat.Folder);
+                add(names, EntryKind.Value, ToValue(content), 0);
+            }
+        }
+    }
 
     /// <summary>Writes each key to its own file. The folder must be new or empty, unless it may be replaced.</summary>
     /// <returns>The number of keys.</returns>
     /// <exception cref="KvValueException">A key cannot be a file name, or writing failed.</exception>
-    public static long Write(string folder, string separator, bool mayReplace, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn)
+    public static long Write(
+        string folder,
+        string separator,
+        bool mayReplace,
+        bool mayDelete,
+        IEnumerable<(string Key, byte[] Value)> rows,
+        Action<string> warn)
     {
         folder = folder.TrimEnd(Path.DirectorySeparatorChar, Path.AltDirectorySeparatorChar);
         if (!mayReplace && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
@@ -49,7 +81,16 @@ internal static class KeyFolder
                 return count + 1;
             });
             FolderNames.CheckMerge(new DirectoryInfo(part), folder);
+            var stale = Directory.Exists(folder) ? Stale(new DirectoryInfo(folder), part).ToList() : [];
+            if (!mayDelete && stale.Find(static entry => entry is FileInfo || IsLink(entry)) is { } first)
+            {
+                throw new IOException(
+                    $"'{first.FullName}' matches no exported key, so the next import would add it as a key. "
+                    + "To remove all such files, add -Delete.");
+            }
+
             ReplaceExisting(new DirectoryInfo(part), folder);
+            stale.ForEach(Remove);
             Sync(part);
             Place(new DirectoryInfo(part), folder);
             return count;
@@ -70,8 +111,10 @@ internal static class KeyFolder
             return value;
         }
 
+        // Reading removes one byte order mark, so a value that begins with one needs a second.
+        var mark = TextFile.Strict.GetPreamble();
         var end = value.LastOrDefault() == '\r' ? "\r\n" : "\n";
-        return [.. value.Take(Mark.Length).SequenceEqual(Mark) ? Mark : [], .. value, .. Utf8.GetBytes(end)];
+        return [.. value.Take(mark.Length).SequenceEqual(mark) ? mark : [], .. value, .. Utf8.GetBytes(end)];
     }
 
     internal static byte[] ToValue(byte[] file)
@@ -85,30 +128,32 @@ internal static class KeyFolder
         return Utf8.GetBytes(text.Substring(0, text.Length - end));
     }
 
-    private static IEnumerable<(string Key, byte[]? Value, string Path, int Line)> Read(
-        DirectoryInfo folder, string before, string separator, Action<string> warn)
+    private static bool IsSkipped(FileSystemInfo entry) => entry.Name[0] == '.';
+
+    private static bool IsLink(FileSystemInfo entry) => (entry.Attributes & FileAttributes.ReparsePoint) != 0;
+
+    /// <summary>The entries of a folder that the export lacks, each subfolder after its content.</summary>
+    private static IEnumerable<FileSystemInfo> Stale(DirectoryInfo folder, string export)
     {
-        foreach (var entry in folder.EnumerateFileSystemInfos().OrderBy(static e => e.Name, StringComparer.Ordinal))
+        foreach (var entry in folder.EnumerateFileSystemInfos().Where(static entry => !IsSkipped(entry)))
         {
-            if (entry.Name[0] == '.')
+            var exported = Path.Combine(export, entry.Name);
+            var content = entry is DirectoryInfo inner && !IsLink(inner) ? Stale(inner, exported) : [];
+            var isExported = entry is DirectoryInfo ? Directory.Exists(exported) : File.Exists(exported);
+            foreach (var stale in isExported ? content : content.Append(entry))
             {
-                warn($"{entry.FullName}: skipped, because its name begins with a dot.");
+                yield return stale;
             }
-            else if ((entry.Attributes & FileAttributes.ReparsePoint) != 0)
-            {
-                throw new KvValueException(KvErrorId.ExportInvalid, ErrorCategory.InvalidData, $"{entry.FullName}: links are not supported.");
-            }
-            else if (entry is DirectoryInfo inner)
-            {
-                foreach (var row in Read(inner, before + inner.Name + separator, separator, warn))
-                {
-                    yield return row;
-                }
-            }
-            else
-            {
-                yield return (before + entry.Name, ToValue(File.ReadAllBytes(entry.FullName)), entry.FullName, 0);
-            }
+        }
+    }
+
+    /// <summary>Keeps a subfolder that still has a skipped file, such as .gitkeep.</summary>
+    private static void Remove(FileSystemInfo entry)
+    {
+        if (entry is not DirectoryInfo folder || IsLink(folder) || !folder.EnumerateFileSystemInfos().Any())
+        {
+            entry.Delete();
+            DiskSync.Name(entry.FullName);
         }
     }
 

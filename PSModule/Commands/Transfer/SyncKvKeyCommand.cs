@@ -15,11 +15,6 @@ namespace Kv.PowerShell.Commands;
 [OutputType(typeof(KvFileDifference))]
 public sealed class SyncKvKeyCommand : KeyFileCommandBase
 {
-    private readonly List<string> _paths = [];
-
-    /// <summary>The file that contains each key's value.</summary>
-    private readonly Dictionary<string, string> _sources = [];
-
     /// <summary>The prefix to add to each key. Other keys are never changed.</summary>
     [Parameter(Position = 1)]
     [ArgumentCompleter(typeof(KvKeyCompleter))]
@@ -49,7 +44,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             End(KvValueException.InvalidArgument("The prefix is empty. Omit it to use none."), null);
         }
 
-        if (Delete && !Prefix.EndsWith(Separator, StringComparison.Ordinal))
+        if (Delete && !Prefix.EndsWith(Separator, StringComparison.Ordinal) && Prefix.LastOrDefault() != '/')
         {
             End(
                 new KvValueException(
@@ -59,15 +54,12 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
     }
 
     /// <inheritdoc/>
-    protected override void ProcessRecord() => _paths.AddRange(Files());
-
-    /// <inheritdoc/>
     protected override void EndProcessing()
     {
-        var target = string.Join(", ", _paths);
+        var target = string.Join(", ", Files);
         try
         {
-            Reading(() => Sync(target));
+            Sync(target);
         }
         catch (KvException failure)
         {
@@ -77,7 +69,9 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
 
     private void Sync(string target)
     {
-        var wanted = ReadFiles();
+        var prefix = new KeyPrefix(Prefix, Separator);
+        var layers = ReadLayers((file, key) => file.IsExact ? RequirePrefix(file, key) : prefix.KeyOf(key));
+        KeyValue[] wanted = [.. layers.Rows().Select(static one => one.Row)];
         if (Delete && wanted.Length == 0)
         {
             throw new KvValueException(
@@ -87,32 +81,48 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             };
         }
 
-        var differences = Differences(wanted);
+        var differences = Differences(wanted, layers);
         var skipped = IncludeLeased ? 0 : SpareLeased(differences);
         new KeyReview(
             this,
             request => Send((client, call) => client.TxnAsync(request, call)),
             (before, after) => WithOrigin(
-                new KvFileDifference(before, after, after is null ? null : _sources[KvText.Decode(after.Key)])))
+                new KvFileDifference(before, after, after is null ? null : SourceOf(after))))
             .Apply(differences, Used.ToString(), target, wanted.Length - skipped, PassThru);
+
+        string SourceOf(KeyValue row) => layers.Values[KvText.Decode(row.Key)].Path;
     }
 
-    private List<(KeyValue? Before, KeyValue? After)> Differences(KeyValue[] wanted)
+    private List<(KeyValue? Before, KeyValue? After)> Differences(KeyValue[] wanted, KeyLayers layers)
     {
+        // Without -Delete, only the keys of the files and the stored items of their lists matter.
+        var ranges = wanted
+            .Where(row => layers.ListOf(KvText.Decode(row.Key)) is null)
+            .Select(static row => new RangeRequest { Key = row.Key })
+            .Concat(layers.ListRanges().Select(static list => list.Range))
+            .OrderBy(static range => range.Key, KeyLayers.ByteOrder)
+            .ToList();
         try
         {
-            return [.. RowPairs.Of(Stored(wanted), wanted).Where(IsDifferent)];
+            return [.. RowPairs.Of(Stored(ranges), wanted).Where(IsDifferent)];
         }
         catch (KvException denied) when (denied.ErrorId == KvErrorId.PermissionDenied && !Delete)
         {
-            // The range also covers the keys between those of the files.
-            var stored = wanted.SelectMany(row => Rows(new RangeRequest { Key = row.Key }));
-            return [.. RowPairs.Of(stored, wanted).Where(IsDifferent)];
+            // The single range also covers the keys between those of the files.
+            var stored = ranges.SelectMany(range => Rows(range)).GroupBy(static r => KvText.Decode(r.Key));
+            return [.. RowPairs.Of(stored.Select(static same => same.First()), wanted).Where(IsDifferent)];
         }
 
-        bool IsDifferent((KeyValue? Before, KeyValue? After) pair) => pair.After is null
-            ? Delete
-            : pair.Before is null || !pair.Before.Value.SequenceEqual(pair.After.Value);
+        bool IsDifferent((KeyValue? Before, KeyValue? After) pair)
+        {
+            if (pair.After is not null)
+            {
+                return pair.Before is null || !pair.Before.Value.SequenceEqual(pair.After.Value);
+            }
+
+            var key = KvText.Decode(pair.Before!.Key);
+            return (Delete || layers.ListOf(key) is not null) && !layers.IsSkipped(key);
+        }
     }
 
     /// <summary>Drops the differences of keys with a lease, which belong to running programs. Returns how many of these keys are in
@@ -133,57 +143,25 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         static bool IsLeased((KeyValue? Before, KeyValue? After) difference) => difference.Before is { Lease: not 0 };
     }
 
-    /// <summary>Reads all files, and returns their keys in the store's order. If several files contain a key, the last one
-    /// wins.</summary>
-    private KeyValue[] ReadFiles()
+    /// <summary>The format Exact has full keys, so -Prefix only limits which keys may change.</summary>
+    private string RequirePrefix(KeyFile file, string key) => key.StartsWith(Prefix, StringComparison.Ordinal)
+        ? key
+        : throw KeyFile.Invalid($"{file.FullName}: the key '{key}' does not begin with '{Prefix}'.");
+
+    /// <summary>Reads the stored keys at one revision: all with -Prefix, or one range that covers the given
+    /// ones.</summary>
+    private IEnumerable<KeyValue> Stored(List<RangeRequest> ranges)
     {
-        var rows = new SortedDictionary<byte[], KeyValue>(Comparer<byte[]>.Create(KeyBytes.Compare));
-        foreach (var path in _paths)
+        if (Delete)
         {
-            foreach (var row in ReadFile(path))
-            {
-                rows[row.Key] = row;
-                _sources[KvText.Decode(row.Key)] = path;
-            }
+            var all = KeyRange.Prefix(Prefix);
+            return Rows(new RangeRequest { Key = all.Start, RangeEnd = all.End });
         }
 
-        return [.. rows.Values];
+        var end = ranges
+            .Select(static byte[] (r) => r.RangeEnd is { Length: > 0 } last ? last : [.. r.Key, 0])
+            .OrderBy(static key => key, KeyLayers.ByteOrder)
+            .LastOrDefault();
+        return end is null ? [] : Rows(new RangeRequest { Key = ranges[0].Key, RangeEnd = end });
     }
-
-    private IEnumerable<KeyValue> ReadFile(string path)
-    {
-        var before = KvText.Encode(Prefix);
-        var prefix = new KeyPrefix(Prefix, Separator);
-        var file = KeyFile.Find(path, Format, Separator);
-        foreach (var row in file.Read(WriteWarning))
-        {
-            // Files in the format Exact contain full keys; there, -Prefix only limits which keys may be changed.
-            if (file.Format != KvFileFormat.Exact)
-            {
-                row.Key = prefix.KeyOf(row.Key);
-            }
-            else if (!row.Key.Take(before.Length).SequenceEqual(before))
-            {
-                throw Invalid($"{path}: the key '{KvText.Decode(row.Key)}' does not begin with '{Prefix}'.");
-            }
-
-            yield return row;
-        }
-    }
-
-    /// <summary>Reads the stored keys at one revision: those with -Prefix, or those in the range of the files' keys.</summary>
-    private IEnumerable<KeyValue> Stored(KeyValue[] wanted)
-    {
-        if (wanted.Length == 0)
-        {
-            return [];
-        }
-
-        var range = KeyRange.Prefix(Prefix);
-        return Rows(Delete
-            ? new RangeRequest { Key = range.Start, RangeEnd = range.End }
-            : new RangeRequest { Key = wanted[0].Key, RangeEnd = [.. wanted[wanted.Length - 1].Key, 0] });
-    }
-
-    private static KvValueException Invalid(string message) => new(KvErrorId.ExportInvalid, ErrorCategory.InvalidData, message);
 }

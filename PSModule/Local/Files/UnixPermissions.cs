@@ -23,6 +23,9 @@ internal sealed class UnixPermissions(uint owner, uint group, uint mode, byte[]?
     private static readonly bool IsLinux = RuntimeInformation.IsOSPlatform(OSPlatform.Linux);
     private static readonly byte[] AclName = Native("system.posix_acl_access");
 
+    /// <summary>False for a folder, a pipe, a socket or a device.</summary>
+    public bool IsRegularFile => (mode & 0xF000) == 0x8000;
+
     private uint Mode => mode & AccessBits;
 
     private (uint Owner, uint Group) Ids => (owner, group);
@@ -67,14 +70,14 @@ internal sealed class UnixPermissions(uint owner, uint group, uint mode, byte[]?
             return null;
         }
 
-        string[] arguments = IsLinux ? ["-L", "-c", "%u %g %a", path] : ["-L", "-f", "%u %g %Lp", path];
+        string[] arguments = IsLinux ? ["-L", "-c", "%u %g %f", path] : ["-L", "-f", "%u %g %p", path];
         var fields = NodeTool
             .RunAsync(IsLinux ? "stat" : "/usr/bin/stat", arguments, KvErrorId.FileFailed, default)
             .GetAwaiter().GetResult().Text.Trim().Split(' ');
         return new(
             owner: Convert.ToUInt32(fields[0], 10),
             group: Convert.ToUInt32(fields[1], 10),
-            mode: Convert.ToUInt32(fields[2], 8),
+            mode: Convert.ToUInt32(fields[2], IsLinux ? 16 : 8),
             IsLinux ? ReadAcl(path) : null);
     }
 
@@ -82,7 +85,7 @@ internal sealed class UnixPermissions(uint owner, uint group, uint mode, byte[]?
     private static UnixPermissions? ReadWithStatX(string path)
     {
         const int workingDirectory = -100;
-        const uint modeOwnerAndGroup = 0x1A;
+        const uint modeOwnerAndGroup = 0x1B;
         var status = new byte[256];
         try
         {

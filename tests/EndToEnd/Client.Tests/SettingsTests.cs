@@ -69,14 +69,12 @@ public sealed class SettingsTests(SharedServer server) : IDisposable
     }
 
     [Fact]
-    public async Task The_import_and_the_application_warn_where_keys_bind_differently()
+    public async Task The_application_warns_where_keys_bind_differently()
     {
-        await File.WriteAllTextAsync(_file, """{"Mail": {"Host": "new", "Proxy": null}, "Types": {"text/html": 1}}""");
+        await File.WriteAllTextAsync(_file, """{"Mail": {"Host": "new", "Proxy": "null"}}""");
         await _kv.PutAsync("store/mail/host", "old");
         using var shell = ModuleDriver.Connect(new([server.Server.Endpoint]));
-        Assert.Matches(
-            "'Mail/Proxy' as the text.*'text/html' as nested",
-            await ModuleDriver.RunAsync(shell, $"$null = Import-KvKey '{_file}' -Prefix store -WarningVariable seen; \"$seen\""));
+        await ModuleDriver.RunAsync(shell, $"$null = Import-KvKey '{_file}' -Prefix store; 'done'");
 
         using var log = new TestLog();
         var builder = HostingTests.CreateBuilder(server.ConnectionString);

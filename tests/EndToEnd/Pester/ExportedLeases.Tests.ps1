@@ -60,8 +60,8 @@ Describe 'Keys with a lease' {
     }
 
     It 'cause a warning when <_> finds a lock in an old file' -ForEach 'Import-KvKey', 'Sync-KvKey' {
-        @{ $lock.LockKey = '' } | ConvertTo-Json | Set-Content $TestDrive/old.json
-        & $_ $TestDrive/old.json -Prefix prod/ -WarningVariable warned *> $null
+        Set-Content $TestDrive/old.csv 'Key,Value', "$($lock.LockKey),"
+        & $_ $TestDrive/old.csv -Prefix prod/ -WarningVariable warned *> $null
         $warned | Should -HaveCount 1
         "$warned" | Should -BeLike "*'$($lock.LockKey)' looks like the key of a lock*"
     }

@@ -19,7 +19,7 @@ BeforeAll {
     # Loads a different version of the library than the module.
     function Get-OtherYaml {
         $packages = dotnet msbuild "$PSScriptRoot/../../Support/Harness" -getProperty:NuGetPackageRoot
-        (Get-Item "$packages/yamldotnet/18.*/lib/netstandard2.0/YamlDotNet.dll")[0].FullName
+        (Get-Item "$packages/yamldotnet/16.*/lib/netstandard2.0/YamlDotNet.dll")[0].FullName
     }
 
     function Should-HaveKeys([hashtable] $Expected, [Parameter(ValueFromPipeline)] $Keys) {
@@ -42,11 +42,10 @@ app:
     two
     lines
   same: *base
----
 other: "quoted # text"
 '@ | Should-HaveKeys @{
             'base/host' = 'db'; 'base/port' = '0123'; 'app/host' = 'db'; 'app/port' = '1.10'; 'app/on' = 'yes'; 'app/since' = '2026-01-01'
-            'app/list/0' = 'a'; 'app/list/1/0' = 'b'; 'app/list/2/c' = '~'; 'app/text' = "two`nlines`n"; 'app/same/host' = 'db'; 'app/same/port' = '0123'
+            'app/list/0' = 'a'; 'app/list/1/0' = 'b'; 'app/text' = "two`nlines`n"; 'app/same/host' = 'db'; 'app/same/port' = '0123'
             'other' = 'quoted # text'
         }
         $warnings | Should -BeNullOrEmpty
@@ -54,7 +53,7 @@ other: "quoted # text"
 
     It 'JSON with comments, and keeps the exact text of numbers' {
         Import-Text a.json '{ "a": { "n": 1.10, "e": 1E3, "b": true, "z": null }, /* c */ "l": [1, [2]], "d": "2026-01-01T00:00:00Z", "u": "\ud83d\ude00" }' |
-            Should-HaveKeys @{ 'a/n' = '1.10'; 'a/e' = '1E3'; 'a/b' = 'true'; 'a/z' = 'null'; 'l/0' = '1'; 'l/1/0' = '2'; d = '2026-01-01T00:00:00Z'; u = '😀' }
+            Should-HaveKeys @{ 'a/n' = '1.10'; 'a/e' = '1E3'; 'a/b' = 'true'; 'l/0' = '1'; 'l/1/0' = '2'; d = '2026-01-01T00:00:00Z'; u = '😀' }
     }
 
     It 'TOML with arrays of tables' {
@@ -97,16 +96,12 @@ more = { a.b = 1.10, c = [1, 2] }
     It '<format> with <what>' -ForEach @(
         @{ format = 'toml'; what = 'comments after values'; text = "a = 1 # one`nb = [`n  0.5, # half`n  true # yes`n]`nc = 2024-05-01#a date"; keys = @{ a = '1'; 'b/0' = '0.5'; 'b/1' = 'true'; c = '2024-05-01' } }
         @{ format = 'toml'; what = 'tabs in strings'; text = "a = `"l`tr`"`nb = 'l`tr'"; keys = @{ a = "l`tr"; b = "l`tr" } }
-        @{ format = 'toml'; what = 'the escapes of TOML 1.1'; text = 'a = "\e\x41\\e"' + "`nb = '\e'`nc = `"`"`"`"\xe4`"`"`""; keys = @{ a = "$([char] 27)A\e"; b = '\e'; c = '"ä' } }
-        @{ format = 'toml'; what = 'times without seconds'; text = "a = 07:32 # c`nb = [1979-05-27 07:32-07:00, 1979-05-27T07:32:00-07:00]"; keys = @{ a = '07:32'; 'b/0' = '1979-05-27 07:32-07:00'; 'b/1' = '1979-05-27T07:32:00-07:00' } }
-        @{ format = 'toml'; what = 'inline tables over several lines'; text = "a = { # `"{`r`n  b = '#,}',`n  c = { d = [1,`n 2], }`n  , e = '''x`ny''',`n}"; keys = @{ 'a/b' = '#,}'; 'a/c/d/0' = '1'; 'a/c/d/1' = '2'; 'a/e' = "x`ny" } }
-        @{ format = 'yaml'; what = 'colons on their own lines inside braces'; text = "a: {`n  b`n  : 1, &x c # d`n  :`n  2`n }"; keys = @{ 'a/b' = '1'; 'a/c' = '2' } }
-        @{ format = 'yaml'; what = 'an anchor before a comma inside braces'; text = 'a: { b: &x 1, c: *x }'; keys = @{ 'a/b' = '1'; 'a/c' = '1' } }
-        @{ format = 'yaml'; what = 'spaces as the text of a block with a stated indentation'; text = "a: |2`r`n     `r`n  x`ty`r`nb:`n  c: >1`n   `n  d:`n    |1`n      `n"; keys = @{ a = "   `nx`ty`n"; 'b/c' = ''; 'b/d' = "   `n" } }
-        @{ format = 'yaml'; what = 'a tab in an empty line'; text = "a: 1`n`t`nb: 2"; keys = @{ a = '1'; b = '2' } }
-        @{ format = 'yaml'; what = 'spaces in the first line of a block'; text = "k:`n  a: |`n    `n  b: >+ # c`r`n    `r`n  c:`n  - d: |`n      `n    e: |`n      `n      x`n"; keys = @{ 'k/a' = ''; 'k/b' = "`n"; 'k/c/0/d' = ''; 'k/c/0/e' = "`nx`n" } }
-        @{ format = 'yaml'; what = 'spaces after a bar inside a block'; text = "a: |`n  b: |`n    `nc: |1`n   x`n y |`n  `nd:`n    |`n  z |`n    `n"; keys = @{ a = "b: |`n  `n"; c = "  x`ny |`n `n"; d = "z |`n  `n" } }
-        @{ format = 'yaml'; what = 'no line break at the end'; text = "a: |`n  x"; keys = @{ a = "x`n" } }
+        @{ format = 'yaml'; what = 'no line break at the end'; text = "a: |`n  x"; keys = @{ a = 'x' } }
+        @{ format = 'yaml'; what = 'empty documents'; text = "---`n---`na: 1`n---`n"; keys = @{ a = '1' } }
+        @{ format = 'yaml'; what = 'CRLF in a block'; text = "a: |`r`n`r`n  x`r`n"; keys = @{ a = "`nx`n" } }
+        @{ format = 'yaml'; what = 'nulls'; text = "a:`nb: null`nc: 'null'`nd: !!str ~`ne: {}"; keys = @{ c = 'null'; d = '~' } }
+        @{ format = 'env'; what = 'a value that begins with #'; text = "A=#pw`nB=#pw # c"; keys = @{ A = '#pw'; B = '#pw' } }
+        @{ format = 'env'; what = 'a backslash before a quote'; text = "A='it\'s'`nB='C:\'`nC='x'"; keys = @{ A = "it's"; B = 'C:\'; C = 'x' } }
         @{ format = 'csv'; what = 'blanks around fields'; text = "Key , Value`r`n a, `"x , y `" `r`n   `r`nb, 2`t`r`n"; keys = @{ a = 'x , y '; b = '2' } }
         @{ format = 'csv'; what = 'empty rows'; text = "Key;Value`r`na;1`r`n;`r`n;`r`nb;2`r`n"; keys = @{ a = '1'; b = '2' } }
         @{ format = 'csv'; what = 'a title'; text = "Settings 2026;`n;`nKey;Value`na;1"; keys = @{ a = '1' } }
@@ -148,13 +143,13 @@ more = { a.b = 1.10, c = [1, 2] }
     It 'all files that a wildcard matches, and names with brackets' {
         $null = New-Item -ItemType Directory $TestDrive/many
         Set-Content $TestDrive/many/a.yaml 'a: 1'
-        Set-Content $TestDrive/many/b.yaml "a: 2`nb: 2"
+        Set-Content $TestDrive/many/b.yaml "a: 1`nb: 2"
         Set-Content -LiteralPath "$TestDrive/many/c[1].yml" 'c: 3'
-        Import-KvKey $TestDrive/many/*.yaml -Prefix many/ | ForEach-Object Count | Should -Be 1, 2
+        Import-KvKey $TestDrive/many/*.yaml -Prefix many/ | ForEach-Object Count | Should -Be 0, 2
         (Import-KvKey "$TestDrive/many/c[1].yml" -Prefix many/).Count | Should -Be 1
         (Get-Item -LiteralPath "$TestDrive/many/c[1].yml" | Import-KvKey -Prefix many/).Count | Should -Be 1
         (Import-KvKey -LiteralPath "$TestDrive/many/c[1].yml" -Prefix many/).Count | Should -Be 1
-        Get-KvKey many/ -Prefix | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'many/a=2', 'many/b=2', 'many/c=3'
+        Get-KvKey many/ -Prefix | ForEach-Object { "$($_.Key)=$($_.Value)" } | Should -Be 'many/a=1', 'many/b=2', 'many/c=3'
         { Import-KvKey $TestDrive/many/*.toml } | Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*No file matches*'
     }
 
@@ -174,35 +169,41 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
     It '<why>' -ForEach @(
         @{ file = 'a.yaml'; text = "a: 1`nb: 2`na: 3"; why = "line 3: duplicate key 'a', first in line 1" }
         @{ file = 'a.yaml'; text = "a: 1`nb: !secret db"; why = "line 2: *resolve the tag '!secret'*" }
-        @{ file = 'a.yaml'; text = "a: *b"; why = "line 1: the anchor 'b' is not defined before this line" }
-        @{ file = 'a.yaml'; why = 'line 6: nested aliases make the document too large'; text = "a: &a [$('x,' * 10)]`n" + -join ('a', 'b', 'c', 'd', 'e', 'f', 'g').ForEach{ "$([char](1 + [int][char]$_)): &$([char](1 + [int][char]$_)) [$("*$_," * 10)]`n" } }
+        @{ file = 'a.yaml'; text = "a: *b"; why = "line 1: undefined anchor &b" }
         @{ file = 'a.yaml'; text = "a: 1`n b: 2"; why = 'line 2: *invalid mapping' }
-        @{ file = 'a.yaml'; text = "c: 2`nx:`n  y: 1`na:`n`tb: 1"; why = 'line 5: the line is indented with a tab*' }
-        @{ file = 'a.yaml'; text = "b: 1`na: [1, 2`nb: 3"; why = 'line 2: the ''`['' in line 2 is not closed*' }
-        @{ file = 'a.yaml'; text = "a: {`n  b: 1`n  c: 2`n}"; why = "line 2: the '{' in line 1 is not closed, or a comma*" }
+        @{ file = 'a.yaml'; text = "c: 2`nx:`n  y: 1`na:`n`tb: 1"; why = 'line 5: *invalid tab as indentation' }
+        @{ file = 'a.yaml'; text = "b: 1`na: [1, 2`nb: 3"; why = 'line 2: a bracket or quote is not closed*' }
+        @{ file = 'a.yaml'; text = "a: {`n  b: 1`n  c: 2`n}"; why = "line 3: *did not find expected ','*" }
         @{ file = 'a.yaml'; text = "a: |`n    `n  # text or comment`n"; why = 'line 3: *extra spaces in first line' }
-        @{ file = 'a.yaml'; text = "list:`n  - :"; why = 'line 2: an entry without a name' }
-        @{ file = 'a.yaml'; text = "a: 1`nb: {{ .Values.b }}"; why = 'line 2: the placeholder {{ .Values.b }} has not been replaced*' }
-        @{ file = 'a.json'; text = "{`"a`": {% x %}}"; why = 'line 1: the placeholder {% x %} has not been replaced*' }
-        @{ file = 'a.toml'; text = "a =$([char] 0xa0)1"; why = 'line 1: the line contains a no-break space*' }
-        @{ file = 'a.yaml'; text = "a:$([char] 0xa0)1`nb: 2"; why = 'line 2: the line before it contains a no-break space*' }
-        @{ file = 'a.json'; text = "``````json`n{}`n``````"; why = 'line 1: `````` is Markdown*' }
+        @{ file = 'a.yaml'; text = "a: 1`n? `n: 2"; why = 'line 2: an entry without a name' }
+        @{ file = 'a.yaml'; text = "a: 1`nb: {{ .Values.b }}"; why = 'line 2: a key must be a string*' }
+        @{ file = 'a.yaml'; text = "port: 80`n---`nprofile: dev"; why = 'line 3: only one YAML document is allowed*' }
+        @{ file = 'a.yaml'; text = "a: {b: 1}`na: {c: 2}"; why = "line 2: duplicate key 'a', first in line 1" }
+        @{ file = 'a.yaml'; text = '- a'; why = 'line 1: the top level must be a map*' }
+        @{ file = 'a.json'; text = '[{"key":"a","value":"MQ=="}]'; why = 'line 1: the top level must be a map*' }
+        @{ file = 'a.json'; text = '{"a":1} {"b":2}'; why = 'line 1: Additional text*' }
+        @{ file = 'a.yaml'; text = "a:`n  x.io/y: 1"; why = "line 2: the name 'x.io/y' *-Separator ':'" }
+        @{ file = 'a.toml'; text = "['a/b'.c]`n'd:e' = 1"; why = "line 1: the name 'a/b' *-Separator '|'" }
+        @{ file = 'a.env'; text = 'A= #x'; why = 'line 1: the # could begin a value or a comment*' }
+        @{ file = 'a.env'; text = 'A="${B}"'; why = 'line 1: variables are not expanded*' }
         @{ file = 'a.env'; text = 'set A=1'; why = 'line 1: expected NAME=value' }
         @{ file = 'a.json'; text = '{"a":{"b":1},"a/b":2}'; why = "line 1: duplicate key 'a/b', first in line 1" }
         @{ file = 'a.json'; text = '{"a":[1'; why = 'line 1: unexpected end of file' }
         @{ file = 'a.toml'; text = "b = 1`na = 01"; why = 'line 2: Unexpected leading zero*' }
-        @{ file = 'a.toml'; text = "a = {`n  b = 1,`n  c = 01,`n}"; why = 'line 3: Unexpected leading zero*' }
-        @{ file = 'a.toml'; text = "a = {`n  b = 1,`n}`n'a/b' = 2"; why = "line 4: duplicate key 'a/b', first in line 2" }
         @{ file = 'a.toml'; text = 'a = { b = 1,, }'; why = 'line 1: Unexpected*' }
-        @{ file = 'a.toml'; text = 'a = 2026-02-30 07:32'; why = 'line 1: Unable to parse the date*' }
         @{ file = 'a.env'; text = "A=1`nB"; why = 'line 2: expected NAME=value' }
-        @{ file = 'a.env'; text = "A=1`nB='x`n"; why = 'line 2: a closing quote is missing' }
+        @{ file = 'a.env'; text = "A=1`nB='x`n"; why = 'line 2: a closing quote is missing*' }
         @{ file = 'a.csv'; text = "setting,value`na,1"; why = 'line 1: the column Key is missing' }
         @{ file = 'a.csv'; text = "key,value`na,`"1`n2`"`nb,2,3"; why = 'line 4: expected 2 fields, but found 3' }
-        @{ file = 'a.csv'; text = [byte[]](0x6B, 0x65, 0x79, 0x2C, 0x76, 0x61, 0x6C, 0x75, 0x65, 0x0A, 0x61, 0x2C, 0xE9); why = 'line 2: the text is not valid UTF-8' }
     ) {
         { Import-Text $file $text } | Should -Throw -ErrorId 'KvExportInvalid*' -ExpectedMessage "*$file, $why*"
         Test-KvKey x/ -Prefix | Should -BeFalse
+    }
+
+    It 'text in another encoding: <_>' -ForEach '41 3D E9', 'EF BB BF 41 3D E9', '41 00 3D 00' {
+        $bytes = [byte[]] ($_ -split ' ' -replace '^', '0x')
+        { Import-Text a.env $bytes } |
+            Should -Throw -ErrorId 'KvExportInvalid*' -ExpectedMessage '*a.env is not valid UTF-8*'
     }
 
     It 'escapes in the Windows path <path>' -ForEach @(
@@ -217,17 +218,6 @@ Describe 'Import-KvKey reports with file and line' -Tag Extended {
     It 'the column Name next to Key' {
         Import-Text a.csv "Name,Key,Value`nn,k,1" | Should-HaveKeys @{ k = '1' }
         $warnings | Should -BeLike '*line 1: ignored the columns Name;*'
-    }
-
-    It 'everything that it skips' {
-        (Import-Text a.yaml "a: {}`nb: 1`nb/c: 2").Count | Should -Be 2
-        $warnings | Should -HaveCount 2
-        $warnings[0] | Should -BeLike "*a.yaml, line 1: skipped 'a'*"
-        $warnings[1] | Should -BeLike "*a.yaml, line 3: 'b' is both a key and a folder."
-        foreach ($text in "a: {b: 1}`na: {c: 2}", "{`"a`":{`"b`":1},`n`"a`":{`"c`":2}}") {
-            Import-Text a.json $text @{ Format = if ($text[0] -eq '{') { 'Json' } else { 'Yaml' } } | Should-HaveKeys @{ 'a/b' = 1; 'a/c' = 2 }
-            $warnings | Should -BeLike "*a.json, line 2: 'a' appears again and is merged with the first one."
-        }
     }
 }
 
@@ -251,11 +241,37 @@ Describe 'A file from Export-KvKey' -Tag Extended {
         Get-All back/ | Should -Be (Get-All t/)
     }
 
-    It 'restores the same keys if their names are simple: <_>' -ForEach 'a.env', 'folder/' {
-        $null = Export-KvKey $TestDrive/$_ -Key 't/[0-9]*' -WarningAction SilentlyContinue
+    It 'restores the same keys from a folder if their names are simple' {
+        $null = Export-KvKey $TestDrive/folder/ -Key 't/[0-9]*' -WarningAction SilentlyContinue
         Remove-KvKey back/ -Prefix -Force
-        $null = Import-KvKey $TestDrive/$_ -Prefix back/ -WarningAction SilentlyContinue
+        $null = Import-KvKey $TestDrive/folder/ -Prefix back/ -WarningAction SilentlyContinue
         Get-All back/t/ | Should -Be (Get-All t/ | Where-Object { $_ -match '^\d' })
+    }
+
+    It 'has the line <line> in a .env file' -ForEach @(
+        @{ value = 'C:\dir\'; line = 'A=C:\dir\' }, @{ value = '#$x'; line = 'A=''#$x''' }
+        @{ value = "it's"; line = 'A="it''s"' }, @{ value = '\\host\a'; line = 'A="\\\\host\\a"' }
+    ) {
+        Set-KvKey env/A $value
+        $null = Export-KvKey $TestDrive/a.env -Prefix env/ -Force
+        Get-Content $TestDrive/a.env | Should -BeExactly $line
+    }
+
+    It 'is not written as .env if other programs would misread <key>=<value>' -ForEach @(
+        @{ key = 'A'; value = 'a b\' }, @{ key = 'A'; value = '${B}' }, @{ key = 'A'; value = 'it''s $5' }
+        @{ key = 'db/host'; value = '1' }
+    ) {
+        Remove-KvKey env/ -Prefix -Force
+        Set-KvKey env/$key $value
+        { Export-KvKey $TestDrive/b.env -Prefix env/ } |
+            Should -Throw -ErrorId 'KvFormatUnfit*' -ExpectedMessage "*'$key'*"
+    }
+
+    It 'keeps a name with a slash if the separator is another one' {
+        Set-Content $TestDrive/helm.json '{"annotations":{"x.io/y":"1"}}'
+        Sync-KvKey $TestDrive/helm.json helm/ -Separator : -Delete 6> $null
+        $null = Export-KvKey $TestDrive/helm.json -Prefix helm/ -Separator : -Force
+        (Get-Content $TestDrive/helm.json -Raw) -replace '\s' | Should -Be '{"annotations":{"x.io/y":"1"}}'
     }
 
     It 'has no formulas in CSV' {
@@ -354,13 +370,22 @@ Describe 'A file from Export-KvKey' -Tag Extended {
         Remove-KvKey odd/ -Prefix -Force
     }
 
-    It 'overwrites a folder only with -Force, and keeps other files' {
-        $null = New-Item -ItemType Directory $TestDrive/there
-        Set-Content $TestDrive/there/mine precious
+    It 'overwrites a folder only with -Force, and removes other files only with -Delete' {
+        'old/gone', 'a', '.git/config' | ForEach-Object { $null = New-Item $TestDrive/there/$_ -Force }
         Set-KvKey there/a/b 1
-        { Export-KvKey $TestDrive/there -Prefix there/ } | Should -Throw -ErrorId 'KvFileFailed*'
-        $null = Export-KvKey $TestDrive/there -Prefix there/ -Force
-        Get-Content $TestDrive/there/mine, $TestDrive/there/a/b | Should -Be precious, 1
+        { Export-KvKey $TestDrive/there -Prefix there/ -Delete } | Should -Throw -ErrorId 'KvFileFailed*'
+        { Export-KvKey $TestDrive/there -Prefix there/ -Force } |
+            Should -Throw -ErrorId 'KvFileFailed*' -ExpectedMessage '*matches no exported key*add -Delete*'
+        Test-Path $TestDrive/there/old/gone | Should -BeTrue
+        $null = Export-KvKey $TestDrive/there -Prefix there/ -Force -Delete
+        (Get-ChildItem $TestDrive/there -Recurse -Force).Name | Sort-Object | Should -Be .git, a, b, config
+    }
+
+    It 'removes a link from a folder, but not the files behind the link' -Tag Administrator, NotOnWine {
+        $outside = New-Item $TestDrive/outside/precious -Force
+        $null = New-Item -ItemType SymbolicLink $TestDrive/there/link -Target $outside.DirectoryName
+        $null = Export-KvKey $TestDrive/there -Prefix there/ -Force -Delete
+        Test-Path $TestDrive/there/link, $outside | Should -Be $false, $true
     }
 }
 

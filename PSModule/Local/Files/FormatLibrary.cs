@@ -5,22 +5,28 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Reflection;
+using Kv.PowerShell.Model;
 
-namespace Kv.PowerShell.Commands;
+namespace Kv.PowerShell.Local;
 
 internal static class FormatLibrary
 {
-    public delegate IEnumerable<(string Key, byte[]? Value, int Line)> Reader(
-        string format, Func<TextReader> open, string separator, Action<string> warn, Func<string, bool> isTaken);
-
     public delegate void Writer(
-        string format, TextWriter text, string separator, bool asArray, IEnumerable<(string Key, byte[] Value)> rows, Action<string> warn);
+        string format, TextWriter text, string separator, bool asArray, List<(string, byte[])> rows);
+
+    private delegate void Reader(
+        string format, string text, Action<string[], int, byte[]?, int> add, Action<string> warn);
 
     private static readonly Lazy<Type> Entry = new(() => Load().GetType("Kv.Formats.PlainFormat", true)!);
 
-    public static Reader Read => (Reader)Entry.Value.GetMethod(nameof(Read))!.CreateDelegate(typeof(Reader));
-
     public static Writer Write => (Writer)Entry.Value.GetMethod(nameof(Write))!.CreateDelegate(typeof(Writer));
+
+    /// <exception cref="InvalidDataException">The message begins with the invalid line.</exception>
+    public static void Read(KvFileFormat format, string text, EntrySink add, Action<string> warn)
+    {
+        var read = (Reader)Entry.Value.GetMethod(nameof(Read))!.CreateDelegate(typeof(Reader));
+        read($"{format}", text, (names, kind, value, line) => add(names, (EntryKind)kind, value, line), warn);
+    }
 
     private static Assembly Load()
     {

@@ -1,0 +1,182 @@
+// Combines files in their order. Sections are merged. A value, a list or a null replaces everything that
+// earlier files have at and below its name.
+
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Kv.PowerShell.Client;
+using Kv.PowerShell.Local;
+
+namespace Kv.PowerShell.Commands;
+
+/// <summary>The entries of one file, with their full keys.</summary>
+internal sealed record KeyLayer(KeyFile File, List<FileEntry> Entries)
+{
+    public string Path => File.FullName;
+}
+
+internal sealed class KeyLayers(string separator)
+{
+    public static readonly Comparer<byte[]> ByteOrder = Comparer<byte[]>.Create(KeyBytes.Compare);
+
+    private readonly HashSet<string> _skipped = [];
+
+    /// <summary>The names of the resulting lists, with their files.</summary>
+    private readonly Dictionary<string, string> _lists = [];
+
+    public List<KeyFile> Files { get; } = [];
+
+    /// <summary>The resulting keys, with the file that each value comes from.</summary>
+    public Dictionary<string, (byte[] Value, string Path)> Values { get; } = [];
+
+    /// <summary>Adds files that have no order among themselves, such as the matches of a wildcard.</summary>
+    /// <exception cref="Errors.KvValueException">Files disagree, or names differ only in case.</exception>
+    public void Add(List<KeyLayer> files)
+    {
+        if (files.Count > 1)
+        {
+            RequireAgreement(files);
+            RequireAgreement(Enumerable.Reverse(files));
+        }
+
+        foreach (var file in files)
+        {
+            HashSet<string> known = [.. Values.Keys.SelectMany(Names)];
+            Apply(file);
+            RequireSameCase(file, known);
+            Files.Add(file.File);
+        }
+    }
+
+    /// <summary>The resulting keys in the store's order, with their files.</summary>
+    public IEnumerable<(KeyValue Row, string Path)> Rows() => Values
+        .Select(static value => (Row: FileEntry.Row(value.Key, value.Value.Value), value.Value.Path))
+        .OrderBy(static value => value.Row.Key, ByteOrder);
+
+    /// <summary>The outermost list of which a key is an item, or a part of an item; otherwise null.</summary>
+    public string? ListOf(string key) =>
+        Parents(key).FirstOrDefault(name => _lists.ContainsKey(name) && IsItem(key, name));
+
+    /// <summary>The ranges for the items of the outermost lists, with the file of each list.</summary>
+    public IEnumerable<(RangeRequest Range, string Path)> ListRanges() =>
+        from list in _lists
+        where ListOf(list.Key) is null
+        let start = KvText.Encode(list.Key + separator)
+        select (new RangeRequest { Key = [.. start, (byte)'0'], RangeEnd = [.. start, '9' + 1] }, list.Value);
+
+    /// <summary>Whether a key belongs to a file or subfolder that was not read.</summary>
+    public bool IsSkipped(string key) => _skipped.Count > 0 && Names(key).Any(_skipped.Contains);
+
+    /// <summary>Applies a file. Returns an earlier key that it changes or removes, and its file.</summary>
+    private (string Key, string Path)? Apply(KeyLayer file)
+    {
+        // The format Exact has no sections, so it replaces only equal keys.
+        var isReplaced = file.File.IsExact ? static _ => false : ReplacedBy(file);
+        var displaced = Values.Where(value => isReplaced(value.Key)).ToList();
+        displaced.ForEach(value => Values.Remove(value.Key));
+        _lists.Keys.Where(list => isReplaced(list + separator)).ToList().ForEach(list => _lists.Remove(list));
+        foreach (var (key, kind, value, _) in file.Entries)
+        {
+            if (value is not null)
+            {
+                if (Values.TryGetValue(key, out var earlier))
+                {
+                    displaced.Add(new(key, earlier));
+                }
+
+                Values[key] = (value, file.Path);
+            }
+            else if (kind == EntryKind.List)
+            {
+                _lists[key] = file.Path;
+            }
+            else if (kind == EntryKind.Skipped)
+            {
+                _skipped.Add(key);
+            }
+        }
+
+        foreach (var old in displaced)
+        {
+            if (!Values.TryGetValue(old.Key, out var now) || !now.Value.SequenceEqual(old.Value.Value))
+            {
+                return (old.Key, old.Value.Path);
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns a test for the earlier keys that a file replaces.</summary>
+    private Func<string, bool> ReplacedBy(KeyLayer file)
+    {
+        var entries = file.Entries.FindAll(static entry => entry.Kind != EntryKind.Skipped);
+        HashSet<string> whole = [.. from entry in entries where entry.Kind != EntryKind.Map select entry.Key];
+        HashSet<string> names = [.. NamesOf(file)];
+
+        // A section replaces a list, unless it only sets items by their numbers.
+        HashSet<string> lists = [.. _lists.Keys.Where(names.Contains)];
+        foreach (var entry in entries)
+        {
+            lists.ExceptWith(Parents(entry.Key).Where(parent => IsItem(entry.Key, parent)));
+        }
+
+        whole.UnionWith(lists);
+        return key => names.Contains(key) || Parents(key).Any(whole.Contains);
+    }
+
+    private void RequireAgreement(IEnumerable<KeyLayer> files)
+    {
+        var layers = new KeyLayers(separator);
+        foreach (var file in files)
+        {
+            if (layers.Apply(file) is var (key, path))
+            {
+                throw KeyFile.Invalid(
+                    $"{path} and {file.Path} disagree about '{key}', and a wildcard or a pipeline defines no "
+                    + "order. List the files in -Path, with the file that should win last.");
+            }
+        }
+    }
+
+    /// <summary>.NET takes Db and db for one setting, and other programs for two.</summary>
+    private void RequireSameCase(KeyLayer file, HashSet<string> known)
+    {
+        HashSet<string> names = [.. NamesOf(file)];
+        var inherited = Values
+            .Where(value => value.Value.Path != file.Path)
+            .SelectMany(value => Names(value.Key), static (value, name) => (Name: name, value.Value.Path))
+            .Where(other => !names.Contains(other.Name))
+            .ToLookup(static other => other.Name, StringComparer.OrdinalIgnoreCase);
+        if (names.FirstOrDefault(name => !known.Contains(name) && inherited.Contains(name)) is { } added)
+        {
+            var (other, path) = inherited[added].First();
+            throw KeyFile.Invalid(
+                $"'{added}' in {file.Path} and '{other}' in {path} differ only in case. "
+                + "Use the same spelling in both files.");
+        }
+    }
+
+    private IEnumerable<string> NamesOf(KeyLayer file) => file.Entries
+        .Where(entry => !file.File.IsExact && entry.Kind != EntryKind.Skipped)
+        .SelectMany(entry => Names(entry.Key));
+
+    private IEnumerable<string> Names(string key) => Parents(key).Append(key);
+
+    /// <summary>The names of the sections that contain a key, from the outermost one.</summary>
+    private IEnumerable<string> Parents(string key)
+    {
+        var end = key.IndexOf(separator, StringComparison.Ordinal);
+        for (; end >= 0; end = key.IndexOf(separator, end + separator.Length, StringComparison.Ordinal))
+        {
+            yield return key.Substring(0, end);
+        }
+    }
+
+    private bool IsItem(string key, string parent)
+    {
+        var rest = key.Substring(parent.Length + separator.Length);
+        var name = rest.Split([separator], 2, StringSplitOptions.None)[0];
+        return name.Length > 0 && name.All(static c => c is >= '0' and <= '9');
+    }
+}

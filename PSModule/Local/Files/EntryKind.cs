@@ -1,0 +1,21 @@
+// Kv.Formats.dll also compiles this file.
+
+namespace Kv.PowerShell.Local;
+
+internal enum EntryKind
+{
+    Value,
+    Null,
+    Map,
+    List,
+
+    /// <summary>A file or subfolder that the import of a folder skips.</summary>
+    Skipped,
+}
+
+/// <summary>Receives an entry of a file.</summary>
+/// <param name="names">The names of the enclosing maps and list items, and the entry's own name.</param>
+/// <param name="kind">The kind of the entry.</param>
+/// <param name="value">The bytes of a value; null for other kinds.</param>
+/// <param name="line">The line of the name; 0 in a folder.</param>
+internal delegate void EntrySink(string[] names, EntryKind kind, byte[]? value, int line);

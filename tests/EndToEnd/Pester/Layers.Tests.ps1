@@ -1,0 +1,113 @@
+# Tests how Sync-KvKey and Import-KvKey combine files with each other and with stored keys, and their limits.
+
+BeforeAll {
+    . "$PSScriptRoot/common.ps1"
+    $null = Connect-SpecCluster
+    Push-Location $TestDrive
+    function Get-Text { "$(Get-KvKey app/ -Prefix | ForEach-Object { "$($_.Key.Substring(4))=$($_.Value)" })" }
+}
+
+AfterAll { Pop-Location }
+
+Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
+    BeforeAll { $command = $_ }
+    BeforeEach { Remove-KvKey app/ -Prefix -Force }
+
+    It 'combines <base> and <later> to <keys>' -ForEach @(
+        @{ base = 'l: [a, b, c]'; later = 'l: [x]'; keys = 'l/0=x' }
+        @{ base = '{l: [a], k: 1}'; later = 'l: []'; keys = 'k=1' }
+        @{ base = 'l: [{a: 1, b: 2}]'; later = 'l: [{A: 3}]'; keys = 'l/0/A=3' }
+        @{ base = 'l: [a, b]'; later = 'l: {1: x}'; keys = 'l/0=a l/1=x' }
+        @{ base = 'l: [a, b]'; later = 'l: {k: x}'; keys = 'l/k=x' }
+        @{ base = '{debug: {path: x}, debugger: 1}'; later = 'debug: ~'; keys = 'debugger=1' }
+        @{ base = 'a: {b: 1}'; later = 'a: 2'; keys = 'a=2' }
+        @{ base = 'a: 2'; later = 'a: {b: 1}'; keys = 'a/b=1' }
+        @{ base = '{proxy: 1, PROXY: 1}'; later = 'PROXY: 2'; keys = 'PROXY=2 proxy=1' }
+    ) {
+        Set-Content base.yaml $base
+        Set-Content later.yaml $later
+        $null = & $command base.yaml, later.yaml -Prefix app/ 6> $null
+        Get-Text | Should -BeExactly $keys
+    }
+
+    It 'replaces a stored list, but removes no other key' {
+        'l/0', 'l/1/a', 'l/10', 'l/note', 'l2/0', 'n/a', 'z/0' | ForEach-Object { Set-KvKey app/$_ old }
+        Set-Content one.yaml '{l: [x], n: ~, z: []}'
+        $null = & $command one.yaml -Prefix app/ 6> $null
+        Get-Text | Should -Be 'l/0=x l/note=old l2/0=old n/a=old'
+    }
+
+    It 'needs an explicit order for <first> and <second>' -ForEach @(
+        @{ first = 'a: 1'; second = 'a: 2' }, @{ first = 'a: [1]'; second = 'a: [1, 2]' }
+        @{ first = 'a: ~'; second = 'a: {b: 1}' }
+    ) {
+        Set-Content values.yaml $first
+        Set-Content values.prod.yaml $second
+        $why = '*disagree about*-Path*'
+        { & $command values*.yaml -Prefix app/ } | Should -Throw $why -ErrorId 'KvExportInvalid*'
+        { Get-Item values*.yaml | & $command -Prefix app/ } | Should -Throw $why -ErrorId 'KvExportInvalid*'
+        Get-Text | Should -BeNullOrEmpty
+    }
+
+    It 'refuses names that differ only in case between files' {
+        Set-Content base.json '{"Strings":{"db":"test"}}'
+        Set-Content later.json '{"Strings":{"Db":"live"}}'
+        { & $command base.json, later.json -Prefix app/ } |
+            Should -Throw "*'app/Strings/Db' in *later.json and 'app/Strings/db' in *base.json differ only in case*"
+    }
+}
+
+Describe 'Stored keys' {
+    BeforeEach { Remove-KvKey app/ -Prefix -Force }
+
+    It 'of a list stay as they are with -IfAbsent' {
+        Set-KvKey app/l/0 root
+        Set-Content one.yaml '{l: [a, b], m: [c]}'
+        $null = Import-KvKey one.yaml -Prefix app/ -IfAbsent
+        Get-Text | Should -Be 'l/0=root m/0=c'
+    }
+
+    It 'of skipped files stay with -Delete' {
+        'a', '.env', '.ssh/key' | ForEach-Object { $null = New-Item dots/$_ -Value new -Force }
+        '.env', '.ssh/key', '.gone' | ForEach-Object { Set-KvKey app/$_ old }
+        Sync-KvKey dots app/ -Delete 3> $null 6> $null
+        Get-Text | Should -Be '.env=old .ssh/key=old a=new'
+    }
+
+    It 'come from an export of Consul with the pipeline in the manual' {
+        $page = Get-Content "$PSScriptRoot/../../../docs/files.md" -Raw
+        Set-Content consul.json '[{"key":"app/","value":""},{"key":"app/a","value":"MQ=="},{"key":"app/b","value":""}]'
+        . ([scriptblock]::Create([regex]::Match($page, '(?s)## Import from Consul.*?```powershell(.*?)```').Groups[1]))
+        Get-Text | Should -Be 'a=1 b='
+    }
+}
+
+Describe 'A file beyond the limits' -Tag Extended {
+    It 'is refused: <name>' -ForEach @(
+        @{ name = 'list.toml'; text = 'a = ' + '[' * 100000; why = 'nested deeper than 64 levels' }
+        @{ name = 'dots.toml'; text = 'a.' * 100000 + 'a = 1'; why = 'nested deeper than 64 levels' }
+        @{ name = 'list.yaml'; text = "a:`n" + '- ' * 100000; why = 'nested deeper than 64 levels' }
+        @{ name = 'key.csv'; text = "Key,Value`n" + 'a/' * 100000 + ',1'; why = 'nested deeper than 64 levels' }
+        @{ name = 'large.toml'; text = '#' * 5MB; why = 'maximum size of 4 MiB' }
+        @{
+            name = 'aliases.yaml'; why = 'maximum size of 128 MiB'
+            text = "a: &a $('x' * 1MB)`nb: &b [$('*a, ' * 20)]`nc: [$('*b, ' * 20)]"
+        }
+    ) {
+        Set-Content $name $text
+        { Sync-KvKey $name app/ -WhatIf } | Should -Throw "*$why*" -ErrorId 'Kv*'
+    }
+
+    It 'is refused in a folder' {
+        $file = (New-Item huge/a -Force).OpenWrite()
+        $file.SetLength(65MB)
+        $file.Dispose()
+        { Sync-KvKey huge app/ } | Should -Throw '*maximum size of 64 MiB*' -ErrorId 'KvFileFailed*'
+    }
+
+    It 'is not opened if it is a pipe in a folder' -Tag Unix {
+        $null = New-Item pipes/empty -Force
+        mkfifo pipes/pipe
+        { Sync-KvKey pipes app/ } | Should -Throw '*pipe: pipes, sockets and devices are not supported*'
+    }
+}
