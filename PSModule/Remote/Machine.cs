@@ -31,7 +31,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
         IMachineSession session, int index, string host, byte[]? sudoLine, bool isReadOnly)
     {
         var opened = await session.RunAsync("Open", new { sudoLine, isReadOnly }).ConfigureAwait(false);
-        var settings = opened.FindSettings("Settings");
+        var settings = opened.FindSettings("Settings", session.Name);
         var machine = new Machine(session, new(index, session.Name, JoinHost.Parse(settings?["host"] ?? host))
         {
             Settings = settings,
@@ -57,7 +57,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
         Facts = WithService(found) with
         {
             Settings = settings,
-            Applied = found.FindSettings("Applied"),
+            Applied = found.FindSettings("Applied", session.Name),
             IsEdited = found.Get<bool>("IsEdited"),
             System = found.Get<string>("System").ToLowerInvariant(),
             Runtimes = found.Get<string[]>("Runtimes"),
@@ -255,7 +255,7 @@ internal sealed partial class Machine(IMachineSession session, MachineFacts fact
     };
 
     private async Task<SettingsText?> ReadSettingsAsync() =>
-        (await session.RunAsync("ReadSettings").ConfigureAwait(false)).FindSettings("Settings");
+        (await session.RunAsync("ReadSettings").ConfigureAwait(false)).FindSettings("Settings", session.Name);
 
     /// <summary>Runs the installed kvnode with the service's rights, and lends it a backup's
     /// secrets.</summary>

@@ -123,8 +123,8 @@ internal sealed class StepResult(Hashtable values)
     public T Get<T>(string name) =>
         values[name] is T typed ? typed : LanguagePrimitives.ConvertTo<T>(KvValue.Plain(values[name]));
 
-    public SettingsText? FindSettings(string name) =>
-        Find<byte[]>(name) is { } bytes ? SettingsText.FromBytes(bytes) : null;
+    public SettingsText? FindSettings(string name, string machine) =>
+        Find<byte[]>(name) is { } bytes ? SettingsText.FromBytes(bytes, $"kvnode.yaml on {machine}") : null;
 
     public Dictionary<string, T> GetTable<T>(string name, Func<string, T> parse) => Get<Hashtable>(name)
         .Cast<DictionaryEntry>()

@@ -2,7 +2,6 @@
 
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -10,7 +9,7 @@ using Newtonsoft.Json;
 
 namespace Kv.PowerShell.Local;
 
-internal sealed class SettingsText(string text)
+internal sealed class SettingsText(string text, string fileName = "kvnode.yaml")
 {
     private const string ClusterComment = "# Cluster: ";
     private const string ReplacesKey = "replaces-clusters";
@@ -18,12 +17,9 @@ internal sealed class SettingsText(string text)
     private const string RecoveryComment = "# A restore or repair is in progress.\n";
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.CultureInvariant;
 
-    /// <summary>A key with its value, including indented lines and list items.</summary>
-    private static readonly Regex Entry = new(@"^(?<key>\w[\w-]*) *:(?<value>.*)\n(([ \t]*(#.*)?\n)*([ \t]+[^\s#]|- ).*\n)*", Options);
-
-    private static readonly Regex Scalar = new("""^("(?<double>(\\["\\/bfnrt]|\\u[0-9a-fA-F]{4}|[^"\\])*)"|'(?<single>(''|[^'])*)'|(?<plain>.*?))((^|\s+)#.*)?$""", Options);
-
     private static readonly Regex Plain = new(@"^(?!(?i:null)\z)[A-Za-z0-9/]([A-Za-z0-9_./,=:-]*[A-Za-z0-9/])?\z", Options);
+
+    private readonly Lazy<List<SettingsEntry>> _entries = new(() => SettingsEntry.Parse(text, fileName));
 
     /// <summary>The name in the comment that marks the machine as a part of a cluster, or null.</summary>
     public string? Cluster => Regex.Match(text, $@"^{ClusterComment}(\S+)", Options) is { Success: true } match ? match.Groups[1].Value : null;
@@ -41,7 +37,7 @@ internal sealed class SettingsText(string text)
 
     public bool IsRecovering => text.Contains(RecoveryComment);
 
-    public IEnumerable<string> Keys => Entry.Matches(text).Cast<Match>().Select(static entry => entry.Groups["key"].Value);
+    public IEnumerable<string> Keys => _entries.Value.Select(static entry => entry.Key);
 
     /// <summary>The files among the outputs of the log.</summary>
     public IEnumerable<string> LogFiles =>
@@ -50,19 +46,17 @@ internal sealed class SettingsText(string text)
             && !output.StartsWith("/dev/", StringComparison.Ordinal)
         select output;
 
-    /// <summary>The value on the line of a key, or null.</summary>
+    /// <summary>The value of a key, with commas between the items of a list; null if it has none.</summary>
     public string? this[string key] =>
-        Entry.Matches(text).Cast<Match>().LastOrDefault(entry => Is(entry, key)) is { } found && Unquote(found.Groups["value"].Value) is { Length: > 0 } value
-            ? value
-            : null;
+        _entries.Value.FindLast(entry => entry.Is(key)) is { Text: { Length: > 0 } value } ? value : null;
 
     public static SettingsText OfCluster(string name) => new(ClusterComment + name + "\n");
 
-    /// <summary>Detects the encoding by its byte order mark, because Windows PowerShell writes UTF-16.</summary>
-    public static SettingsText FromBytes(byte[] bytes)
+    public static SettingsText FromBytes(byte[] bytes, string fileName = "The file")
     {
-        using var reader = new StreamReader(new MemoryStream(bytes));
-        return new(reader.ReadToEnd().Replace("\r\n", "\n").TrimEnd('\n') + "\n");
+        var decoded = TextFile.TryDecode(bytes)
+            ?? throw SettingsEntry.Invalid($"{fileName} is not valid UTF-8.");
+        return new(decoded.Replace("\r\n", "\n").TrimEnd('\n') + "\n", fileName);
     }
 
     /// <summary>Adds the comment with the cluster's name if it was deleted.</summary>
@@ -75,9 +69,17 @@ internal sealed class SettingsText(string text)
         new(text.Replace(RecoveryComment, null) + (isInProgress ? RecoveryComment : null));
 
     /// <summary>Sets a key, or removes it if the value is null.</summary>
-    public SettingsText With(string key, string? value) => value is not null && this[key] == value ? this : new(
-        Entry.Replace(text, entry => Is(entry, key) ? string.Empty : entry.Value)
-        + (value is null ? null : $"{key}: {(Plain.IsMatch(value) ? value : JsonConvert.ToString(value))}\n"));
+    public SettingsText With(string key, string? value)
+    {
+        if (value is not null && this[key] == value)
+        {
+            return this;
+        }
+
+        var rest = SettingsEntry.Remove(text, fileName, _entries.Value, key);
+        var quoted = value is null || Plain.IsMatch(value) ? value : JsonConvert.ToString(value);
+        return new(value is null ? rest : $"{rest}{key}: {quoted}\n");
+    }
 
     public SettingsText With(IEnumerable<KeyValuePair<string, string?>> changes) =>
         changes.Aggregate(this, static (settings, change) => settings.With(change.Key, change.Value));
@@ -92,21 +94,5 @@ internal sealed class SettingsText(string text)
 
     /// <summary>Returns the items of a YAML list, or of a value with commas.</summary>
     private IEnumerable<string> ListOf(string key) =>
-        from entry in Entry.Matches(text).Cast<Match>()
-        where Is(entry, key)
-        from line in entry.Value.Substring(entry.Value.IndexOf(':') + 1).Split('\n')
-        from item in Unquote(line.TrimStart(' ', '-')).Trim('[', ']').Split(',')
-        let value = Unquote(item)
-        where value.Length > 0
-        select value;
-
-    private static bool Is(Match entry, string key) => entry.Groups["key"].Value.Equals(key, StringComparison.OrdinalIgnoreCase);
-
-    private static string Unquote(string value)
-    {
-        var groups = Scalar.Match(value.Trim()).Groups;
-        return groups["double"].Success ? Regex.Unescape(groups["double"].Value)
-            : groups["single"].Success ? groups["single"].Value.Replace("''", "'")
-            : groups["plain"].Value;
-    }
+        (this[key] ?? string.Empty).Split(',').Select(static item => item.Trim()).Except([string.Empty]);
 }

@@ -51,7 +51,8 @@ public sealed class ServiceCommandTests : IDisposable
     [Theory]
     [InlineData("a#1 # the name", "a#1")]
     [InlineData("'a # b'\t# the name", "a # b")]
-    [InlineData(" # none", null)]
+    [InlineData("'' # none", null)]
+    [InlineData("#1", "#1")]
     public void A_comment_is_not_a_part_of_a_variable(string text, string? value)
     {
         File.WriteAllText($"{_root}/a.env", $"ETCD_NAME={text}\r\n");

@@ -16,6 +16,24 @@ public sealed class SettingsTests
         new SettingsText("# mine\njoin:\n- x\n# gone\n- y\n# about b\nb: 'it''s' # why\nc: 1\n").With("join", "a,b").With("b", "it's").With("c", null).ToString());
 
     [Theory]
+    [InlineData("\"name\": a\n")]
+    [InlineData("name: >-\n  a\n")]
+    [InlineData("---\nname:\n  &own a\n")]
+    public void A_setting_is_read_and_replaced_in_each_form_of_YAML(string text)
+    {
+        var settings = new SettingsText(text + "host: h\n");
+        Assert.Equal("a", settings["name"]);
+        Assert.Equal(["host", "name"], settings.With("name", "b").Keys);
+    }
+
+    [Theory]
+    [InlineData("{ name: a, host: h }\n", "Begin a line with each top-level key")]
+    [InlineData("host: h\n...\n", "Begin a line with each top-level key")]
+    [InlineData("name: a\n host: h\n", "kvnode.yaml, line 2: ")]
+    public void A_file_that_a_change_would_damage_is_refused(string text, string why) => Assert.Contains(
+        why, Assert.Throws<KvValueException>(() => new SettingsText(text).With("name", "b")).Message);
+
+    [Theory]
     [InlineData("x\nforce-new-cluster: true")]
     [InlineData("C:\\new \"folder\" # 1")]
     [InlineData("[::1]:2480")]
