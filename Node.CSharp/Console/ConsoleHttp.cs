@@ -8,6 +8,7 @@ using Kv.Node.Api.Json;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
+using Kv.Yaml;
 using Microsoft.Net.Http.Headers;
 
 namespace Kv.Node.Console;
@@ -138,12 +139,26 @@ internal sealed class ConsoleHttp(
             return;
         }
 
-        var problem = YamlCheck.FindProblem(text);
-        await AnswerAsync(
-            context,
-            new YamlAnswer(problem?.Line ?? 0, problem?.Text, problem is null ? YamlCheck.Format(text) : null),
-            ConsoleJson.Default.YamlAnswer);
+        await AnswerAsync(context, CheckYaml(text), ConsoleJson.Default.YamlAnswer);
     });
+
+    /// <summary>Returns the first error in any document of a text.</summary>
+    internal static YamlAnswer CheckYaml(string text)
+    {
+        try
+        {
+            var reader = new YamlReader(text, refusesDuplicates: true);
+            while (reader.ReadDocument() is not null)
+            {
+            }
+
+            return new YamlAnswer(0, null);
+        }
+        catch (InvalidYamlException problem)
+        {
+            return new YamlAnswer(problem.Line, problem.Message);
+        }
+    }
 
     private async Task ServeAllowedAsync(HttpContext context, AccessRule rule, Func<Task> serve)
     {

@@ -21,8 +21,7 @@ internal sealed record YamlQuestion(string Text);
 
 /// <param name="Line">The line of the first error; 0 if there is none.</param>
 /// <param name="Problem">Describes the error.</param>
-/// <param name="Formatted">A valid text with two spaces of indentation per level.</param>
-internal sealed record YamlAnswer(long Line, string? Problem, string? Formatted);
+internal sealed record YamlAnswer(long Line, string? Problem);
 
 /// <summary>The cluster as one member sees it. IDs are hexadecimal, and times are milliseconds since 1970.</summary>
 /// <param name="Self">The ID of the responding member.</param>

@@ -1,3 +1,5 @@
+using Kv.Yaml;
+
 namespace Kv.Node.Options;
 
 /// <summary>Reads settings from etcd's YAML configuration file (which can also be JSON). Keys are flag names in any

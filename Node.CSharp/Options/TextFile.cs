@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Unicode;
 
 namespace Kv.Node.Options;
 
@@ -24,30 +23,17 @@ internal static class TextFile
     /// <exception cref="OptionsException">The encoding is unknown.</exception>
     public static string Decode(byte[] bytes, string fileName)
     {
-        using var reader = new StreamReader(new MemoryStream(bytes), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
-        var text = reader.ReadToEnd();
-        if (text.Contains('\0', StringComparison.Ordinal))
+        // Without its own byte order mark, the strict encoding is not used for a file with one.
+        using var reader = new StreamReader(new MemoryStream(bytes), new UTF8Encoding(true, true));
+        try
         {
-            throw new OptionsException($"{fileName} is not text, or UTF-16 without its byte order mark: save it as UTF-8");
+            var text = reader.ReadToEnd();
+            return !text.Contains('\0', StringComparison.Ordinal) ? text : throw new OptionsException(
+                $"{fileName} is not text, or UTF-16 without its byte order mark: save it as UTF-8");
         }
-
-        return reader.CurrentEncoding is not UTF8Encoding || Utf8.IsValid(bytes)
-            ? text
-            : throw new OptionsException($"{fileName}({LineOfFault(bytes)}): invalid UTF-8 character; save the file as UTF-8");
-    }
-
-    private static int LineOfFault(ReadOnlySpan<byte> bytes)
-    {
-        var line = 0;
-        foreach (var range in bytes.Split((byte)'\n'))
+        catch (DecoderFallbackException)
         {
-            line++;
-            if (!Utf8.IsValid(bytes[range]))
-            {
-                break;
-            }
+            throw new OptionsException($"{fileName}: invalid UTF-8 character; save the file as UTF-8");
         }
-
-        return line;
     }
 }

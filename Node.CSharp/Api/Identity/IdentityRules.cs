@@ -1,4 +1,5 @@
 using Kv.Node.Options;
+using Kv.Yaml;
 
 namespace Kv.Node.Api.Identity;
 

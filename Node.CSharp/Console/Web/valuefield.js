@@ -30,7 +30,7 @@ export function valueField(before, name) {
   const format = make('button', { type: 'button', onclick: layOut }, 'Format');
   const note = make('span', { class: 'muted' });
 
-  /** The last checked YAML: { text, problem, line, formatted }. */
+  /** The last checked YAML: { text, problem, line }. */
   let checked = { text: null };
   let checking;
 
@@ -70,7 +70,7 @@ export function valueField(before, name) {
   return {
     elements: [make('label', { for: 'edit-value' }, 'Value'), text, make('div', { class: 'choices' }, form, format, make('label', { class: 'button' }, 'Load a file', file), note)],
     bytes() {
-      format.hidden = form.value === 'Hex' || (formatted() ?? text.value) === text.value;
+      format.hidden = form.value === 'Hex' || (formatJson(text.value) ?? text.value) === text.value;
       const bytes = parse(form.value);
       if (bytes === null) {
         throw new Error('Enter each byte as two hexadecimal digits (0 to 9, a to f).');
@@ -122,11 +122,6 @@ export function valueField(before, name) {
     return result;
   }
 
-  /** Returns the text with uniform indentation; null if it has no known format. */
-  function formatted() {
-    return formatJson(text.value) ?? (isYaml() && checked.text === text.value ? checked.formatted : null);
-  }
-
   /** Shows bytes in a format. Returns false if they are not text. */
   function show(bytes, wanted = 'Text') {
     const decoded = utf8(bytes);
@@ -164,7 +159,7 @@ export function valueField(before, name) {
   }
 
   function layOut() {
-    text.value = formatted();
+    text.value = formatJson(text.value);
     text.dispatchEvent(new Event('input', { bubbles: true }));
   }
 }

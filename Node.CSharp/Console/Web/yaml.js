@@ -19,7 +19,7 @@ export function looksLikeYaml(text) {
   return /^---(\s|$)/.test(text) || (lines.length > 1 && lines.every(line => /^\s/.test(line) || /^(- |-$|\.\.\.|---)/.test(line) || entry.test(line)));
 }
 
-/** Returns { line, problem, formatted }: the first error, or the text with uniform indentation. Returns null for long texts. */
+/** Returns { line, problem } for the first error. Returns null for long texts. */
 export function checkYaml(text, signal) {
   return text.length > lengthMax ? null : call('/console/api/yaml', { text }, signal);
 }

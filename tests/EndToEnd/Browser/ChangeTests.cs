@@ -259,7 +259,7 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
     }
 
     [Fact]
-    public async Task YAML_is_checked_and_formatted_while_one_types()
+    public async Task YAML_is_checked_while_one_types()
     {
         await store.PutAsync("editor/app.yaml", "a:\n    b: 1 # one\n");
         await Chromium.VisitAsync(store.Page("keys?key=editor/app.yaml"), async page =>
@@ -271,11 +271,9 @@ public sealed class ChangeTests(Store store) : IClassFixture<Store>
             await Expect(page.GetByRole(AriaRole.Dialog)).ToContainTextAsync("This is not valid YAML. Line 3: ");
             await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Save anyway" })).ToBeVisibleAsync();
             await value.FillAsync("a:\n    b: 1 # one\n    c: 2\n");
-            await page.GetByRole(AriaRole.Button, new() { Name = "Format" }).ClickAsync();
-            await Expect(value).ToHaveValueAsync("a:\n  b: 1 # one\n  c: 2\n");
             await page.GetByRole(AriaRole.Button, new() { Name = "Save", Exact = true }).ClickAsync();
             await Expect(page.GetByText("Key saved.")).ToBeVisibleAsync();
-            Assert.Equal("a:\n  b: 1 # one\n  c: 2\n", await store.GetAsync("editor/app.yaml"));
+            Assert.Equal("a:\n    b: 1 # one\n    c: 2\n", await store.GetAsync("editor/app.yaml"));
         });
     }
 

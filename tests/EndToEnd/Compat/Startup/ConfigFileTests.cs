@@ -97,7 +97,7 @@ public sealed class ConfigFileTests : IDisposable
         using var etcd = ServerProcess.Start(Tools.Etcd, ["--config-file", file]);
         using var node = ServerProcess.Start(Tools.KvNode, ["--config-file", file]);
         Assert.Equal((1, 1), (await etcd.WhenExitedAsync(), await node.WhenExitedAsync()));
-        Assert.Equal("kvnode: legacy.yml(10): invalid UTF-8 character; save the file as UTF-8", node.Log);
+        Assert.Equal("kvnode: legacy.yml: invalid UTF-8 character; save the file as UTF-8", node.Log);
     }
 
     private async Task AssertSameAsync(byte[] content)

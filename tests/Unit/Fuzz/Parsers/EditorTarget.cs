@@ -16,13 +16,12 @@ internal sealed class EditorTarget() : Target("editor")
     public override Answer Run(byte[] input)
     {
         var text = Samples.Text(input);
-        if (YamlCheck.FindProblem(text) is { } problem)
+        if (ConsoleHttp.CheckYaml(text).Problem is { } problem)
         {
-            OracleException.Require(problem.Text.Length > 0, "the message is empty");
-            return Answer.Refused(problem.Text);
+            OracleException.Require(problem.Length > 0, "the message is empty");
+            return Answer.Refused(problem);
         }
 
-        OracleException.Require(YamlCheck.FindProblem(YamlCheck.Format(text)) is null, "the formatted text is invalid");
         return Answer.Accepted();
     }
 }

@@ -59,7 +59,7 @@ public sealed class CloudConfigTests : IDisposable
     [InlineData("etcd:\n  name: x", "its first line is not #cloud-config")]
     [InlineData("#cloud-config\nhostname: h", "has no etcd or etcd2 map")]
     [InlineData("#cloud-config\netcd:\n  heartbeat-interval: soon", "invalid value \"soon\" for heartbeat-interval in ")]
-    [InlineData("#cloud-config\netcd: [", "not YAML")]
+    [InlineData("#cloud-config\netcd: [", "did not find expected")]
     public void What_is_no_user_data_is_refused(string text, string expected)
     {
         File.WriteAllText(_path, text);
