@@ -16,10 +16,18 @@ internal static class TextFile
         using var reader = new StreamReader(new MemoryStream(file), Strict);
         try
         {
-            // The reader replaces invalid UTF-16, and takes UTF-16 without a mark for text with zero bytes.
-            var text = reader.ReadToEnd();
+            // In PowerShell 7.2, the reader drops an incomplete last character, so it only reads the mark.
+            reader.Peek();
+            var text = reader.CurrentEncoding.GetString(file);
+
+            // Invalid UTF-16 is replaced, and UTF-16 without a mark looks like text with zero bytes.
             var isReplaced = reader.CurrentEncoding is not UTF8Encoding && text.Contains("\uFFFD");
-            return isReplaced || text.Contains("\0") ? null : text;
+            if (isReplaced || text.Contains("\0"))
+            {
+                return null;
+            }
+
+            return text.Length > 0 && text[0] == '\uFEFF' ? text.Substring(1) : text;
         }
         catch (DecoderFallbackException)
         {
