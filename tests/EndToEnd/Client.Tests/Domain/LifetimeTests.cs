@@ -32,15 +32,16 @@ public sealed class LifetimeTests
     }
 
     [Fact]
-    public async Task A_missing_ticket_is_logged_once_and_not_as_a_failed_member()
+    public async Task An_expired_ticket_is_logged_once_and_not_as_a_failed_member()
     {
         using var cluster = new DomainCluster(1);
-        await cluster.StartAsync();
-        await DomainCluster.BecomeAsync("web1");
-        await Command.RunAsync($"{DomainCluster.Lab}/tool", "kdestroy");
+        await cluster.StartAsync(ClockSkew);
+        await DomainCluster.BecomeAsync("web1", lifetime: "15s");
         using var log = new TestLog();
         using var kv = log.Connect(
             $"Endpoints={cluster.Urls[0]};CaFile={cluster.AuthorityFile};Timeout=3;Identity=kerberos");
+        await Eventually.Holds(
+            async () => await Record.ExceptionAsync(() => kv.GetAsync("app/a")) is null, "the login works");
 
         await Eventually.Holds(
             async () => await Record.ExceptionAsync(() => kv.GetAsync("app/a")) is KvUnavailableException
