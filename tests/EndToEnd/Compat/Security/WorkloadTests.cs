@@ -39,7 +39,7 @@ public sealed class WorkloadTests : IDisposable
             $env:ETCDCTL_ENDPOINTS, $env:ETCDCTL_CACERT = '{{_cluster.Nodes[0].ClientUrl}}', 'ca.crt'
             $env:ETCDCTL_USER, $env:ETCDCTL_IDENTITY, $env:ETCDCTL_AUDIENCE = 'preview', 'github', 'kv-production'
             $results = (./kv.ps1).Key, (Get-Refusal { ./kv.ps1 -Apply }), (Get-Refusal { Connect-KvCluster -User deploy -Identity github -Audience kv-production }),
-                (Get-Refusal { Connect-KvCluster $env:ETCDCTL_ENDPOINTS.Replace('https', 'http') -A })
+                (Get-Refusal { Connect-KvCluster $env:ETCDCTL_ENDPOINTS.Replace('https', 'http') -AllowUnencryptedAuthentication })
             $null = Connect-KvCluster -User deploy -Identity file:push | Get-KvClusterStatus | Connect-KvCluster
             Set-KvKey app/color blue
             "$results"
