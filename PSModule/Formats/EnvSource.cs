@@ -110,7 +110,7 @@ internal static class EnvSource
 
         if (Regex.IsMatch(value, @"\$[(A-Za-z_]"))
         {
-            warn($"line {line}: $ is used literally; variables are not expanded");
+            warn($"line {line}: $ is used literally; variables are not expanded; use single quotes");
         }
     }
 }

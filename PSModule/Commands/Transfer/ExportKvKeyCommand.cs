@@ -47,9 +47,10 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
     [ValidateNotNullOrEmpty]
     public string Separator { get; set; } = "/";
 
-    /// <summary>Writes keys that are numbered from 0 without a gap as an array. Only for JSON, YAML and TOML.</summary>
+    /// <summary>Writes keys that are numbered from 0 without a gap as an array in JSON, YAML and TOML.
+    /// This is the default.</summary>
     [Parameter]
-    public SwitchParameter AsArray { get; set; }
+    public SwitchParameter AsArray { get; set; } = true;
 
     /// <summary>Writes values such as -Xmx2g without a leading apostrophe. Only for CSV files that programs read: a spreadsheet would
     /// evaluate such values as formulas.</summary>
@@ -109,7 +110,8 @@ public sealed class ExportKvKeyCommand : KvConnectedCommandBase
 
     private KvExport Write(KeyRange range, string path, KvFileFormat format) => format switch
     {
-        not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml) when AsArray =>
+        not (KvFileFormat.Json or KvFileFormat.Yaml or KvFileFormat.Toml)
+            when AsArray && IsTyped(nameof(AsArray)) =>
             throw Conflict($"-AsArray needs the format Json, Yaml or Toml, not {format}."),
         not KvFileFormat.Csv when NoFormulaEscape =>
             throw Conflict($"-NoFormulaEscape needs the format Csv, not {format}."),

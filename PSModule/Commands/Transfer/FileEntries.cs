@@ -59,7 +59,8 @@ internal sealed class FileEntries(string separator, bool isNested)
             throw Invalid(
                 entry,
                 $"the name '{name}' would be split at the separator '{separator}'; "
-                + $"choose another one, such as -Separator '{unused ?? "<>"}'");
+                + "nest it, or give all nested keys other names with a separator "
+                + $"such as -Separator '{unused ?? "<>"}'");
         }
 
         return [.. _entries.Values];

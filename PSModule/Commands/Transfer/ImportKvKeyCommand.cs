@@ -58,14 +58,14 @@ public sealed class ImportKvKeyCommand : KeyFileCommandBase
     /// <summary>Replaces each stored list as a whole, or with -IfAbsent keeps it as a whole.</summary>
     private long WriteLayer(List<KeyValue> rows, string path, KeyLayers layers)
     {
-        var items = layers.ListRanges()
+        var items = layers.ReplacedRanges()
             .Where(list => list.Path == path)
             .SelectMany(list => Rows(list.Range with { KeysOnly = true }))
-            .Where(row => row.Lease == 0 && ListOf(row) is not null)
+            .Where(row => row.Lease == 0 && layers.Replaces(KvText.Decode(row.Key)))
             .ToList();
         if (IfAbsent)
         {
-            HashSet<string?> stored = [.. items.Select(ListOf)];
+            HashSet<string?> stored = [.. items.Select(ListOf).OfType<string>()];
             return Write(rows.Where(row => !stored.Contains(ListOf(row))), path, rows.Count);
         }
 

@@ -21,6 +21,9 @@ internal sealed class KeyLayers(string separator)
 
     private readonly HashSet<string> _skipped = [];
 
+    /// <summary>The keys that a file sets to null, with that file.</summary>
+    private readonly Dictionary<string, string> _nulls = [];
+
     /// <summary>The names of the resulting lists, with their files.</summary>
     private readonly Dictionary<string, string> _lists = [];
 
@@ -57,12 +60,24 @@ internal sealed class KeyLayers(string separator)
     public string? ListOf(string key) =>
         Parents(key).FirstOrDefault(name => _lists.ContainsKey(name) && IsItem(key, name));
 
-    /// <summary>The ranges for the items of the outermost lists, with the file of each list.</summary>
-    public IEnumerable<(RangeRequest Range, string Path)> ListRanges() =>
-        from list in _lists
-        where ListOf(list.Key) is null
-        let start = KvText.Encode(list.Key + separator)
-        select (new RangeRequest { Key = [.. start, (byte)'0'], RangeEnd = [.. start, '9' + 1] }, list.Value);
+    /// <summary>The ranges for the items of the outermost lists and for the nulls, with their files.</summary>
+    public IEnumerable<(RangeRequest Range, string Path)> ReplacedRanges()
+    {
+        foreach (var list in _lists.Where(list => ListOf(list.Key) is null))
+        {
+            var start = KvText.Encode(list.Key + separator);
+            yield return (new() { Key = [.. start, (byte)'0'], RangeEnd = [.. start, '9' + 1] }, list.Value);
+        }
+
+        foreach (var key in _nulls.Where(key => ListOf(key.Key) is null && !Values.ContainsKey(key.Key)))
+        {
+            yield return (new() { Key = KvText.Encode(key.Key) }, key.Value);
+        }
+    }
+
+    /// <summary>Whether a stored key must go unless it has a value in the files, even without
+    /// -Delete.</summary>
+    public bool Replaces(string key) => _nulls.ContainsKey(key) || ListOf(key) is not null;
 
     /// <summary>Whether a key belongs to a file or subfolder that was not read.</summary>
     public bool IsSkipped(string key) => _skipped.Count > 0 && Names(key).Any(_skipped.Contains);
@@ -89,6 +104,10 @@ internal sealed class KeyLayers(string separator)
             else if (kind == EntryKind.List)
             {
                 _lists[key] = file.Path;
+            }
+            else if (kind == EntryKind.Null)
+            {
+                _nulls[key] = file.Path;
             }
             else if (kind == EntryKind.Skipped)
             {

@@ -99,7 +99,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
         var ranges = wanted
             .Where(row => layers.ListOf(KvText.Decode(row.Key)) is null)
             .Select(static row => new RangeRequest { Key = row.Key })
-            .Concat(layers.ListRanges().Select(static list => list.Range))
+            .Concat(layers.ReplacedRanges().Select(static list => list.Range))
             .OrderBy(static range => range.Key, KeyLayers.ByteOrder)
             .ToList();
         try
@@ -121,7 +121,7 @@ public sealed class SyncKvKeyCommand : KeyFileCommandBase
             }
 
             var key = KvText.Decode(pair.Before!.Key);
-            return (Delete || layers.ListOf(key) is not null) && !layers.IsSkipped(key);
+            return (Delete || layers.Replaces(key)) && !layers.IsSkipped(key);
         }
     }
 

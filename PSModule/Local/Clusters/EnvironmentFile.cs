@@ -28,7 +28,8 @@ internal static class EnvironmentFile
             ?? throw Invalid($"{path} is not valid UTF-8.");
         try
         {
-            FormatLibrary.Read(KvFileFormat.Env, text, Add, static _ => { });
+            // A service would keep a misread path or password.
+            FormatLibrary.Read(KvFileFormat.Env, text, Add, doubt => throw Invalid($"{path}, {doubt}."));
         }
         catch (InvalidDataException problem)
         {

@@ -13,6 +13,21 @@ Describe '<_>' -ForEach 'Sync-KvKey', 'Import-KvKey' {
     BeforeAll { $command = $_ }
     BeforeEach { Remove-KvKey app/ -Prefix -Force }
 
+    It 'removes the stored key of a null, but no keys below it' {
+        'password', 'password/hint', 'other' | ForEach-Object { Set-KvKey app/$_ old }
+        Set-Content null.yaml 'password:'
+        $null = & $command null.yaml -Prefix app/ 6> $null
+        Get-Text | Should -BeExactly 'other=old password/hint=old'
+    }
+
+    It 'replaces a list with that of an export' {
+        Set-KvKey app/l/0 x
+        $null = Export-KvKey later.yaml -Prefix app/ -Force
+        Set-Content base.yaml 'l: [a, b]'
+        $null = & $command base.yaml, later.yaml -Prefix app/ 6> $null
+        Get-Text | Should -BeExactly 'l/0=x'
+    }
+
     It 'combines <base> and <later> to <keys>' -ForEach @(
         @{ base = 'l: [a, b, c]'; later = 'l: [x]'; keys = 'l/0=x' }
         @{ base = '{l: [a], k: 1}'; later = 'l: []'; keys = 'k=1' }

@@ -60,6 +60,14 @@ public sealed class ServiceCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_Windows_path_in_double_quotes_is_refused()
+    {
+        File.WriteAllText($"{_root}/a.env", """ETCD_WAL_DIR="D:\new\raft" """);
+        var refusal = Assert.ThrowsAny<Exception>(() => EnvironmentFile.Read($"{_root}/a.env"));
+        Assert.Contains("use single quotes", refusal.Message);
+    }
+
+    [Fact]
     public void A_foreign_variable_is_refused_without_its_value()
     {
         File.WriteAllText($"{_root}/a.env", "ETCD_NAME=a\nTOKEN=hidden\n");
