@@ -20,7 +20,7 @@ internal static class ClientError
         KvException exception = failure.Kind switch
         {
             FailureKind.Unavailable or FailureKind.WrongCluster when !failure.IsForOneMember =>
-                NoEndpoint(failure.Errors, clusterId),
+                NoEndpoint(failure.Errors, options.Endpoints.Count, clusterId),
             FailureKind.OutcomeUnknown => OutcomeUnknown(ToException(last!)),
             FailureKind.Compacted when failure.Request is WatchCreateRequest => Compacted(failure),
             // Scripts catch this id for a restore, although the revision may have moved in either direction.
@@ -94,7 +94,8 @@ internal static class ClientError
     public static string Sentence(string text) =>
         char.ToUpperInvariant(text[0]) + text.Substring(1).TrimEnd('.') + ".";
 
-    private static KvException NoEndpoint(IReadOnlyList<AttemptException> errors, ulong clusterId)
+    private static KvException NoEndpoint(
+        IReadOnlyList<AttemptException> errors, int endpoints, ulong clusterId)
     {
         if (errors.All(error => error.IsWrongCluster))
         {
@@ -106,12 +107,16 @@ internal static class ClientError
         var message = reasons.Count == 1
             ? last.Message
             : $"No endpoint could be used: {string.Join("; ", reasons)}.";
-        if (errors.Any(error => error.IsSlow) || all.TrueForAll(one => one is KvTimeoutException))
+
+        // Which members a call has reached in an outage is a matter of timing, and must not decide the id.
+        var isFromAll = errors.Count >= endpoints;
+        if (errors.Any(error => error.IsSlow)
+            || (isFromAll && all.TrueForAll(one => one is KvTimeoutException)))
         {
             return new KvTimeoutException(message, last) { Code = last.Code, Endpoint = last.Endpoint };
         }
 
-        var leaderless = all.Find(one => one.ErrorId == KvErrorId.NoLeader);
+        var leaderless = isFromAll && all.TrueForAll(one => one.ErrorId == KvErrorId.NoLeader) ? last : null;
         return new KvConnectionException(
             leaderless?.ErrorId ?? KvErrorId.EndpointUnavailable,
             leaderless?.Category ?? ErrorCategory.ConnectionError, message, last)
@@ -120,7 +125,7 @@ internal static class ClientError
             Endpoint = last.Endpoint,
             EndsCommand = leaderless is null,
             RecommendedAction =
-                (leaderless ?? all.Find(one => one.RecommendedAction is not null))?.RecommendedAction
+                all.Find(one => one.RecommendedAction is not null)?.RecommendedAction
                 ?? "Check that the cluster is running and that "
                 + "the endpoints of Connect-KvCluster are correct.",
         };

@@ -45,7 +45,7 @@ public abstract class KvException : Exception, IFailed
     internal string? Advice { get; set; }
 
     /// <summary>True if all later items of the same command would also fail.</summary>
-    internal bool EndsCommand { get; init; }
+    internal bool EndsCommand { get; set; }
 
     /// <summary>The cause in the client core, if the error comes from there.</summary>
     internal Failure? Failure { get; set; }

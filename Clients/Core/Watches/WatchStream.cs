@@ -141,16 +141,18 @@ internal sealed class WatchStream : IDisposable
 
         return stream;
 
-        // A watch that has never reached its cluster reports a wrong endpoint or certificate at once.
+        // An application's first watch reports a wrong endpoint at once. A command has connected before.
         bool MayRetry(Exception problem)
         {
-            if (_history.ClusterId is not null && !isReported)
+            var hasReached = _history.ClusterId is not null
+                || (_client.Options.IsCommand && _client.Members.Latest is not null);
+            if (hasReached && !isReported)
             {
                 isReported = true;
                 Observer.WatchWaiting(problem.Message);
             }
 
-            return _history.ClusterId is not null && !outage.IsOver;
+            return hasReached && !outage.IsOver;
         }
     }
 

@@ -92,6 +92,10 @@ public sealed class WaitKvKeyCommand : KvStreamingCommandBase
         }
     });
 
+    /// <summary>Unlike a wait that has run out, an outage says nothing about the key.</summary>
+    private protected override bool EndsScript(KvException failure) =>
+        failure is { IsUnanswered: true, Failure: not null };
+
     private bool IsMet(StateUpdate update) => update.Page is { } rows
         ? IsMet(rows.FirstOrDefault())
         : update.Changes.Any(change => IsMet(change.Type == EventType.Put ? change.Kv : null));

@@ -52,6 +52,7 @@ public sealed class UseKvLeaseCommand : KvConnectedCommandBase
         }
         catch (KvException failure)
         {
+            failure.EndsCommand |= !ToleratesErrors;
             Report(failure, null);
             return;
         }

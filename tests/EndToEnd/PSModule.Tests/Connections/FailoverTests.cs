@@ -39,6 +39,46 @@ public sealed class FailoverTests
         Assert.Equal(2, result.Verbose.Count(static v => v.Contains("Retrying")));
     }
 
+    [Theory]
+    [InlineData("Wait-KvKey a -TimeoutSec 1")]
+    [InlineData("Use-KvLease 5 { } -TimeoutSec 1")]
+    [InlineData("Use-KvLock a { } -TimeoutSec 1")]
+    [InlineData("Get-KvKey a -TimeoutSec 1")]
+    public async Task A_lost_majority_ends_the_script_with_one_error_id(string command)
+    {
+        var hasLeader = true;
+        await using var survivor = new FakeGateway(
+            request => hasLeader ? Answer(request) : FakeReply.Error(503, 14, "etcdserver: no leader"));
+        var dead = new FakeGateway(Answer);
+        using var shell = Connect(survivor, dead);
+        await dead.DisposeAsync();
+        hasLeader = false;
+
+        var result = shell.Run($"try {{ {command}; 'next' }} catch {{ $_.Exception.ErrorId }}");
+
+        Assert.Equal(KvErrorId.EndpointUnavailable, result.Single<string>());
+    }
+
+    [Fact]
+    public async Task A_watch_that_starts_without_a_leader_waits_for_one()
+    {
+        var refusals = 0;
+        await using var gateway = new FakeGateway(request =>
+            request.Path != "/v3/watch" ? Answer(request) : Watch());
+        using var shell = new Shell();
+        shell.Run("$null = Connect-KvCluster $a -OperationTimeoutSeconds 1", gateway.Url);
+
+        Assert.Equal("a", shell.Run("(Watch-KvKey a -First 1).Key").WithoutErrors().Single<string>());
+
+        // The pauses between these attempts add up to more than the time limit of a call.
+        FakeReply Watch() => Interlocked.Increment(ref refusals) <= 25
+            ? FakeReply.Error(503, 14, "etcdserver: no leader")
+            : FakeReply.Stream(
+                Line("\"created\":true"), Line("""  "events":[{"kv":{"key":"YQ==","mod_revision":"99"}}]"""));
+
+        static string Line(string fields) => $"{{\"result\":{{{FakeGateway.Header},{fields}}}}}";
+    }
+
     [Fact]
     public async Task A_proxy_is_gone_through()
     {
