@@ -90,6 +90,8 @@ internal sealed class KvCall(TimeSpan timeout, CancellationToken stop, Action<Kv
     public override void LockDelayed(string reason) =>
         Verbose($"The wait was interrupted; retrying: {reason}");
 
+    public override void QueueMoved() => Verbose("The queue has moved.");
+
     public override void ElectionBlocked(LockState queue)
     {
         var blocker = queue.Blockers[0];

@@ -54,6 +54,8 @@ internal class ClientObserver
 
     public virtual void LockDelayed(string reason) { }
 
+    public virtual void QueueMoved() { }
+
     /// <param name="queue">The keys ahead of the waiter; null when the wait has ended.</param>
     public virtual void LockWaiting(LockWait wait, LockState? queue) { }
 

@@ -105,6 +105,7 @@ internal sealed class LockTurn(LockQueue queue, byte[] value, long lease)
         }
 
         await watch.Changed.ConfigureAwait(false);
+        Client.ObserverOf(call).QueueMoved();
     }
 
     /// <summary>With several holders, writing the key again wakes the next waiter.</summary>

@@ -119,7 +119,7 @@ internal sealed class ClusterTracker(ulong? profileId)
     {
         var own = ExpectedCluster.ParseRefusal(error.Detail)?.Own;
         var message = IsUnrelated(error)
-            ? $"{error.Endpoint} belongs to another cluster, {own:x}"
+            ? $"{error.Endpoint} belongs to cluster {own:x}, not to cluster {Id:x}"
             : $"{error.Endpoint} belongs to cluster {own:x}, which cluster {Id:x} has replaced";
         return new(error.Fault, error.Code, error.Endpoint, message, error) { Detail = error.Detail };
     }

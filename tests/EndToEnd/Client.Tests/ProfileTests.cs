@@ -63,7 +63,7 @@ public sealed class ProfileTests(Lineage clusters) : IClassFixture<Lineage>
         Assert.Equal(StatusCode.FailedPrecondition, refusal.StatusCode);
         Assert.StartsWith(
             $"the profile is for cluster {Original.Id:x}, "
-                + $"but {clusters.Copy.Url} belongs to another cluster, {clusters.Copy.Id:x}",
+                + $"but {clusters.Copy.Url} belongs to cluster {clusters.Copy.Id:x}",
             refusal.Message);
         Assert.False(await clusters.Copy.HasAsync(_key));
     }
