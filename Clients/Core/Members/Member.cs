@@ -30,9 +30,6 @@ internal sealed class Member : IDisposable
 
     public Login Login { get; }
 
-    /// <summary>The last failure that was reported; null after a success.</summary>
-    public string? ReportedFailure { get; set; }
-
     public bool HasCalls => Volatile.Read(ref _calls) > 0;
 
     /// <summary>The size of the writes that await their response.</summary>

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Kv.Client.Core;
 
 /// <summary>Chooses the member that gets all calls. After a failure, no member gets a call before it has
@@ -7,6 +9,9 @@ internal sealed class MemberPool : IDisposable
     private readonly ClusterClient _client;
     private readonly MemberMonitor _monitor;
     private readonly object _gate = new();
+
+    /// <summary>By address, because a single address has several members.</summary>
+    private readonly ConcurrentDictionary<string, string> _reportedFailures = new();
     private Task<SearchResult>? _search;
     private volatile Member? _chosen;
     private volatile Member? _latest;
@@ -66,12 +71,12 @@ internal sealed class MemberPool : IDisposable
         }
 
         _leftBecause = cause.Message;
-        if (member.ReportedFailure == cause.Message)
+        if (_reportedFailures.TryGetValue(member.Address, out var reported) && reported == cause.Message)
         {
             return;
         }
 
-        member.ReportedFailure = cause.Message;
+        _reportedFailures[member.Address] = cause.Message;
         if (cause.Fault == AttemptFault.NoCredentials)
         {
             _client.Options.Observer.LoginDelayed(member.Address, cause.Message);
@@ -92,7 +97,7 @@ internal sealed class MemberPool : IDisposable
     public void NoteSuccess(Member member, bool isChosen, ClientObserver observer)
     {
         member.NoteResponse();
-        member.ReportedFailure = null;
+        _reportedFailures.TryRemove(member.Address, out _);
         if (isChosen && member == _chosen && _reportedAddress != member.Address)
         {
             _reportedAddress = member.Address;
