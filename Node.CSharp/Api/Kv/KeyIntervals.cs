@@ -1,94 +1,68 @@
 namespace Kv.Node.Api.Kv;
 
-/// <summary>A set of key intervals: the ranges that a branch of a transaction deletes. It is sorted and merged at the first
-/// lookup.</summary>
+/// <summary>A set of key intervals: the ranges that a branch of a transaction deletes. Additions and lookups
+/// alternate in nested transactions, so both take logarithmic time.</summary>
 internal sealed class KeyIntervals
 {
-    private readonly List<(ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End)> _intervals = [];
-    private bool _isMerged = true;
+    /// <summary>The intervals are disjoint, so a search finds one that overlaps its argument.</summary>
+    private readonly SortedSet<Interval> _intervals = new(OverlapOrder.Instance);
 
-    /// <summary>Adds an interval; an empty end means a single key. Like etcd's interval tree, this treats the end "\0" as a key
-    /// and not as "no end", which makes the interval empty. So a transaction can delete everything from a key onwards and also
-    /// put keys.</summary>
+    /// <summary>Adds an interval; an empty end means a single key. Like etcd's interval tree, this treats the
+    /// end "\0" as a key and not as "no end", which makes the interval empty. So a transaction can delete
+    /// everything from a key onwards and also put keys.</summary>
     public void Add(ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> rangeEnd)
     {
-        var end = rangeEnd;
-        if (end.IsEmpty)
+        if (rangeEnd.IsEmpty || key.Span.SequenceCompareTo(rangeEnd.Span) < 0)
         {
-            var successor = new byte[key.Length + 1];
-            key.CopyTo(successor);
-            end = successor;
-        }
-
-        if (key.Span.SequenceCompareTo(end.Span) < 0)
-        {
-            _intervals.Add((key, end));
-            _isMerged = false;
+            Add(new Interval(key, rangeEnd));
         }
     }
 
     public void Add(KeyIntervals other)
     {
-        if (other._intervals.Count > 0)
+        foreach (var interval in other._intervals)
         {
-            _intervals.AddRange(other._intervals);
-            _isMerged = false;
+            Add(interval);
         }
     }
 
-    public bool Contains(ReadOnlySpan<byte> key)
+    public bool Contains(ReadOnlyMemory<byte> key) =>
+        _intervals.Count > 0 && _intervals.Contains(new Interval(key, default));
+
+    private void Add(Interval added)
     {
-        Merge();
-        int low = 0, high = _intervals.Count - 1;
-        while (low <= high)
+        while (!_intervals.Add(added) && _intervals.TryGetValue(added, out var known))
         {
-            var middle = (low + high) >>> 1;
-            var (start, end) = _intervals[middle];
-            if (key.SequenceCompareTo(start.Span) < 0)
-            {
-                high = middle - 1;
-            }
-            else if (key.SequenceCompareTo(end.Span) >= 0)
-            {
-                low = middle + 1;
-            }
-            else
-            {
-                return true;
-            }
+            _intervals.Remove(known);
+            added = added.MergedWith(known);
         }
-
-        return false;
     }
 
-    /// <summary>Merges the intervals into disjoint ones in ascending order.</summary>
-    private void Merge()
+    /// <param name="End">Exclusive; empty for a single key.</param>
+    private sealed record Interval(ReadOnlyMemory<byte> Start, ReadOnlyMemory<byte> End)
     {
-        if (_isMerged)
-        {
-            return;
-        }
+        public bool IsBefore(Interval other) => End.IsEmpty
+            ? Start.Span.SequenceCompareTo(other.Start.Span) < 0
+            : End.Span.SequenceCompareTo(other.Start.Span) <= 0;
 
-        _intervals.Sort(static (a, b) => a.Start.Span.SequenceCompareTo(b.Start.Span));
-        var kept = 0;
-        for (var i = 1; i < _intervals.Count; i++)
-        {
-            var (start, end) = _intervals[kept];
-            var next = _intervals[i];
-            if (next.Start.Span.SequenceCompareTo(end.Span) <= 0)
-            {
-                _intervals[kept] = (start, Later(end, next.End));
-            }
-            else
-            {
-                _intervals[++kept] = next;
-            }
-        }
-
-        _intervals.RemoveRange(kept + 1, _intervals.Count - kept - 1);
-        _isMerged = true;
+        /// <summary>Only for intervals that overlap. An empty end sorts first, so it never wins.</summary>
+        public Interval MergedWith(Interval other) => new(
+            Start.Span.SequenceCompareTo(other.Start.Span) <= 0 ? Start : other.Start,
+            End.Span.SequenceCompareTo(other.End.Span) >= 0 ? End : other.End);
     }
 
-    private static ReadOnlyMemory<byte> Later(ReadOnlyMemory<byte> a, ReadOnlyMemory<byte> b) =>
-        a.Span.SequenceCompareTo(b.Span) >= 0 ? a : b;
+    private sealed class OverlapOrder : IComparer<Interval>
+    {
+        public static readonly OverlapOrder Instance = new();
+
+        public int Compare(Interval? left, Interval? right)
+        {
+            if (left!.IsBefore(right!))
+            {
+                return -1;
+            }
+
+            return right!.IsBefore(left) ? 1 : 0;
+        }
+    }
 }

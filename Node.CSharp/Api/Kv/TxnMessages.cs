@@ -210,7 +210,7 @@ internal static class TxnMessages
 
     private static void AddPut(ByteString key, HashSet<ByteString> puts, KeyIntervals deletes)
     {
-        if (deletes.Contains(key.Span) || !puts.Add(key))
+        if (deletes.Contains(key.Memory) || !puts.Add(key))
         {
             throw EtcdErrors.DuplicateKey;
         }
