@@ -3,9 +3,11 @@
 namespace Kv.Core.Apply
 
 open System
+open System.Collections.Generic
 open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 [<RequireQualifiedAccess>]
 module internal Access =
@@ -109,6 +111,25 @@ module internal Access =
         |> andThen (fun () -> firstOf request.Success operation)
         |> andThen (fun () -> firstOf request.Failure operation)
 
+    /// Like `txn`, but checks each lease only once, because a change may have very many puts.
+    let private change (auth: AuthState) leases (caller: Caller) (request: ChangeRequest) =
+        let seen = HashSet<LeaseId>()
+
+        let write (operation: Operation) =
+            match operation with
+            | Operation.Put put when put.Lease <> 0L && seen.Add put.Lease ->
+                auth.CheckWrite(caller, put.Key, nothing)
+                |> andThen (fun () -> leaseWrite auth leases caller put.Lease)
+            | Operation.Put put -> auth.CheckWrite(caller, put.Key, nothing)
+            | Operation.Delete delete -> auth.CheckWrite(caller, delete.Key, delete.RangeEnd)
+            | Operation.Range _
+            | Operation.Txn _ -> StoreError.Malformed
+
+        txn auth leases caller (TxnRequest(request.Txn.Compares, [||], request.Txn.Failure))
+        |> andThen (fun () ->
+            firstOf request.Counts (fun count -> auth.CheckRead(caller, count.Key, count.RangeEnd)))
+        |> andThen (fun () -> firstOf request.Txn.Success write)
+
     /// The permission error for this caller and command. `auth` and `leases` are those before the command.
     let check
         (auth: AuthState)
@@ -123,6 +144,7 @@ module internal Access =
             | Command.Put request -> put auth leases caller request
             | Command.DeleteRange request -> delete auth caller request
             | Command.Txn request -> txn auth leases caller request
+            | Command.Change request -> change auth leases caller request
             | Command.LeaseGrant _ -> auth.CheckUser caller
             | Command.LeaseRevoke id ->
                 auth.CheckUser caller |> andThen (fun () -> leaseWrite auth leases caller id)
@@ -146,7 +168,8 @@ module internal Access =
             | Command.TokenIssue _
             | Command.Nothing
             | Command.FollowEtcd _
-            | Command.LeaveEtcd -> StoreError.None
+            | Command.LeaveEtcd
+            | Command.EnableChanges -> StoreError.None
 
 /// The checks that etcd makes when it applies an entry. There are fewer, because its members make the others
 /// before they propose. Checks missing in some etcd releases are also missing here.

@@ -7,6 +7,7 @@ open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// A cluster member in the replicated state.
 [<Sealed; AllowNullLiteral>]
@@ -72,3 +73,6 @@ type Command =
     | FollowEtcd of Release: string
     /// The last etcd member has left. From here on, the cluster uses its own rules.
     | LeaveEtcd
+    /// Every member supports changes and records. From here on, the log and snapshots contain them.
+    | EnableChanges
+    | Change of Request: ChangeRequest

@@ -1,5 +1,5 @@
-// The binary format of commands in log entries: request id, tag, fields, and the caller if known. A tag fixes
-// the meaning of its fields forever; a new layout needs a new tag.
+// The binary format of commands in log entries: request id, tag, fields, and the stamp and caller if known.
+// A tag fixes the meaning of its fields forever; a new layout needs a new tag.
 namespace Kv.Core.Apply
 
 open System
@@ -9,6 +9,7 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// The first byte after the request id. Never reuse a number.
 [<RequireQualifiedAccess>]
@@ -63,6 +64,12 @@ module internal CommandTag =
 
     [<Literal>]
     let Downgrade = 17uy
+
+    [<Literal>]
+    let EnableChanges = 18uy
+
+    [<Literal>]
+    let Change = 19uy
 
     [<Literal>]
     let V2Write = 40uy
@@ -206,6 +213,10 @@ module private CommandFields =
             writer.Byte CommandTag.FollowEtcd
             writer.Text release
         | Command.LeaveEtcd -> writer.Byte CommandTag.LeaveEtcd
+        | Command.EnableChanges -> writer.Byte CommandTag.EnableChanges
+        | Command.Change request ->
+            writer.Byte CommandTag.Change
+            ChangeCodec.write writer request
 
     let private readCheckpoint (reader: byref<FieldReader>) : Command =
         let count = reader.Count 2
@@ -283,6 +294,8 @@ module private CommandFields =
         | CommandTag.Nothing -> Command.Nothing
         | CommandTag.FollowEtcd -> Command.FollowEtcd(reader.Text())
         | CommandTag.LeaveEtcd -> Command.LeaveEtcd
+        | CommandTag.EnableChanges -> Command.EnableChanges
+        | CommandTag.Change -> Command.Change(ChangeCodec.read &reader)
         | _ ->
             reader.Fail()
             Unchecked.defaultof<Command>
@@ -324,6 +337,7 @@ type CommandCodec private () =
         | Command.Put request -> IdTagBytes + RequestCodec.putSize request
         | Command.V2Write request -> IdTagBytes + V2RequestCodec.size request
         | Command.Txn request -> IdTagBytes + RequestCodec.txnSize request
+        | Command.Change request -> IdTagBytes + ChangeCodec.size request
         | Command.DeleteRange _
         | Command.Compact _
         | Command.LeaseGrant _
@@ -344,7 +358,8 @@ type CommandCodec private () =
         | Command.TokenIssue _
         | Command.Nothing
         | Command.FollowEtcd _
-        | Command.LeaveEtcd -> CommonBytes
+        | Command.LeaveEtcd
+        | Command.EnableChanges -> CommonBytes
 
     /// Size of the request id and the tag, which start every command.
     static member internal HeadBytes = IdTagBytes
@@ -352,13 +367,28 @@ type CommandCodec private () =
     /// The tag of a command; 0 if there is none.
     static member internal TagOf(bytes: ReadOnlyMemory<byte>) : byte = tagOf bytes
 
-    /// `requestId` is 0 if no client waits for the result.
-    static member Encode(requestId: uint64, command: Command, caller: Caller) : byte[] =
-        let writer = FieldWriter(sizeHint command + CallerCodec.size caller)
+    /// `requestId` is 0 if no client waits for the result. `time` dates the command's revisions, in
+    /// milliseconds since 1970. It must be 0 until changes are enabled, which omits the stamp.
+    static member Encode
+        (requestId: uint64, command: Command, caller: Caller, time: int64)
+        : byte[] =
+        let writer =
+            FieldWriter(sizeHint command + StampCodec.size time caller + CallerCodec.size caller)
+
         writer.Fixed64 requestId
         CommandFields.write writer command
+        StampCodec.write writer time caller
         CallerCodec.write writer caller
         writer.Detach()
+
+    static member Encode(requestId: uint64, command: Command, caller: Caller) : byte[] =
+        CommandCodec.Encode(requestId, command, caller, 0L)
+
+    /// The approximate size of an encoded command.
+    static member SizeOf(command: Command) : int = sizeHint command
+
+    /// The bytes that a time other than 0 adds to a command.
+    static member StampBytes(time: int64, caller: Caller) : int = StampCodec.size time caller
 
     static member Encode(requestId: uint64, command: Command) : byte[] =
         CommandCodec.Encode(requestId, command, Caller.Nobody)
@@ -409,7 +439,8 @@ type CommandCodec private () =
         match tagOf bytes with
         | CommandTag.Put
         | CommandTag.DeleteRange
-        | CommandTag.Txn -> false
+        | CommandTag.Txn
+        | CommandTag.Change -> false
         | _ -> true
 
     /// The member whose name and client URLs these bytes publish; 0 if they publish none.
@@ -435,16 +466,18 @@ type CommandCodec private () =
             reader.IsRefused
 
     /// Returns false if the bytes are not a well-formed command. Keys and values are slices of `bytes`.
-    static member TryDecode
+    static member internal TryDecodeStamped
         (
             bytes: ReadOnlyMemory<byte>,
             requestId: outref<uint64>,
             command: outref<Command>,
-            caller: outref<Caller>
+            caller: outref<Caller>,
+            stamp: outref<Stamp>
         ) : bool =
         let mutable reader = FieldReader bytes
         let id = reader.Fixed64()
         let decoded = CommandFields.read &reader
+        stamp <- StampCodec.read &reader
         let known = CallerCodec.read &reader
 
         if reader.IsComplete then
@@ -464,3 +497,14 @@ type CommandCodec private () =
                 command <- Unchecked.defaultof<Command>
                 caller <- Caller.Nobody
                 false
+
+    /// Like `TryDecodeStamped`, without the stamp.
+    static member TryDecode
+        (
+            bytes: ReadOnlyMemory<byte>,
+            requestId: outref<uint64>,
+            command: outref<Command>,
+            caller: outref<Caller>
+        ) : bool =
+        let mutable stamp = Stamp()
+        CommandCodec.TryDecodeStamped(bytes, &requestId, &command, &caller, &stamp)

@@ -374,7 +374,9 @@ module internal EtcdRequest =
         | Command.V2Write _
         | Command.V2Expire _
         | Command.Nothing
-        | Command.LeaveEtcd -> ValueNone
+        | Command.LeaveEtcd
+        | Command.EnableChanges
+        | Command.Change _ -> ValueNone
 
     let private write requestId (command: Command) (caller: Caller) : byte[] voption =
         let struct (command, isWrapped) =

@@ -148,7 +148,7 @@ module internal RequestCodec =
         writeOperations writer request.Success
         writeOperations writer request.Failure
 
-    let private bytesSize (bytes: ReadOnlyMemory<byte>) : int =
+    let bytesSize (bytes: ReadOnlyMemory<byte>) : int =
         FieldWriter.VarintSize(uint64 bytes.Length) + bytes.Length
 
     let private compareSize (guard: Compare) : int =
@@ -170,8 +170,8 @@ module internal RequestCodec =
             match operation with
             | Operation.Put request -> 1 + putSize request
             | Operation.Txn request -> 1 + txnSize request
-            | Operation.Range _
-            | Operation.Delete _ ->
+            | Operation.Delete request -> 2 + bytesSize request.Key + bytesSize request.RangeEnd
+            | Operation.Range _ ->
                 let writer = FieldWriter 128
                 writeOperation writer operation
                 writer.Length

@@ -3,8 +3,9 @@
 //
 // Block: kind, sequence number, content. Order: one Position (format, applied index and term), one Cluster,
 // any Leases, any Rows (keys ascending, the versions of each oldest first), the blocks of the v2 tree and of
-// users and roles if these were ever used, one Etcd if the cluster has etcd members, one End (number of
-// leases and rows). Rows are grouped by key, so that the key tree is built without comparing keys again, and
+// users and roles if these were ever used, one Etcd if the cluster has etcd members or else the
+// records if changes are enabled, one End (number of leases and rows).
+// Rows are grouped by key, so that the key tree is built without comparing keys again, and
 // a key with many versions is written once per block.
 namespace Kv.Core.Apply
 
@@ -15,6 +16,7 @@ open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 [<RequireQualifiedAccess>]
 module internal SnapshotFormat =
@@ -247,8 +249,9 @@ type private SnapshotStage =
     | V2Events = 6
     | Auth = 7
     | Etcd = 8
-    | End = 9
-    | Done = 10
+    | Changes = 9
+    | End = 10
+    | Done = 11
 
 /// Writes the blocks of a state. If `files` is not null, rows refer to the values that are in files, and `files` receives
 /// the total length of these values in each file. Omits the `known` values; that can be null.
@@ -268,12 +271,12 @@ type internal SnapshotBlocks
     let gaps = List<struct (Row * int)>()
     let mutable v2 = Unchecked.defaultof<V2BlockWriter>
     let mutable auth: IEnumerator<FieldWriter -> unit> = null
+    let mutable changes: ChangeBlockWriter = null
 
     let afterAuth =
-        if isNull data.Cluster.Etcd then
-            SnapshotStage.End
-        else
-            SnapshotStage.Etcd
+        if not (isNull data.Cluster.Etcd) then SnapshotStage.Etcd
+        elif data.HasChanges then SnapshotStage.Changes
+        else SnapshotStage.End
 
     let afterV2 =
         if data.Auth.IsUntouched then
@@ -407,11 +410,29 @@ type internal SnapshotBlocks
         writer.Byte(byte data.Cluster.AlarmEffect)
         stage <- SnapshotStage.End
 
+    let writeChanges (writer: FieldWriter) =
+        start writer ChangeBlocks.Kind
+
+        if isNull changes then
+            let revision = data.Space.Revision
+
+            changes <-
+                ChangeBlockWriter(data.Records, data.ChangeIds, revision, SnapshotFormat.BlockBytes)
+
+        changes.Write writer
+
+        stage <-
+            if changes.IsDone then
+                SnapshotStage.End
+            else
+                SnapshotStage.Changes
+
     let writeAfterRows (writer: FieldWriter) =
         match afterRows with
         | SnapshotStage.V2Head -> writeV2Head writer
         | SnapshotStage.Auth -> writeAuth writer
         | SnapshotStage.Etcd -> writeEtcd writer
+        | SnapshotStage.Changes -> writeChanges writer
         | _ -> writeEnd writer
 
     /// Prepares about as many rows as the last block had.
@@ -471,6 +492,7 @@ type internal SnapshotBlocks
         | SnapshotStage.V2Events -> writeV2Events writer
         | SnapshotStage.Auth -> writeAuth writer
         | SnapshotStage.Etcd -> writeEtcd writer
+        | SnapshotStage.Changes -> writeChanges writer
         | SnapshotStage.End -> writeEnd writer
         | _ -> writer.Clear()
 

@@ -9,6 +9,7 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// A value in a snapshot that needs a place in one of the host's files.
 [<Struct; NoEquality; NoComparison; RequireQualifiedAccess>]
@@ -34,6 +35,8 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
     let mutable v2: V2BlockReader = null
     // Null if the state never had users or roles.
     let mutable auth: AuthBlockReader = null
+    // Null if changes are not enabled.
+    let mutable changes: ChangeBlockReader = null
     let mutable result: StoreState = null
     let mutable isFailed = false
     let mutable fork = Forks.inTurn ()
@@ -160,6 +163,9 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
             }
             V2 = V2State.Empty
             Auth = AuthState.Empty
+            HasChanges = false
+            Records = RevisionRecords.empty
+            ChangeIds = ChangeIds.empty
         }
 
     let readLeases (reader: byref<FieldReader>) =
@@ -306,6 +312,12 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
 
         auth.Read &reader
 
+    let readChanges (reader: byref<FieldReader>) =
+        if isNull changes then
+            changes <- ChangeBlockReader()
+
+        changes.Read &reader
+
     let readEtcd (reader: byref<FieldReader>) =
         let text = reader.Text()
         let rules = EtcdRules(text, reader.Signed())
@@ -338,20 +350,23 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
             let v2State = finishV2 ()
 
             match builder.Build() with
-            | ValueSome space when not (isNull v2State) ->
+            | ValueSome space when
+                not (isNull v2State) && (isNull changes || changes.Revision = space.Revision)
+                ->
                 let entries =
                     Array.init leases.Count (fun i ->
                         LeaseEntry(leases[i], builder.LeaseKeys leases[i].Id))
 
-                result <-
-                    StoreState {
-                        data with
-                            Space = space
-                            Leases = LeaseTree.Build(entries, entries.Length)
-                            LeasedKeyBytes = Leases.allKeyBytes entries
-                            V2 = v2State
-                            Auth = finishAuth ()
-                    }
+                let complete = {
+                    data with
+                        Space = space
+                        Leases = LeaseTree.Build(entries, entries.Length)
+                        LeasedKeyBytes = Leases.allKeyBytes entries
+                        V2 = v2State
+                        Auth = finishAuth ()
+                }
+
+                result <- StoreState(complete.WithChanges changes)
             | _ -> reader.Fail()
         else
             reader.Fail()
@@ -374,7 +389,9 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
         | V2Blocks.Events -> kind >= V2Blocks.Head && kind <= V2Blocks.Events
         | AuthBlocks.Kind -> isContent kind
         | SnapshotFormat.Etcd -> isContent kind
-        | SnapshotFormat.End -> isContent kind || kind = SnapshotFormat.Etcd
+        | ChangeBlocks.Kind -> isContent kind || kind = ChangeBlocks.Kind
+        | SnapshotFormat.End ->
+            isContent kind || kind = SnapshotFormat.Etcd || kind = ChangeBlocks.Kind
         | _ -> false
 
     let readContent (reader: byref<FieldReader>) =
@@ -388,6 +405,7 @@ type SnapshotReader(largeBytes: int, known: StoreState, earlier: PartialSnapshot
         | V2Blocks.Events -> v2.ReadEvents &reader
         | AuthBlocks.Kind -> readAuth &reader
         | SnapshotFormat.Etcd -> readEtcd &reader
+        | ChangeBlocks.Kind -> readChanges &reader
         | _ -> finish &reader
 
     let endStep (reader: FieldReader) =

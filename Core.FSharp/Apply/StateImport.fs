@@ -8,6 +8,7 @@ open Kv.Core
 open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// Collects leases, rows, users and roles, and builds one state from them. Not thread-safe.
 [<Sealed>]
@@ -30,7 +31,8 @@ type StateImport() =
     let mutable roles: Map<string, Role> = Map.empty
     let mutable isAuthEnabled = false
     let mutable authRevision = 1UL
-    let mutable goOn: StoreData -> StoreData = id
+    let mutable changes: ChangeBlockReader = null
+    let mutable goOn: StoreData -> StoreData = fun data -> data.WithChanges changes
 
     let hasLease (id: LeaseId) = leases.ContainsKey id
 
@@ -120,6 +122,17 @@ type StateImport() =
 
     /// Sets the revision of users and roles, at least 1.
     member _.AuthRevisionAt(revision: uint64) : unit = authRevision <- max 1UL revision
+
+    /// Adds the next of a state's `ChangeBlocks`; returns false if it is malformed. A member that
+    /// `Follow`s etcd ignores them, because the other members may not have them.
+    member _.AddChanges(block: ReadOnlyMemory<byte>) : bool =
+        let mutable reader = FieldReader block
+
+        if isNull changes then
+            changes <- ChangeBlockReader()
+
+        changes.Read &reader
+        reader.IsComplete && changes.Revision > 0L
 
     /// Adds the next row. Returns false if it is not newer than the previous row, or if no state could
     /// contain it. Keeps a reference to the row's key and value.
@@ -211,6 +224,7 @@ type StateImport() =
 
         match buildSpace builder with
         | ValueNone -> null
+        | ValueSome _ when not (isNull changes) && changes.Revision > revision -> null
         | ValueSome space ->
             let entries = [|
                 for lease in leases.Values -> LeaseEntry(lease, builder.LeaseKeys lease.Id)

@@ -8,6 +8,7 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// The result of applying one entry.
 [<Sealed; AllowNullLiteral>]
@@ -24,7 +25,9 @@ type Outcome(index: LogIndex, requestId: uint64, error: StoreError, reply: Reply
 type StoreState internal (data: StoreData) =
     let space = data.Space
     let leaseBytes = Leases.Bytes * int64 data.Leases.Weight
-    let otherBytes = leaseBytes + data.V2.Bytes + data.Auth.Bytes
+
+    let otherBytes =
+        leaseBytes + data.V2.Bytes + data.Auth.Bytes + data.Records.CommentBytes
 
     member internal _.Data = data
 
@@ -69,6 +72,11 @@ type StoreState internal (data: StoreData) =
                 ClusterId = clusterId
                 Configuration = fresh.Configuration
                 Space = space.Seal()
+                Records =
+                    if skipped > 0L then
+                        RevisionRecords.compact revision RevisionRecords.empty
+                    else
+                        data.Records
                 Cluster = {
                     fresh.Cluster with
                         Version = data.Cluster.Version
@@ -102,7 +110,7 @@ type StoreState internal (data: StoreData) =
     /// The size of the leases, without their keys.
     member _.LeaseBytes: int64 = leaseBytes
 
-    /// The size that counts toward the quota: the rows, the leases, the v2 tree, and the users and roles.
+    /// The size that counts toward the quota: the rows, comments, leases, the v2 tree, and the users and roles.
     member _.SizeBytes: int64 = space.SizeBytes + otherBytes
 
     /// The memory that everything in `SizeBytes` needs. Rows keep values of 1 KiB and more in files.
@@ -141,6 +149,49 @@ type StoreState internal (data: StoreData) =
     /// Lists a folder of keys. The error is `Compacted` or `FutureRevision`, with a null reply.
     member _.Folder(request: FolderRequest) : struct (StoreError * FolderReply) =
         FolderRead.read (KeyspaceView space) request
+
+    /// True once every member supports changes and the records of revisions.
+    member _.HasChanges: bool = data.HasChanges
+
+    /// True if the command must be encoded with a time, because its revisions get records.
+    member _.IsRecorded(command: Command) : bool =
+        match command with
+        | Command.Put _
+        | Command.DeleteRange _
+        | Command.Txn _
+        | Command.Change _
+        | Command.LeaseRevoke _
+        | Command.LeaseExpire _ -> data.HasChanges
+        | _ -> false
+
+    /// The revision of the applied change with this id; 0 if the id is not known.
+    member _.RevisionOfChange(id: Guid) : Revision = ChangeIds.find id data.ChangeIds
+
+    /// True if a change whose id is not known may still have been applied.
+    member _.MayHaveForgotten(request: ChangeRequest) : bool =
+        ChangeIds.mayHaveForgotten request data.ChangeIds
+
+    /// The error of a change's puts if they ran now, such as a missing lease.
+    member _.CheckPuts(request: ChangeRequest) : StoreError =
+        TxnCheck.writes (KeyspaceView space) data.Leases request.Txn.Success
+
+    /// Reads a page of the changes of an interval, with their records.
+    member _.ListChanges(request: ListRequest) : ChangePage =
+        ChangeList.read space data.Records request
+
+    /// The records and change ids, for a file in etcd's format; see `StateImport.AddChanges`.
+    member _.ChangeBlocks: byte[] seq =
+        seq {
+            let blockBytes = SnapshotFormat.BlockBytes
+
+            let blocks =
+                ChangeBlockWriter(data.Records, data.ChangeIds, space.Revision, blockBytes)
+
+            while data.HasChanges && not blocks.IsDone do
+                let writer = FieldWriter 256
+                blocks.Write writer
+                yield writer.Detach()
+        }
 
     /// The values in files that a transaction compares in this state; null if it cannot need any.
     member this.ValuesComparedBy(request: TxnRequest) : ComparedValues =

@@ -6,6 +6,7 @@ open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 [<NoEquality; NoComparison>]
 type internal StoreData = {
@@ -20,7 +21,23 @@ type internal StoreData = {
     Cluster: ClusterState
     V2: V2State
     Auth: AuthState
+    /// False until every member supports changes. Until then, there are neither records nor ids.
+    HasChanges: bool
+    Records: RevisionRecords
+    ChangeIds: ChangeIds
 } with
+
+    /// This state with the records and ids that a reader has collected; null for none.
+    member this.WithChanges(blocks: ChangeBlockReader) : StoreData =
+        if isNull blocks then
+            this
+        else
+            {
+                this with
+                    HasChanges = true
+                    Records = blocks.RecordsAt(this.Space.Revision, this.Space.CompactRevision)
+                    ChangeIds = blocks.Ids
+            }
 
     static member Create(clusterId: uint64, members: Member[]) : StoreData =
         let ids (learners: bool) =
@@ -40,4 +57,7 @@ type internal StoreData = {
             Cluster = ClusterState.create members
             V2 = V2State.Empty
             Auth = AuthState.Empty
+            HasChanges = false
+            Records = RevisionRecords.empty
+            ChangeIds = ChangeIds.empty
         }

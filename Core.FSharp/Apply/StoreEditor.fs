@@ -8,6 +8,7 @@ open Kv.Core
 open Kv.Core.Mvcc
 open Kv.Core.V2
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// A working copy of the replicated state. Use it for one batch, on one thread. With `mayDefer`, it writes
 /// consecutive puts in key order (`DeferredPuts`), with the same result.
@@ -22,6 +23,12 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
     let mutable v2: V2Editor = null
     let mutable auth = start.Auth
     let mutable refusals = ClusterState.refusals start.Cluster
+    let mutable hasChanges = start.HasChanges
+    let mutable records = start.Records
+    let mutable changeIds = start.ChangeIds
+    // The author and the stamp of the current command.
+    let mutable user = ""
+    let mutable stamp = Stamp()
     // True if the puts of the current command are deferred.
     let mutable defers = false
     // The puts of a transaction share a reply, because replies live as long as their batch.
@@ -31,6 +38,13 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         struct (StoreError.None, EmptyReply space.VisibleRevision)
 
     let refused (error: StoreError) : struct (StoreError * Reply) = struct (error, null)
+
+    /// Ends the current revision, if anything has changed, and adds its record.
+    let commit () : unit =
+        if hasChanges && space.HasUncommitted then
+            records <- RevisionRecords.note space.VisibleRevision user stamp records
+
+        space.Commit()
 
     /// Moves a key from its old lease to the new one; 0 means no lease.
     let moveKey (key: KeySlice) (before: LeaseId) (after: LeaseId) : unit =
@@ -118,25 +132,77 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         else
             plan.Rewind()
             let reply = run request
-            space.Commit()
+            commit ()
             struct (StoreError.None, reply)
+
+    let holds (view: KeyspaceView) (request: ChangeRequest) : bool =
+        request.Counts
+        |> Array.forall (fun count ->
+            int64 (view.Count(KeyRange.Of(count.Key, count.RangeEnd))) = count.Count)
+        && CompareEval.allHold view values request.Txn.Compares
+
+    /// Runs the checked operations of a change. They have no replies of their own.
+    let write (request: ChangeRequest) : ChangeReply =
+        let mutable puts = 0
+
+        for operation in request.Txn.Success do
+            match operation with
+            | Operation.Put request ->
+                put request |> ignore
+                puts <- puts + 1
+            | Operation.Delete request -> delete request |> ignore
+            | Operation.Range _
+            | Operation.Txn _ -> broken "change.write" "a change has an operation that is no write"
+
+        commit ()
+
+        if request.Id <> Guid.Empty then
+            changeIds <- ChangeIds.add request.Id space.VisibleRevision changeIds
+
+        ChangeReply(space.VisibleRevision, puts, request.Txn.Success.Length - puts)
+
+    let change (request: ChangeRequest) : struct (StoreError * Reply) =
+        let view = space.View
+
+        if not hasChanges then
+            refused StoreError.Malformed
+        elif ChangeIds.mayHaveForgotten request changeIds then
+            refused StoreError.OutcomeForgotten
+        elif holds view request then
+            match TxnCheck.writes view leases request.Txn.Success with
+            | StoreError.None -> struct (StoreError.None, write request)
+            | error -> refused error
+        else
+            match txn (TxnRequest([||], request.Txn.Failure, [||])) with
+            | struct (StoreError.None, (:? TxnReply as reads)) ->
+                struct (StoreError.None, TxnReply(reads.Revision, false, reads.Replies))
+            | struct (error, _) -> refused error
+
+    /// The revision of the change that this command repeats; 0 if it repeats none. The reply must not
+    /// depend on alarms or permissions, or the client would conclude that nothing was applied.
+    let repeated (command: Command) : Revision =
+        match command with
+        | Command.Change request -> ChangeIds.find request.Id changeIds
+        | _ -> 0L
 
     let putAlone (request: PutRequest) : struct (StoreError * Reply) =
         match TxnCheck.checkPutAlone space.View leases request with
         | StoreError.None ->
             let reply = put request
-            space.Commit()
+            commit ()
             struct (StoreError.None, reply)
         | error -> refused error
 
     let deleteAlone (request: DeleteRequest) : struct (StoreError * Reply) =
         let reply = delete request
-        space.Commit()
+        commit ()
         struct (StoreError.None, reply)
 
     let compact (revision: Revision) : struct (StoreError * Reply) =
         match space.Compact revision with
-        | StoreError.None -> empty ()
+        | StoreError.None ->
+            records <- RevisionRecords.compact revision records
+            empty ()
         | error -> refused error
 
     let grant (id: LeaseId) (ttl: int64) : struct (StoreError * Reply) =
@@ -165,7 +231,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             leasedKeyBytes <- leasedKeyBytes - Leases.keyBytes key.Array.Length
 
         leases <- leases.Remove(token, id)
-        space.Commit()
+        commit ()
         keys.Length
 
     let ended (ids: LeaseId[]) (keys: int64) : struct (StoreError * Reply) =
@@ -181,6 +247,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
     let expire (ids: LeaseId[]) : struct (StoreError * Reply) =
         let mutable keys = 0L
         let here = List<LeaseId>(ids.Length)
+        user <- "lease expired"
 
         for id in ids do
             if Leases.contains leases id then
@@ -273,6 +340,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.Txn request ->
             let isDeep = isNull cluster.Etcd || cluster.Etcd.CountsNestedPuts
             adding (refusals.IsFull && TxnCheck.hasPuts isDeep request)
+        | Command.Change request -> adding (refusals.IsFull && TxnCheck.hasPuts false request.Txn)
         | Command.DeleteRange _
         | Command.Compact _
         | Command.LeaseRevoke _
@@ -293,7 +361,8 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
         | Command.TokenIssue _
         | Command.Nothing
         | Command.FollowEtcd _
-        | Command.LeaveEtcd -> StoreError.None
+        | Command.LeaveEtcd
+        | Command.EnableChanges -> StoreError.None
 
     let perform (command: Command) : struct (StoreError * Reply) =
         match command with
@@ -326,6 +395,10 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             // Members that joined at different times have different v2 indexes.
             v2 <- V2Editor(V2State.Empty, token)
             takeAlarms (ClusterState.leaveEtcd cluster)
+        | Command.EnableChanges ->
+            hasChanges <- isNull cluster.Etcd
+            empty ()
+        | Command.Change request -> change request
 
     /// The command as executed by members that do not respond to the client, which are the majority.
     let asOthersDo (command: Command) : Command =
@@ -342,8 +415,10 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
 
     /// Runs the command. On an error, nothing has changed and the reply is null. Permissions are checked
     /// before alarms.
-    member _.Apply(command: Command, caller: Caller) : struct (StoreError * Reply) =
+    member _.Apply(command: Command, caller: Caller, stamped: Stamp) : struct (StoreError * Reply) =
         let command = asOthersDo command
+        user <- caller.Name
+        stamp <- stamped
         defers <- mayDefer && isDeferrable command
 
         if not defers || space.NeedsFlush then
@@ -357,12 +432,13 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
             else
                 StoreError.None
 
-        match denied with
-        | StoreError.None ->
+        match repeated command with
+        | 0L when denied <> StoreError.None -> refused denied
+        | 0L ->
             match refusal command with
             | StoreError.None -> perform command
             | error -> refused error
-        | error -> refused error
+        | revision -> struct (StoreError.None, ChangeReply(revision, 0, 0))
 
     /// Returns the error for a membership change that etcd refuses when it applies it.
     member _.Refuse(command: Command) : struct (StoreError * Reply) =
@@ -387,4 +463,7 @@ type internal StoreEditor(start: StoreData, values: ComparedValues, mayDefer: bo
                 Cluster = cluster
                 V2 = if isNull v2 then start.V2 else v2.Seal()
                 Auth = auth
+                HasChanges = hasChanges
+                Records = records
+                ChangeIds = changeIds
         }

@@ -7,6 +7,7 @@ open Kv.Core
 open Kv.Core.Raft
 open Kv.Core.Mvcc
 open Kv.Core.Auth
+open Kv.Core.Changes
 
 /// A committed entry that this release cannot decode. Members that can would apply it, so the host must stop.
 [<Sealed>]
@@ -27,7 +28,7 @@ type PreparedBatch
         state: StoreState,
         entries: Entry[],
         values: ComparedValues,
-        decoded: Dictionary<LogIndex, struct (uint64 * Command * Caller)>
+        decoded: Dictionary<LogIndex, struct (uint64 * Command * Caller * Stamp)>
     ) =
     member _.State = state
     member _.Entries = entries
@@ -57,13 +58,14 @@ type private ApplyRun(start: StoreData, batch: PreparedBatch, outcomes: List<Out
         let mutable requestId = 0UL
         let mutable command = Unchecked.defaultof<Command>
         let mutable caller = Unchecked.defaultof<Caller>
+        let mutable stamp = Stamp()
 
-        if CommandCodec.TryDecode(data, &requestId, &command, &caller) then
+        if CommandCodec.TryDecodeStamped(data, &requestId, &command, &caller, &stamp) then
             let struct (error, reply) =
                 if isRefused then
                     editor.Refuse command
                 else
-                    editor.Apply(command, caller)
+                    editor.Apply(command, caller, stamp)
 
             report requestId error reply
         elif CommandCodec.IsSkipped data then
@@ -102,8 +104,8 @@ type private ApplyRun(start: StoreData, batch: PreparedBatch, outcomes: List<Out
         | EntryKind.Configuration -> configure entry.Data
         | _ ->
             if not (isNull batch.Decoded) && batch.Decoded.ContainsKey index then
-                let struct (requestId, command, caller) = batch.Decoded[index]
-                let struct (error, reply) = editor.Apply(command, caller)
+                let struct (requestId, command, caller, stamp) = batch.Decoded[index]
+                let struct (error, reply) = editor.Apply(command, caller, stamp)
                 report requestId error reply
             elif entry.Data.Length > 0 then
                 perform entry.Data false
@@ -127,8 +129,17 @@ type StoreMachine private () =
         let isOfInterval (guard: Compare) =
             guard.Target = CompareTarget.Value && not guard.RangeEnd.IsEmpty
 
+        let txnOf (command: Command) : TxnRequest =
+            match command with
+            | Command.Txn request -> request
+            | Command.Change request -> request.Txn
+            | _ -> null
+
         let mutable values: ComparedValues = null
-        let mutable decoded: Dictionary<LogIndex, struct (uint64 * Command * Caller)> = null
+
+        let mutable decoded: Dictionary<LogIndex, struct (uint64 * Command * Caller * Stamp)> =
+            null
+
         let mutable taken = entries
         let mutable i = 0
 
@@ -137,14 +148,16 @@ type StoreMachine private () =
             let mutable requestId = 0UL
             let mutable command = Unchecked.defaultof<Command>
             let mutable caller = Unchecked.defaultof<Caller>
+            let mutable stamp = Stamp()
 
             if
                 entry.Kind = EntryKind.Normal
                 && not (CommandCodec.IsPut entry.Data)
-                && CommandCodec.TryDecode(entry.Data, &requestId, &command, &caller)
+                && CommandCodec.TryDecodeStamped(entry.Data, &requestId, &command, &caller, &stamp)
             then
-                match command with
-                | Command.Txn request when request.ComparesValues ->
+                match txnOf command with
+                | null -> ()
+                | request when request.ComparesValues ->
                     if i > 0 && request.HasCompare isOfInterval then
                         taken <- Array.sub entries 0 i
                     else
@@ -153,7 +166,7 @@ type StoreMachine private () =
                             decoded <- Dictionary()
 
                         values.Add request
-                        decoded[entry.Index] <- struct (requestId, command, caller)
+                        decoded[entry.Index] <- struct (requestId, command, caller, stamp)
                 | _ -> ()
 
             i <- i + 1

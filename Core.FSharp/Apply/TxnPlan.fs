@@ -105,6 +105,17 @@ module internal TxnCheck =
         else
             StoreError.None
 
+    /// The first error of a put among these operations.
+    let writes (view: KeyspaceView) (leases: LeaseTree) (operations: Operation[]) : StoreError =
+        let mutable error = StoreError.None
+
+        for operation in operations do
+            match operation with
+            | Operation.Put put when error = StoreError.None -> error <- checkPut view leases put
+            | _ -> ()
+
+        error
+
     /// The first error of a range in the selected branches.
     let ranges (view: KeyspaceView) (plan: TxnPlan) (request: TxnRequest) : StoreError =
         plan.Rewind()

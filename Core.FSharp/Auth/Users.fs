@@ -49,19 +49,31 @@ module Names =
 
 /// The identity that runs a command.
 [<Sealed; AllowNullLiteral>]
-type Caller private (kind: byte, name: string, revision: uint64) =
+type Caller private (kind: byte, name: string, revision: uint64, principal: string, comment: string)
+    =
     /// A member that acts on its own behalf. It may do everything.
-    static member val Node = Caller(2uy, "", 0UL)
+    static member val Node = Caller(2uy, "", 0UL, "", "")
 
     /// An unauthenticated caller.
-    static member val Nobody = Caller(0uy, "", 0UL)
+    static member val Nobody = Caller(0uy, "", 0UL, "", "")
 
     /// A user that authenticated when the users were at `revision`. If they have changed since, the caller
     /// may have to authenticate again.
-    static member User(name: string, revision: uint64) = Caller(1uy, name, revision)
+    static member User(name: string, revision: uint64) = Caller(1uy, name, revision, "", "")
+
+    /// The same for a user that a domain account or an identity token has logged in as.
+    static member User(name: string, revision: uint64, principal: string) =
+        Caller(1uy, name, revision, principal, "")
 
     member _.IsNode = kind = 2uy
     member _.IsNobody = kind = 0uy
     /// Empty unless the caller is a user.
     member _.Name = name
     member _.Revision = revision
+    /// For the record of a revision; it does not affect permissions. Empty if there is none.
+    member _.Principal = principal
+    /// Why the caller makes this change; empty if it gave no reason.
+    member _.Comment = comment
+
+    member _.WithComment(text: string) =
+        Caller(kind, name, revision, principal, text)

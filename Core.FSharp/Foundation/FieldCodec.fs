@@ -87,6 +87,12 @@ type FieldWriter(capacity: int) =
     /// A signed number in two's complement. Short unless it is negative.
     member this.Signed(value: int64) : unit = this.Varint(uint64 value)
 
+    /// Maps a signed number to one that is short if the number is close to 0.
+    static member ToZigzag(value: int64) : uint64 =
+        uint64 ((value <<< 1) ^^^ (value >>> 63))
+
+    member this.Zigzag(value: int64) : unit = this.Varint(FieldWriter.ToZigzag value)
+
     /// Appends this many bytes, which the caller fills in.
     member _.Extend(count: int) : Span<byte> =
         reserve count
@@ -100,7 +106,9 @@ type FieldWriter(capacity: int) =
         this.Raw bytes
 
     member this.Text(text: string) : unit =
-        this.Bytes(ReadOnlySpan<byte>(Encoding.UTF8.GetBytes text))
+        let length = Encoding.UTF8.GetByteCount text
+        this.Varint(uint64 length)
+        Encoding.UTF8.GetBytes(text.AsSpan(), this.Extend length) |> ignore
 
     member this.Texts(texts: string[]) : unit =
         this.Varint(uint64 texts.Length)
@@ -226,6 +234,10 @@ type FieldReader =
         LanguagePrimitives.UInt64WithMeasure<'unit> value
 
     member this.Signed() : int64 = int64 (this.Varint())
+
+    member this.Zigzag() : int64 =
+        let value: uint64 = this.Varint()
+        int64 (value >>> 1) ^^^ -(int64 (value &&& 1UL))
 
     /// Reads the number of items that follow, each of which takes at least `bytesEach` bytes.
     member this.Count(bytesEach: int) : int =

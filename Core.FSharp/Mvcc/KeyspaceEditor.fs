@@ -109,6 +109,8 @@ type internal KeyspaceEditor(start: Keyspace, token: EditToken) =
     /// The revision that operations see and report: the committed one, plus one after a change.
     member _.VisibleRevision = if changes > 0L then revision + 1L else revision
 
+    member _.HasUncommitted = changes > 0L
+
     member this.View = KeyspaceView(keys, history, this.VisibleRevision, compactRevision)
 
     /// Reads a checked interval, which later writes do not affect.

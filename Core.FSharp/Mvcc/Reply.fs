@@ -46,6 +46,8 @@ type StoreError =
     | Unhealthy = 32
     /// The learner does not have enough of the log to be promoted.
     | LearnerNotReady = 33
+    /// A change may have been applied before, but its id is no longer known.
+    | OutcomeForgotten = 34
 
 [<AbstractClass; AllowNullLiteral>]
 type Reply(revision: Revision) =

@@ -1,4 +1,5 @@
 using Kv.Core.Apply;
+using Kv.Core.Changes;
 using Kv.Core.Mvcc;
 
 namespace Kv.Node.Diagnostics;
@@ -61,6 +62,12 @@ internal struct AppliedOperations
                 AddInner(txn);
                 TxnCommands++;
                 Txns += Ranges + Puts + Deletes - before > 1 ? 1 : 0;
+                break;
+            case ChangeReply change:
+                Puts += change.Puts;
+                Deletes += change.Deletes;
+                TxnCommands++;
+                Txns += change.Puts + change.Deletes > 1 ? 1 : 0;
                 break;
             case LeaseReply:
                 LeaseGrants++;

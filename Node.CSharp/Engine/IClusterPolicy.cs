@@ -10,7 +10,8 @@ internal interface IClusterPolicy
 {
     /// <summary>Encodes a command for the log. Returns null if some members have no equivalent.</summary>
     /// <param name="requestId">The id that the outcome will carry; 0 if no caller is waiting.</param>
-    byte[]? Encode(StoreState state, ulong requestId, Command command, Caller caller);
+    /// <param name="time">The time for the records of the command's revisions; 0 for no records.</param>
+    byte[]? Encode(StoreState state, ulong requestId, Command command, Caller caller, long time);
 
     ConfigurationChange EncodeChange(StoreState state, ulong requestId, Command change);
 

@@ -114,6 +114,8 @@ internal sealed class NodeEngine : IAsyncDisposable
     /// <summary>Membership changes; requests are forwarded to the leader.</summary>
     public MembershipKeeper Membership => _membership.Keeper;
 
+    public ChangeSupport ChangeSupport => _membership.ChangeSupport;
+
     public V2History V2History => _quotas.V2History;
 
     public JoinSubsystem Joins { get; }
@@ -180,6 +182,7 @@ internal sealed class NodeEngine : IAsyncDisposable
     {
         await Joins.FinishJoinAsync(token);
         await _membership.PublishAsync(token);
+        await ChangeSupport.TryEnableAsync(token);
         if (_recoveredBytes > RecoveredBytesMax && HeapGuard.IsQuickToCollect(Store.State.MemoryBytes))
         {
             await _values.Mover.FinishAsync();

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Changes;
 using Kv.Node.Api.Cluster;
 using Kv.Node.Api.Grpc;
 using Kv.Node.Api.Http;
@@ -59,6 +60,7 @@ internal static class ClientApi
             .AddSingleton(engine.Transfer)
             .AddSingleton(engine.Leases)
             .AddSingleton(engine.Membership)
+            .AddSingleton(engine.ChangeSupport)
             .AddSingleton(engine.Quota)
             .AddSingleton(engine.V2History)
             .AddSingleton(engine.Cleaner)
@@ -82,6 +84,8 @@ internal static class ClientApi
             .AddSingleton<RpcGate>()
             .AddSingleton<LeaderMonitor>()
             .AddSingleton<KvCalls>()
+            .AddSingleton<ChangeCalls>()
+            .AddSingleton(LargeRequests.OfProcess())
             .AddSingleton<LeaseCalls>()
             .AddSingleton<ClusterCalls>()
             .AddSingleton<MaintenanceCalls>()

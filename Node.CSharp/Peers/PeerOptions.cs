@@ -3,6 +3,7 @@ using Kv.Core.Apply;
 using Kv.Node.Engine.Snapshots;
 using Kv.Node.Net;
 using Kv.Node.Peers.Etcd;
+using Kv.Node.Protocol;
 
 namespace Kv.Node.Peers;
 
@@ -40,14 +41,16 @@ internal sealed record PeerOptions
     /// <summary>Temporary path for the data file of a received etcd snapshot.</summary>
     public string SnapshotFile { get; init; } = "";
 
-    /// <summary>Maximum message size in bytes, in both directions. Equals etcd's limit.</summary>
-    public int FrameBytesMax { get; init; } = 64 * 1024 * 1024;
+    /// <summary>Maximum message size in bytes, in both directions: the largest change, and the other
+    /// entries of its message.</summary>
+    public int FrameBytesMax { get; init; } = ChangeLimits.MessageBytesMax + (16 << 20);
 
     /// <summary>Maximum number of messages queued for one peer: several times what Raft keeps in flight.</summary>
     public int QueueCountMax { get; init; } = 4096;
 
-    /// <summary>Maximum bytes queued for one peer: several times what Raft keeps in flight.</summary>
-    public long QueueBytesMax { get; init; } = 64 * 1024 * 1024;
+    /// <summary>Maximum bytes queued for one peer: the largest change, and several times what Raft
+    /// otherwise keeps in flight.</summary>
+    public long QueueBytesMax { get; init; } = ChangeLimits.MessageBytesMax + (64 << 20);
 
     /// <summary>Size in bytes at which a batch is written to the socket.</summary>
     public int BatchBytes { get; init; } = 256 * 1024;

@@ -9,6 +9,15 @@ internal static class PeerRelease
     /// <summary>The previous release. A cluster upgrades only from there.</summary>
     private static readonly Version Oldest = new(0, 6, 0);
 
+    /// <summary>The first release that can read the log once changes are enabled.</summary>
+    private static readonly Version OldestWithChanges = new(0, 7, 0);
+
+    /// <returns>Why a node may not join; null if it may.</returns>
+    public static string? FindJoinRefusal(PeerServerContext context, HttpContext http) =>
+        context.Handler.State.HasChanges && !http.Request.Headers.ContainsKey(PeerHeaders.Release)
+            ? $"this cluster's data needs Kv {OldestWithChanges} or later: upgrade the node that joins"
+            : null;
+
     /// <returns>Why the sender is refused; null if its release is supported or unknown.</returns>
     public static async Task<string?> FindRefusalAsync(
         PeerServerContext context, HttpContext http, ulong sender)
@@ -19,9 +28,17 @@ internal static class PeerRelease
             text = await RequestAsync(context, sender, http.RequestAborted);
         }
 
-        if (!Version.TryParse(text, out var release) || release >= Oldest)
+        if (!Version.TryParse(text, out var release))
         {
             return null;
+        }
+
+        if (release >= Oldest)
+        {
+            return release < OldestWithChanges && context.Handler.State.HasChanges
+                ? $"member {PeerHeaders.Hex(sender)} runs Kv {release}, but this cluster's data needs Kv "
+                    + $"{OldestWithChanges} or later: upgrade that member"
+                : null;
         }
 
         return $"member {PeerHeaders.Hex(sender)} runs Kv {release}, which cannot be in one cluster with Kv "

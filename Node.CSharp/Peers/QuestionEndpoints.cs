@@ -16,10 +16,19 @@ internal sealed class QuestionEndpoints(PeerServerContext context, PeerGate gate
     /// <param name="handle">Returns null to decline.</param>
     public async Task ServeAsync(HttpContext http, PeerRequest request, Func<object, Task<object?>> handle)
     {
-        if (await gate.AdmitAsync(http, request.Access))
+        if (!await gate.AdmitAsync(http, request.Access))
         {
-            await AnswerAsync(http, request, handle, gate.RefuseAsync);
+            return;
         }
+
+        // A join would remove the node's former member, and add a learner that can never catch up.
+        if (request == PeerCatalog.Join && PeerRelease.FindJoinRefusal(context, http) is { } refusal)
+        {
+            await gate.RefuseAsync(http, StatusCodes.Status412PreconditionFailed, refusal);
+            return;
+        }
+
+        await AnswerAsync(http, request, handle, gate.RefuseAsync);
     }
 
     /// <summary>Serves a request whose sender has been admitted.</summary>

@@ -58,6 +58,7 @@ internal static class StoreErrors
         StoreError.NotEnoughStarted => EtcdErrors.MemberNotEnoughStarted,
         StoreError.Unhealthy => EtcdErrors.Unhealthy,
         StoreError.LearnerNotReady => EtcdErrors.LearnerNotReady,
+        StoreError.OutcomeForgotten => ChangeErrors.OutcomeForgotten,
         StoreError.Malformed => new EtcdException(StatusCode.Internal, "etcdserver: malformed log entry"),
         _ => new EtcdException(StatusCode.Unknown, $"etcdserver: store error {(int)error}"),
     };

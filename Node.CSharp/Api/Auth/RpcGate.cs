@@ -22,6 +22,9 @@ internal sealed class CallerName
 
     /// <summary>Null unless the caller has an identity token or a domain login.</summary>
     public Workload? Workload { get; set; }
+
+    /// <summary>The comment of a write; null if it has none.</summary>
+    public string? Comment { get; set; }
 }
 
 /// <summary>The connection and headers of a call, with the credentials they contain. gRPC metadata and HTTP headers are
@@ -178,7 +181,7 @@ internal sealed class RpcGate(
             {
                 var identity = await identities.FindAsync(text, origin.Metadata, auth, token) ?? throw EtcdErrors.InvalidAuthToken;
                 origin.Caller?.Workload = identity.Workload;
-                return Logged(Caller.User(identity.User, auth.Revision), origin);
+                return Logged(Caller.User(identity.User, auth.Revision, identity.Workload.Author), origin);
             }
 
             var caller = await tokens.FindAsync(text, token) ?? throw EtcdErrors.InvalidAuthToken;

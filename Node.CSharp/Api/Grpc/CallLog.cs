@@ -13,6 +13,7 @@ using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
 using Kv.Node.Protocol;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 
 namespace Kv.Node.Api.Grpc;
 
@@ -160,6 +161,7 @@ internal sealed class CallLog : IDisposable
     private static bool IsRead(in CallReport call) => call.Request switch
     {
         TxnRequest txn => TxnMessages.IsReadOnly(txn),
+        ApplyRequest change => change.CheckOnly,
         AlarmRequest alarm => alarm.Action == AlarmRequest.Types.AlarmAction.Get,
         DowngradeRequest downgrade => downgrade.Action == DowngradeRequest.Types.DowngradeAction.Validate,
         _ => call.Rpc.IsRead,
@@ -209,6 +211,11 @@ internal sealed class CallLog : IDisposable
             || _store.State.Auth.FindUser(login.Name) is not null)
         {
             CallSubject.Write(json, call.Request, call.Response);
+        }
+
+        if (call.Origin.Caller?.Comment is { } comment)
+        {
+            CallSubject.WriteText(json, "comment", comment);
         }
 
         if (RevisionOf(call.Response) is > 0 and var revision)

@@ -5,6 +5,7 @@ using System.Text.Unicode;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Locks;
 
@@ -41,6 +42,12 @@ internal static class CallSubject
                 break;
             case TxnRequest txn:
                 WriteTxn(json, txn, response as TxnResponse);
+                break;
+            case ApplyRequest change:
+                WriteChange(json, change, response as TxnResponse);
+                break;
+            case ListRequest list:
+                WriteRange(json, list.Key, list.RangeEnd);
                 break;
             case CompactionRequest compaction:
                 json.WriteNumber("compact_revision", compaction.Revision);
@@ -214,6 +221,16 @@ internal static class CallSubject
         }
     }
 
+    private static void WriteChange(Utf8JsonWriter json, ApplyRequest change, TxnResponse? response)
+    {
+        if (change.CheckOnly)
+        {
+            json.WriteBoolean("check_only", true);
+        }
+
+        WriteTxn(json, change.Txn ?? new(), response);
+    }
+
     /// <summary>Writes the executed operations, including nested ones. If the transaction failed, writes all of its
     /// operations.</summary>
     private static void WriteTxn(Utf8JsonWriter json, TxnRequest txn, TxnResponse? response)
@@ -242,7 +259,9 @@ internal static class CallSubject
         }
         else
         {
-            WriteOperations(json, response.Succeeded ? txn.Success : txn.Failure, response.Responses, ref written);
+            // The writes of a change have no responses.
+            var responses = response.Responses.Count > 0 ? response.Responses : null;
+            WriteOperations(json, response.Succeeded ? txn.Success : txn.Failure, responses, ref written);
         }
     }
 

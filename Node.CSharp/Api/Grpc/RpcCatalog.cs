@@ -1,10 +1,12 @@
 using Kv.Node.Api.Auth;
+using Kv.Node.Api.Changes;
 using Kv.Node.Api.Cluster;
 using Kv.Node.Api.Kv;
 using Kv.Node.Api.Lease;
 using Kv.Node.Api.Locks;
 using Kv.Node.Api.Maintenance;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Health;
 using Kv.Node.Protos.Locks;
@@ -28,6 +30,12 @@ internal sealed record RpcInfo(string Service, string Method, AccessRule Access,
     /// depends on the request (<see cref="CallLog"/>).</summary>
     public bool IsRead { get; init; }
 
+    /// <summary>True if a call can have a <see cref="CommentHeader"/>.</summary>
+    public bool TakesComment { get; init; }
+
+    /// <summary>The limits for requests above the ordinary size; null if the RPC refuses those.</summary>
+    public LargeRequests? Large { get; init; }
+
     /// <summary>True if calls can be logged as slow. Locks and elections normally wait for other clients.</summary>
     public bool IsTimed { get; } = Service is not ("v3lockpb.Lock" or "v3electionpb.Election");
 
@@ -39,6 +47,8 @@ internal sealed record RpcInfo(string Service, string Method, AccessRule Access,
 internal sealed class RpcCatalog(
     RpcGate gate,
     KvCalls kv,
+    ChangeCalls changes,
+    LargeRequests large,
     LeaseCalls lease,
     ClusterCalls cluster,
     MaintenanceCalls maintenance,
@@ -49,6 +59,7 @@ internal sealed class RpcCatalog(
     HealthCalls health)
 {
     private const string KvName = "etcdserverpb.KV";
+    private const string ChangesName = "kvpb.Changes";
     private const string LeaseName = "etcdserverpb.Lease";
     private const string ClusterName = "etcdserverpb.Cluster";
     private const string MaintenanceName = "etcdserverpb.Maintenance";
@@ -63,17 +74,32 @@ internal sealed class RpcCatalog(
         static request => request.Serializable, KvMessages.MayBeBrief);
 
     public UnaryRpc<PutRequest, PutResponse> Put { get; } = new(
-        gate, new(KvName, "Put", AccessRule.Content, "/v3/kv/put"), kv.PutAsync, isBrief: static _ => true);
+        gate, new(KvName, "Put", AccessRule.Content, "/v3/kv/put") { TakesComment = true }, kv.PutAsync,
+        isBrief: static _ => true);
 
     public UnaryRpc<DeleteRangeRequest, DeleteRangeResponse> DeleteRange { get; } = new(
-        gate, new(KvName, "DeleteRange", AccessRule.Content, "/v3/kv/deleterange"), kv.DeleteRangeAsync,
-        isBrief: static request => request.RangeEnd.IsEmpty);
+        gate, new(KvName, "DeleteRange", AccessRule.Content, "/v3/kv/deleterange") { TakesComment = true },
+        kv.DeleteRangeAsync, isBrief: static request => request.RangeEnd.IsEmpty);
 
     public UnaryRpc<TxnRequest, TxnResponse> Txn { get; } = new(
-        gate, new(KvName, "Txn", AccessRule.Content, "/v3/kv/txn"), kv.TxnAsync, isBrief: TxnMessages.IsBrief);
+        gate, new(KvName, "Txn", AccessRule.Content, "/v3/kv/txn") { TakesComment = true }, kv.TxnAsync,
+        isBrief: TxnMessages.IsBrief);
 
     public UnaryRpc<CompactionRequest, CompactionResponse> Compact { get; } = new(
         gate, new(KvName, "Compact", AccessRule.Root, "/v3/kv/compaction"), kv.CompactAsync);
+
+    public UnaryRpc<ApplyRequest, TxnResponse> ApplyChange { get; } = new(
+        gate,
+        new(ChangesName, "Apply", AccessRule.Content, "/v3/changes/apply")
+        {
+            TakesComment = true,
+            Large = large,
+        },
+        changes.ApplyAsync);
+
+    public UnaryRpc<ListRequest, ListResponse> ListChanges { get; } = new(
+        gate, new(ChangesName, "List", AccessRule.Content, "/v3/changes/list") { IsRead = true },
+        changes.ListAsync);
 
     public UnaryRpc<LeaseGrantRequest, LeaseGrantResponse> LeaseGrant { get; } = new(
         gate, new(LeaseName, "LeaseGrant", AccessRule.User, "/v3/lease/grant"), lease.GrantAsync);

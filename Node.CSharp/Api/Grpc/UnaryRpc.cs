@@ -8,6 +8,7 @@ using Kv.Node.Api.Kv;
 using Kv.Node.Diagnostics;
 using Kv.Node.Platform.Threads;
 using Kv.Node.Platform;
+using Kv.Node.Protocol;
 using Kv.Node.Protos;
 
 namespace Kv.Node.Api.Grpc;
@@ -18,6 +19,9 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
 {
     /// <summary>A request that arrives in parts; null if it arrived at once.</summary>
     private RequestBytes? _parts;
+
+    /// <summary>Replaces the parts once a request has exceeded the ordinary size.</summary>
+    private LargeRequest? _large;
 
     /// <summary>True if the handler may still read the request. It may do so until the reply, even if the client
     /// disconnects.</summary>
@@ -35,9 +39,10 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
             }
 
             _parts ??= new RequestBytes();
-            if (_parts.Length + data.Length > messageBytesMax + GrpcMessage.PrefixBytes)
+            if (_large is not null || _parts.Length + data.Length > messageBytesMax + GrpcMessage.PrefixBytes)
             {
-                throw GrpcMessage.TooLarge(messageBytesMax);
+                TakeLarge(_large ??= BeginLarge(_parts), data, isLast);
+                return;
             }
 
             _parts.Append(data);
@@ -58,7 +63,7 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
     {
         if (!_isServed)
         {
-            _parts?.Clear();
+            FreeRequest();
         }
 
         Cancel();
@@ -67,7 +72,7 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
     /// <summary>Sends the reply. Exactly one call to this method or <see cref="Fail"/> must follow a request.</summary>
     public void Reply(IMessage reply)
     {
-        _parts?.Clear();
+        FreeRequest();
         var compressed = Metadata.Encoding?.Encode(reply) ?? default;
         lock (Writer.Gate)
         {
@@ -81,7 +86,7 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
     /// <summary>Ends the call with an error. Any exception other than <see cref="RpcException"/> is a bug.</summary>
     public void Fail(Exception error)
     {
-        _parts?.Clear();
+        FreeRequest();
         End(error);
     }
 
@@ -99,6 +104,57 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
 
     protected override void OnSent() => SendEnd();
 
+    private static RpcException NotOneMessage() =>
+        GrpcMessage.Error(StatusCode.Internal, "the request must be exactly one complete message");
+
+    private void FreeRequest()
+    {
+        _parts?.Clear();
+        _large?.Dispose();
+    }
+
+    /// <summary>A compressed request keeps the ordinary limit, because its real size is unknown.</summary>
+    private LargeRequest BeginLarge(RequestBytes parts)
+    {
+        if (rpc.Info.Large is not { } budget || parts.Length < GrpcMessage.PrefixBytes || parts.Span[0] != 0)
+        {
+            throw GrpcMessage.TooLarge(messageBytesMax);
+        }
+
+        var length = GrpcMessage.ReadPrefix(parts.Span, budget.MessageBytesMax);
+        if (length < parts.Length - GrpcMessage.PrefixBytes)
+        {
+            throw NotOneMessage();
+        }
+
+        try
+        {
+            var large = new LargeRequest(budget, length);
+            large.TryAppend(parts.Span[GrpcMessage.PrefixBytes..]);
+            parts.Clear();
+            return large;
+        }
+        catch (EtcdException busy)
+        {
+            throw RpcErrors.TryTranslate(busy)!;
+        }
+    }
+
+    private void TakeLarge(LargeRequest large, ReadOnlySpan<byte> data, bool isLast)
+    {
+        if (!large.TryAppend(data) || (isLast && !large.IsFull))
+        {
+            throw NotOneMessage();
+        }
+
+        if (isLast)
+        {
+            // Parsing takes long, and this thread also reads the lease renewals of other clients.
+            _isServed = true;
+            _ = Task.Run(() => rpc.ServeLarge(this, large.Take()));
+        }
+    }
+
     /// <param name="body">Must be exactly one complete message.</param>
     /// <param name="held">The same bytes, if they remain valid until the reply.</param>
     private void Serve(ReadOnlySpan<byte> body, ArraySegment<byte> held)
@@ -110,7 +166,7 @@ internal sealed class UnaryCall(int id, GrpcHeaders headers, StreamTable streams
 
         if (GrpcMessage.ReadPrefix(body, messageBytesMax) != body.Length - GrpcMessage.PrefixBytes)
         {
-            throw GrpcMessage.Error(StatusCode.Internal, "the request must be exactly one complete message");
+            throw NotOneMessage();
         }
 
         var isCompressed = body[0] != 0;
@@ -130,6 +186,9 @@ internal abstract class UnaryRpc
     /// <param name="message">The request. Valid until this method returns.</param>
     /// <param name="held">The request, if it remains valid until the reply; otherwise empty.</param>
     public abstract void Serve(UnaryCall call, ReadOnlySpan<byte> message, ArraySegment<byte> held);
+
+    /// <summary>Like <see cref="Serve"/>, for a request that <see cref="RpcInfo.Large"/> allows.</summary>
+    public virtual void ServeLarge(UnaryCall call, ArraySegment<byte> message) => Serve(call, message, message);
 
     /// <summary>Serves a request of the JSON gateway.</summary>
     /// <param name="fill">Parses the body into a new request.</param>
@@ -158,7 +217,8 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
         Func<TRequest, Caller, CallToken, ValueTask<TResponse>> handler,
         Predicate<TRequest>? servedByLearner = null,
         Predicate<TRequest>? isBrief = null)
-        : this(gate, info, (request, _, caller, token) => handler(request, caller, token))
+        : this(gate, info, (request, origin, caller, token) =>
+            handler(request, info.TakesComment ? CommentHeader.AddTo(caller, origin) : caller, token))
     {
         _servedByLearner = servedByLearner ?? _servedByLearner;
         _isBrief = isBrief ?? _isBrief;
@@ -204,6 +264,20 @@ internal sealed class UnaryRpc<TRequest, TResponse> : UnaryRpc
         else
         {
             ReplyFromPool(request, call);
+        }
+    }
+
+    public override void ServeLarge(UnaryCall call, ArraySegment<byte> message)
+    {
+        try
+        {
+            LargeRequests.RequireFewFields(message, new TRequest().Descriptor);
+            Serve(call, message, held: default);
+        }
+        // Report every error to the client, so that it does not wait forever.
+        catch (Exception e)
+        {
+            call.Fail(RpcErrors.TryTranslate(e) ?? e);
         }
     }
 

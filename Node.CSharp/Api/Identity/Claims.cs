@@ -6,7 +6,14 @@ namespace Kv.Node.Api.Identity;
 internal sealed record Workload(
     string? Issuer, string? Subject, string? Repository, string? Run, string? Principal = null)
 {
+    private const int AuthorLengthMax = 512;
+
+    /// <summary>The name in the records of this caller's revisions. Every write carries it.</summary>
+    public string Author { get; } = Shorten(Principal ?? Subject ?? "");
+
     public static Workload OfPrincipal(string principal) => new(null, null, null, null, principal);
+
+    private static string Shorten(string name) => name[..Math.Min(name.Length, AuthorLengthMax)];
 }
 
 /// <summary>The properties of a JSON object, and what the platforms mean by them.</summary>

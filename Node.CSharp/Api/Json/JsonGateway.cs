@@ -61,7 +61,8 @@ internal sealed partial class JsonGateway(
         }
 
         // Kestrel's limit is higher than ours, so that moderately oversized bodies get etcd's error message.
-        BodyLimit.Set(context, stream is null ? 2 * _bodyBytesMax : null);
+        var bytesMax = Math.Max(_bodyBytesMax, rpc?.Info.Large?.JsonBytesMax ?? 0);
+        BodyLimit.Set(context, stream is null ? 2L * bytesMax : null);
         return stream is null
             ? ServeUnaryAsync(context, rpc!)
             : ServeStreamAsync(context, Many(stream), new HttpExchange(context, _bodyBytesMax), context.RequestAborted);
@@ -75,8 +76,10 @@ internal sealed partial class JsonGateway(
             // An error between reading and parsing the body would leave the read open, which closes the connection.
             var origin = OriginOf(context, recipient);
             var reader = context.Request.BodyReader;
-            var body = await ReadBodyAsync(reader, context.RequestAborted);
-            var response = await rpc.InvokeAsync(request => Fill(request, reader, body), origin, context.RequestAborted);
+            var read = await ReadBodyAsync(reader, context.RequestAborted);
+            var response = read is { } body
+                ? await rpc.InvokeAsync(request => Fill(request, reader, body, rpc), origin, context.RequestAborted)
+                : await InvokeLargeAsync(context, rpc, origin);
             await WriteAsync(context, response, recipient);
         }
         catch (RpcException e)
@@ -178,7 +181,7 @@ internal sealed partial class JsonGateway(
     };
 
     /// <summary>Parses the body, and returns its buffer to the reader. Otherwise the connection could not be reused.</summary>
-    private void Fill(IMessage request, PipeReader reader, in ReadOnlySequence<byte> body)
+    private void Fill(IMessage request, PipeReader reader, in ReadOnlySequence<byte> body, UnaryRpc rpc)
     {
         try
         {
@@ -193,31 +196,47 @@ internal sealed partial class JsonGateway(
             reader.AdvanceTo(body.End);
         }
 
-        if (request.CalculateSize() is var size && size > GrpcMessage.ReceiveBytesMax(options))
+        if (rpc.Info.Large is null
+            && request.CalculateSize() is var size
+            && size > GrpcMessage.ReceiveBytesMax(options))
         {
             throw TooLarge($" ({size} vs. {GrpcMessage.ReceiveBytesMax(options)})");
         }
     }
 
     /// <summary>Returns the whole body, examined but not consumed: the reader keeps it until it is parsed.</summary>
-    private async ValueTask<ReadOnlySequence<byte>> ReadBodyAsync(PipeReader body, CancellationToken token)
+    /// <returns>Null if the body exceeds the ordinary size.</returns>
+    private async ValueTask<ReadOnlySequence<byte>?> ReadBodyAsync(PipeReader body, CancellationToken token)
     {
         while (true)
         {
             var read = await body.ReadAsync(token);
+            if (read.Buffer.Length > _bodyBytesMax)
+            {
+                body.AdvanceTo(read.Buffer.Start);
+                return null;
+            }
+
             if (read.IsCompleted)
             {
                 return read.Buffer;
             }
 
-            if (read.Buffer.Length > _bodyBytesMax)
-            {
-                body.AdvanceTo(read.Buffer.End);
-                throw TooLarge();
-            }
-
             body.AdvanceTo(read.Buffer.Start, read.Buffer.End);
         }
+    }
+
+    private static async Task<IMessage> InvokeLargeAsync(HttpContext context, UnaryRpc rpc, CallOrigin origin)
+    {
+        if (rpc.Info.Large is not { } budget)
+        {
+            throw TooLarge();
+        }
+
+        using var body = await LargeJson.ReadAsync(context.Request, budget, context.RequestAborted);
+        // Parsing takes long, so it leaves the thread that reads the sockets.
+        return await Task.Run(
+            () => rpc.InvokeAsync(request => LargeJson.Parse(body, request), origin, context.RequestAborted));
     }
 
     private static RpcException TooLarge(string sizes = "") =>

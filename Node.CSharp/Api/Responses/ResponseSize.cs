@@ -42,11 +42,12 @@ internal struct ResponseSize
         return size;
     }
 
-    public void Add(Row? row)
+    public void Add(Row? row, bool keyOnly = false)
     {
         if (row is not null)
         {
-            Add(rows: 1, row.ValueLength, row.Place is null ? 0 : row.ValueLength);
+            var valueBytes = keyOnly ? 0 : row.ValueLength;
+            Add(rows: 1, valueBytes, row.Place is null ? 0 : valueBytes);
         }
     }
 

@@ -9,6 +9,8 @@ namespace Kv.Node.Engine.Clocks;
 internal sealed class ClusterClock(ulong self, TimeProvider own, IPeerNetwork network, Func<StoreState> state)
     : TimeProvider
 {
+    private long _correctionMs;
+
     public override long TimestampFrequency => own.TimestampFrequency;
 
     public override TimeZoneInfo LocalTimeZone => own.LocalTimeZone;
@@ -18,10 +20,15 @@ internal sealed class ClusterClock(ulong self, TimeProvider own, IPeerNetwork ne
     public override DateTimeOffset GetUtcNow()
     {
         var now = own.GetUtcNow();
-        var (readings, voters) = Read(now);
-        var clock = Array.Find(readings, reading => reading.Member == self);
-        return now - TimeSpan.FromMilliseconds(ClockRules.ErrorMs(clock, readings, voters));
+        return now - TimeSpan.FromMilliseconds(ErrorMs(now));
     }
+
+    /// <summary>Like <see cref="GetUtcNow"/> in milliseconds since 1970, but cheap enough for every write,
+    /// because it uses the result of the last <see cref="UpdateCorrection"/>.</summary>
+    public long GetWriteTime() =>
+        Math.Max(1, own.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref _correctionMs));
+
+    public void UpdateCorrection() => Volatile.Write(ref _correctionMs, ErrorMs(own.GetUtcNow()));
 
     /// <summary>Returns the latest time that has passed for a majority of the voters; the year 1970 if too
     /// few clocks are known.</summary>
@@ -42,6 +49,13 @@ internal sealed class ClusterClock(ulong self, TimeProvider own, IPeerNetwork ne
     public override ITimer CreateTimer(
         TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         own.CreateTimer(callback, state, dueTime, period);
+
+    private long ErrorMs(DateTimeOffset now)
+    {
+        var (readings, voters) = Read(now);
+        var clock = Array.Find(readings, reading => reading.Member == self);
+        return ClockRules.ErrorMs(clock, readings, voters);
+    }
 
     private (ClockReading[] Readings, int Voters) Read(DateTimeOffset now)
     {

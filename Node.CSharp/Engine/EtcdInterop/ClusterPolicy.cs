@@ -33,9 +33,10 @@ internal sealed class ClusterPolicy : IClusterPolicy
         LeasesPerRenewal = 128,
     };
 
-    public byte[]? Encode(StoreState state, ulong requestId, Command command, Caller caller) => state.Etcd is null
-        ? CommandCodec.Encode(requestId, command, caller)
-        : EtcdEntry.Encode(EtcdCompatibility.WritingRules(state), requestId, command, caller);
+    public byte[]? Encode(StoreState state, ulong requestId, Command command, Caller caller, long time) =>
+        state.Etcd is null
+            ? CommandCodec.Encode(requestId, command, caller, time)
+            : EtcdEntry.Encode(EtcdCompatibility.WritingRules(state), requestId, command, caller);
 
     public ConfigurationChange EncodeChange(StoreState state, ulong requestId, Command change) =>
         state.Etcd is null ? CommandCodec.EncodeChange(requestId, change) : EtcdEntry.EncodeChange(requestId, change);

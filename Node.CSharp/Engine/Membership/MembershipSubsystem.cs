@@ -28,11 +28,13 @@ internal sealed class MembershipSubsystem
         Unanswered = new UnansweredChanges(node, _store, Members, network, calls);
         Keeper = new MembershipKeeper(node, pipeline, replication, network, Transfer, quotas, Unanswered);
         Roster = new RosterKeeper(node, new RosterFile(storage.Disk, node.Options), storage.Roster, _store, raft, pipeline.Log, peers);
+        ChangeSupport = new ChangeSupport(node, _store, leadership, network, calls);
 
         pipeline.Applier.Published += batch => Members.Update(batch.After);
         node.Timers.Housekeeping.Every(2 * EngineTimers.ShortInterval, () => ExpireProposals(leadership));
         node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, () => Members.NotifyRemoved(_store.State));
         node.Timers.Housekeeping.Every(RosterKeeper.RetryInterval, Roster.Check);
+        node.Timers.Housekeeping.Every(ChangeSupport.CheckInterval, ChangeSupport.Check);
     }
 
     public LeadershipTransfer Transfer { get; }
@@ -44,6 +46,8 @@ internal sealed class MembershipSubsystem
     public MembershipKeeper Keeper { get; }
 
     public RosterKeeper Roster { get; }
+
+    public ChangeSupport ChangeSupport { get; }
 
     public void Start() => Members.Update(_store.State);
 

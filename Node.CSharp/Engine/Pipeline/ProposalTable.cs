@@ -51,8 +51,9 @@ internal sealed class ProposalTable
     /// <summary>Registers a proposal.</summary>
     /// <param name="caller">The caller's deadline, which is limited to the request timeout.</param>
     /// <param name="id">The request id that the outcome will carry.</param>
+    /// <param name="transfer">Extends the request timeout for a large proposal.</param>
     /// <exception cref="EtcdException">Too many proposals are waiting.</exception>
-    public PendingProposal Open(CallToken caller, out ulong id)
+    public PendingProposal Open(CallToken caller, out ulong id, TimeSpan transfer = default)
     {
         if (Interlocked.Increment(ref _count) > PendingMax)
         {
@@ -68,7 +69,7 @@ internal sealed class ProposalTable
         }
 
         var pending = PendingProposal.Rent();
-        pending.Caller = caller.Within(_timeout, _clock);
+        pending.Caller = caller.Within(_timeout + transfer, _clock);
         _pending[id] = pending;
         return pending;
     }

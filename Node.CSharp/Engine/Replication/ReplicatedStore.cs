@@ -5,6 +5,7 @@ using Kv.Core.Raft;
 using Kv.Core.Rules;
 using Kv.Core.V2;
 using Kv.Node.Diagnostics;
+using Kv.Node.Engine.Clocks;
 using Kv.Node.Engine.Pipeline;
 using Kv.Node.Engine.Values;
 using Kv.Node.Platform;
@@ -18,7 +19,7 @@ namespace Kv.Node.Engine.Replication;
 /// Thread-safe.</summary>
 internal sealed class ReplicatedStore(
     NodeContext node, StoreQuota quota, Mailbox mailbox, ProposalTable proposals, ReadGate reads, Applier applier, ValueSubsystem values,
-    LogWriter log, RaftLoop loop)
+    LogWriter log, RaftLoop loop, ClusterClock clock)
 {
     /// <summary>If fewer callers than this are waiting, a proposal is appended on the caller's thread.</summary>
     private const int FewCallers = 4;
@@ -122,6 +123,19 @@ internal sealed class ReplicatedStore(
         return State.Auth.IsEnabled || MayHaveLeft(token) || AwaitsRoom
             ? ProposeIfAllowedAsync(command, caller, cost, token)
             : ProposeNow(command, caller, cost, token);
+    }
+
+    /// <summary>Checks, without raising an alarm, that a command of this cost would be accepted now.</summary>
+    /// <exception cref="EtcdException">The store or a disk is full.</exception>
+    public void RequireRoom(Command command, long cost)
+    {
+        ThrowIfClientsAreTurnedAway();
+        var state = State;
+        var isFull = IsDiskFull || IsLogFull || state.Alarms.Any(alarm => alarm.Item2 == AlarmKind.NoSpace);
+        if (cost > 0 && (isFull || quota.Admit(state, command, cost) != Admission.Admitted))
+        {
+            throw EtcdErrors.NoSpace;
+        }
     }
 
     /// <summary>Refuses a client's write before it is proposed, so that the client may repeat it.</summary>
@@ -235,9 +249,13 @@ internal sealed class ReplicatedStore(
     /// <summary>True for the commands that may use the rest of the log's last segment.</summary>
     private static bool FreesSpace(Command command, long cost) =>
         command.IsDeleteRange || command.IsCompact || command.IsLeaseRevoke || command.IsAlarmClear
-        || ((command.IsTxn || command.IsAuth) && cost == 0)
+        || ((command.IsTxn || command.IsChange || command.IsAuth) && cost == 0)
         || (command as Command.V2Write)?.Request.Operation
             is V2Operation.Delete or V2Operation.CompareAndDelete;
+
+    private static TimeSpan TransferTimeOf(Command command) => command.IsChange
+        ? TimeSpan.FromSeconds(CommandCodec.SizeOf(command) / ChangeLimits.BytesPerSecondMin)
+        : TimeSpan.Zero;
 
     private static async ValueTask<T> TracedAsync<T>(Activity part, ValueTask<T> work)
     {
@@ -268,7 +286,7 @@ internal sealed class ReplicatedStore(
         {
             await DemandAsync(state => state.Check(caller, command), token);
         }
-        catch (EtcdException) when (IsTooLarge(Encode(0, command, caller)))
+        catch (EtcdException) when (IsTooLarge(command, caller, Encode(0, command, caller)))
         {
             // etcd checks the size first.
             throw EtcdErrors.RequestTooLarge;
@@ -284,9 +302,17 @@ internal sealed class ReplicatedStore(
         return await ProposeNow(command, caller, cost, token);
     }
 
-    private bool IsTooLarge(ReadOnlyMemory<byte> payload) => payload.Length > node.Options.MaxRequestBytes;
+    /// <summary>A change has its own limits, and the record of a write does not count.</summary>
+    private bool IsTooLarge(Command command, Caller caller, ReadOnlyMemory<byte> payload) =>
+        payload.Length > node.Options.MaxRequestBytes
+        && !command.IsChange
+        && payload.Length - CommandCodec.StampBytes(TimeOf(command), caller) > node.Options.MaxRequestBytes;
 
-    private byte[]? Encode(ulong requestId, Command command, Caller caller) => node.Policy.Encode(State, requestId, command, caller);
+    /// <summary>Returns the time for the records of a command; 0 if it gets none.</summary>
+    private long TimeOf(Command command) => State.IsRecorded(command) ? clock.GetWriteTime() : 0;
+
+    private byte[]? Encode(ulong requestId, Command command, Caller caller) =>
+        node.Policy.Encode(State, requestId, command, caller, TimeOf(command));
 
     private ValueTask<Outcome> ProposeNow(Command command, Caller caller, long cost, CallToken token)
     {
@@ -294,13 +320,14 @@ internal sealed class ReplicatedStore(
         var admission = cost > 0 ? quota.Admit(state, command, cost) : Admission.Admitted;
         if (admission != Admission.Admitted && node.Policy.For(state).EnforcesQuota)
         {
-            if (admission == Admission.StoreFull)
-            {
-                QuotaExceeded?.Invoke();
-            }
-            else
+            if (admission == Admission.PartFull)
             {
                 PartRefused?.Invoke(StorePart.Of(command)!, cost);
+            }
+            else if (!command.IsChange || cost <= node.Options.MaxRequestBytes)
+            {
+                // A larger change that does not fit must not stop the writes that do.
+                QuotaExceeded?.Invoke();
             }
 
             throw EtcdErrors.NoSpace;
@@ -339,7 +366,7 @@ internal sealed class ReplicatedStore(
             throw EtcdErrors.TooManyRequests;
         }
 
-        var pending = proposals.Open(token, out var id);
+        var pending = proposals.Open(token, out var id, TransferTimeOf(command));
         var task = pending.Task;
         if (Encode(id, command, caller) is not { } payload)
         {
@@ -347,7 +374,7 @@ internal sealed class ReplicatedStore(
             return task;
         }
 
-        if (IsTooLarge(payload))
+        if (IsTooLarge(command, caller, payload))
         {
             proposals.Fail(id, EtcdErrors.RequestTooLarge);
             return task;

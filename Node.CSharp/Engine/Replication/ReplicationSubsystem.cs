@@ -30,7 +30,9 @@ internal sealed class ReplicationSubsystem
         var restored = RaftMachine.Restore(NewRaftOptions(storage.State), storage.HardState, storage.State.Mark, storage.Entries);
         Raft = new RaftLoop(node, restored, pipeline, snapshots, network, Leadership);
         Quota = new StoreQuota(node.Options, storage.Values.Space, node.Logger);
-        Store = new ReplicatedStore(node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values, pipeline.Log, Raft);
+        Store = new ReplicatedStore(
+            node, Quota, pipeline.Mailbox, pipeline.Proposals, pipeline.Reads, pipeline.Applier, values,
+            pipeline.Log, Raft, clock);
         Calls = new PeerCalls(node, Store, Leadership, peers);
         var v2 = new V2Keeper(node, Store, clock);
         var clocks = new ClockMonitor(node, clock, NameOf);
@@ -41,6 +43,7 @@ internal sealed class ReplicationSubsystem
         node.Timers.Housekeeping.Every(V2Keeper.ExpiryInterval, v2.ExpireDue);
         node.Timers.DiskWork.Every(TimeIndex.Interval, RecordRevision);
         node.Timers.Housekeeping.Every(ClockMonitor.CheckInterval, clocks.LogDifferences);
+        node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, clock.UpdateCorrection);
         node.Warnings.Add(clocks.Warnings);
     }
 

@@ -64,6 +64,9 @@ internal static class PeerCatalog
         HttpMethod.Get, "/members/room", static (engine, _, _) => new(engine.Store.Room))
     { Access = PeerAccess.Anyone });
 
+    public static readonly PeerRequest<NoQuery, FeatureReport> Features = Add<NoQuery, FeatureReport>(new(
+        HttpMethod.Get, "/members/features", static (_, _, _) => new(new FeatureReport(Changes: true))));
+
     public static readonly PeerRequest<NoQuery, LogPosition> Position = Add<NoQuery, LogPosition>(new(
         HttpMethod.Get, "/members/position", static (engine, _, _) => new(engine.ReadPosition())));
 
@@ -139,6 +142,7 @@ internal static class PeerCatalog
 [JsonSerializable(typeof(HashQuery))]
 [JsonSerializable(typeof(EtcdHashAnswer))]
 [JsonSerializable(typeof(StoreRoom))]
+[JsonSerializable(typeof(FeatureReport))]
 [JsonSerializable(typeof(LogPosition))]
 [JsonSerializable(typeof(ValueQuery))]
 [JsonSerializable(typeof(ValueStatus))]

@@ -24,6 +24,9 @@ internal static class EtcdBuckets
 
     public const string Key = "key";
 
+    /// <summary>Kv's own bucket with the records of revisions, which etcd ignores.</summary>
+    public const string Changes = "kvChanges";
+
     public const string Lease = "lease";
 
     public const string Members = "members";
@@ -71,6 +74,7 @@ internal static class EtcdBuckets
         (AuthUsers, () => new ListedPairs(state.Auth.Users.Select(AuthCodec.Encode))),
         (Cluster, () => new ListedPairs(isForMember ? ClusterPairs(state) : [(Text(ClusterVersion), Text(PortableVersion))])),
         (Key, () => new RowPairs(state)),
+        .. OwnBuckets(state),
         (Lease, () => new LeasePairs(state.Leases)),
         (Members, () => new ListedPairs(state.Members.Select(member => (MemberKey(member.Id), MemberJson.Encode(member))))),
         (MembersRemoved, () => new ListedPairs(state.RemovedMembers.Select(id => (MemberKey(id), Text("removed"))))),
@@ -83,6 +87,9 @@ internal static class EtcdBuckets
         metaKey.SequenceEqual("consistent_index"u8)
         || metaKey.SequenceEqual("term"u8)
         || metaKey.SequenceEqual("storageVersion"u8);
+
+    private static IEnumerable<(string Name, Func<PairSource> Open)> OwnBuckets(StoreState state) =>
+        state.HasChanges ? [(Changes, () => new ChangePairs(state))] : [];
 
     private static IEnumerable<(byte[] Key, byte[] Value)> AuthPairs(AuthState auth)
     {

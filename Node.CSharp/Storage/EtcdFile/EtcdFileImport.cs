@@ -131,6 +131,8 @@ internal sealed class EtcdFileImport
                 return Guarded((key, value) => _state.AddUser(AuthCodec.DecodeUser(key, value)));
             case EtcdBuckets.Key:
                 return Guarded(ReadRow);
+            case EtcdBuckets.Changes:
+                return Guarded(ReadChanges);
             case EtcdBuckets.Lease:
                 return Guarded(ReadLease);
             case EtcdBuckets.Meta:
@@ -157,6 +159,14 @@ internal sealed class EtcdFileImport
         if (!_state.AddRow(row))
         {
             throw new FormatException($"invalid row of revision {row.ModRevision}");
+        }
+    }
+
+    private void ReadChanges(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (!_state.AddChanges(value.ToArray()))
+        {
+            throw new FormatException("invalid records of revisions");
         }
     }
 

@@ -133,12 +133,13 @@ public sealed class DocsTests
                     _ => "by permission",
                 },
             })));
-        Assert.Equal(MethodsOfEtcd().Order(StringComparer.Ordinal), rpcs.Select(static rpc => rpc.Name).Order(StringComparer.Ordinal));
+        Assert.Equal(DeclaredMethods().Order(StringComparer.Ordinal), rpcs.Select(static rpc => rpc.Name).Order(StringComparer.Ordinal));
     }
 
     /// <summary>The methods declared in the protocol files.</summary>
-    private static IEnumerable<string> MethodsOfEtcd() =>
+    private static IEnumerable<string> DeclaredMethods() =>
         new[] { KV.Descriptor.File, V3LockReflection.Descriptor, V3ElectionReflection.Descriptor, HealthReflection.Descriptor }
+            .Append(Protos.Changes.ChangesReflection.Descriptor)
             .SelectMany(static file => file.Services)
             .SelectMany(static service => service.Methods)
             .Select(static method => $"{method.Service.FullName}/{method.Name}");

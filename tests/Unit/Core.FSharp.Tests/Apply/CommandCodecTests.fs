@@ -8,6 +8,7 @@ open Xunit
 open Kv.Core
 open Kv.Core.Tests
 open Kv.Core.Mvcc
+open Kv.Core.Changes
 open Kv.Core.Apply
 open Kv.Core.V2
 open Kv.Core.Auth
@@ -120,6 +121,18 @@ let commands: Command list =
         Command.Nothing
         Command.FollowEtcd "3.5.16"
         Command.LeaveEtcd
+        Command.EnableChanges
+        Command.Change(
+            ChangeRequest(
+                Ask.txn [ Ask.value "k" CompareResult.Equal "v" ] [
+                    Operation.Put(Ask.put "k" "v")
+                    Operation.Delete(Ask.delete "a" "b")
+                ] [ Operation.Range(Ask.range "k" "") ],
+                [| KeyCount(Text.bytes "a", Text.bytes "b", 300L) |],
+                Guid "00112233-4455-6677-8899-aabbccddeeff",
+                9L
+            )
+        )
     ]
 
 let private callers = [ Caller.Nobody; Caller.Node; Caller.User("naïve", UInt64.MaxValue) ]

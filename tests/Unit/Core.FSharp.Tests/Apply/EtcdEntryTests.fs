@@ -90,7 +90,9 @@ let private isTheSame (command: Command) =
     | Command.MemberPromote _
     | Command.MemberUpdate _
     | Command.Nothing
-    | Command.LeaveEtcd -> false
+    | Command.LeaveEtcd
+    | Command.EnableChanges
+    | Command.Change _ -> false
     | _ -> true
 
 [<Fact>]

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using Kind = Kv.Node.Protos.Permission.Types.Type;
 
 namespace Kv.Node.Tests.Auth.Permissions;
@@ -53,6 +54,10 @@ internal sealed class PermissionModel
 
     public bool Allows(TxnRequest txn) =>
         txn.Compare.All(Allows) && txn.Success.Concat(txn.Failure).All(Allows);
+
+    public bool Allows(KeyCount count) => MayRead(count.Key, count.RangeEnd);
+
+    public bool Allows(ApplyRequest change) => Allows(change.Txn) && change.Counts.All(Allows);
 
     public bool Allows(RequestOp operation) => operation.RequestCase switch
     {

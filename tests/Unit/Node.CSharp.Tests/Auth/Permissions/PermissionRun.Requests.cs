@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using Kv.Node.Protos.Elections;
 using Kv.Node.Protos.Locks;
 using Xunit;
@@ -22,7 +23,7 @@ internal sealed partial class PermissionRun
         RangeAsync, RangeStreamAsync, PutAsync, DeleteAsync, DeleteAsync,
         TxnAsync, TxnAsync, TxnAsync, TxnAsync, TxnAsync, TxnAsync, WatchAsync, WatchAsync,
         RevokeAsync, KeepAliveAsync, TimeToLiveAsync, ListLeasesAsync, LockAsync, CampaignAsync,
-        ReleaseAsync, LeaderAsync, RootCallAsync, ConsoleAsync,
+        ReleaseAsync, LeaderAsync, RootCallAsync, ConsoleAsync, ApplyAsync, ApplyAsync, ListChangesAsync,
     ];
 
     private static IEnumerable<ByteString> KeysInJson(JsonNode? node) => node switch
@@ -63,6 +64,26 @@ internal sealed partial class PermissionRun
     {
         var txn = _random.Txn(isReadOnly: _random.OneIn(4));
         await CheckAsync("Txn", txn, _model.Allows(txn), _user.Keys.TxnAsync(txn));
+    }
+
+    private async Task ApplyAsync()
+    {
+        var change = _random.Change();
+        var kind = change.CheckOnly ? "Apply with check_only" : "Apply";
+        await CheckAsync(kind, change, _model.Allows(change), _user.Changes.ApplyAsync(change));
+    }
+
+    /// <summary>A record is only returned together with a change of a key.</summary>
+    private async Task ListChangesAsync()
+    {
+        var (key, end) = _random.Interval();
+        var list = new ListRequest { Key = key, RangeEnd = end, Limit = 20, KeysOnly = _random.OneIn(2) };
+        var call = _user.Changes.ListAsync(list).ResponseAsync;
+        if (await CheckAsync("List", list, _model.MayRead(key, end), call))
+        {
+            Assert.All((await call).Changes, change =>
+                Assert.True(change.Events.Count > 0 && change.User is (User or "root"), Position));
+        }
     }
 
     private async Task RevokeAsync()

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Kv.Node.Protos;
+using Kv.Node.Protos.Changes;
 using static Kv.Node.Tests.Grpc.Requests;
 
 namespace Kv.Node.Tests.Auth.Permissions;
@@ -121,6 +122,32 @@ internal sealed class RandomRequests(Random random, PermissionModel model)
 
             return operation;
         }
+    }
+
+    public ApplyRequest Change() => new()
+    {
+        Txn = new()
+        {
+            Compare = { Several(0, 1, () => Mostly(Compare, model.Allows)) },
+            Success = { Several(0, 3, () => Mostly(Write, model.Allows)) },
+            Failure = { Several(0, 1, () => Mostly(() => Operation(isReadOnly: true), model.Allows)) },
+        },
+        Counts = { Several(0, 1, () => Mostly(Count, model.Allows)) },
+        CheckOnly = OneIn(4),
+    };
+
+    private RequestOp Write()
+    {
+        var write = OneIn(2) ? new RequestOp { RequestPut = Put() } : new() { RequestDeleteRange = Delete() };
+        write.RequestPut?.PrevKv = false;
+        write.RequestDeleteRange?.PrevKv = false;
+        return write;
+    }
+
+    private KeyCount Count()
+    {
+        var (key, end) = AnyInterval();
+        return new() { Key = key, RangeEnd = end, Count = random.Next(2) };
     }
 
     private RequestOp Operation(bool isReadOnly) => random.Next(isReadOnly ? 1 : 3) switch

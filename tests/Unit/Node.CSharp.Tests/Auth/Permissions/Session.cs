@@ -16,6 +16,8 @@ internal sealed class Session(RunningNode node, string? token) : Interceptor
 
     public KV.KVClient Keys => new(Invoker);
 
+    public Protos.Changes.Changes.ChangesClient Changes => new(Invoker);
+
     public Lease.LeaseClient Leases => new(Invoker);
 
     public Protos.Watch.WatchClient Watches => new(Invoker);

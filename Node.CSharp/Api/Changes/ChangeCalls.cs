@@ -1,0 +1,123 @@
+using Kv.Core.Apply;
+using Kv.Core.Auth;
+using Kv.Core.Changes;
+using Kv.Core.Mvcc;
+using Kv.Node.Api.Grpc;
+using Kv.Node.Api.Kv;
+using Kv.Node.Api.Responses;
+using Kv.Node.Engine;
+using Kv.Node.Engine.Membership;
+using Kv.Node.Engine.Replication;
+using Kv.Node.Platform;
+using Kv.Node.Platform.Threads;
+using Kv.Node.Protocol;
+using Kv.Node.Protos;
+using Kv.Node.Storage.Times;
+using Wire = Kv.Node.Protos.Changes;
+
+namespace Kv.Node.Api.Changes;
+
+/// <summary>Handles the service Changes for gRPC and JSON. Methods throw
+/// <see cref="EtcdException"/>.</summary>
+internal sealed class ChangeCalls(
+    ReplicatedStore store, NodeContext node, ChangeSupport support, ResponseHeaders headers,
+    ResponseLoader loader, RevisionTimes times)
+{
+    /// <summary>Held while a large change is encoded and replicated, which takes several copies of it.
+    /// <see cref="LargeRequests"/> limits the waiting ones, and each turn has a timeout.</summary>
+    private readonly AsyncMutex _turn = new();
+
+    public async ValueTask<TxnResponse> ApplyAsync(Wire.ApplyRequest request, Caller caller, CallToken token)
+    {
+        if (request.CalculateSize() <= node.Options.MaxRequestBytes)
+        {
+            return await ApplyNowAsync(request, caller, token);
+        }
+
+        await _turn.TakeAsync(token);
+        try
+        {
+            return await ApplyNowAsync(request, caller, token);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public async ValueTask<Wire.ListResponse> ListAsync(Wire.ListRequest request, Caller caller, CallToken token)
+    {
+        var list = ListMessages.ToCore(request);
+        await store.ReadAsync(token);
+        var plan = new ResponsePlan<ChangePage, Wire.ListResponse>(
+            page => ListMessages.Measure(page, list.KeysOnly),
+            (page, values) => ListMessages.ToProto(page, list, headers.At(page.Revision), values, times),
+            () => new(Read(list, caller)));
+        return await loader.RespondAsync(Read(list, caller), plan, token);
+    }
+
+    private ChangePage Read(ListRequest list, Caller caller)
+    {
+        var state = store.State;
+        StoreErrors.ThrowIfAny(state.Auth.CheckRead(caller, list.Key, list.RangeEnd));
+        // The client could otherwise mistake the start of a revision for all of it.
+        if (!list.FromKey.IsEmpty && !list.RangeEnd.IsEmpty && list.MaxRevision < state.CompactRevision)
+        {
+            throw EtcdErrors.Compacted;
+        }
+
+        return state.ListChanges(list);
+    }
+
+    private async ValueTask<TxnResponse> ApplyNowAsync(Wire.ApplyRequest request, Caller caller, CallToken token)
+    {
+        // An earlier attempt must be found before this member refuses the change for any other reason.
+        await store.ReadAsync(token);
+        StoreErrors.ThrowIfAny(store.State.Auth.CheckUser(caller));
+        await support.RequireAsync(token);
+        var change = ApplyMessages.ToCore(request, node.Options.MaxRequestBytes);
+        if (store.State.RevisionOfChange(change.Id) is > 0 and var revision)
+        {
+            return Succeeded(revision);
+        }
+
+        var command = Command.NewChange(change);
+        var cost = request.Txn is null ? 0 : TxnMessages.CostOf(request.Txn);
+        await CheckAsync(command, change, caller, token);
+        if (request.CheckOnly)
+        {
+            store.RequireRoom(command, cost);
+            StoreErrors.ThrowIfAny(store.State.CheckPuts(change));
+            return Succeeded(store.State.Revision);
+        }
+
+        var outcome = await store.ProposeAsync(command, caller, cost, token);
+        if (outcome.ReplyOrThrow<Reply>() is not TxnReply failed)
+        {
+            return Succeeded(outcome.Reply.Revision);
+        }
+
+        var plan = new ResponsePlan<TxnReply, TxnResponse>(
+            ResponseSize.Of, (reply, values) => TxnMessages.ToProto(reply, headers.At(reply.Revision), values));
+        return await loader.RespondAsync(failed, plan, token);
+    }
+
+    private async ValueTask CheckAsync(Command command, ChangeRequest change, Caller caller, CallToken token)
+    {
+        var state = store.State;
+        if (state.MayHaveForgotten(change))
+        {
+            throw ChangeErrors.OutcomeForgotten;
+        }
+
+        StoreErrors.ThrowIfAny(state.Check(caller, command));
+        ApplyMessages.RequireFewScans(change, state);
+        // A change that needs a lost value must stay out of the log, where it would stop the node.
+        if (state.ValuesComparedBy(change.Txn) is { } compared)
+        {
+            await loader.ProvideAsync(compared, token);
+        }
+    }
+
+    private TxnResponse Succeeded(long revision) => new() { Header = headers.At(revision), Succeeded = true };
+}

@@ -1,0 +1,47 @@
+using Grpc.Core;
+
+namespace Kv.Node.Protocol;
+
+/// <summary>The errors of Kv's own service for changes. An error about a limit starts with etcd's text for
+/// such a limit.</summary>
+internal static class ChangeErrors
+{
+    public static EtcdException OutcomeForgotten =>
+        new(StatusCode.FailedPrecondition, "etcdserver: the outcome of the change is no longer known");
+
+    public static EtcdException InvalidOperation => Invalid(
+        "etcdserver: a change may have only puts and deletes without prev_kv in its success branch, "
+        + "and only ranges in its failure branch");
+
+    public static EtcdException InvalidId => Invalid("etcdserver: the id of a change must have 16 bytes");
+
+    public static EtcdException NegativeNumber =>
+        Invalid("etcdserver: revisions, counts and limits must not be negative");
+
+    public static EtcdException InvalidPageToken => Invalid("etcdserver: invalid page token");
+
+    public static EtcdException InvalidComment =>
+        Invalid("etcdserver: the comment is not percent-encoded UTF-8");
+
+    public static EtcdException CommentTooLong =>
+        Invalid($"etcdserver: the comment exceeds the limit of {ChangeLimits.CommentBytesMax} bytes");
+
+    /// <param name="reason">Which member prevents changes.</param>
+    public static EtcdException NotEnabled(string reason) => new(
+        StatusCode.Unimplemented,
+        $"etcdserver: large changes need Kv 0.7.0 or later on every member, but {reason}");
+
+    /// <param name="items">The plural name of what is counted.</param>
+    public static EtcdException TooMany(string items, long count, long limit) => Invalid(
+        $"{EtcdErrors.TooManyOperations.Message}: the change has {count} {items}, but the limit is {limit}");
+
+    public static EtcdException TooManyFields(int limit) => Invalid(
+        $"{EtcdErrors.TooManyOperations.Message}: the change exceeds the limit of {limit} fields, "
+        + $"which is enough for {ChangeLimits.OperationsMax} operations");
+
+    /// <param name="part">What is too large, as the subject of a sentence.</param>
+    public static EtcdException TooLarge(string part, long bytes, long limit) => Invalid(
+        $"{EtcdErrors.RequestTooLarge.Message}: {part} have {bytes} bytes, but the limit is {limit}");
+
+    private static EtcdException Invalid(string message) => new(StatusCode.InvalidArgument, message);
+}

@@ -1,0 +1,295 @@
+// The records of revisions, and the lists of changes that show them.
+module Kv.Core.Tests.Changes.RecordTests
+
+open System
+open System.Collections.Generic
+open Xunit
+open FsCheck.Xunit
+open Kv.Core
+open Kv.Core.Raft
+open Kv.Core.Mvcc
+open Kv.Core.Auth
+open Kv.Core.Changes
+open Kv.Core.Apply
+open Kv.Core.Rules
+open Kv.Core.Tests
+open Kv.Core.Tests.Reference
+
+let private enabled () =
+    let store = TestStore()
+    store.Run Command.EnableChanges
+    store
+
+let private run (store: TestStore) (time: int64) (caller: Caller) (command: Command) : unit =
+    let outcomes =
+        store.ApplyEntry(EntryKind.Normal, CommandCodec.Encode(1UL, command, caller, time))
+
+    Assert.Equal(StoreError.None, outcomes.Head.Error)
+
+let private textOf (run: RecordRun) =
+    $"{run.Time} {run.Author.User} {run.Author.Principal} {run.Author.Comment}".Trim()
+
+let private recordsOf (state: StoreState) (key: string) (rangeEnd: string) =
+    let page = state.ListChanges(ListRequest(Text.bytes key, Text.bytes rangeEnd))
+    [ for run in page.Records -> run.First, textOf run ]
+
+let private put (key: string) = Command.Put(Ask.put key "v")
+
+[<Fact>]
+let ``every kind of write has a record and earlier revisions have none`` () =
+    let store = TestStore()
+    run store 0L (Caller.User("early", 1UL)) (put "a")
+    store.Run Command.EnableChanges
+    let anna = Caller.User("anna", 1UL, "anna@EXAMPLE")
+    run store 10L (anna.WithComment "für dich") (put "a")
+    run store 9L anna (Command.DeleteRange(Ask.delete "a" ""))
+
+    for lease in [ 1L; 2L ] do
+        run store 0L anna (Command.LeaseGrant(lease, 60L))
+        run store 20L Caller.Nobody (Command.Put(Ask.leased $"l{lease}" "v" lease))
+
+    run store 30L anna (Command.LeaseRevoke 1L)
+    run store 40L Caller.Node (Command.LeaseExpire [| 2L |])
+    run store 0L anna (put "unstamped")
+
+    let expected = [
+        9L, "0 anna"
+        8L, "40 lease expired"
+        7L, "30 anna anna@EXAMPLE"
+        6L, "20"
+        5L, "20"
+        4L, "9 anna anna@EXAMPLE"
+        3L, "10 anna anna@EXAMPLE für dich"
+        2L, "0"
+    ]
+
+    Assert.Equal<(int64 * string) list>(expected, recordsOf store.State "a" "\000")
+
+[<Fact>]
+let ``records do not affect the hash that etcd compares`` () =
+    let plain, recorded = TestStore(), enabled ()
+    plain.Put("a", "v") |> ignore
+    run recorded 5L (Caller.User("anna", 1UL)) (put "a")
+    Assert.Equal(plain.State.HashKv 0L, recorded.State.HashKv 0L)
+
+[<Fact>]
+let ``two states that continue the same one keep their own records`` () =
+    let first = enabled ()
+    run first 1L Caller.Nobody (put "a")
+    let second = TestStore first.State
+    run first 2L (Caller.User("first", 1UL)) (put "a")
+    run second 3L (Caller.User("second", 1UL)) (put "a")
+    Assert.Equal<(int64 * string) list>([ 3L, "2 first"; 2L, "1" ], recordsOf first.State "a" "")
+    Assert.Equal<(int64 * string) list>([ 3L, "3 second"; 2L, "1" ], recordsOf second.State "a" "")
+
+[<Fact>]
+let ``the record of a put takes a few bytes and no object`` () =
+    let count = 10_000
+
+    let callers = [|
+        for name in [ "anna"; "bert" ] -> Caller.User(name, 1UL, name + "@EXAMPLE")
+    |]
+
+    let allocated (start: StoreState) =
+        let entries =
+            Array.init count (fun i ->
+                let time =
+                    if start.HasChanges then
+                        1_800_000_000_000L + int64 i
+                    else
+                        0L
+
+                let bytes = CommandCodec.Encode(1UL, put $"k{i}", callers[i % 2], time)
+                let index = start.AppliedIndex + LogIndex(i + 1)
+                Entry(index, 3UL<term>, EntryKind.Normal, ReadOnlyMemory bytes))
+
+        Allocations.ofAction (fun () -> StoreMachine.Apply(start, entries, List count) |> ignore)
+
+    let added = allocated (enabled().State) - allocated (TestStore().State)
+    Assert.InRange(added, 1L, 6L * int64 count)
+
+[<Fact>]
+let ``the automatic retention is short only while the history is large`` () =
+    let store = TestStore()
+
+    for key in [ "a"; "b"; "a" ] do
+        store.Put(key, String('v', 839)) |> ignore
+
+    Assert.Equal(TimeSpan.FromDays 30.0, HistoryRetention.For(store.State, 0L))
+    Assert.Equal(TimeSpan.FromDays 30.0, HistoryRetention.For(store.State, 10_010L))
+    Assert.Equal(TimeSpan.FromHours 24.0, HistoryRetention.For(store.State, 10_000L))
+
+/// A listed change as text: revision, key, value, previous value and record.
+type private Listed = int64 * string * string * string * string
+
+let private valueOf (row: Row) =
+    if isNull row || row.IsTombstone then
+        "-"
+    else
+        Text.ofBytes row.Value
+
+/// Reads all pages, and checks their limit of revisions.
+let private listAll (state: StoreState) (request: ListRequest) : Listed list =
+    let listed = List<Listed>()
+    let mutable isDone = false
+
+    while not isDone do
+        let page = state.ListChanges request
+        let records = dict [ for run in page.Records -> run.First, textOf run ]
+
+        for change in page.Changes do
+            let revision, key = change.Row.ModRevision, Text.ofBytes change.Row.Key
+
+            listed.Add(
+                revision,
+                key,
+                valueOf change.Row,
+                valueOf change.Previous,
+                records[revision]
+            )
+
+        isDone <- isNull page.Next
+
+        if not isDone then
+            request.MaxRevision <- page.Next.ModRevision
+            request.FromKey <- page.Next.Key
+
+    List.ofSeq listed
+
+/// A history with random writes, and the changes that a list of all keys must have without compaction.
+let private randomHistory (random: Random) (store: TestStore) (keyCount: int) : List<Listed> =
+    let values = Dictionary<string, string>()
+    let expected = List<Listed>()
+
+    for step in 1..400 do
+        let size =
+            if random.Next 20 = 0 then
+                keyCount / 2
+            else
+                random.Next(1, 4)
+
+        let keys =
+            Array.init size (fun _ -> $"k%04d{random.Next keyCount}") |> Array.distinct
+
+        let writes = [
+            for key in keys ->
+                key,
+                (if values.ContainsKey key && random.Next 3 = 0 then
+                     "-"
+                 else
+                     $"v{step}")
+        ]
+
+        let operations = [
+            for key, value in writes ->
+                if value = "-" then
+                    Operation.Delete(Ask.delete key "")
+                else
+                    Operation.Put(Ask.put key value)
+        ]
+
+        let user, time = $"u{random.Next 2}", 1_000L + int64 (step / 3 - random.Next 2)
+        let comment = if random.Next 2 = 0 then "" else $"c{step / 2}"
+        let caller = Caller.User(user, 1UL).WithComment comment
+        run store time caller (Command.Txn(Ask.txn [] operations []))
+
+        for key, value in writes do
+            let record = $"{time} {user}  {comment}".Trim()
+
+            expected.Add(
+                store.State.Revision,
+                key,
+                value,
+                values.GetValueOrDefault(key, "-"),
+                record
+            )
+
+            if value = "-" then
+                values.Remove key |> ignore
+            else
+                values[key] <- value
+
+    expected
+
+/// With many keys, large ranges are read from the history, and small ones from the keys.
+[<Property(MaxTest = 12)>]
+let ``pages of changes match a model before and after compactions and snapshots`` (seed: int) =
+    let random = Random seed
+    let store = enabled ()
+    let keyCount = if seed % 2 = 0 then 2_000 else 20
+    let history = randomHistory random store keyCount
+
+    for compacted in [ 0L; int64 (random.Next(2, 200)); int64 (random.Next(200, 402)) ] do
+        if compacted > 0L then
+            store.Compact compacted
+
+        let restored = Snapshot.read (Snapshot.blocks store.State)
+        let unswept = store.State
+        store.Sweep()
+        Assert.Equal(unswept.StateHash(), restored.StateHash())
+        Assert.Equal(store.State.SizeBytes, restored.SizeBytes)
+
+        for state in [ unswept; store.State; restored ] do
+            let low = $"k%04d{random.Next(keyCount / 4)}"
+            let high = $"k%04d{random.Next(keyCount / 8, 2 * keyCount)}"
+            let oldest, newest = int64 (random.Next 300), int64 (random.Next(250, 450))
+
+            let expected = [
+                for revision, key, value, previous, record in history do
+                    if
+                        low <= key
+                        && key < high
+                        && max oldest compacted <= revision
+                        && revision <= newest
+                    then
+                        revision,
+                        key,
+                        value,
+                        (if revision = compacted then "-" else previous),
+                        record
+            ]
+
+            let request = ListRequest(Text.bytes low, Text.bytes high)
+            request.MinRevision <- oldest
+            request.MaxRevision <- newest
+            request.BytesMax <- int64 (random.Next(keyCount, 40 * keyCount))
+
+            Assert.Equal<Listed list>(
+                expected |> List.sortBy (fun (revision, key, _, _, _) -> -revision, key),
+                listAll state request
+            )
+
+[<Fact>]
+let ``the history of a single key includes its version from before the compaction`` () =
+    let store = enabled ()
+
+    for time, key in List.indexed [ "a"; "a"; "b"; "b" ] do
+        run store (int64 time + 1L) Caller.Nobody (put key)
+
+    run store 5L Caller.Nobody (Command.DeleteRange(Ask.delete "a" ""))
+    store.Compact 5L
+    Assert.Equal<(int64 * string) list>([ 6L, "5"; 3L, "0" ], recordsOf store.State "a" "")
+    Assert.Equal<(int64 * string) list>([ 6L, "5" ], recordsOf store.State "a" "b")
+
+/// Every visited key or row is added to a list, so allocations show how many were visited.
+[<Fact>]
+let ``a list does not cost more because other keys have a long history`` () =
+    let cost (others: int) =
+        let store = enabled ()
+        store.Put("a/1", "v") |> ignore
+
+        store.Txn [] [ for i in 1..others -> Operation.Put(Ask.put $"b/{i}" "v") ] []
+        |> ignore
+
+        store.Put("b/0", "v") |> ignore
+
+        let list (key: string) (rangeEnd: string) =
+            let request = ListRequest(Text.bytes key, Text.bytes rangeEnd, RevisionsMax = 1L)
+            request.MinRevision <- if key = "b/" then 4L else 0L
+            Assert.Single(store.State.ListChanges(request).Changes) |> ignore
+
+        Allocations.ofAction (fun () ->
+            list "a/" "a0"
+            list "b/" "b0")
+
+    Assert.InRange(cost 50_000, 0L, cost 5_000 + 1_000L)
