@@ -139,8 +139,8 @@ initial-cluster: default=http://127.0.0.1:2380
 YAML
   # Data of an earlier installation keeps its history.
   [ -e "$root$state/data/member" ] || cat >>"$root$settings" <<'YAML'
-# History older than this is deleted; 0 keeps all.
-auto-compaction-retention: 24h
+# auto keeps 30 days of history, or 24 hours if it is large. You can also set a duration; 0 keeps all.
+auto-compaction-retention: auto
 quota-auto-clear: true
 YAML
   chmod 0640 "$root$settings"

@@ -23,10 +23,10 @@ if (-not (Test-Path -LiteralPath $choice)) {
     $isUsed = -not (Test-Path -LiteralPath (Join-Path $Path 'node1')) -and ((Test-Port 2379) -or (Test-Port 2380))
     Set-Content -LiteralPath $choice $(if ($isUsed) { '12' } else { '2' })
 }
-# A new cluster keeps a day of history. Those from before 0.5.0 have no such file, and keep all.
+# A new cluster keeps up to 30 days of history. Those from before 0.5.0 have no such file, and keep all.
 $retention = Join-Path $Path 'auto-compaction-retention'
 if ((Test-Path -LiteralPath $retention, "$Path/node1", "$Path/node2") -notcontains $true) {
-    Set-Content -LiteralPath $retention '24h'
+    Set-Content -LiteralPath $retention 'auto'
 }
 $compaction = @()
 if ((Test-Path -LiteralPath $retention) -and -not (Test-Path Env:ETCD_AUTO_COMPACTION_*)) {

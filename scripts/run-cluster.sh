@@ -16,9 +16,9 @@ if [ ! -e "$dir/first-port" ]; then
   if [ ! -e "$dir/node1" ] && { is_used 2379 || is_used 2380; }; then first=12; fi
   echo "$first" >"$dir/first-port"
 fi
-# A new cluster keeps a day of history. Those from before 0.5.0 have no such file, and keep all.
+# A new cluster keeps up to 30 days of history. Those from before 0.5.0 have no such file, and keep all.
 retention=$dir/auto-compaction-retention
-[ -e "$dir/node1" ] || [ -e "$dir/node2" ] || [ -e "$retention" ] || echo 24h >"$retention"
+[ -e "$dir/node1" ] || [ -e "$dir/node2" ] || [ -e "$retention" ] || echo auto >"$retention"
 if [ -e "$retention" ] && [ -z "${ETCD_AUTO_COMPACTION_RETENTION:-}${ETCD_AUTO_COMPACTION_MODE:-}" ]; then
   ETCD_AUTO_COMPACTION_RETENTION=$(tr -d '[:space:]' <"$retention")
   export ETCD_AUTO_COMPACTION_RETENTION ETCD_QUOTA_AUTO_CLEAR=${ETCD_QUOTA_AUTO_CLEAR:-true}

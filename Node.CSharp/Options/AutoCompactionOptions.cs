@@ -1,19 +1,24 @@
+using Kv.Core.Rules;
+
 namespace Kv.Node.Options;
 
 /// <summary>The two flags of automatic compaction. They belong together because the mode determines the meaning of
 /// the retention.</summary>
 /// <param name="Mode"><c>periodic</c> or <c>revision</c>.</param>
 /// <param name="Retention">The value as given: a duration or whole hours (periodic mode), or a number of revisions
-/// (revision mode).</param>
+/// (revision mode), or <see cref="Auto"/>.</param>
 internal sealed record AutoCompactionOptions(string Mode, string Retention)
 {
     public const string Periodic = "periodic";
 
     public const string Revision = "revision";
 
+    /// <summary>The retention whose period depends on the size of the history.</summary>
+    public const string Auto = "auto";
+
     public static AutoCompactionOptions Off { get; } = new(Periodic, "0");
 
-    /// <summary>The period of history to keep in periodic mode; otherwise zero.</summary>
+    /// <summary>The period of history to keep in periodic mode, at least; otherwise zero.</summary>
     /// <exception cref="FormatException">The retention is not a duration.</exception>
     public TimeSpan Period => Mode == Periodic ? ParsePeriod() : TimeSpan.Zero;
 
@@ -25,6 +30,11 @@ internal sealed record AutoCompactionOptions(string Mode, string Retention)
 
     private TimeSpan ParsePeriod()
     {
+        if (Retention == Auto)
+        {
+            return HistoryRetention.Shortest;
+        }
+
         // Unlike in all other durations, a bare number means hours here.
         var isHours = Retention.Length > 0 && Retention.All(char.IsAsciiDigit);
         var period = isHours

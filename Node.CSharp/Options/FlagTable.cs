@@ -164,8 +164,8 @@ internal static partial class FlagTable
                 },
             },
             o => o.AutoCompaction.Mode),
-        Text("auto-compaction-retention", Storage, "TIME|COUNT",
-            "History to keep: a duration, a number of hours, or a number of revisions; 0: all.",
+        Text("auto-compaction-retention", Storage, "TIME|COUNT|auto",
+            "History to keep: a duration, hours or revisions; 0: all; auto: 30 days, or 1 day if large.",
             (o, v) => o with { AutoCompaction = o.AutoCompaction with { Retention = v } },
             o => o.AutoCompaction.Retention),
     ];

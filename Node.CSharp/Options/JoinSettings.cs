@@ -8,8 +8,6 @@ namespace Kv.Node.Options;
 /// <summary>The defaults and requirements that come with --join.</summary>
 internal static class JoinSettings
 {
-    private const string Retention = "24h";
-
     /// <summary>A member that adopts --join may keep these settings. After a loss of data, they could create a second cluster.</summary>
     private static readonly string[] Ignored =
     [
@@ -56,7 +54,7 @@ internal static class JoinSettings
             QuotaAutoClear = options.QuotaAutoClear || !given.Contains("quota-auto-clear"),
             AutoCompaction = given.Contains("auto-compaction-retention") || options.AutoCompaction.Mode != AutoCompactionOptions.Periodic
                 ? options.AutoCompaction
-                : options.AutoCompaction with { Retention = Retention },
+                : options.AutoCompaction with { Retention = AutoCompactionOptions.Auto },
         };
 
         IReadOnlyList<Uri>? Given(string flag, IReadOnlyList<Uri> urls) => given.Contains(flag) ? urls : null;

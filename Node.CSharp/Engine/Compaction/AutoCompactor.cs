@@ -1,5 +1,6 @@
 using Kv.Core.Apply;
 using Kv.Core.Mvcc;
+using Kv.Core.Rules;
 using Kv.Node.Diagnostics;
 using Kv.Node.Engine.Replication;
 using Kv.Node.Options;
@@ -11,7 +12,7 @@ namespace Kv.Node.Engine.Compaction;
 /// <summary>Implements --auto-compaction-mode and --auto-compaction-retention. Only the leader compacts. In
 /// periodic mode, a majority of the voters must confirm the age of the revision.</summary>
 internal sealed class AutoCompactor(
-    NodeContext node, ReplicatedStore store, Leadership leadership, ExpiryPoll poll)
+    NodeContext node, ReplicatedStore store, StoreQuota quota, Leadership leadership, ExpiryPoll poll)
 {
     private readonly AutoCompactionOptions _options = node.Options.AutoCompaction;
     private readonly CompactionSchedule _schedule = new(node.Options.AutoCompaction, node.Clock);
@@ -25,7 +26,8 @@ internal sealed class AutoCompactor(
         if (node.Options.AutoCompaction.IsOn)
         {
             var poll = new ExpiryPoll(node, replication.Store, replication.Calls, network, ages);
-            var compactor = new AutoCompactor(node, replication.Store, replication.Leadership, poll);
+            var compactor = new AutoCompactor(
+                node, replication.Store, replication.Quota, replication.Leadership, poll);
             node.Timers.Housekeeping.Every(EngineTimers.CheckInterval, compactor.Check);
         }
     }
@@ -45,7 +47,7 @@ internal sealed class AutoCompactor(
         {
             var target = _options.Revisions > 0
                 ? store.State.Revision - _options.Revisions
-                : await poll.RunAsync(_options.Period);
+                : await poll.RunAsync(PeriodFor(store.State));
             if (target is not { } revision)
             {
                 node.Logger.AutoCompactionUnconfirmed(_schedule.RetryInterval);
@@ -60,6 +62,10 @@ internal sealed class AutoCompactor(
             // The node stopped while it was waiting for the other voters.
         }
     }
+
+    private TimeSpan PeriodFor(StoreState state) => _options.Retention == AutoCompactionOptions.Auto
+        ? HistoryRetention.For(state, quota.BindingLimitFor(state))
+        : _options.Period;
 
     private async Task CompactAsync(long revision, ulong term)
     {

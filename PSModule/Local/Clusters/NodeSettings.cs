@@ -9,7 +9,7 @@ namespace Kv.PowerShell.Local;
 internal sealed class NodeSettings
 {
     /// <summary>The history that a new cluster keeps, as with --join.</summary>
-    public const string NewRetention = "24h";
+    public const string NewRetention = "auto";
 
     private const string True = "true";
 

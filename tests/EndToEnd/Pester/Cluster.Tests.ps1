@@ -10,7 +10,7 @@ Describe 'A local cluster' -Tag Extended {
 
     It 'keeps a day of history, unless an earlier release has created it' {
         $node = New-KvCluster -Count 1 -Path $TestDrive/history
-        "$($node.Arguments)" | Should -BeLike '*--auto-compaction-retention 24h --quota-auto-clear'
+        "$($node.Arguments)" | Should -BeLike '*--auto-compaction-retention auto --quota-auto-clear'
         $file = "$TestDrive/history/cluster.json"
         (Get-Content $file) -notmatch 'autoCompactionRetention' | Set-Content $file
         "$((Get-KvNode -Path $TestDrive/history).Arguments)" | Should -Not -BeLike '*-auto-*'

@@ -87,7 +87,7 @@ public sealed class IdentityTests
     [Fact]
     public Task Only_a_service_without_data_gets_a_retention() => ScriptTests.RunAsync("""
         scripts/install-service.sh --root /run/new
-        grep -x 'auto-compaction-retention: 24h' /run/new/etc/kvnode/kvnode.yaml
+        grep -x 'auto-compaction-retention: auto' /run/new/etc/kvnode/kvnode.yaml
         mkdir -p /run/old/var/lib/kvnode/data/member
         scripts/install-service.sh --root /run/old
         test -z "$(grep compaction /run/old/etc/kvnode/kvnode.yaml)"

@@ -36,7 +36,7 @@ public sealed class JoinSettingsTests
     }
 
     [Theory]
-    [InlineData("--host=a", "24h", false)]
+    [InlineData("--host=a", "auto", false)]
     [InlineData("--auto-compaction-retention=0 --discovery-service", "0", true)]
     [InlineData("--auto-compaction-mode=revision", "0", false)]
     public void History_is_compacted_and_the_registry_closed_by_default(string flags, string retention, bool isRegistry)
