@@ -16,6 +16,9 @@ public sealed class UpgradeTests : IDisposable
     public static TheoryData<string> Archives =>
         [.. Directory.GetFiles(Releases, "*.tar.gz").Select(path => Path.GetFileName(path)[..^".tar.gz".Length]).Order()];
 
+    /// <summary>Only archives from format 7 on have this file.</summary>
+    private string RecordsFile => Path.Combine(_directory, "records.txt");
+
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 
     [Theory]
@@ -31,6 +34,10 @@ public sealed class UpgradeTests : IDisposable
             using var node = await StartAsync();
             Assert.Equal(expected, await SeeAsync(node.Url));
             await node.CallAsync("/v3/maintenance/hashkv", "{}");
+            if (File.Exists(RecordsFile))
+            {
+                Assert.Equal(await File.ReadAllLinesAsync(RecordsFile), await RecordsAsync(node.Url));
+            }
         }
 
         // The directory has the current format now, and that format has an archive.
@@ -79,7 +86,11 @@ public sealed class UpgradeTests : IDisposable
         using (var node = await StartAsync())
         {
             var beforeFill = await RecordTimeAsync(node);
+            using var changes = new ChangeClient(node.Url);
+            await changes.ApplyAsync(ChangeClient.Puts("changed/", count: 200, "1"), "in a snapshot");
             await FillAsync(node);
+            await changes.ApplyAsync(ChangeClient.Puts("changed/", count: 200, "2"), "in the log");
+            await File.WriteAllLinesAsync(RecordsFile, await RecordsAsync(node.Url));
             var afterFill = await RecordTimeAsync(node);
             await File.WriteAllLinesAsync(Path.Combine(_directory, "times.txt"), [beforeFill, afterFill]);
             var seen = await SeeAsync(node.Url);
@@ -91,8 +102,15 @@ public sealed class UpgradeTests : IDisposable
         {
             await Command.RunAsync(
                 "tar", "-C", _directory, "--exclude=next.tmp", "-czf",
-                Path.Combine(Releases, $"format-{format}.tar.gz"), "data", "seen.txt", "times.txt");
+                Path.Combine(Releases, $"format-{format}.tar.gz"), "data", "seen.txt", "times.txt",
+                "records.txt");
         }
+    }
+
+    private static async Task<string[]> RecordsAsync(string url)
+    {
+        using var client = new ChangeClient(url);
+        return [.. (await client.ListAsync(ChangeClient.KeyOf("changed/", 0))).Select(change => $"{change}")];
     }
 
     /// <summary>Waits until the node's index of times has the current revision.</summary>
